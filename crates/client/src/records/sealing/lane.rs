@@ -1,0 +1,352 @@
+//! One lane: it takes what is queued, seals it as a block under its session, sends the block and answers the callers.
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
+
+use bailiwick_api::session::RecordsStored;
+use bailiwick_threshold::{RecordToSeal, SealError};
+use bailiwick_types::limits::SESSION_BLOCKS;
+use bailiwick_types::{Name, RejectionCode, SubjectPseudonym, Timestamp};
+use bytes::Bytes;
+use tokio::task::{JoinError, JoinHandle};
+
+use super::opening::{OpenError, Session};
+use super::{Job, Queue, Sealed, SealingError, Shared};
+use crate::records::append::{Refused, append};
+use crate::records::unconfirmed::SentBlock;
+
+/// Wait before a failed session is tried again while nothing is queued.
+const REOPEN: Duration = Duration::from_millis(250);
+/// A session may take this long to open before the edge says that it has none. With a member away the shard waits ten seconds
+/// for it.
+const OPENING: Duration = Duration::from_secs(12);
+/// Attempts to seal the same records anew after their session was refused.
+const RESEALS: u32 = 3;
+/// Sessions that one block waits for: the one opened ahead may have ended with its key period or unused,
+/// and the next one may come between two periods.
+const OPENINGS: u32 = 3;
+/// A frozen shard is asked again with the same block this often, and this long: a freeze that ends at
+/// once costs no session, and a caller hears of one that stays within seconds.
+const FROZEN_PAUSE: Duration = Duration::from_millis(500);
+const FROZEN_PATIENCE: Duration = Duration::from_secs(2);
+
+pub(super) struct Lane {
+    shared: Arc<Shared>,
+    queue: Arc<tokio::sync::Mutex<Queue>>,
+    current: Option<Session>,
+    next: Option<JoinHandle<Result<Session, OpenError>>>,
+}
+
+/// What becomes one block; each list has one for each record, in order.
+struct UnsealedBlock {
+    records: Vec<RecordToSeal>,
+    identifiers: Vec<Option<SubjectPseudonym>>,
+    contents: Bytes,
+    pseudonym_version: u16,
+}
+
+impl Lane {
+    pub(super) fn new(shared: Arc<Shared>, queue: Arc<tokio::sync::Mutex<Queue>>) -> Self {
+        Self {
+            shared,
+            queue,
+            current: None,
+            next: None,
+        }
+    }
+
+    pub(super) async fn run(mut self) {
+        let queue = self.queue.clone();
+        loop {
+            self.open_first().await;
+            // Also while no record comes, an edge is to know whether it could seal one.
+            let pause = self.current.as_ref().map_or(REOPEN, |session| {
+                session
+                    .sealer
+                    .expires_at()
+                    .since(self.shared.log_time.now())
+                    .max(REOPEN)
+            });
+            let taken = tokio::select! {
+                taken = async { queue.lock().await.take().await } => taken,
+                () = tokio::time::sleep(pause) => {
+                    let now = self.shared.log_time.now();
+                    self.current
+                        .take_if(|session| session.sealer.is_exhausted(now));
+                    continue;
+                }
+            };
+            let Some(jobs) = taken else { return };
+            self.serve(jobs).await;
+        }
+    }
+
+    /// Opens the first session before the first record comes, and a new one after a failure or when it has ended unused.
+    async fn open_first(&mut self) {
+        if self.current.is_some() {
+            return;
+        }
+        match self.session().await {
+            Ok(session) => self.current = Some(session),
+            Err(error) => tracing::debug!(shard = %self.shared.shard, %error, "no session yet"),
+        }
+    }
+
+    fn open_ahead(&mut self) {
+        if self.next.is_none() {
+            let shared = self.shared.clone();
+            self.next = Some(tokio::spawn(async move {
+                let opened = shared.open().await;
+                let frozen = opened.as_ref().is_err_and(OpenError::is_frozen);
+                shared.ready.store(opened.is_ok(), Ordering::Relaxed);
+                shared.frozen.store(frozen, Ordering::Relaxed);
+                opened
+            }));
+        }
+    }
+
+    /// Seals and stores what its callers still wait for, once there is a session.
+    async fn serve(&mut self, mut jobs: Vec<Job>) {
+        jobs.retain(|job| !job.claim.is_taken());
+        if jobs.is_empty() {
+            return;
+        }
+        match self.session().await {
+            Ok(session) => self.current = Some(session),
+            Err(error) => return refuse(jobs, &error),
+        }
+        jobs.retain(|job| job.claim.take());
+        if !jobs.is_empty() {
+            self.store_jobs(jobs).await;
+        }
+    }
+
+    async fn store_jobs(&mut self, jobs: Vec<Job>) {
+        let (mut records, mut identifiers) = (Vec::new(), Vec::new());
+        let (mut contents, mut replies) = (Vec::new(), Vec::new());
+        let pseudonym_version = jobs.first().map_or(0, |job| job.pseudonym_version);
+        for job in jobs {
+            replies.push((job.records.len(), job.reply));
+            records.extend(job.records);
+            identifiers.extend(job.identifiers);
+            contents.extend(job.contents.into_iter().flat_map(|tag| tag.0));
+        }
+        let block = UnsealedBlock {
+            records,
+            identifiers,
+            contents: contents.into(),
+            pseudonym_version,
+        };
+        match self.store(block).await {
+            Ok(results) => {
+                let mut results = results.into_iter();
+                for (count, reply) in replies {
+                    // A caller that has gone away has lost its answer, not its records.
+                    let _ = reply.send(Ok(results.by_ref().take(count).collect()));
+                }
+            }
+            Err(error) => {
+                for (_, reply) in replies {
+                    let _ = reply.send(Err(error.clone()));
+                }
+            }
+        }
+    }
+
+    /// Seals and appends one block. A refusal that a new session cures seals the same records anew:
+    /// their ids stay, so that nothing is stored twice.
+    async fn store(&mut self, unsealed: UnsealedBlock) -> Result<Vec<Sealed>, SealingError> {
+        if !self.shared.unconfirmed.has_room() {
+            let reason = "no other voter has the records that were acknowledged before".to_owned();
+            return Err(SealingError::NoSession(reason));
+        }
+        let (count, unsealed) = (unsealed.records.len(), Arc::new(unsealed));
+        let mut refused = String::new();
+        for _ in 0..RESEALS {
+            let session = self.session().await?;
+            let now = self.shared.log_time.now();
+            let (session, sealed) = seal(session, unsealed.clone(), now).await?;
+            let block = match sealed {
+                Ok(block) => block,
+                // The session ended between the look at it and the sealing: nobody's fault.
+                Err(error @ SealError::Exhausted) => {
+                    refused = error.to_string();
+                    continue;
+                }
+                Err(error) => return Err(SealingError::Record(error.to_string())),
+            };
+            match self.append(&block).await {
+                Ok((by, stored)) => {
+                    let expires_at = session.sealer.expires_at();
+                    self.shared.unconfirmed.keep(block, expires_at, by);
+                    self.current = Some(session);
+                    return Ok(outcome(count, &stored));
+                }
+                Err(Refused::Unknown) => {
+                    tracing::warn!(shard = %self.shared.shard, "the outcome of a block is unknown");
+                    return Ok(vec![Sealed::Unknown; count]);
+                }
+                Err(Refused::Frozen) => return Err(SealingError::Frozen),
+                Err(Refused::Passing(reason)) => return Err(SealingError::NoSession(reason)),
+                Err(Refused::Final(reason)) => return Err(SealingError::Refused(reason)),
+                Err(Refused::Session(reason)) => {
+                    tracing::warn!(shard = %self.shared.shard, reason, "abandoning a session");
+                    refused = reason;
+                }
+            }
+        }
+        Err(SealingError::NoSession(refused))
+    }
+
+    /// Sends one block, always the same bytes, until there is a definite answer. While the shard is
+    /// frozen the block waits: a new session for each attempt would use up the edge's rate.
+    async fn append(&self, block: &SentBlock) -> Result<(Name, RecordsStored), Refused> {
+        let until = tokio::time::Instant::now() + FROZEN_PATIENCE;
+        loop {
+            let (cluster, shard) = (&self.shared.cluster, self.shared.shard);
+            let failure = match append(cluster, shard, &block.bytes).await {
+                Ok(stored) => {
+                    self.shared.frozen.store(false, Ordering::Relaxed);
+                    return Ok(stored);
+                }
+                Err(failure) => failure,
+            };
+            let frozen = failure.rejection_code() == Some(&RejectionCode::Frozen);
+            if frozen {
+                self.shared.frozen.store(true, Ordering::Relaxed);
+            }
+            if block.bytes.has_tokens && self.shared.tokens.are_refused(&failure).await {
+                return Err(Refused::Session(failure.to_string()));
+            }
+            if !frozen || tokio::time::Instant::now() >= until {
+                return Err(Refused::of(failure));
+            }
+            tokio::time::sleep(FROZEN_PAUSE).await;
+        }
+    }
+
+    /// A session with room for one more block, and the next one opened ahead of need.
+    async fn session(&mut self) -> Result<Session, SealingError> {
+        let now = self.shared.log_time.now();
+        if let Some(session) = self.current.take()
+            && !session.sealer.is_exhausted(now)
+            && session.has_tokens == self.shared.tokens.are_taken().await
+        {
+            let (sealer, lifetime) = (&session.sealer, self.shared.identity.session_lifetime);
+            let late = sealer.expires_at() <= now.plus(lifetime / 4);
+            if late || sealer.next_block() >= SESSION_BLOCKS / 4 * 3 {
+                self.open_ahead();
+            }
+            return Ok(session);
+        }
+        let mut over = String::new();
+        for _ in 0..OPENINGS {
+            let ahead = self.next.is_some();
+            self.open_ahead();
+            let Some(next) = self.next.take() else {
+                return Err(SealingError::Stopped);
+            };
+            match opened(next, &self.shared.ready, OPENING).await {
+                Ok(Ok(session)) if !session.sealer.is_exhausted(self.shared.log_time.now()) => {
+                    return Ok(session);
+                }
+                Ok(Ok(_)) => "the session expired before it was used".clone_into(&mut over),
+                // Why none opened then is no reason now.
+                Ok(Err(error)) if ahead => over = error.to_string(),
+                Ok(Err(error)) if error.is_frozen() => return Err(SealingError::Frozen),
+                Ok(Err(error)) => {
+                    over = error.to_string();
+                    let Some(pause) = error.period_pause() else {
+                        break;
+                    };
+                    tokio::time::sleep(pause).await;
+                }
+                Err(_) => return Err(SealingError::Stopped),
+            }
+        }
+        Err(SealingError::NoSession(over))
+    }
+}
+
+/// Waits for a session that is being opened. After some `patience` nobody is `ready` any more: what is handed in now
+/// is not stored, and the attempt may take a minute to fail.
+async fn opened<T, E>(
+    mut next: JoinHandle<Result<T, E>>,
+    ready: &AtomicBool,
+    patience: Duration,
+) -> Result<Result<T, E>, JoinError> {
+    if let Ok(opened) = tokio::time::timeout(patience, &mut next).await {
+        return opened;
+    }
+    ready.store(false, Ordering::Relaxed);
+    let opened = next.await;
+    ready.store(matches!(&opened, Ok(Ok(_))), Ordering::Relaxed);
+    opened
+}
+
+/// Tells callers why nothing was done.
+fn refuse(jobs: Vec<Job>, error: &SealingError) {
+    for job in jobs {
+        // Who has gone away need not know.
+        let _ = job.reply.send(Err(error.clone()));
+    }
+}
+
+fn outcome(count: usize, stored: &RecordsStored) -> Vec<Sealed> {
+    let mut results = vec![Sealed::Stored; count];
+    let dropped = [
+        (&stored.duplicates, Sealed::Duplicate),
+        (&stored.conflicts, Sealed::Conflict),
+    ];
+    for (indices, sealed) in dropped {
+        for index in indices {
+            if let Some(result) = results.get_mut(usize::from(*index)) {
+                *result = sealed;
+            }
+        }
+    }
+    results
+}
+
+/// Seals on a thread that may compute for milliseconds.
+async fn seal(
+    mut session: Session,
+    unsealed: Arc<UnsealedBlock>,
+    now: Timestamp,
+) -> Result<(Session, Result<SentBlock, SealError>), SealingError> {
+    let work = move || {
+        let (records, identifiers) = (&unsealed.records, &unsealed.identifiers);
+        let version = unsealed.pseudonym_version;
+        let sent = session
+            .sealer
+            .seal_searchable(records, identifiers, version, now)
+            .map(|block| SentBlock::new(&block, unsealed.contents.clone()));
+        (session, sent)
+    };
+    tokio::task::spawn_blocking(work)
+        .await
+        .map_err(|_| SealingError::Stopped)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    use tokio::sync::oneshot;
+
+    /// Members without their keys let each session fail after a minute. Meanwhile no record is stored.
+    #[tokio::test]
+    async fn an_edge_whose_session_does_not_open_is_not_ready() {
+        let ready = AtomicBool::new(true);
+        let (open, opening) = oneshot::channel::<Result<(), ()>>();
+        let next = tokio::spawn(async { opening.await.unwrap_or(Err(())) });
+        let waiting = opened(next, &ready, Duration::from_millis(10));
+        tokio::pin!(waiting);
+        let moment = tokio::time::timeout(Duration::from_millis(100), &mut waiting);
+        assert!(moment.await.is_err() && !ready.load(Ordering::Relaxed));
+        open.send(Ok(())).expect("somebody waits");
+        assert!(matches!(waiting.await, Ok(Ok(()))));
+        assert!(ready.load(Ordering::Relaxed));
+    }
+}
