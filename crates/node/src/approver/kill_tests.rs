@@ -320,7 +320,13 @@ fn a_jump_of_the_clocks_destroys_no_key_to_orders_for_a_day() {
     for log_time in [before, jumped, jumped, jumped.plus(DAY / 2)] {
         assert!(is_kept_at(log_time), "{log_time}");
     }
-    assert!(!is_kept_at(jumped.plus(DAY)));
+
+    // A damaged note of the time costs a day, and stops nothing.
+    let note = folder.path().join("FR/orders.time");
+    assert!(note.exists());
+    std::fs::write(note, b"x").expect("damaged");
+    assert!(is_kept_at(jumped.plus(DAY)));
+    assert!(!is_kept_at(jumped.plus(DAY * 2)));
 }
 
 /// Long enough that wiping them takes several writes. They name the key that they are made under.

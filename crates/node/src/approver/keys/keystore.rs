@@ -464,7 +464,9 @@ impl Keystore {
         forget: impl FnMut(CertificateId),
     ) -> Result<Timestamp, KeystoreError> {
         let path = self.folder(of)?.join("orders.time");
-        match read_encoded::<Timestamp>(&path, "it does not contain a time")? {
+        // A damaged file is written anew: that only puts the destruction off by a day.
+        let noted = read(&path)?.and_then(|bytes| codec::decode_file::<Timestamp>(&bytes).ok());
+        match noted {
             Some(noted) if noted <= log_time && log_time < noted.plus(DAY) => {
                 return Ok(noted.plus(DAY));
             }
