@@ -38,6 +38,8 @@ pub struct EarlierRequests {
     searches: Arc<BTreeSet<RequestId>>,
     /// Those that a vault no longer has, and need not have.
     forgotten: BTreeSet<RequestId>,
+    /// How many requests the follower had forgotten at the last [`Self::forget_ended`].
+    ended_count: usize,
 }
 
 /// Who asks by a request, and how often they did without an order: only orders have a ticket in the log.
@@ -111,6 +113,18 @@ impl EarlierRequests {
             Arc::make_mut(&mut self.searches).insert(id);
         }
         self.known.insert(id, earlier);
+    }
+
+    /// Forgets what was read of the requests that the follower has forgotten, as a restart would. Those that were answered
+    /// are unread again: vaults may still have them. Costs nothing until the follower forgets more.
+    pub fn forget_ended(&mut self, follower: &LogFollower) {
+        let ended = follower.ended();
+        if ended.len() <= self.ended_count {
+            return;
+        }
+        self.ended_count = ended.len();
+        self.known.retain(|id, _| !ended.has(*id));
+        Arc::make_mut(&mut self.searches).retain(|id| !ended.has(*id));
     }
 
     /// Whether a request is a search, as far as it was read.

@@ -44,6 +44,11 @@ impl EndedRequests {
         self.0.is_empty()
     }
 
+    /// How many there are.
+    pub(crate) fn len(&self) -> usize {
+        self.0.len()
+    }
+
     /// Whether a request is one of them.
     pub fn has(&self, request: RequestId) -> bool {
         self.0.binary_search_by_key(&request, |(id, _)| *id).is_ok()

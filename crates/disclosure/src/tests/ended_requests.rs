@@ -170,3 +170,39 @@ fn an_answer_is_known_for_longer_than_the_rest() {
     assert!(earlier.note_missing(follower, id), "a vault may have none");
     assert!(earlier.unread(follower, place).is_empty());
 }
+
+/// A member that is never restarted must not keep authorities, references and subjects for ever.
+#[test]
+fn what_was_read_of_a_request_is_forgotten_with_it() {
+    let mut world = World::new();
+    let answered = world.approved();
+    let approvable = world.approvable(&answered, seat(Role::Workflow, 1));
+    drop(world.order(approvable.unwrap()).unwrap());
+    let unanswered = world.submit(&world.request(2)).request;
+    let old = [&answered.request, &unanswered];
+    let mut earlier = EarlierRequests::default();
+    for request in old {
+        earlier.note(request);
+    }
+    // Of a request that is not known nobody can say that it has lapsed.
+    let are_known = |earlier: &EarlierRequests, world: &World| {
+        old.map(|request| earlier.has_lapsed(request.id(), &world.follower, world.now))
+    };
+    pass(&mut world, REMEMBERED);
+    earlier.forget_ended(&world.follower);
+    assert_eq!(are_known(&earlier, &world), [true, true]);
+
+    pass(&mut world, FORGOTTEN);
+    let next = world.submit(&world.request(3)).request.id();
+    world.sync();
+    earlier.forget_ended(&world.follower);
+    assert_eq!(are_known(&earlier, &world), [false, false]);
+
+    // An answer that a vault still has is read again, and then stays until the follower forgets more.
+    let (follower, id) = (&world.follower, answered.request.id());
+    let place = follower.facts().request(next).unwrap().logged().unwrap();
+    assert_eq!(earlier.unread(follower, place), [id]);
+    earlier.learn(id, &answered.request).unwrap();
+    earlier.forget_ended(follower);
+    assert!(earlier.unread(follower, place).is_empty());
+}

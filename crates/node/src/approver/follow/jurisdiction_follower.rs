@@ -491,6 +491,7 @@ impl JurisdictionFollower {
             advanced.persisted(|follower| keystore.persist_step(jurisdiction, follower, &leaves))
         })??;
         self.note_taken_back(&leaves);
+        self.earlier.forget_ended(self.log.follower());
         self.approver
             .show_followed(jurisdiction, self.log.follower());
         let keys = self.approver.keys.lock().await;

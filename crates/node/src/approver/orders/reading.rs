@@ -168,10 +168,9 @@ impl Reader<'_> {
         else {
             return Ok(());
         };
-        let (code, unread) = (
-            self.trust.jurisdiction(),
-            self.known().unread(self.follower, place),
-        );
+        self.known().forget_ended(self.follower);
+        let code = self.trust.jurisdiction();
+        let unread = self.known().unread(self.follower, place);
         for chunk in unread.chunks(AT_ONCE) {
             let reads = chunk
                 .iter()
