@@ -16,10 +16,12 @@
 
 use std::time::{Duration, Instant};
 
+use bailiwick_envelope::release::SealedPartial;
 use bailiwick_types::{Digest, HoldId, KeyId, Timestamp};
 
 use crate::checks::{ReleaseLogged, ReleaseLoggedRefusal};
 use crate::facts::RequestHistory;
+use crate::follower::LogFollower;
 use crate::refusal::ReleaseRefusal;
 use crate::release::{Approvable, ReleaseOrder};
 use crate::sealed::SealedRelease;
@@ -604,6 +606,23 @@ impl SealingRelease {
 }
 
 impl Outbox {
+    /// Its partials, if they may leave now. `register` is the current digest of this member's register of authorities.
+    ///
+    /// # Errors
+    /// What the log says against it; or [`ReleaseLoggedRefusal::Outdated`] if people have changed the register, so that
+    /// everything is checked anew.
+    pub fn partials(
+        &self,
+        register: Option<Digest>,
+        follower: &LogFollower,
+        now: Timestamp,
+    ) -> Result<&[SealedPartial], ReleaseLoggedRefusal> {
+        if self.register != register {
+            return Err(ReleaseLoggedRefusal::Outdated);
+        }
+        self.sealed.partials(follower, now)
+    }
+
     fn on<Fetched: Default>(mut self, event: ReleaseEvent) -> Next<Fetched> {
         let action = match event {
             ReleaseEvent::Woken { end: Some(_), .. } => return (None, None),

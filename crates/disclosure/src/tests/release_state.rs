@@ -168,6 +168,21 @@ fn a_release_goes_from_its_approval_to_the_leaders_spool() {
     Story::new().delivered();
 }
 
+/// People may suspend an authority in the member's own file, or remove the file, while sealed values wait.
+#[test]
+fn nothing_leaves_under_another_register_before_it_is_checked_again() {
+    let mut story = Story::new();
+    let State::Sealed(outbox) = story.sealed() else {
+        panic!("it is sealed");
+    };
+    let (follower, now) = (&story.world.follower, story.world.now);
+    let leaving = |register| outbox.partials(register, follower, now).map(<[_]>::len);
+    assert_eq!(leaving(REGISTER), Ok(1));
+    for other in [Some(Digest([8; 32])), None] {
+        assert_eq!(leaving(other), Err(ReleaseLoggedRefusal::Outdated));
+    }
+}
+
 /// One voter alone vouches for what was folded last: what fails there is checked again under what others have cosigned.
 #[test]
 fn a_check_that_fails_ahead_is_no_refusal() {

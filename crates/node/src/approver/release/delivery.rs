@@ -6,8 +6,8 @@ use std::sync::Arc;
 use bailiwick_api::Refusal;
 use bailiwick_api::cluster::Accepted;
 use bailiwick_api::evidence::PutPartial;
-use bailiwick_disclosure::checks::{CommitteesCheckpoint, ReleaseLogged, ReleaseLoggedRefusal};
-use bailiwick_disclosure::{Approvable, Outbox, ReleaseEvent, ReleaseOrder, ReleaseRefusal};
+use bailiwick_disclosure::checks::{CommitteesCheckpoint, ReleaseLogged};
+use bailiwick_disclosure::{Approvable, Outbox, ReleaseEvent, ReleaseOrder};
 use bailiwick_envelope::release::{ReleaseIntent, SealedPartial};
 use bailiwick_transport::Operation;
 use bailiwick_types::RequestId;
@@ -101,16 +101,6 @@ impl JurisdictionFollower {
         Ok(ReleaseEvent::Sealed(Box::new(sealed)))
     }
 
-    /// What is sealed for a request, if it may leave now. What was folded may forbid it, and people may have changed
-    /// the own register of authorities: then everything is checked anew.
-    fn allowed<'a>(&self, outbox: &'a Outbox) -> Result<&'a [SealedPartial], ReleaseRefusal> {
-        let register = register_digest(&self.approver.config, &self.trust);
-        if outbox.register != register {
-            return Err(ReleaseLoggedRefusal::Outdated.into());
-        }
-        Ok(outbox.sealed.partials(self.log.follower(), clock::now())?)
-    }
-
     /// Hands the leader the first partial that it has not taken. One that it refuses waits, and all behind it. Each is checked
     /// when it leaves: the log goes on while the others do.
     pub(super) async fn send(
@@ -118,9 +108,10 @@ impl JurisdictionFollower {
         link: &Link,
         outbox: &Outbox,
     ) -> Result<ReleaseEvent, FollowerError> {
-        let partials = match self.allowed(outbox) {
+        let register = register_digest(&self.approver.config, &self.trust);
+        let partials = match outbox.partials(register, self.log.follower(), clock::now()) {
             Ok(partials) => partials,
-            Err(refusal) => return Ok(ReleaseEvent::HeldBack(refusal)),
+            Err(refusal) => return Ok(ReleaseEvent::HeldBack(refusal.into())),
         };
         let (shard, intent, taken) = (self.shard, outbox.sealed.intent(), outbox.taken);
         let Some(partial) = partials.get(taken) else {
