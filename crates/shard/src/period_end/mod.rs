@@ -35,7 +35,7 @@ use crate::keys::live_periods::{self, Stage};
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::partitions::count;
-use crate::rejection::ErasureRejection;
+use crate::rejection::{ErasureRejection, UNNAMED_HOLDS};
 use crate::requests::selection::records_in_period;
 use crate::retention::ended_cases;
 use crate::state::clock_jump::deletion_time;
@@ -157,7 +157,7 @@ impl ErasureRow {
         }
         // Who does not fit into a leaf needs them too.
         let unnamed = self.closed.iter().any(|(_, closed)| closed.others > 0);
-        Ok(unnamed.then_some(HoldId([0; 32])))
+        Ok(unnamed.then_some(UNNAMED_HOLDS))
     }
 
     /// What the log names of a period that is closed; `None` before it is, and while something is looked for.

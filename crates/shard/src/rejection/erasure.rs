@@ -28,11 +28,22 @@ reasons! {
         /// Members of both roles may still hold keys.
         #[error("not all members of one role have destroyed their keys")]
         KeysRemain => ErasureKeysRemain,
-        /// The keys would take what a hold protects with them.
-        #[error("too few members keep capsules of the records that {0} needs from the period")]
+        /// The keys would take what a hold protects with them. The id is all zeros for holds that the log has no room to name.
+        #[error("{}", why_held(*.0))]
         Held(HoldId) => ErasureHeld,
         /// The capsules are not of what the period was closed with.
         #[error("the period was closed with other records of hold {0}, or without it")]
         OtherRecords(HoldId) => ErasureOtherRecords,
     }
+}
+
+/// Stands for the holds and requests that need a period, beyond those that its closing leaf names.
+pub(crate) const UNNAMED_HOLDS: HoldId = HoldId([0; 32]);
+
+fn why_held(hold: HoldId) -> String {
+    if hold == UNNAMED_HOLDS {
+        return "more holds and requests need the period than the log can name, so its keys stay"
+            .to_owned();
+    }
+    format!("too few members keep capsules of the records that {hold} needs from the period")
 }

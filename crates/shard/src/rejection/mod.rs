@@ -46,6 +46,7 @@ pub use case::CaseRejection;
 pub use change::ChangeRejection;
 pub use continuation::ContinuationRejection;
 pub use erasure::ErasureRejection;
+pub(crate) use erasure::UNNAMED_HOLDS;
 pub use hold::{HoldRejection, RetentionRejection};
 pub use partition::PartitionRejection;
 

@@ -375,6 +375,7 @@ fn keys_stay_while_more_than_256_holds_need_them() {
     let said = || intent(kid, erase_by, Role::Workflow, 1, &key);
     let unnamed = ErasureRejection::Held(HoldId([0; 32]));
     assert_eq!(refused(world.by("member", said())), unnamed);
+    assert!(unnamed.to_string().starts_with("more holds and requests"));
 
     // When another hold ends, the next leaf has room for the last one, which then gets its capsules.
     agree(&mut world, ids[0], HoldAction::Release, erase_by);
