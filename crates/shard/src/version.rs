@@ -56,6 +56,8 @@ pub(crate) const VERSION_8: CommandVersion = CommandVersion(8);
 ///   it.
 /// - **12**: Members also read the order of a request that ended before they had, as long as there are copies. Until a
 ///   quorum of each role has, nobody can state that it is no longer secret.
+/// - **13**: Holds can be placed while the log's time stands still after a jump. At most 4,096 requests share an
+///   authority and a reference.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct CommandVersion(pub u16);
 
@@ -63,7 +65,7 @@ impl CommandVersion {
     /// What every build applies.
     pub const FIRST: Self = Self(1);
     /// The newest that this build applies.
-    pub const NEWEST: Self = Self(12);
+    pub const NEWEST: Self = Self(13);
 }
 
 impl fmt::Display for CommandVersion {

@@ -75,6 +75,7 @@ crate::word_codes! {
     RequestLifetime = "request-lifetime",
     RequestAnswers = "request-answers",
     RequestFiles = "request-files",
+    RequestTooManyWithReference = "request-too-many-with-reference",
     DecisionUnknownRequest = "decision-unknown-request",
     DecisionNotInReview = "decision-not-in-review",
     DecisionSelection = "decision-selection",

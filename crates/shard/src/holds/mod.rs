@@ -38,7 +38,7 @@ use crate::requests::entry::{check_sender, has_entered};
 use crate::retention::ended_cases;
 use crate::state::rows::{array, corrupt, identified, page_after, read, statistics, write};
 use crate::state::tables::{HELD, HOLD_ENDS, HOLD_OF_ORDER, HOLDS, held_key};
-use crate::version::{adopted, has_version_8};
+use crate::version::{CommandVersion, adopted, has_version_8};
 use crate::{partitions, period_end, requests};
 
 /// Most holds that keep something, or wait to, at once.
@@ -47,6 +47,8 @@ const HOLDS_LIMIT: usize = 10_000;
 const EXPIRED_PER_STEP: usize = 64;
 /// Most decisions of one hold: every slot of both committees, about every step that a policy allows.
 const DECISION_LIMIT: usize = 256;
+/// From this version on, a new hold's dates are checked against the deletion time, which lags after a jump.
+const PLACED_AFTER_JUMP: CommandVersion = CommandVersion(13);
 /// Days in the unit of log time.
 const DAY: Duration = Duration::from_secs(24 * 3600);
 
@@ -265,18 +267,22 @@ fn check_order(
     machine: &Machine<'_>,
     order: &HoldOrder,
     terms: &PreservationTerms,
-) -> Result<(), HoldRejection> {
+) -> Result<(), Stop> {
     if order.jurisdiction != machine.state.shard.jurisdiction {
-        return Err(HoldRejection::OtherJurisdiction);
+        return Err(HoldRejection::OtherJurisdiction.into());
     }
+    // After a jump of the clocks, the true time is anywhere between the deletion time and the log's.
+    let earliest = match adopted(machine.reader())? >= PLACED_AFTER_JUMP {
+        true => machine.deletion_time(),
+        false => machine.stamp,
+    };
     let latest = machine.stamp.plus(HEADER_CLOCK_SKEW);
     let days = terms.initial_days;
-    let longest = machine.stamp.plus(DAY * days).plus(HEADER_CLOCK_SKEW);
-    if order.placed_at > latest || order.placed_at.plus(DAY) < machine.stamp {
-        return Err(HoldRejection::PlacedAt);
+    if order.placed_at > latest || order.placed_at.plus(DAY) < earliest {
+        return Err(HoldRejection::PlacedAt.into());
     }
-    if order.expires_at <= machine.stamp || order.expires_at > longest {
-        return Err(HoldRejection::Period { days });
+    if order.expires_at <= earliest || order.expires_at > latest.plus(DAY * days) {
+        return Err(HoldRejection::Period { days }.into());
     }
     Ok(())
 }

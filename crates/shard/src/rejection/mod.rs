@@ -362,7 +362,7 @@ reasons! {
         #[error("a request's generation begins at 1")]
         Generation => RequestGeneration,
         /// It has lapsed, or does at once.
-        #[error("the request ends at {not_after}, which is not in the future")]
+        #[error("the request ends at {not_after}, which is not in the future by the log's time")]
         Lapsed { not_after: Timestamp } => RequestLapsed,
         /// The cap is 0 or too high.
         #[error("the cap of {cap} is not between 1 and {limit}")]
@@ -416,6 +416,12 @@ reasons! {
         /// The files that came with the order are too long or too many, or out of order.
         #[error("files: at most 64, with 1 MiB in all, in ascending order")]
         Files => RequestFiles,
+        /// Too many requests have this authority and reference.
+        #[error(
+            "reference: this authority already has {limit} requests with this reference, which is \
+             the limit: ask the authority for a new reference"
+        )]
+        TooManyWithReference { limit: usize } => RequestTooManyWithReference,
     }
 }
 

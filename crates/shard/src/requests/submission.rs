@@ -35,12 +35,15 @@ use crate::state::rows::{CertificateRow, RequestRow, array, corrupt, demand};
 use crate::state::tables::{
     CERTIFICATES, DOCUMENTS, FILES, ORDERS, REQUEST_NUMBERS, REQUESTS, copy_key,
 };
+use crate::version::{CommandVersion, adopted};
 use crate::view::Enrolled;
 
 /// Longest copies of an order's document together, in bytes: 14 members' of 200 KiB.
 const COPIES_BYTES: usize = 14 * 200 * 1024;
-/// Requests of one case that a correction is compared with.
+/// Most requests of one case that are kept at once: a correction is compared with all of them.
 pub(super) const CASE_REQUESTS: usize = 4096;
+/// From this version on, a request beyond [`CASE_REQUESTS`] is rejected.
+const LIMITS_REFERENCES: CommandVersion = CommandVersion(13);
 
 /// Takes a request with the order behind it, of whoever may enter it.
 pub(crate) fn take_order(
@@ -71,6 +74,7 @@ pub(crate) fn take_order(
         None => None,
     };
     check_room(machine)?;
+    check_reference(machine, &request)?;
     let found = match (joined, parts) {
         (Some(found), Some(parts)) => {
             log_roots(machine, parts.roots)?;
@@ -198,6 +202,17 @@ fn check_room(machine: &Machine<'_>) -> Result<(), RequestRejection> {
         true => Ok(()),
         false => Err(RequestRejection::TooManyOpen { limit }),
     }
+}
+
+/// Rejects a request if [`CASE_REQUESTS`] others share its authority and reference: a correction would miss some.
+fn check_reference(machine: &Machine<'_>, request: &DisclosureRequest) -> Result<(), Stop> {
+    let store = machine.reader();
+    let kept = store.scan_prefix(ORDERS, &order_digest(request), CASE_REQUESTS)?;
+    if kept.len() >= CASE_REQUESTS && adopted(store)? >= LIMITS_REFERENCES {
+        let limit = CASE_REQUESTS;
+        return Err(RequestRejection::TooManyWithReference { limit }.into());
+    }
+    Ok(())
 }
 
 /// A request with a higher generation of the same order takes the place of earlier ones that are

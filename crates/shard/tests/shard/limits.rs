@@ -2,7 +2,7 @@
 //! thousands of commands is put into the store instead.
 
 use bailiwick_shard::rejection::{ChangeRejection, HoldRejection, RequestRejection};
-use bailiwick_shard::{AuthorityRow, Outcome, Rejection};
+use bailiwick_shard::{AuthorityRow, CommandVersion, Outcome, Rejection};
 use bailiwick_types::store::{ReadStore, Table, WriteStore};
 use bailiwick_types::{ClusterId, Digest, Name, ShardId, Timestamp, codec};
 use serde::{Deserialize, Serialize};
@@ -12,6 +12,7 @@ use crate::holds::{order, place};
 use crate::world::*;
 
 const STATE: Table = Table::new(1);
+const ORDERS: Table = Table::new(34);
 const AUTHORITIES: Table = Table::new(71);
 const HOLD_ENDS: Table = Table::new(74);
 
@@ -61,6 +62,34 @@ fn a_jurisdiction_has_at_most_20_000_open_requests() {
         world.submit(&one_more),
         Outcome::Rejected(Rejection::Request(refused))
     );
+}
+
+#[test]
+fn at_most_4_096_requests_share_a_reference() {
+    const LIMIT: usize = 4_096;
+    let is_logged = |outcome| matches!(outcome, Outcome::RequestLogged { .. });
+    let mut world = World::ready();
+    let first = world.request(1, 1);
+    assert!(is_logged(world.submit(&first)));
+    let (mut key, id) = world.store.last(ORDERS).unwrap().expect("its case");
+    for number in 2..LIMIT as u32 {
+        key[32..].copy_from_slice(&(u32::MAX - number).to_be_bytes());
+        world.store.put(ORDERS, &key, &id).unwrap();
+    }
+    let mut older = world.clone();
+    world.adopt();
+    older.adopt_version(CommandVersion(12));
+    let (last, one_more) = (world.request(2, 1), world.request(3, 1));
+    assert!(is_logged(world.submit(&last)));
+    let refused = RequestRejection::TooManyWithReference { limit: LIMIT };
+    assert_eq!(
+        world.submit(&one_more),
+        Outcome::Rejected(Rejection::Request(refused))
+    );
+    assert!(is_logged(world.submit(&last)), "the same one again");
+    let of_another_case = world.request(3, 2);
+    assert!(is_logged(world.submit(&of_another_case)));
+    assert!(is_logged(older.submit(&last)) && is_logged(older.submit(&one_more)));
 }
 
 #[test]

@@ -151,6 +151,7 @@ fn requests() {
         R::Lifetime { latest: Timestamp(0) } => "request-lifetime",
         R::Answers { limit: 1 } => "request-answers",
         R::Files => "request-files",
+        R::TooManyWithReference { limit: 1 } => "request-too-many-with-reference",
     }
 }
 

@@ -11,9 +11,9 @@ use bailiwick_envelope::preservation::ErasureReceipt;
 use bailiwick_envelope::statement::Stated;
 use bailiwick_envelope::ticket::TicketPriority;
 use bailiwick_policy::vocabulary::IssuerKind;
-use bailiwick_shard::rejection::RetentionRejection;
+use bailiwick_shard::rejection::{HoldRejection, RetentionRejection};
 use bailiwick_shard::view::RequestState;
-use bailiwick_shard::{CommandBody, Outcome, Rejection, query};
+use bailiwick_shard::{CommandBody, CommandVersion, Outcome, Rejection, query};
 use bailiwick_tlog::verify_inclusion;
 use bailiwick_types::store::{MemoryStore, ReadStore};
 use bailiwick_types::{HoldId, Minute, RequestId, Role, Timestamp};
@@ -193,7 +193,31 @@ fn a_jump_of_the_clocks_destroys_nothing_for_a_day() {
     assert_eq!(sweep(&mut older), 8, "as builds before version 8");
 }
 
-/// The same for what an open request asks about: by the clocks it has expired, and nobody says so for a day.
+/// The log's time stays ahead of clocks that were put right, and by it everything that they date is a year old.
+#[test]
+fn a_hold_is_placed_after_a_jump_of_the_clocks() {
+    let placed_under = |version| {
+        let mut world = World::governed();
+        write(&mut world, &[1], 1);
+        world.adopt_version(version);
+        world.jumps = true;
+        let before = world.now;
+        world.now = before.plus(DAY * 366);
+        world.by("vault-1", CommandBody::Settle);
+        world.now = before.plus(DAY * 2);
+        let hold = order(&world, 1, 1);
+        (place(&mut world, &hold), hold, world)
+    };
+    let (_, hold, mut world) = placed_under(CommandVersion::NEWEST);
+    let (phase, until) = (PreservationPhase::Active, hold.expires_at);
+    let agreed = agree(&mut world, hold.id(), HoldAction::Place, until);
+    assert_eq!(agreed, Outcome::HoldChanged { phase, until });
+
+    let (outcome, ..) = placed_under(CommandVersion(12));
+    assert_eq!(outcome, Outcome::Rejected(HoldRejection::PlacedAt.into()));
+}
+
+/// By the clocks that jumped an open request has expired, and nobody says so for a day.
 #[test]
 fn a_jump_of_the_clocks_ends_no_request_for_a_day() {
     let mut world = World::blank();
