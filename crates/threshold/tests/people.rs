@@ -11,7 +11,8 @@ use bailiwick_envelope::erasure::{ErasureAttestation, ShredState, shred_status};
 use bailiwick_envelope::header::VerifiedHeader;
 use bailiwick_envelope::resupply::{Resupply, ResupplyPlace};
 use bailiwick_envelope::roster::{
-    Departure, NotInForce, ROSTER_DELAY, Roster, RosterError, RosterUpdate, SignedRosterUpdate,
+    Departure, NotInForce, ROSTER_DELAY, ROSTER_UPDATES, Roster, RosterError, RosterUpdate,
+    SignedRosterUpdate,
 };
 use bailiwick_envelope::{Canonical, Encoder, IdentityKey, SigningKey};
 use bailiwick_threshold::{
@@ -133,6 +134,25 @@ fn message(
     let in_force = roster.in_force(id, world.now).unwrap();
     let part = header.header().part(Role::Workflow, at).unwrap();
     resupply(&mut world.rng, &in_force, header, part, &key, &identity)
+}
+
+#[test]
+fn a_certificate_has_at_most_32_updates() {
+    let mut world = World::new();
+    let mut roster = Roster::new(world.certificate.clone());
+    let mut last = None;
+    for number in 1..=33 {
+        let new = successor(&mut world, 1, &format!("w1-{number}"));
+        let at = (Role::Workflow, 1);
+        let change = update(&roster, last, at, Departure::Retired, Some(&new));
+        let signed = sign(change, &world, &[2, 3], &[1, 2]);
+        let admitted = roster.admit(signed, world.now.plus(ROSTER_DELAY * number));
+        match number as usize <= ROSTER_UPDATES {
+            true => last = Some((number, admitted.unwrap())),
+            false => assert_eq!(admitted, Err(RosterError::TooMany)),
+        }
+    }
+    assert_eq!(last.map(|(number, _)| number), Some(32));
 }
 
 /// Attack: a vault, one role alone, the removed member itself, or anyone twice, writes a roster that

@@ -21,7 +21,10 @@ pub enum RosterError {
         got: u32,
     },
     /// Too many updates of one certificate.
-    #[error("{ROSTER_UPDATES} updates are all that one certificate may have: make a new one")]
+    #[error(
+        "this certificate has reached its limit of {ROSTER_UPDATES} member changes: existing \
+         records keep their current members; make a new certificate for new records"
+    )]
     TooMany,
     /// Its leaf is logged before its predecessor's.
     #[error("the update is logged before the one it follows")]
