@@ -26,11 +26,13 @@ async fn not_deleted(cluster: &Running, more: &[&str], why: &str) -> anyhow::Res
 async fn a_jurisdiction_with_records_is_deleted_only_frozen_and_by_their_count()
 -> anyhow::Result<()> {
     let _turn = crate::turn().await;
-    let cluster = cluster(binary(), &[]).await?;
+    let mut cluster = cluster(binary(), &[]).await?;
     put(&cluster, "resident", RECORDS).await?;
     not_deleted(&cluster, &["--yes"], "FR is serving").await?;
     let retire = ["operator", "jurisdiction", "retire", "FR", "--yes"];
     operated(&cluster, binary(), &retire).await?;
+    // An edge gets no session for it any more, and is ready for the others.
+    cluster.restart("edge-1").await?;
     not_deleted(&cluster, &["--yes", "--force", "9"], "FR is not frozen").await?;
     let freeze = ["operator", "freeze", "FR", "--reason", "it ends", "--yes"];
     let frozen = operate(&cluster, binary(), &freeze).await?;

@@ -150,10 +150,15 @@ fn confined(at: &str, container: &Value) -> anyhow::Result<()> {
             ensure!(is.is_string(), "{at}: {bound} of {resource}");
         }
     }
+    // One jurisdiction's fault must not take all edges away.
+    let ready = match container["name"] == "edge" {
+        true => "/readyz?partialok=true",
+        false => "/readyz",
+    };
     for (probe, path) in [
         ("startupProbe", "/livez"),
         ("livenessProbe", "/livez"),
-        ("readinessProbe", "/readyz"),
+        ("readinessProbe", ready),
     ] {
         let get = &container[probe]["httpGet"];
         ensure!(

@@ -158,6 +158,15 @@ impl CustodySealing {
         self.parts().iter().any(Sealing::is_frozen)
     }
 
+    /// Why a partition has no session, as [`Sealing::fault`] says it.
+    pub fn fault(&self) -> Option<String> {
+        match self.parts() {
+            [] => Some("the edge has not learnt the cluster's groups yet".to_owned()),
+            _ if self.is_frozen() => None,
+            parts => parts.iter().find_map(Sealing::fault),
+        }
+    }
+
     /// How often a vault had acknowledged what no other voter had, in all partitions.
     pub fn contradictions(&self) -> u64 {
         self.parts().iter().map(Sealing::contradictions).sum()

@@ -72,8 +72,9 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 3
             failureThreshold: 6
+          # One jurisdiction without keys or approvers must not take every edge out of service.
           readinessProbe:
-            httpGet: {path: /readyz, port: health}
+            httpGet: {path: "/readyz?partialok=true", port: health}
             periodSeconds: 5
             timeoutSeconds: 3
             failureThreshold: 2

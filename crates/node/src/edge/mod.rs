@@ -8,6 +8,7 @@ mod high_water;
 mod metrics;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
@@ -34,6 +35,7 @@ use metrics::EdgeMetrics;
 
 /// How long an append may take before its outcome is reported as unknown.
 const DEADLINE: Duration = Duration::from_secs(15);
+
 /// One jurisdiction that this edge writes to.
 struct Custody {
     pseudonym_key: PseudonymKey,
@@ -155,21 +157,38 @@ impl Edge {
     }
 }
 
+/// A jurisdiction for which an edge cannot store records.
+enum Obstacle {
+    /// The vaults' fault, and the same for every edge.
+    NoLeader(Jurisdiction),
+    /// It cannot seal, for this reason.
+    NoSession(Jurisdiction, String),
+}
+
+impl fmt::Display for Obstacle {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::NoLeader(of) => write!(f, "{of}: no vault leads a group for its records"),
+            Self::NoSession(of, reason) => write!(f, "{of}: no confirmed session: {reason}"),
+        }
+    }
+}
+
 impl Edge {
-    /// The jurisdictions for which it cannot store records, and why. A freeze is somebody's decision, and no fault.
-    fn obstacles(&self) -> Vec<String> {
+    fn obstacles(&self) -> Vec<Obstacle> {
         let without_leader = self.leaders.without_leader();
-        let obstacle = |(jurisdiction, custody): (&Jurisdiction, &Custody)| {
-            let sealing = &custody.sealing;
-            if without_leader.contains(jurisdiction) {
-                return Some(format!(
-                    "{jurisdiction}: no vault leads a group for its records"
-                ));
+        let obstacle = |(&of, custody): (&Jurisdiction, &Custody)| {
+            if without_leader.contains(&of) {
+                return Some(Obstacle::NoLeader(of));
             }
-            let is_waiting = !sealing.is_ready() && !sealing.is_frozen();
-            is_waiting.then(|| format!("{jurisdiction}: no confirmed session"))
+            Some(Obstacle::NoSession(of, custody.sealing.fault()?))
         };
         self.custodies.iter().filter_map(obstacle).collect()
+    }
+
+    /// Whether these obstacles leave it a jurisdiction to store for.
+    fn serves_despite(&self, obstacles: &[Obstacle]) -> bool {
+        obstacles.len() < self.custodies.len()
     }
 }
 
@@ -198,25 +217,28 @@ impl Health for Edge {
         Some(&self.config.listen)
     }
 
-    /// An edge begins when it can store for all of its jurisdictions. From then on what happens to one of them must not
-    /// take it away from the callers of the others.
+    /// An edge is ready while it can seal for every jurisdiction. Once ready, it tolerates jurisdictions without a leader, as
+    /// long as it can store for one.
     fn missing(&self) -> Vec<String> {
-        let obstacles = self.obstacles();
+        let mut obstacles = self.obstacles();
         if obstacles.is_empty() {
             self.was_ready.store(true, Ordering::Relaxed);
         }
-        let serves = obstacles.len() < self.custodies.len();
-        match serves && self.was_ready.load(Ordering::Relaxed) {
-            true => Vec::new(),
-            false => obstacles,
+        if self.was_ready.load(Ordering::Relaxed) && self.serves_despite(&obstacles) {
+            obstacles.retain(|obstacle| matches!(obstacle, Obstacle::NoSession(..)));
         }
+        obstacles.iter().map(Obstacle::to_string).collect()
+    }
+
+    fn serves_in_part(&self) -> bool {
+        self.serves_despite(&self.obstacles())
     }
 
     fn degraded(&self) -> Vec<String> {
         self.trust_fault
             .iter()
             .cloned()
-            .chain(self.obstacles())
+            .chain(self.obstacles().iter().map(Obstacle::to_string))
             .collect()
     }
 

@@ -7,6 +7,8 @@
 //! 501 uninitialised   503 not ready
 //! ?activecode=N &standbycode=N &uninitcode=N &sealedcode=N set other codes, 200 to 599
 //! ```
+//! With `?partialok=true`, both it and `/readyz` report a service as ready while it can do part of its work.
+//!
 //! Not here: who may connect. The listener is plain HTTP for loopback or a management network; it
 //! tells the state of the service and nothing of what it holds.
 
@@ -75,6 +77,11 @@ pub trait Health: Send + Sync + 'static {
     /// Nothing when the service can do its work, else what is missing, one line each.
     fn missing(&self) -> Vec<String>;
 
+    /// Whether it can still serve some callers although something is missing. [`Self::degraded`] must then list what is missing.
+    fn serves_in_part(&self) -> bool {
+        false
+    }
+
     /// What it cannot do although it is ready, one line each.
     fn degraded(&self) -> Vec<String> {
         Vec::new()
@@ -126,8 +133,11 @@ pub struct HealthReport {
 }
 
 impl HealthReport {
-    fn of(service: &dyn Health) -> Self {
-        let missing = service.missing();
+    fn of(service: &dyn Health, tolerance: Tolerance) -> Self {
+        let missing = match tolerance.partialok && service.serves_in_part() {
+            true => Vec::new(),
+            false => service.missing(),
+        };
         let standing = service.standing(&missing);
         let degraded = match missing.is_empty() {
             true => service.degraded(),
@@ -147,6 +157,13 @@ impl HealthReport {
             cluster_id: service.cluster().map(|cluster| cluster.to_string()),
         }
     }
+}
+
+/// What the caller still counts as ready.
+#[derive(Clone, Copy, Debug, Deserialize)]
+struct Tolerance {
+    #[serde(default, deserialize_with = "flag")]
+    partialok: bool,
 }
 
 /// Which codes `/v1/sys/health` answers with: Vault's names, and its defaults when absent.
@@ -228,12 +245,18 @@ async fn ask<T: Send + 'static>(
         .map_err(|_| (StatusCode::SERVICE_UNAVAILABLE, "stopping\n").into_response())
 }
 
-async fn report(listener: Arc<Listener>) -> Result<HealthReport, Response> {
-    ask(listener, |listener| HealthReport::of(&*listener.service)).await
+async fn report(listener: Arc<Listener>, tolerance: Tolerance) -> Result<HealthReport, Response> {
+    ask(listener, move |listener| {
+        HealthReport::of(&*listener.service, tolerance)
+    })
+    .await
 }
 
-async fn readyz(State(listener): State<Arc<Listener>>) -> Result<Response, Response> {
-    let report = report(listener).await?;
+async fn readyz(
+    State(listener): State<Arc<Listener>>,
+    Query(tolerance): Query<Tolerance>,
+) -> Result<Response, Response> {
+    let report = report(listener, tolerance).await?;
     let (status, lines) = match report.missing.is_empty() {
         true => (
             StatusCode::OK,
@@ -247,8 +270,9 @@ async fn readyz(State(listener): State<Arc<Listener>>) -> Result<Response, Respo
 async fn sys_health(
     State(listener): State<Arc<Listener>>,
     Query(codes): Query<Codes>,
+    Query(tolerance): Query<Tolerance>,
 ) -> Result<Response, Response> {
-    let report = report(listener).await?;
+    let report = report(listener, tolerance).await?;
     let code = codes.of(report.standing).ok_or_else(|| {
         let text = "a status code must be 200 to 599\n";
         (StatusCode::BAD_REQUEST, text).into_response()

@@ -11,8 +11,9 @@ use bailiwick_types::{Name, RejectionCode, SubjectPseudonym, Timestamp};
 use bytes::Bytes;
 use tokio::task::{JoinError, JoinHandle};
 
-use super::opening::{OpenError, Session};
+use super::opening::{FailedOpening, OpenError, Session};
 use super::{Job, Queue, Sealed, SealingError, Shared};
+use crate::lock;
 use crate::records::append::{Refused, append};
 use crate::records::unconfirmed::SentBlock;
 
@@ -99,8 +100,9 @@ impl Lane {
             self.next = Some(tokio::spawn(async move {
                 let opened = shared.open().await;
                 let frozen = opened.as_ref().is_err_and(OpenError::is_frozen);
-                shared.ready.store(opened.is_ok(), Ordering::Relaxed);
+                *lock(&shared.failed) = opened.as_ref().err().map(FailedOpening::from);
                 shared.frozen.store(frozen, Ordering::Relaxed);
+                shared.ready.store(opened.is_ok(), Ordering::Relaxed);
                 opened
             }));
         }
@@ -331,9 +333,9 @@ async fn seal(
 
 #[cfg(test)]
 mod tests {
-    use super::*;
-
     use tokio::sync::oneshot;
+
+    use super::*;
 
     /// Members without their keys let each session fail after a minute. Meanwhile no record is stored.
     #[tokio::test]

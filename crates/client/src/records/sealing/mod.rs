@@ -14,8 +14,8 @@
 mod lane;
 mod opening;
 
-use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use bailiwick_envelope::SigningKey;
@@ -26,6 +26,7 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc, oneshot};
 
 use crate::certificates::LiveCertificate;
 use crate::cluster::Cluster;
+use crate::lock;
 use crate::normalise::ContentTag;
 use crate::records::claim::{Claim, answered};
 use crate::records::high_water::TakenPeriod;
@@ -34,6 +35,7 @@ use crate::records::token_support::TokenSupport;
 use crate::records::unconfirmed::UnconfirmedBlocks;
 use crate::trust::TrustFile;
 use lane::Lane;
+use opening::FailedOpening;
 
 pub use crate::records::high_water::{HighWater, MemoryHighWater};
 
@@ -138,6 +140,7 @@ impl Sealing {
             live: tokio::sync::Mutex::new(None),
             ready: AtomicBool::new(false),
             frozen: AtomicBool::new(false),
+            failed: Mutex::new(None),
             log_time: LogTime::default(),
             taken_period: TakenPeriod::default(),
         });
@@ -242,6 +245,18 @@ impl Sealing {
         self.shared.frozen.load(Ordering::Relaxed)
     }
 
+    /// Why it has no session; `None` if it has one, or if the jurisdiction is frozen or retired.
+    pub fn fault(&self) -> Option<String> {
+        if self.is_ready() || self.is_frozen() {
+            return None;
+        }
+        match &*lock(&self.shared.failed) {
+            Some(FailedOpening::Retired) => None,
+            Some(FailedOpening::Fault(reason)) => Some(reason.clone()),
+            None => Some("still waiting for a vault or for approvers".to_owned()),
+        }
+    }
+
     /// Jobs waiting for a lane.
     pub fn queued(&self) -> usize {
         self.jobs.max_capacity() - self.jobs.capacity()
@@ -295,6 +310,8 @@ struct Shared {
     tokens: TokenSupport,
     ready: AtomicBool,
     frozen: AtomicBool,
+    /// The last attempt to open a session, if it failed.
+    failed: Mutex<Option<FailedOpening>>,
     unconfirmed: Arc<UnconfirmedBlocks>,
     log_time: LogTime,
     taken_period: TakenPeriod,

@@ -48,8 +48,12 @@ pub(super) enum OpenError {
 }
 
 impl OpenError {
+    fn is_rejected_as(&self, code: &RejectionCode) -> bool {
+        matches!(self, Self::Call(failure) if failure.rejection_code() == Some(code))
+    }
+
     pub(super) fn is_frozen(&self) -> bool {
-        matches!(self, Self::Call(failure) if failure.rejection_code() == Some(&RejectionCode::Frozen))
+        self.is_rejected_as(&RejectionCode::Frozen)
     }
 
     /// How long to wait for a session that was opened by another time than the shard's, as between two key periods; `None` where it failed
@@ -60,18 +64,27 @@ impl OpenError {
             Self::Session(SessionError::OutsidePeriod | SessionError::OlderPeriod) => {
                 Some(Duration::ZERO)
             }
-            Self::Call(failure)
-                if failure.rejection_code() == Some(&RejectionCode::SessionPeriodNotNow) =>
-            {
-                Some(PERIOD_PAUSE)
-            }
+            _ if self.is_rejected_as(&RejectionCode::SessionPeriodNotNow) => Some(PERIOD_PAUSE),
             // It has said what its time is.
-            Self::Call(failure)
-                if failure.rejection_code() == Some(&RejectionCode::SessionTimes) =>
-            {
-                Some(Duration::ZERO)
-            }
+            _ if self.is_rejected_as(&RejectionCode::SessionTimes) => Some(Duration::ZERO),
             _ => None,
+        }
+    }
+}
+
+/// What is remembered of an [`OpenError`], for those who ask why nothing can be sealed.
+pub(super) enum FailedOpening {
+    /// The jurisdiction accepts nothing new.
+    Retired,
+    /// Any other reason, in words.
+    Fault(String),
+}
+
+impl From<&OpenError> for FailedOpening {
+    fn from(error: &OpenError) -> Self {
+        match error.is_rejected_as(&RejectionCode::Retired) {
+            true => Self::Retired,
+            false => Self::Fault(error.to_string()),
         }
     }
 }
