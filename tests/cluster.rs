@@ -16,6 +16,8 @@ mod followed;
 mod freeze;
 #[path = "cluster/freeze_import.rs"]
 mod freeze_import;
+#[path = "cluster/full_group.rs"]
+mod full_group;
 #[path = "cluster/keyless.rs"]
 mod keyless;
 #[path = "cluster/members.rs"]

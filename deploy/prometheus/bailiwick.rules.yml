@@ -119,13 +119,12 @@ groups:
         annotations:
           summary: "the disk of {{ $labels.instance }} has less than a tenth left; when it is full, the process stops"
           runbook_url: docs/runbooks.md#alert-BailiwickDiskAlmostFull
-      # A node refuses a snapshot beyond 1 TiB. The metric adds up the node's groups of a jurisdiction, which are of like size.
       - alert: BailiwickGroupLarge
-        expr: bailiwick_jurisdiction_store_bytes / on (instance, jurisdiction) count by (instance, jurisdiction) (bailiwick_group_records) > 512 * 2^30
+        expr: bailiwick_group_records / on (instance) group_left bailiwick_group_records_limit > 0.5
         for: 1h
         labels: {severity: ticket}
         annotations:
-          summary: "a group of {{ $labels.jurisdiction }} takes {{ $value | humanize1024 }}B on {{ $labels.instance }}; beyond 1 TiB it cannot replace a lost replica"
+          summary: "{{ $labels.jurisdiction }}/{{ $labels.partition }} is {{ $value | humanizePercentage }} full on {{ $labels.instance }}; a full group takes no records"
           runbook_url: docs/runbooks.md#alert-BailiwickGroupLarge
       - alert: BailiwickVersionsDiffer
         expr: count(count by (version) (bailiwick_build_info)) > 1

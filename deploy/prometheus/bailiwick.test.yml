@@ -354,9 +354,9 @@ tests:
   - name: GroupLarge fires
     interval: 1m
     input_series:
-      - series: 'bailiwick_jurisdiction_store_bytes{instance="vault-1:7461",job="bailiwick-vault",jurisdiction="FR"}'
-        values: '644245094400x90'
-      - series: 'bailiwick_group_records{instance="vault-1:7461",job="bailiwick-vault",jurisdiction="FR",group="1"}'
+      - series: 'bailiwick_group_records_limit{instance="vault-1:7461",job="bailiwick-vault"}'
+        values: '2000000000x90'
+      - series: 'bailiwick_group_records{instance="vault-1:7461",job="bailiwick-vault",jurisdiction="FR",partition="0",group="1"}'
         values: '1200000000x90'
     alert_rule_test:
       - alertname: BailiwickGroupLarge
@@ -364,23 +364,22 @@ tests:
         exp_alerts:
           - exp_labels:
               instance: 'vault-1:7461'
+              job: 'bailiwick-vault'
               jurisdiction: 'FR'
+              partition: '0'
+              group: '1'
               severity: 'ticket'
             exp_annotations:
-              summary: 'a group of FR takes 600GiB on vault-1:7461; beyond 1 TiB it cannot replace a lost replica'
+              summary: 'FR/0 is 60% full on vault-1:7461; a full group takes no records'
               runbook_url: docs/runbooks.md#alert-BailiwickGroupLarge
   - name: GroupLarge is quiet, also where two partitions add up to more
     interval: 1m
     input_series:
-      - series: 'bailiwick_jurisdiction_store_bytes{instance="vault-1:7461",job="bailiwick-vault",jurisdiction="FR"}'
-        values: '536870912000x90'
-      - series: 'bailiwick_group_records{instance="vault-1:7461",job="bailiwick-vault",jurisdiction="FR",group="1"}'
-        values: '1000000000x90'
-      - series: 'bailiwick_jurisdiction_store_bytes{instance="vault-1:7461",job="bailiwick-vault",jurisdiction="DE"}'
-        values: '644245094400x90'
-      - series: 'bailiwick_group_records{instance="vault-1:7461",job="bailiwick-vault",jurisdiction="DE",group="2"}'
+      - series: 'bailiwick_group_records_limit{instance="vault-1:7461",job="bailiwick-vault"}'
+        values: '2000000000x90'
+      - series: 'bailiwick_group_records{instance="vault-1:7461",job="bailiwick-vault",jurisdiction="DE",partition="0",group="2"}'
         values: '600000000x90'
-      - series: 'bailiwick_group_records{instance="vault-1:7461",job="bailiwick-vault",jurisdiction="DE",group="3"}'
+      - series: 'bailiwick_group_records{instance="vault-1:7461",job="bailiwick-vault",jurisdiction="DE",partition="1",group="3"}'
         values: '600000000x90'
     alert_rule_test:
       - alertname: BailiwickGroupLarge

@@ -94,6 +94,7 @@ impl Joiner {
             listen: address.clone(),
             health: format!("127.0.0.1:{}", port + 1),
             cache_mib: known.cache_mib,
+            max_group_records: known.max_group_records,
             tls: TlsFiles {
                 certificate: authority.join(format!("{name}.pem")),
                 key: authority.join(format!("{name}.key")),

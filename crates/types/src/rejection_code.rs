@@ -212,6 +212,7 @@ crate::word_codes! {
     UnknownJurisdiction = "unknown_jurisdiction",
     TooFewNodes = "too_few_nodes",
     Directory = "directory",
+    GroupFull = "group_full",
 }
 
 #[cfg(test)]
@@ -262,6 +263,7 @@ mod tests {
             (RejectionCode::UnknownJurisdiction, "unknown_jurisdiction"),
             (RejectionCode::TooFewNodes, "too_few_nodes"),
             (RejectionCode::Directory, "directory"),
+            (RejectionCode::GroupFull, "group_full"),
         ];
         for (code, word) in words {
             assert_eq!(code.as_str(), word);

@@ -10,6 +10,9 @@ use serde::{Deserialize, Serialize};
 
 use crate::config::{ConfigError, LogSection, parse, refuse};
 
+/// The most records a group may hold. At about 250 bytes each, its snapshot is half of the 1 TiB that a node accepts.
+const MAX_GROUP_RECORDS: u64 = 2_000_000_000;
+
 /// `bailiwick vault`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -31,6 +34,9 @@ pub struct VaultConfig {
     /// MiB of record stores' pages kept in memory, of all groups together.
     #[serde(default = "default_cache_mib")]
     pub cache_mib: u16,
+    /// A group that this node leads refuses new sessions at this many records. Default and maximum: two billion.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub max_group_records: Option<u64>,
     /// Its TLS identity.
     pub tls: TlsFiles,
     /// All vault nodes known when this file was written, this one included.
@@ -67,6 +73,12 @@ impl VaultConfig {
         if own.name != config.name || own.region != config.region {
             let reason = "this node's entry has another name or region than this configuration";
             return Err(refuse(path, "seeds", reason));
+        }
+        if !(1..=MAX_GROUP_RECORDS).contains(&config.group_records_limit()) {
+            let reason = format!(
+                "must be 1 to {MAX_GROUP_RECORDS}: a larger group could not replace a lost replica"
+            );
+            return Err(refuse(path, "max_group_records", &reason));
         }
         if let Some(snapshots) = &mut config.snapshots {
             snapshots.folder = base.join(&snapshots.folder);
@@ -107,6 +119,11 @@ impl VaultConfig {
             return Err(refuse(path, "raft", reason));
         }
         Ok(config)
+    }
+
+    /// How many records make a group full.
+    pub(crate) fn group_records_limit(&self) -> u64 {
+        self.max_group_records.unwrap_or(MAX_GROUP_RECORDS)
     }
 }
 

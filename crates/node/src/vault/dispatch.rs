@@ -9,7 +9,7 @@ use bailiwick_api::Refusal;
 use bailiwick_api::cluster::Accepted;
 use bailiwick_api::erasure::RecordErasure;
 use bailiwick_api::log::SignContinuation;
-use bailiwick_api::session::{AcknowledgeSession, OfferKeys, OpenSession, SignCertificate};
+use bailiwick_api::session::{AcknowledgeSession, OfferKeys, SignCertificate};
 use bailiwick_shard::CommandBody;
 use bailiwick_transport::{Handler, Operation, StreamReceiver, StreamSender};
 use bailiwick_types::{Identity, NodeId, PeerRole, ShardId, codec};
@@ -95,11 +95,7 @@ impl Vault {
             Operation::ReadReplicas => encoded(&self.read_replicas()),
             Operation::CompareReplicas => answer(payload, |m| self.compare_replicas(m)).await,
             Operation::MendReplica => answer(payload, |m| self.mend_replica(m)).await,
-            Operation::OpenSession => {
-                let OpenSession { shard, header } = decoded(payload)?;
-                let body = CommandBody::OpenSession { header };
-                self.accept(call, shard, body).await
-            }
+            Operation::OpenSession => answer(payload, |m| self.open_session(call, m)).await,
             Operation::AppendBlock => answer(payload, |m| self.append_block(call, m)).await,
             Operation::AppendRecords => answer(payload, |m| self.append_records(call, m)).await,
             Operation::AppendSearchable => {

@@ -261,6 +261,7 @@ impl Maker {
                 listen: seed.address.clone(),
                 health: local(self.ports.vault_health(*number)),
                 cache_mib: default_cache_mib(),
+                max_group_records: None,
                 tls: tls(seed.name.as_str()),
                 seeds: seeds.clone(),
                 raft: RaftSection::default(),

@@ -55,6 +55,9 @@ impl Scrape {
             .map(|(labels, info)| (*labels, info.records as f64));
         let help = "Records in all live key periods of the group";
         metrics.gauge("bailiwick_group_records", None, help, records)?;
+        let limit = [(Unlabelled, self.vault.config.group_records_limit() as f64)];
+        let help = "Records at which a group that this node leads takes no more";
+        metrics.gauge("bailiwick_group_records_limit", None, help, limit)?;
         encode_holdings(metrics, &homes)?;
         retention::encode(metrics, &self.vault.host, statuses)?;
         encode_keys(metrics, &homes)

@@ -1,17 +1,46 @@
-//! Sessions, under which edges seal: an edge that has opened one waits here until its members acknowledge it.
+//! Sessions, under which edges seal: an edge opens one here, and waits until its members acknowledge it.
 
 use std::time::Duration;
 
 use bailiwick_api::Refusal;
-use bailiwick_api::session::{ReadSession, SessionState};
-use bailiwick_shard::{query, view};
+use bailiwick_api::cluster::Accepted;
+use bailiwick_api::session::{OpenSession, ReadSession, SessionState};
+use bailiwick_shard::{CommandBody, query, view};
+use bailiwick_types::{RejectionCode, ShardId};
 use tokio::time::Instant;
 
 use crate::clock;
 use crate::vault::Vault;
-use crate::vault::queries::wait_deadline;
+use crate::vault::proposals::{CallContext, refuse_unless};
+use crate::vault::queries::{read_inline, wait_deadline};
 
 impl Vault {
+    pub(in crate::vault) async fn open_session(
+        &self,
+        call: &CallContext<'_>,
+        OpenSession { shard, header }: OpenSession,
+    ) -> Result<Accepted, Refusal> {
+        self.check_has_room(shard).await?;
+        let body = CommandBody::OpenSession { header };
+        self.propose(call, shard, body).await.map(|_| Accepted)
+    }
+
+    /// A full group refuses sessions, not blocks: edges of any version then tell backends to retry later, and an acknowledged
+    /// block can still be resent.
+    async fn check_has_room(&self, shard: ShardId) -> Result<(), Refusal> {
+        let view = self.leader_view(shard).await?;
+        let limit = self.config.group_records_limit();
+        // That the jurisdiction is frozen or retired is the better answer, which the proposal gives.
+        let is_full = read_inline(|| query::shard_info(&view))?
+            .is_some_and(|info| info.records >= limit && info.frozen.is_none())
+            && !self.retired.load().contains(&shard.jurisdiction);
+        refuse_unless(!is_full, RejectionCode::GroupFull, || {
+            format!(
+                "group {shard} is full (max_group_records is {limit}); it takes new records once old ones are deleted"
+            )
+        })
+    }
+
     pub(in crate::vault) async fn read_session(
         &self,
         message: ReadSession,
