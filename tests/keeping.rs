@@ -21,6 +21,8 @@ use serde_json::{Value, json};
 
 #[path = "keeping/desk.rs"]
 mod desk;
+#[path = "keeping/missed_hold.rs"]
+mod missed_hold;
 
 /// Groups of the partitioned jurisdiction.
 const PARTITIONS: u16 = 3;
