@@ -1,6 +1,6 @@
 //! Nothing is left but a snapshot that is older than what was cosigned, by the words of docs/backup.md: it is
 //! refused; with a new origin the jurisdiction stays closed until people of both committees have agreed; then
-//! its records open again, for new requests.
+//! its records open again, for new requests. This is also the way back for a log whose time has jumped ahead by months.
 
 use std::path::Path;
 use std::time::Duration;
@@ -8,13 +8,14 @@ use std::time::Duration;
 use anyhow::{Context, ensure};
 use bailiwick_cli::dev::layout::{AUDITOR, EDGE, OPERATOR};
 use bailiwick_tests::joiner::{operated, refused};
-use bailiwick_tests::{PATIENCE, Running, cluster, eventually, failed};
+use bailiwick_tests::{PATIENCE, Running, eventually, failed};
 
 use crate::binary;
 use crate::desk::{
     Desk, RETURN, at_rest, block, config, cosigned, destroy, disclose, files_of, labels,
     new_note_keys, put, renumber, restore_all,
 };
+use crate::wrong_clocks::{cluster_with_two_wrong_clocks, jump_for_months};
 
 /// Long enough for a log that one committee has agreed to to begin, if it did.
 const LONE_COMMITTEE: Duration = Duration::from_secs(3);
@@ -68,7 +69,8 @@ fn alarmed(running: &Running, approver: &str) -> anyhow::Result<bool> {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_log_goes_on_under_a_new_origin_once_both_committees_agree() -> anyhow::Result<()> {
     let _turn = crate::turn().await;
-    let mut running = cluster(binary(), &[]).await?;
+    let folder = tempfile::tempdir()?;
+    let (mut running, clock) = cluster_with_two_wrong_clocks(folder.path()).await?;
     let mut desk = Desk::new(&running)?;
     let saved = desk.folder.join("saved");
     put(&running, "early", 40).await?;
@@ -77,6 +79,7 @@ async fn a_log_goes_on_under_a_new_origin_once_both_committees_agree() -> anyhow
     put(&running, "late", 30).await?;
     ensure!(disclose(&running, "early", "case-1").await?.len() == 40);
     let open = running.request("early", "case-2").await?.id;
+    jump_for_months(&running, &clock).await?;
     let leaves = at_rest(&running).await?;
     let approver = running.root().join("legal-1/legal-1.toml");
     desk.set("APPROVER", approver.display());
