@@ -27,6 +27,7 @@ use crate::network::wire::{APPEND_ENTRIES, Target};
 use crate::options::{HostOptions, RaftTimings};
 use crate::raft::{Raft, Vote, index_of};
 use crate::storage::group_machine::{GroupMachine, MachineOptions, blocking};
+use crate::storage::laggards::{Laggards, OwnProgress};
 use crate::storage::log_store::LogStore;
 use crate::storage::retention::Retention;
 
@@ -51,6 +52,7 @@ pub(crate) struct HostedGroup {
     leadership: watch::Receiver<Option<NodeId>>,
     retention: Mutex<Retention>,
     keep_entries: u64,
+    pub(crate) laggards: Laggards,
     pub(crate) activity: Activity,
     pub(crate) comparison: Comparison,
     /// To whom this node sends its content because theirs differs.
@@ -164,7 +166,7 @@ impl HostedGroup {
         let raft = Raft::new(member.0, config, network, log, machine.clone())
             .await
             .map_err(|error| HostError::Stopped(spec.id, error.to_string()))?;
-        let (leadership, watcher) = watch_leadership(&raft, member);
+        let (leadership, watcher) = watch_leadership(&raft, spec.id, member);
         let further_copies = FurtherCopies::watch(&raft, options.timings.copies_patience);
         let group = Self {
             id: spec.id,
@@ -179,6 +181,7 @@ impl HostedGroup {
             leadership,
             retention: Mutex::new(Retention::new(options.timings.keep_bytes)),
             keep_entries: options.timings.keep_entries,
+            laggards: Laggards::new(options.timings.compare_period),
             activity: Activity::new(),
             comparison: Comparison::default(),
             rebuilding: Mutex::default(),
@@ -285,6 +288,19 @@ impl HostedGroup {
         }
     }
 
+    /// Notes which of the members that have just answered a comparison are far behind.
+    pub(crate) fn note_laggards(&self, answered: &[NodeId]) {
+        let purged = index_of(self.raft.metrics().borrow_watched().purged);
+        let applied = self.machine.applied_index();
+        let own = OwnProgress {
+            recent: applied.saturating_sub(self.keep_entries).max(purged),
+            applied_bytes: self.machine.applied_bytes(),
+            store_bytes: self.machine.store_bytes(),
+        };
+        let progress = |node: &NodeId| (*node, self.comparison.last(*node));
+        self.laggards.note(answered.iter().map(progress), own);
+    }
+
     /// Up to which entry the log may go now. `purge` is how far it is too large.
     fn unneeded_log(&self, purge: Option<u64>) -> Option<u64> {
         let metrics = self.raft.metrics().borrow_watched().clone();
@@ -298,13 +314,14 @@ impl HostedGroup {
             replication.get(&member).copied().map(index_of)
         };
         let applied = self.machine.applied_bytes();
-        let needed = self
-            .machine
-            .snapshot_receivers()
-            .needed_behind(applied, recent, matched);
+        let receivers = self.machine.snapshot_receivers();
+        let needed = [
+            receivers.needed_behind(applied, recent, matched),
+            self.laggards.needed_behind(applied),
+        ];
         let surplus = covered.saturating_sub(self.keep_entries);
         let upto = purge.max((surplus > purged).then_some(surplus))?;
-        let Some(needed) = needed else {
+        let Some(needed) = needed.into_iter().flatten().min() else {
             return Some(upto);
         };
         if let Some(purge) = purge.filter(|purge| *purge > needed) {
@@ -356,6 +373,7 @@ impl HostedGroup {
 /// Tells of every change of the leader; the task ends with the group.
 fn watch_leadership(
     raft: &Raft,
+    group: GroupId,
     own: MemberId,
 ) -> (watch::Receiver<Option<NodeId>>, JoinHandle<()>) {
     // Whoever this node was before leads nothing.
@@ -369,7 +387,11 @@ fn watch_leadership(
     let task = tokio::spawn(async move {
         while metrics.changed().await.is_ok() {
             let leader = node(metrics.borrow_watched().current_leader);
-            sender.send_if_modified(|known| std::mem::replace(known, leader) != leader);
+            let is_new =
+                sender.send_if_modified(|known| std::mem::replace(known, leader) != leader);
+            if is_new && leader == Some(own.node()) {
+                tracing::info!(%group, "this node now leads the group");
+            }
         }
     });
     (receiver, task)

@@ -102,7 +102,9 @@ impl Host {
         }
         for group in groups {
             let said = said.remove(&group.id).unwrap_or_default();
-            if said.is_empty() {
+            let answered: Vec<NodeId> = said.keys().copied().collect();
+            if answered.is_empty() {
+                group.note_laggards(&answered);
                 continue;
             }
             let concluded = async {
@@ -112,6 +114,7 @@ impl Host {
             if let Err(error) = concluded.await {
                 tracing::error!(group = %group.id, %error, "comparing the replicas failed");
             }
+            group.note_laggards(&answered);
             self.compare_contents_if_due(&group).await;
         }
     }

@@ -24,7 +24,8 @@ use crate::host::Host;
 use crate::hosted_group::HostedGroup;
 use crate::membership::administer::{member, seats};
 use crate::membership::member_id::MemberId;
-use crate::network::client::{Network, install_patience, send_snapshot};
+use crate::network::client::Network;
+use crate::network::snapshot_sender::{install_patience, send_snapshot};
 use crate::network::wire::{refusal, refuse};
 
 /// The leader's snapshot is waited for at least so long.

@@ -3,17 +3,14 @@
 //! Appends are pipelined over a stream that is opened when there is something to send and given back
 //! when it has been idle: a node of hundreds of groups keeps streams only for those at work, and a
 //! group that finds none free sends its appends one by one as calls. Heartbeats and votes are calls.
-//! Snapshots go over a connection of their own.
+//! Snapshots are sent by `snapshot_sender`.
 
-use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 
-use bailiwick_storage::SnapshotReader;
 use bailiwick_transport::{
     CallError, Operation, Purpose, StreamError, StreamReceiver, StreamSender,
 };
-use bytes::Bytes;
 use futures::{Stream, StreamExt};
 use openraft::base::{BoxFuture, BoxStream};
 use openraft::errors::{NetworkError, RPCError, ReplicationClosed, StreamingError, Unreachable};
@@ -28,17 +25,15 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use tokio::sync::mpsc;
 use tokio::task::JoinHandle;
-use tokio::time::Instant;
 
-use crate::consistency::replica_checks::write_content;
 use crate::membership::member_id::{KnownMembers, MemberId};
 use crate::network::links::{LinkError, Links};
+use crate::network::snapshot_sender::send_snapshot;
 use crate::network::wire::{
-    Addressee, AppendAnswer, SnapshotHead, Target, Transfer, address, encode_append, refusal,
+    Addressee, AppendAnswer, Target, Transfer, address, encode_append, refusal,
 };
-use crate::raft::{Types, Vote, decode, encode, index_of};
-use crate::storage::group_machine::{GroupMachine, SnapshotData, blocking};
-use crate::storage::snapshot_receivers::SnapshotTransfer;
+use crate::raft::{Types, Vote, decode, encode};
+use crate::storage::group_machine::{GroupMachine, SnapshotData};
 
 /// Appends of one group to one node under way at once: what openraft's own receiver queues.
 const APPENDS_UNDER_WAY: usize = 64;
@@ -46,26 +41,17 @@ const APPENDS_UNDER_WAY: usize = 64;
 const STREAM_IDLE: Duration = Duration::from_secs(2);
 /// No answer to an append for this long means that the stream is dead. Longer than a slow disk's
 /// sync; a dead peer is noticed earlier by its heartbeats.
-const APPEND_STALL: Duration = Duration::from_secs(5);
-/// Bytes of one message of a snapshot's stream.
-const SNAPSHOT_CHUNK: usize = 512 << 10;
-/// A receiver of a snapshot may take this long to load it once it has all of it, and a second more for each
-/// [`INSTALLED_A_SECOND`] bytes: the slowest disk that is worth waiting for.
-const SNAPSHOT_INSTALL: Duration = Duration::from_secs(10 * 60);
-const INSTALLED_A_SECOND: u64 = 1 << 20;
-/// A chunk of a snapshot that finds no room for this long means that the receiver is stuck. It may be as long until it
-/// takes the first one.
-const SNAPSHOT_STALL: Duration = Duration::from_secs(30);
+pub(super) const APPEND_STALL: Duration = Duration::from_secs(5);
 
 /// Makes the networks of one group.
 #[derive(Clone)]
 pub(crate) struct Network {
-    links: Arc<Links>,
-    target: Target,
+    pub(super) links: Arc<Links>,
+    pub(super) target: Target,
     known_members: Arc<KnownMembers>,
-    machine: GroupMachine,
+    pub(super) machine: GroupMachine,
     /// Shortest patience for votes and transfers; openraft's own is its heartbeat's.
-    patience: Duration,
+    pub(super) patience: Duration,
 }
 
 impl Network {
@@ -84,24 +70,27 @@ impl Network {
             patience,
         }
     }
+
+    pub(super) fn peer(&self, to: MemberId) -> Peer {
+        Peer {
+            to,
+            network: self.clone(),
+            single: false,
+        }
+    }
 }
 
 impl RaftNetworkFactory<Types> for Network {
     type Network = Peer;
 
     async fn new_client(&mut self, target: u64, _node: &EmptyNode) -> Peer {
-        Peer {
-            to: MemberId(target),
-            network: self.clone(),
-            single: false,
-        }
+        self.peer(MemberId(target))
     }
 
     async fn new_heartbeat_client(&mut self, target: u64, _node: &EmptyNode) -> Peer {
         Peer {
-            to: MemberId(target),
-            network: self.clone(),
             single: true,
+            ..self.peer(MemberId(target))
         }
     }
 }
@@ -158,7 +147,7 @@ impl Peer {
     }
 
     /// One append as a call: for heartbeats, and when no stream is free.
-    async fn append_once(
+    pub(super) async fn append_once(
         &self,
         request: &AppendEntriesRequest<Types>,
         deadline: Duration,
@@ -447,7 +436,7 @@ async fn join_halves(
     }
 }
 
-async fn finish(mut sender: StreamSender) {
+pub(super) async fn finish(mut sender: StreamSender) {
     // The stream ends either way; a broken one is noticed by its receiving side.
     let _ = sender.finish().await;
 }
@@ -459,149 +448,4 @@ async fn forward(answer: AppendAnswer, answers: &Answers) -> Option<StreamEnd> {
         return Some(StreamEnd::Closed);
     }
     last.then_some(StreamEnd::SessionOver)
-}
-
-/// Writes the snapshot to a file, sends it in chunks and waits until it is installed.
-pub(crate) async fn send_snapshot(
-    network: &Network,
-    to: MemberId,
-    vote: Vote,
-    snapshot: openraft::alias::SnapshotOf<Types, SnapshotData>,
-) -> Result<SnapshotResponse<Types>, LinkError> {
-    let machine = network.machine.clone();
-    if !machine.serves() {
-        return Err(LinkError::Differs);
-    }
-    // openraft tries again and again, and to write a large group's snapshot takes minutes: not for a member that is down.
-    let reached = network.links.reach(to.node());
-    drop(
-        tokio::time::timeout(4 * network.patience, reached)
-            .await
-            .map_err(|_| LinkError::Timeout)??,
-    );
-    let meta = snapshot.meta.clone();
-    let last = index_of(meta.last_log_id);
-    let transfer = SnapshotTransfer::begin(&machine, to, last);
-    let data = snapshot.snapshot;
-    let path = machine.path(&format!("to-{}.snapshot", to.node()));
-    let file = TemporaryFile {
-        machine: machine.clone(),
-        path: path.clone(),
-    };
-    let reader = blocking(move || {
-        let disk = machine.disk().as_ref();
-        let path = match data {
-            SnapshotData::File(path) => path,
-            SnapshotData::View(view) => {
-                planted!(ShortSnapshot => {
-                    let short = crate::simulation::planted::Short(&view);
-                    bailiwick_storage::write_snapshot(disk, &path, &encode(&meta)?, &short).map_err(io::Error::other)?;
-                    return SnapshotReader::open(disk, &path).map_err(io::Error::other);
-                });
-                write_content(disk, &path, &encode(&meta)?, &view)?;
-                path
-            }
-        };
-        SnapshotReader::open(disk, &path).map_err(io::Error::other)
-    })
-    .await
-    .map_err(LinkError::Malformed)?;
-    let head = SnapshotHead {
-        vote,
-        meta: snapshot.meta,
-        length: reader.length(),
-    };
-    let header = address(Addressee::new(network.target, to), head).map_err(LinkError::Malformed)?;
-    let (sender, mut receiver) = open_transfer(network, to, header).await?;
-    let patience = install_patience(reader.length());
-    send_file(reader, sender).await?;
-    let answer = tokio::time::timeout(patience, receiver.recv())
-        .await
-        .map_err(|_| LinkError::Timeout)??
-        .ok_or(LinkError::Stream(StreamError::Reset))?;
-    drop(file);
-    let response = decode(&answer).map_err(LinkError::Malformed)?;
-    transfer.loaded();
-    Ok(response)
-}
-
-/// Opens the stream of a snapshot. A large one was written for minutes: a member that is busy just now is asked again, before
-/// that begins anew.
-async fn open_transfer(
-    network: &Network,
-    to: MemberId,
-    header: Bytes,
-) -> Result<(StreamSender, StreamReceiver), LinkError> {
-    let until = Instant::now() + SNAPSHOT_STALL;
-    loop {
-        let opened = network.links.open(
-            to.node(),
-            Operation::RaftSnapshot,
-            header.clone(),
-            Purpose::Bulk,
-            4 * network.patience,
-        );
-        match opened.await {
-            Err(error @ (LinkError::Connect(_) | LinkError::Timeout))
-                if !error.refused() && Instant::now() < until =>
-            {
-                tokio::time::sleep(network.patience).await;
-            }
-            opened => return opened,
-        }
-    }
-}
-
-/// How long a receiver may take to load a snapshot of so many bytes.
-pub(crate) fn install_patience(bytes: u64) -> Duration {
-    SNAPSHOT_INSTALL + Duration::from_secs(bytes / INSTALLED_A_SECOND)
-}
-
-async fn send_file(mut reader: SnapshotReader, mut sender: StreamSender) -> Result<(), LinkError> {
-    let mut offset = 0;
-    loop {
-        let (returned, chunk) = blocking(move || {
-            let chunk = reader
-                .read_raw(offset, SNAPSHOT_CHUNK)
-                .map_err(io::Error::other)?;
-            Ok((reader, chunk))
-        })
-        .await
-        .map_err(LinkError::Malformed)?;
-        reader = returned;
-        if chunk.is_empty() {
-            finish(sender).await;
-            return Ok(());
-        }
-        offset += chunk.len() as u64;
-        tokio::time::timeout(SNAPSHOT_STALL, sender.send(Bytes::from(chunk)))
-            .await
-            .map_err(|_| LinkError::Timeout)??;
-    }
-}
-
-/// A file to be removed when it is of no more use.
-struct TemporaryFile {
-    machine: GroupMachine,
-    path: String,
-}
-
-impl Drop for TemporaryFile {
-    fn drop(&mut self) {
-        // Left behind, it is overwritten by the next one and removed at the next start.
-        let _ = self.machine.disk().remove(&self.path);
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    /// A disk takes hours for hundreds of gigabytes, and a leader that gives up before begins anew for ever.
-    #[test]
-    fn a_larger_snapshot_may_take_longer_to_load() {
-        assert_eq!(install_patience(0), SNAPSHOT_INSTALL);
-        let day = Duration::from_secs(24 * 60 * 60);
-        assert!(install_patience(300 << 30) > 3 * day);
-    }
 }

@@ -3,4 +3,5 @@
 pub(crate) mod client;
 pub(crate) mod links;
 pub(crate) mod server;
+pub(crate) mod snapshot_sender;
 pub(crate) mod wire;

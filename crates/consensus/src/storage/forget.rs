@@ -16,6 +16,7 @@ use crate::hosted_group::HostedGroup;
 use crate::raft::Types;
 use crate::storage::group_machine::blocking;
 use crate::storage::log_store::written;
+use crate::storage::snapshot_receivers::loading_time;
 
 /// How long a snapshot and a purge may take each.
 const STEP_DEADLINE: Duration = Duration::from_secs(60);
@@ -68,8 +69,14 @@ impl Host {
             |member: &NodeId| *member != self.node() && group.comparison.last(*member) < upto;
         // Who is being sent a snapshot has more: without the log behind it another one would follow, and so on.
         let receivers = group.machine.snapshot_receivers();
+        // Replicas that do not send it wait too, since any of them may lead by the time that it is loaded.
+        let loaded_by = deadline + loading_time(group.machine.store_bytes());
+        let awaits_laggard = || {
+            let applied = group.machine.applied_bytes();
+            Instant::now() < loaded_by && group.laggards.needed_behind(applied).is_some()
+        };
         while group.voters_and_members().1.iter().any(is_behind)
-            && (Instant::now() < deadline || receivers.are_awaited(patience))
+            && (Instant::now() < deadline || receivers.are_awaited(patience) || awaits_laggard())
             && !self.is_closed()
         {
             sleep(CHECK_PERIOD).await;

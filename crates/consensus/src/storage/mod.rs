@@ -3,6 +3,7 @@
 
 pub(crate) mod forget;
 pub(crate) mod group_machine;
+pub(crate) mod laggards;
 pub(crate) mod log_store;
 pub mod offline;
 pub(crate) mod retention;

@@ -14,6 +14,14 @@ use crate::locks::lock;
 use crate::membership::member_id::MemberId;
 use crate::storage::group_machine::GroupMachine;
 
+/// Bytes of a snapshot that the slowest disk worth waiting for loads in a second.
+const LOADED_A_SECOND: u64 = 1 << 20;
+
+/// How long the slowest member may take to load a snapshot of this size.
+pub(crate) fn loading_time(bytes: u64) -> Duration {
+    Duration::from_secs(bytes / LOADED_A_SECOND)
+}
+
 /// A member that a snapshot is for.
 #[derive(Clone, Copy)]
 struct Receiver {
