@@ -74,9 +74,12 @@ impl VaultConfig {
             let reason = "this node's entry has another name or region than this configuration";
             return Err(refuse(path, "seeds", reason));
         }
-        if !(1..=MAX_GROUP_RECORDS).contains(&config.group_records_limit()) {
+        if config.max_group_records == Some(0) {
+            return Err(refuse(path, "max_group_records", "must be at least 1"));
+        }
+        if config.group_records_limit() > MAX_GROUP_RECORDS {
             let reason = format!(
-                "must be 1 to {MAX_GROUP_RECORDS}: a larger group could not replace a lost replica"
+                "must be at most {MAX_GROUP_RECORDS}: a larger group could not replace a lost replica"
             );
             return Err(refuse(path, "max_group_records", &reason));
         }

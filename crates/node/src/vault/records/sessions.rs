@@ -36,7 +36,7 @@ impl Vault {
             && !self.retired.load().contains(&shard.jurisdiction);
         refuse_unless(!is_full, RejectionCode::GroupFull, || {
             format!(
-                "group {shard} is full (max_group_records is {limit}); it takes new records once old ones are deleted"
+                "group {shard} is full (max_group_records is {limit}); it takes new records once old ones are deleted or the limit is raised"
             )
         })
     }
