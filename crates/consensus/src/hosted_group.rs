@@ -288,17 +288,27 @@ impl HostedGroup {
         }
     }
 
-    /// Notes which of the members that have just answered a comparison are far behind.
+    /// Notes which members are far behind, after a comparison that these nodes have answered.
     pub(crate) fn note_laggards(&self, answered: &[NodeId]) {
         let purged = index_of(self.raft.metrics().borrow_watched().purged);
         let applied = self.machine.applied_index();
         let own = OwnProgress {
+            applied,
             recent: applied.saturating_sub(self.keep_entries).max(purged),
             applied_bytes: self.machine.applied_bytes(),
             store_bytes: self.machine.store_bytes(),
         };
-        let progress = |node: &NodeId| (*node, self.comparison.last(*node));
-        self.laggards.note(answered.iter().map(progress), own);
+        let (_, members) = self.voters_and_members();
+        let progress = members
+            .into_iter()
+            .filter(|node| *node != self.member.node())
+            .map(|node| {
+                (
+                    node,
+                    answered.contains(&node).then(|| self.comparison.last(node)),
+                )
+            });
+        self.laggards.note(progress, own);
     }
 
     /// Up to which entry the log may go now. `purge` is how far it is too large.

@@ -325,6 +325,13 @@ impl Host {
         let group = self.addressed_to(from, to)?;
         check_sender(from, &head.vote)?;
         check_snapshot_length(head.length)?;
+        // Its file would take the name of the one being loaded, and be removed in that one's place.
+        if group.machine.is_loading() {
+            return Err(refuse(
+                refusal::SNAPSHOT,
+                "another snapshot is still being loaded",
+            ));
+        }
         let path = group.machine.path(&format!("from-{from}.snapshot"));
         receive_file(&group, &path, head.length, receiver)
             .await

@@ -30,6 +30,8 @@ const SNAPSHOT_INSTALL: Duration = Duration::from_secs(10 * 60);
 /// A chunk of a snapshot that finds no room for this long means that the receiver is stuck. It may be as long until it
 /// takes the first one.
 const SNAPSHOT_STALL: Duration = Duration::from_secs(30);
+/// A receiver that cannot be reached for this long while it loads is given up.
+const UNREACHABLE: Duration = Duration::from_secs(10 * 60);
 
 type Snapshot = openraft::alias::SnapshotOf<Types, SnapshotData>;
 
@@ -104,6 +106,7 @@ async fn ask_until_loaded(
         entries: Vec::new(),
         leader_commit: None,
     };
+    let mut reached = Instant::now();
     loop {
         match peer.append_once(&question, APPEND_STALL).await {
             Ok(AppendAnswer::Matched(_)) => return Ok(SnapshotResponse::new(vote)),
@@ -112,8 +115,14 @@ async fn ask_until_loaded(
             Err(error @ LinkError::Call(CallError::Refused { .. })) => return Err(error),
             // Its process has ended, and the loading with it.
             Err(error) if error.refused() => return Err(error),
-            Err(_) => sleep(network.patience).await,
+            Err(error @ (LinkError::Connect(_) | LinkError::UnknownNode(_))) => {
+                if reached.elapsed() > UNREACHABLE {
+                    return Err(error);
+                }
+            }
+            Err(_) => reached = Instant::now(),
         }
+        sleep(network.patience).await;
     }
 }
 

@@ -140,6 +140,8 @@ struct Inner {
     checkpointing: Mutex<Instant>,
     /// Whether openraft may ask for a snapshot: one was built or installed.
     snapshotted: AtomicBool,
+    /// Whether a snapshot is being loaded.
+    loading: AtomicBool,
     recorders: Recorders,
     checks: Checks,
     receivers: SnapshotReceivers,
@@ -180,6 +182,7 @@ impl GroupMachine {
             bytes: AtomicU64::new(0),
             checkpointing: Mutex::new(Instant::now()),
             snapshotted: AtomicBool::new(false),
+            loading: AtomicBool::new(false),
             recorders: Recorders::default(),
             checks,
             receivers: SnapshotReceivers::default(),
@@ -198,6 +201,11 @@ impl GroupMachine {
     /// Whether the store has anything of the group.
     pub(crate) fn has_applied(&self) -> bool {
         self.applied().last.is_some()
+    }
+
+    /// Whether a snapshot is being loaded.
+    pub(crate) fn is_loading(&self) -> bool {
+        self.0.loading.load(Ordering::Acquire)
     }
 
     pub(crate) fn watch_applied(&self) -> watch::Receiver<u64> {
@@ -595,7 +603,10 @@ impl RaftStateMachine<Types> for GroupMachine {
         snapshot: SnapshotData,
     ) -> io::Result<()> {
         let (machine, meta) = (self.clone(), meta.clone());
-        blocking(move || machine.install(&meta, snapshot)).await
+        self.0.loading.store(true, Ordering::Release);
+        let installed = blocking(move || machine.install(&meta, snapshot)).await;
+        self.0.loading.store(false, Ordering::Release);
+        installed
     }
 
     async fn get_current_snapshot(

@@ -15,13 +15,15 @@ use tokio::time::Instant;
 
 use crate::locks::lock;
 
-/// A member counts as down when it has missed this many comparisons.
-const MISSED_COMPARISONS: u32 = 12;
+/// A member counts as down when it has been silent for this many periods of comparison.
+const SILENT_PERIODS: u32 = 12;
 
 /// How far this node's own replica has come.
 #[derive(Clone, Copy)]
 pub(crate) struct OwnProgress {
-    /// A member that has applied this entry has caught up.
+    /// The last applied entry.
+    pub(crate) applied: u64,
+    /// A member that has not applied this entry is far behind.
     pub(crate) recent: u64,
     /// Bytes of all applied entries.
     pub(crate) applied_bytes: u64,
@@ -32,6 +34,9 @@ pub(crate) struct OwnProgress {
 struct Laggard {
     /// The last entry that it has applied.
     applied: u64,
+    /// It has caught up once it has this entry, the last one here when it was heard. A purge by size or after a deletion
+    /// may leave much less than the usual number of entries.
+    goal: u64,
     heard: Instant,
     /// Its log is given up once this node has applied this many bytes.
     kept_until: u64,
@@ -48,27 +53,40 @@ pub(crate) struct Laggards {
 impl Laggards {
     pub(crate) fn new(compare_period: Duration) -> Self {
         Self {
-            silence: compare_period * MISSED_COMPARISONS,
+            silence: compare_period * SILENT_PERIODS,
             known: Mutex::new(None),
         }
     }
 
-    /// Notes the result of a comparison: the members that answered, each with the last entry that it has applied.
-    pub(crate) fn note(&self, answers: impl IntoIterator<Item = (NodeId, u64)>, own: OwnProgress) {
+    /// Notes the result of a comparison: each other member with the last entry that it has applied, if it answered.
+    pub(crate) fn note(
+        &self,
+        members: impl IntoIterator<Item = (NodeId, Option<u64>)>,
+        own: OwnProgress,
+    ) {
         let mut known = lock(&self.known);
+        // A member that misses the first comparison may be a laggard that is merely slow to answer.
+        let assumed = known.is_none().then_some(0);
         let laggards = known.get_or_insert_default();
-        for (node, applied) in answers {
-            let earlier = laggards.remove(&node);
-            if applied >= own.recent {
+        let limit = own.applied_bytes.saturating_add(own.store_bytes);
+        for (node, applied) in members {
+            let Some(applied) = applied.or(assumed) else {
                 continue;
-            }
-            let limit = own.applied_bytes.saturating_add(own.store_bytes);
-            let laggard = Laggard {
-                applied,
-                heard: Instant::now(),
-                kept_until: earlier.map_or(limit, |earlier| earlier.kept_until),
             };
-            laggards.insert(node, laggard);
+            let (goal, kept_until) = laggards
+                .remove(&node)
+                .map_or((own.recent, limit), |earlier| {
+                    (earlier.goal, earlier.kept_until)
+                });
+            if applied < goal {
+                let laggard = Laggard {
+                    applied,
+                    goal: own.applied,
+                    heard: Instant::now(),
+                    kept_until,
+                };
+                laggards.insert(node, laggard);
+            }
         }
     }
 
@@ -91,50 +109,67 @@ mod tests {
 
     const PERIOD: Duration = Duration::from_secs(5);
 
-    /// A replica with a store of 5,000 bytes, whose last entries begin at 900.
+    /// A replica with a store of 5,000 bytes that has applied 1,000 entries, and usually keeps 100 of them.
     fn own(applied_bytes: u64) -> OwnProgress {
         OwnProgress {
+            applied: 1000,
             recent: 900,
             applied_bytes,
             store_bytes: 5000,
         }
     }
 
-    #[test]
-    fn nothing_is_purged_before_the_others_were_asked() {
+    /// Up to where the log may be purged after these answers of one member, one in each comparison.
+    fn needed_after(answers: &[Option<u64>]) -> Option<u64> {
         let laggards = Laggards::new(PERIOD);
-        assert_eq!(laggards.needed_behind(0), Some(0));
-        laggards.note([], own(0));
-        assert_eq!(laggards.needed_behind(0), None);
+        for answer in answers {
+            laggards.note([(NodeId(4), *answer)], own(0));
+        }
+        laggards.needed_behind(0)
     }
 
     #[test]
-    fn the_log_is_purged_as_the_slowest_member_catches_up() {
+    fn nothing_is_purged_before_the_others_have_answered() {
+        assert_eq!(needed_after(&[]), Some(0));
+        assert_eq!(needed_after(&[None, None]), Some(0));
+        assert_eq!(needed_after(&[None, Some(1000)]), None);
+    }
+
+    #[test]
+    fn a_member_that_is_a_little_behind_or_goes_down_is_no_laggard() {
+        assert_eq!(needed_after(&[Some(900), Some(950), None]), None);
+    }
+
+    #[test]
+    fn the_log_is_kept_until_a_laggard_has_all_of_it() {
+        assert_eq!(needed_after(&[Some(899), None]), Some(899));
+        assert_eq!(needed_after(&[Some(0), Some(999)]), Some(999));
+        assert_eq!(needed_after(&[Some(0), Some(1000)]), None);
+    }
+
+    #[test]
+    fn the_slowest_member_decides() {
         let laggards = Laggards::new(PERIOD);
-        laggards.note([(NodeId(2), 700), (NodeId(4), 0)], own(0));
-        assert_eq!(laggards.needed_behind(0), Some(0));
-        laggards.note([(NodeId(4), 899)], own(0));
-        assert_eq!(laggards.needed_behind(0), Some(700));
-        laggards.note([(NodeId(2), 900), (NodeId(4), 950)], own(0));
-        assert_eq!(laggards.needed_behind(0), None);
+        laggards.note([(NodeId(2), Some(700)), (NodeId(4), Some(30))], own(0));
+        assert_eq!(laggards.needed_behind(0), Some(30));
     }
 
     #[test]
     fn no_more_log_is_kept_than_the_store_has_bytes() {
         let laggards = Laggards::new(PERIOD);
-        laggards.note([(NodeId(4), 0)], own(100));
-        laggards.note([(NodeId(4), 0)], own(5099));
+        laggards.note([(NodeId(4), Some(0))], own(100));
+        laggards.note([(NodeId(4), Some(0))], own(5099));
         assert_eq!(laggards.needed_behind(5099), Some(0));
         assert_eq!(laggards.needed_behind(5100), None);
     }
 
-    #[tokio::test(start_paused = true)]
-    async fn no_log_is_kept_for_a_member_that_is_down() {
-        let laggards = Laggards::new(PERIOD);
-        laggards.note([(NodeId(4), 0)], own(0));
-        tokio::time::advance(Duration::from_secs(59)).await;
-        assert_eq!(laggards.needed_behind(0), Some(0));
-        tokio::time::advance(Duration::from_secs(1)).await;
+    #[test]
+    fn no_log_is_kept_for_a_laggard_that_is_down() {
+        let period = Duration::from_millis(1);
+        let laggards = Laggards::new(period);
+        laggards.note([(NodeId(4), Some(0))], own(0));
+        std::thread::sleep(period * SILENT_PERIODS);
+        laggards.note([(NodeId(4), None)], own(0));
         assert_eq!(laggards.needed_behind(0), None);
     }
 }

@@ -2,6 +2,8 @@
 //! blocked and clocks that can be shifted.
 #![allow(clippy::unwrap_used, dead_code, unreachable_pub)] // A test that cannot go on has failed; not all use all.
 
+pub mod slow_loader;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
@@ -24,7 +26,10 @@ use bytes::Bytes;
 use futures::future::BoxFuture;
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::watch;
+use tokio::task::AbortHandle;
 use tokio::time::Instant;
+
+use self::slow_loader::SlowLoader;
 
 pub const GROUP: GroupId = GroupId(1);
 pub const ROWS: Table = Table::new(1);
@@ -77,6 +82,7 @@ pub struct Link {
     pub room: AtomicU64,
     blocked: watch::Sender<bool>,
     to: Mutex<Option<SocketAddr>>,
+    pumps: Mutex<Vec<AbortHandle>>,
 }
 
 impl Link {
@@ -88,6 +94,7 @@ impl Link {
             room: AtomicU64::new(u64::MAX),
             blocked: watch::Sender::new(false),
             to: Mutex::new(None),
+            pumps: Mutex::default(),
         });
         tokio::spawn(link.clone().accept(listener));
         link
@@ -103,8 +110,17 @@ impl Link {
             self.connections.fetch_add(1, Ordering::SeqCst);
             let (from_read, from_write) = from.into_split();
             let (to_read, to_write) = to.into_split();
-            tokio::spawn(self.clone().pump(from_read, to_write, true));
-            tokio::spawn(self.clone().pump(to_read, from_write, false));
+            let forward = tokio::spawn(self.clone().pump(from_read, to_write, true));
+            let back = tokio::spawn(self.clone().pump(to_read, from_write, false));
+            let mut pumps = self.pumps.lock().unwrap();
+            pumps.extend([forward.abort_handle(), back.abort_handle()]);
+        }
+    }
+
+    /// Breaks all its connections; new ones can be made.
+    pub fn cut(&self) {
+        for pump in self.pumps.lock().unwrap().drain(..) {
+            pump.abort();
         }
     }
 
@@ -202,6 +218,8 @@ pub struct Cluster {
     pub severed: BTreeMap<u64, BTreeSet<NodeId>>,
     /// Disks whose power can be cut. Without one a node has a folder.
     pub disks: BTreeMap<u64, SimulatedDisk>,
+    /// Nodes that load a snapshot only when they are told to.
+    pub slow_loaders: BTreeMap<u64, Arc<SlowLoader>>,
     /// Whether the hosts dial each other without links between.
     direct: bool,
     size: u64,
@@ -256,6 +274,7 @@ impl Cluster {
             links,
             severed: BTreeMap::new(),
             disks: BTreeMap::new(),
+            slow_loaders: BTreeMap::new(),
             direct,
             size,
         }
@@ -321,6 +340,9 @@ impl Cluster {
             options.wal.segment_bytes = 1 << 20;
             // Without power the node ends, and not the process of all.
             options.fatal = Arc::new(|_| {});
+        }
+        if let Some(loader) = self.slow_loaders.get(&id) {
+            options.disk = loader.clone();
         }
         options.machines = Arc::new(|_| Arc::new(Keeper));
         let asked = allowed.clone();
