@@ -242,3 +242,32 @@ pub struct WitnessSection {
 pub fn default_cache_mib() -> u16 {
     256
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The limit that the sample configuration has with this line, or why it is refused.
+    fn limit_with(line: &str) -> Result<u64, String> {
+        let folder = tempfile::tempdir().expect("a folder");
+        let path = folder.path().join("vault.toml");
+        let sample = include_str!("../../../../config/vault.toml");
+        std::fs::write(&path, format!("{line}\n{sample}")).expect("a file");
+        VaultConfig::load(&path)
+            .map(|config| config.group_records_limit())
+            .map_err(|error| error.to_string())
+    }
+
+    #[test]
+    fn a_group_limit_is_one_to_two_billion_records() {
+        assert_eq!(limit_with(""), Ok(2_000_000_000));
+        assert_eq!(limit_with("max_group_records = 1"), Ok(1));
+        let limit = limit_with("max_group_records = 2_000_000_000");
+        assert_eq!(limit, Ok(2_000_000_000));
+        for (limit, reason) in [(0, "at least 1"), (2_000_000_001_u64, "at most 2000000000")] {
+            let refused = limit_with(&format!("max_group_records = {limit}")).expect_err("refused");
+            assert!(refused.contains("max_group_records"), "{refused}");
+            assert!(refused.contains(reason), "{refused}");
+        }
+    }
+}
