@@ -325,19 +325,19 @@ impl HostedGroup {
         };
         let applied = self.machine.applied_bytes();
         let receivers = self.machine.snapshot_receivers();
-        let needed = [
-            receivers.needed_behind(applied, recent, matched),
-            self.laggards.needed_behind(applied),
+        let limits = [
+            receivers.purge_limit(applied, recent, matched),
+            self.laggards.purge_limit(applied),
         ];
         let surplus = covered.saturating_sub(self.keep_entries);
         let upto = purge.max((surplus > purged).then_some(surplus))?;
-        let Some(needed) = needed.into_iter().flatten().min() else {
+        let Some(limit) = limits.into_iter().flatten().min() else {
             return Some(upto);
         };
-        if let Some(purge) = purge.filter(|purge| *purge > needed) {
+        if let Some(purge) = purge.filter(|purge| *purge > limit) {
             lock(&self.retention).postpone(purge);
         }
-        (needed > purged).then_some(needed.min(upto))
+        (limit > purged).then_some(limit.min(upto))
     }
 
     /// How the group is doing, with the leader as openraft names it.

@@ -62,7 +62,7 @@ pub struct RaftTimings {
     pub snapshot_entries: u64,
     /// So many entries stay in the log behind a snapshot, for followers that lag.
     pub keep_entries: u64,
-    /// Log beyond so many bytes goes earlier, once a snapshot covers it.
+    /// Log beyond so many bytes goes earlier, once a snapshot covers it, unless a member is catching up.
     pub keep_bytes: u64,
     /// Log that a member still lacks stays for so long after a deletion: one that was away for a restart needs no snapshot.
     pub keep_for_absent: Duration,

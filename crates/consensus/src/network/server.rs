@@ -325,7 +325,7 @@ impl Host {
         let group = self.addressed_to(from, to)?;
         check_sender(from, &head.vote)?;
         check_snapshot_length(head.length)?;
-        // Its file would take the name of the one being loaded, and be removed in that one's place.
+        // A second snapshot from this sender would replace the file being loaded, and be deleted when that load ends.
         if group.machine.is_loading() {
             return Err(refuse(
                 refusal::SNAPSHOT,

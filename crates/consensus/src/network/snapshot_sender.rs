@@ -1,7 +1,7 @@
 //! Sending a snapshot to a member, over a connection of its own, and waiting until the member has loaded it.
 //!
-//! For a large group that takes hours, and a failure makes it all begin again. So a busy member is asked again, and a
-//! connection that breaks while the member loads is no failure.
+//! For a large group that takes hours, and a failure restarts it. So the sender retries a busy member, and keeps waiting if
+//! the connection breaks during the load.
 
 use std::io;
 use std::time::Duration;
@@ -21,17 +21,18 @@ use crate::network::links::LinkError;
 use crate::network::wire::{Addressee, AppendAnswer, SnapshotHead, address};
 use crate::raft::{LogId, Types, Vote, decode, encode, index_of};
 use crate::storage::group_machine::{GroupMachine, SnapshotData, blocking};
-use crate::storage::snapshot_receivers::{SnapshotTransfer, loading_time};
+use crate::storage::snapshot_receivers::SnapshotTransfer;
 
 /// Bytes of one message of a snapshot's stream.
 const SNAPSHOT_CHUNK: usize = 512 << 10;
-/// A receiver may take this long to load a snapshot once it has all of it, plus the [`loading_time`] of its size.
+/// A receiver may take this long to load a snapshot once it has all of it, plus the [`max_load_time`] of its size.
 const SNAPSHOT_INSTALL: Duration = Duration::from_secs(10 * 60);
-/// A chunk of a snapshot that finds no room for this long means that the receiver is stuck. It may be as long until it
-/// takes the first one.
+/// The slowest disk that is worth waiting for.
+const MIN_LOAD_BYTES_PER_SECOND: u64 = 1 << 20;
+/// How long opening the stream, or sending one chunk, may take.
 const SNAPSHOT_STALL: Duration = Duration::from_secs(30);
-/// A receiver that cannot be reached for this long while it loads is given up.
-const UNREACHABLE: Duration = Duration::from_secs(10 * 60);
+/// The sender gives up on a loading member that is unreachable for this long.
+const UNREACHABLE_TIMEOUT: Duration = Duration::from_secs(10 * 60);
 
 type Snapshot = openraft::alias::SnapshotOf<Types, SnapshotData>;
 
@@ -51,11 +52,11 @@ pub(crate) async fn send_snapshot(
     let (group, node) = (network.target.group, to.node());
     let last = index_of(snapshot.meta.last_log_id);
     let transfer = SnapshotTransfer::begin(&network.machine, to, last);
-    tracing::info!(%group, %node, last, "sending a snapshot");
+    tracing::info!(%group, %node, last, "writing a snapshot for a member");
     let response = write_and_send(network, to, vote, snapshot)
         .await
         .inspect_err(|error| tracing::info!(%group, %node, %error, "sending a snapshot failed"))?;
-    tracing::info!(%group, %node, last, "a snapshot was delivered");
+    tracing::info!(%group, %node, last, "the member has loaded the snapshot");
     transfer.loaded();
     Ok(response)
 }
@@ -78,11 +79,13 @@ async fn write_and_send(
     let header = address(Addressee::new(network.target, to), head).map_err(LinkError::Malformed)?;
     let (sender, mut receiver) = open_transfer(network, to, header).await?;
     send_file(reader, sender).await?;
+    let (group, node) = (network.target.group, to.node());
+    tracing::info!(%group, %node, bytes = length, "snapshot sent; waiting for the member to load it");
     let loaded = async {
         match receiver.recv().await {
             Ok(Some(answer)) => decode(&answer).map_err(LinkError::Malformed),
             Ok(None) => Err(StreamError::Reset.into()),
-            Err(StreamError::Closed) => ask_until_loaded(network, to, vote, last).await,
+            Err(StreamError::Closed) => poll_until_loaded(network, to, vote, last).await,
             Err(error) => Err(error.into()),
         }
     };
@@ -91,9 +94,9 @@ async fn write_and_send(
         .map_err(|_| LinkError::Timeout)?
 }
 
-/// Finds out whether a member has loaded the snapshot whose answer was lost with its connection. An empty append behind
-/// the snapshot's last entry tells: a member that is loading answers it afterwards, and any other reports a conflict.
-async fn ask_until_loaded(
+/// Replaces the answer that was lost with its connection, by sending an empty append after the snapshot's last entry. A member
+/// that has loaded the snapshot accepts it, one that is still loading answers when done, and one without it reports a conflict.
+async fn poll_until_loaded(
     network: &Network,
     to: MemberId,
     vote: Vote,
@@ -116,7 +119,7 @@ async fn ask_until_loaded(
             // Its process has ended, and the loading with it.
             Err(error) if error.refused() => return Err(error),
             Err(error @ (LinkError::Connect(_) | LinkError::UnknownNode(_))) => {
-                if reached.elapsed() > UNREACHABLE {
+                if reached.elapsed() > UNREACHABLE_TIMEOUT {
                     return Err(error);
                 }
             }
@@ -126,8 +129,7 @@ async fn ask_until_loaded(
     }
 }
 
-/// Opens the stream of a snapshot. A large one was written for minutes: a member that is busy just now is asked again, before
-/// that begins anew.
+/// Opens the stream of a snapshot, retrying a busy member: a failure would mean writing the file again.
 async fn open_transfer(
     network: &Network,
     to: MemberId,
@@ -153,9 +155,14 @@ async fn open_transfer(
     }
 }
 
+/// How long the slowest disk takes to load so many bytes.
+pub(crate) fn max_load_time(bytes: u64) -> Duration {
+    Duration::from_secs(bytes / MIN_LOAD_BYTES_PER_SECOND)
+}
+
 /// How long a receiver may take to load a snapshot of so many bytes.
 pub(crate) fn install_patience(bytes: u64) -> Duration {
-    SNAPSHOT_INSTALL + loading_time(bytes)
+    SNAPSHOT_INSTALL + max_load_time(bytes)
 }
 
 async fn send_file(mut reader: SnapshotReader, mut sender: StreamSender) -> Result<(), LinkError> {

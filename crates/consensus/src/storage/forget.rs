@@ -13,10 +13,10 @@ use crate::error::HostError;
 use crate::group::GroupStatus;
 use crate::host::Host;
 use crate::hosted_group::HostedGroup;
+use crate::network::snapshot_sender::max_load_time;
 use crate::raft::Types;
 use crate::storage::group_machine::blocking;
 use crate::storage::log_store::written;
-use crate::storage::snapshot_receivers::loading_time;
 
 /// How long a snapshot and a purge may take each.
 const STEP_DEADLINE: Duration = Duration::from_secs(60);
@@ -27,8 +27,8 @@ impl Host {
     /// Leaves no byte in this node's log of what the group has applied until now, nor in its store's file
     /// of what was deleted by then; false if that file is too large to be written anew, for instance for
     /// the disk's `free` bytes. A member that lacks something has [`crate::RaftTimings::keep_for_absent`] to catch
-    /// up, and gets a snapshot after that; one that is getting a snapshot has as long once it has loaded it. Copies what
-    /// is left: not to be called often.
+    /// up, and gets a snapshot after that; one that is getting a snapshot, or is catching up from far behind, has longer.
+    /// Copies what is left: not to be called often.
     ///
     /// # Errors
     /// [`HostError`] when the disk fails, the group stops, or it takes too long.
@@ -67,13 +67,13 @@ impl Host {
         let deadline = Instant::now() + patience;
         let is_behind =
             |member: &NodeId| *member != self.node() && group.comparison.last(*member) < upto;
-        // Who is being sent a snapshot has more: without the log behind it another one would follow, and so on.
+        // A member that is being sent a snapshot gets longer: without the entries after it, it would need another.
         let receivers = group.machine.snapshot_receivers();
-        // Replicas that do not send it wait too, since any of them may lead by the time that it is loaded.
-        let loaded_by = deadline + loading_time(group.machine.store_bytes());
+        // Every replica waits for a laggard, since any of them may lead by the time it has loaded its snapshot.
+        let loaded_by = deadline + max_load_time(group.machine.store_bytes());
         let awaits_laggard = || {
             let applied = group.machine.applied_bytes();
-            Instant::now() < loaded_by && group.laggards.needed_behind(applied).is_some()
+            Instant::now() < loaded_by && group.laggards.purge_limit(applied).is_some()
         };
         while group.voters_and_members().1.iter().any(is_behind)
             && (Instant::now() < deadline || receivers.are_awaited(patience) || awaits_laggard())

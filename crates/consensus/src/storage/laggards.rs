@@ -3,8 +3,8 @@
 //! Such a member is loading a snapshot, or soon will be. That takes hours for a large group, and any voter may be the leader
 //! by then. A new leader without the entries behind that snapshot would have to send another one.
 //!
-//! The log is not kept for a member that is down, and never beyond the size of the group's store: at that point another
-//! snapshot is less to send.
+//! The log is not kept for a member that is down, and never beyond the size of the group's store: at that point a new
+//! snapshot is cheaper to send.
 
 use std::collections::BTreeMap;
 use std::sync::Mutex;
@@ -34,18 +34,18 @@ pub(crate) struct OwnProgress {
 struct Laggard {
     /// The last entry that it has applied.
     applied: u64,
-    /// It has caught up once it has this entry, the last one here when it was heard. A purge by size or after a deletion
-    /// may leave much less than the usual number of entries.
-    goal: u64,
+    /// This node's last applied entry when the member last answered. The member must reach it, because a purge by size or
+    /// after a deletion may keep far fewer entries than usual.
+    caught_up_at: u64,
     heard: Instant,
     /// Its log is given up once this node has applied this many bytes.
-    kept_until: u64,
+    kept_until_bytes: u64,
 }
 
 /// The members of a group that are far behind.
 pub(crate) struct Laggards {
     /// A member that is silent for this long is down.
-    silence: Duration,
+    down_after: Duration,
     /// `None` until the others have been asked once: a node that has just started must not purge what it was keeping.
     known: Mutex<Option<BTreeMap<NodeId, Laggard>>>,
 }
@@ -53,7 +53,7 @@ pub(crate) struct Laggards {
 impl Laggards {
     pub(crate) fn new(compare_period: Duration) -> Self {
         Self {
-            silence: compare_period * SILENT_PERIODS,
+            down_after: compare_period * SILENT_PERIODS,
             known: Mutex::new(None),
         }
     }
@@ -73,31 +73,32 @@ impl Laggards {
             let Some(applied) = applied.or(assumed) else {
                 continue;
             };
-            let (goal, kept_until) = laggards
+            let (threshold, kept_until_bytes) = laggards
                 .remove(&node)
                 .map_or((own.recent, limit), |earlier| {
-                    (earlier.goal, earlier.kept_until)
+                    (earlier.caught_up_at, earlier.kept_until_bytes)
                 });
-            if applied < goal {
+            if applied < threshold {
                 let laggard = Laggard {
                     applied,
-                    goal: own.applied,
+                    caught_up_at: own.applied,
                     heard: Instant::now(),
-                    kept_until,
+                    kept_until_bytes,
                 };
                 laggards.insert(node, laggard);
             }
         }
     }
 
-    /// The last entry that may be purged; `None` when nobody needs the log.
-    pub(crate) fn needed_behind(&self, applied_bytes: u64) -> Option<u64> {
+    /// The last entry that may be purged; `None` when nobody needs the log. Forgets laggards that are down or over their
+    /// limit of bytes.
+    pub(crate) fn purge_limit(&self, applied_bytes: u64) -> Option<u64> {
         let mut known = lock(&self.known);
         let Some(laggards) = known.as_mut() else {
             return Some(0);
         };
         laggards.retain(|_, laggard| {
-            laggard.heard.elapsed() < self.silence && applied_bytes < laggard.kept_until
+            laggard.heard.elapsed() < self.down_after && applied_bytes < laggard.kept_until_bytes
         });
         laggards.values().map(|laggard| laggard.applied).min()
     }
@@ -120,38 +121,38 @@ mod tests {
     }
 
     /// Up to where the log may be purged after these answers of one member, one in each comparison.
-    fn needed_after(answers: &[Option<u64>]) -> Option<u64> {
+    fn limit_after(answers: &[Option<u64>]) -> Option<u64> {
         let laggards = Laggards::new(PERIOD);
         for answer in answers {
             laggards.note([(NodeId(4), *answer)], own(0));
         }
-        laggards.needed_behind(0)
+        laggards.purge_limit(0)
     }
 
     #[test]
     fn nothing_is_purged_before_the_others_have_answered() {
-        assert_eq!(needed_after(&[]), Some(0));
-        assert_eq!(needed_after(&[None, None]), Some(0));
-        assert_eq!(needed_after(&[None, Some(1000)]), None);
+        assert_eq!(limit_after(&[]), Some(0));
+        assert_eq!(limit_after(&[None, None]), Some(0));
+        assert_eq!(limit_after(&[None, Some(1000)]), None);
     }
 
     #[test]
     fn a_member_that_is_a_little_behind_or_goes_down_is_no_laggard() {
-        assert_eq!(needed_after(&[Some(900), Some(950), None]), None);
+        assert_eq!(limit_after(&[Some(900), Some(950), None]), None);
     }
 
     #[test]
-    fn the_log_is_kept_until_a_laggard_has_all_of_it() {
-        assert_eq!(needed_after(&[Some(899), None]), Some(899));
-        assert_eq!(needed_after(&[Some(0), Some(999)]), Some(999));
-        assert_eq!(needed_after(&[Some(0), Some(1000)]), None);
+    fn the_log_is_kept_until_bytes_a_laggard_has_all_of_it() {
+        assert_eq!(limit_after(&[Some(899), None]), Some(899));
+        assert_eq!(limit_after(&[Some(0), Some(999)]), Some(999));
+        assert_eq!(limit_after(&[Some(0), Some(1000)]), None);
     }
 
     #[test]
     fn the_slowest_member_decides() {
         let laggards = Laggards::new(PERIOD);
         laggards.note([(NodeId(2), Some(700)), (NodeId(4), Some(30))], own(0));
-        assert_eq!(laggards.needed_behind(0), Some(30));
+        assert_eq!(laggards.purge_limit(0), Some(30));
     }
 
     #[test]
@@ -159,8 +160,8 @@ mod tests {
         let laggards = Laggards::new(PERIOD);
         laggards.note([(NodeId(4), Some(0))], own(100));
         laggards.note([(NodeId(4), Some(0))], own(5099));
-        assert_eq!(laggards.needed_behind(5099), Some(0));
-        assert_eq!(laggards.needed_behind(5100), None);
+        assert_eq!(laggards.purge_limit(5099), Some(0));
+        assert_eq!(laggards.purge_limit(5100), None);
     }
 
     #[test]
@@ -170,6 +171,6 @@ mod tests {
         laggards.note([(NodeId(4), Some(0))], own(0));
         std::thread::sleep(period * SILENT_PERIODS);
         laggards.note([(NodeId(4), None)], own(0));
-        assert_eq!(laggards.needed_behind(0), None);
+        assert_eq!(laggards.purge_limit(0), None);
     }
 }

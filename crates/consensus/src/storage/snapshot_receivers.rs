@@ -2,7 +2,7 @@
 //!
 //! To send and load the snapshot of a large group takes longer than the log reaches back. Whoever had loaded one would lack
 //! entries again, and get one snapshot after the other. More log than the group's store has bytes is not kept: then
-//! another snapshot is less to send.
+//! a new snapshot is cheaper to send. Only the sender knows these members; `laggards` keeps the log on every replica.
 
 use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard};
@@ -14,14 +14,6 @@ use crate::locks::lock;
 use crate::membership::member_id::MemberId;
 use crate::storage::group_machine::GroupMachine;
 
-/// Bytes of a snapshot that the slowest disk worth waiting for loads in a second.
-const LOADED_A_SECOND: u64 = 1 << 20;
-
-/// How long the slowest member may take to load a snapshot of this size.
-pub(crate) fn loading_time(bytes: u64) -> Duration {
-    Duration::from_secs(bytes / LOADED_A_SECOND)
-}
-
 /// A member that a snapshot is for.
 #[derive(Clone, Copy)]
 struct Receiver {
@@ -30,7 +22,7 @@ struct Receiver {
     /// Since when it has loaded the snapshot; `None` while that is on its way.
     loaded: Option<Instant>,
     /// Once so many bytes of entries were applied, its log is kept no longer.
-    kept_until: u64,
+    kept_until_bytes: u64,
 }
 
 /// The members of a group that get snapshots from this node.
@@ -45,7 +37,7 @@ impl SnapshotReceivers {
     /// The entry up to which the log may go at most; `None` when nobody needs any of it. `applied` are the bytes of all
     /// applied entries. Who has the entry `recent` has caught up. `matched` says how far a member has come, and `None` of
     /// one that this node does not lead.
-    pub(crate) fn needed_behind(
+    pub(crate) fn purge_limit(
         &self,
         applied: u64,
         recent: u64,
@@ -56,7 +48,7 @@ impl SnapshotReceivers {
             let matched = matched(*member);
             receiver.last = receiver.last.max(matched.unwrap_or(0));
             let lags = matched.is_some() && receiver.last < recent;
-            (receiver.loaded.is_none() || lags) && applied < receiver.kept_until
+            (receiver.loaded.is_none() || lags) && applied < receiver.kept_until_bytes
         });
         receivers.values().map(|receiver| receiver.last).min()
     }
@@ -83,7 +75,7 @@ impl SnapshotTransfer {
         let receiver = Receiver {
             last,
             loaded: None,
-            kept_until: machine
+            kept_until_bytes: machine
                 .applied_bytes()
                 .saturating_add(machine.store_bytes()),
         };
@@ -124,7 +116,7 @@ mod tests {
         let receiver = Receiver {
             last: 100,
             loaded: is_loaded.then(Instant::now),
-            kept_until: 5000,
+            kept_until_bytes: 5000,
         };
         receivers.receivers().insert(4, receiver);
         receivers
@@ -133,10 +125,10 @@ mod tests {
     #[test]
     fn the_log_waits_for_a_snapshot_on_its_way() {
         let receivers = receivers(false);
-        assert_eq!(receivers.needed_behind(4999, 900, |_| Some(0)), Some(100));
+        assert_eq!(receivers.purge_limit(4999, 900, |_| Some(0)), Some(100));
         assert!(receivers.are_awaited(Duration::ZERO));
         // More log than the snapshot is long.
-        assert_eq!(receivers.needed_behind(5000, 900, |_| Some(0)), None);
+        assert_eq!(receivers.purge_limit(5000, 900, |_| Some(0)), None);
         assert!(!receivers.are_awaited(Duration::MAX));
     }
 
@@ -144,12 +136,12 @@ mod tests {
     fn the_log_goes_as_its_receiver_catches_up() {
         let receivers = receivers(true);
         // The leader has not heard of it yet.
-        assert_eq!(receivers.needed_behind(0, 900, |_| Some(0)), Some(100));
-        assert_eq!(receivers.needed_behind(0, 900, |_| Some(899)), Some(899));
+        assert_eq!(receivers.purge_limit(0, 900, |_| Some(0)), Some(100));
+        assert_eq!(receivers.purge_limit(0, 900, |_| Some(899)), Some(899));
         assert!(receivers.are_awaited(Duration::MAX) && !receivers.are_awaited(Duration::ZERO));
-        assert_eq!(receivers.needed_behind(0, 900, |_| Some(900)), None);
+        assert_eq!(receivers.purge_limit(0, 900, |_| Some(900)), None);
         // It is a member no more, or another node leads.
         let receivers = self::receivers(true);
-        assert_eq!(receivers.needed_behind(0, 900, |_| None), None);
+        assert_eq!(receivers.purge_limit(0, 900, |_| None), None);
     }
 }
