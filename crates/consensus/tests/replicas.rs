@@ -5,6 +5,7 @@
 mod support;
 
 use std::sync::{Arc, mpsc};
+use std::time::Duration;
 
 use bailiwick_consensus::{
     AdministerError, Agreement, Content, Lag, ProposeError, ReadError, ReplicaComparison,
@@ -306,6 +307,27 @@ async fn a_replica_that_differs_is_rebuilt_from_the_leader() {
         .await
         .unwrap();
     assert_eq!(cluster.propose(b"led by it").await, 11);
+}
+
+/// The runbook checks right after a rebuild, before the rebuilt replica has compared itself again.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_check_right_after_a_rebuild_keeps_its_result() {
+    let period = Duration::from_secs(3);
+    let mut cluster = of_three(10).await;
+    let odd = cluster.leader().await % 3 + 1;
+    cluster.stop(odd).await;
+    plant(&cluster, odd, b"another", &4u64.to_be_bytes());
+    cluster.timings.compare_period = period;
+    restart(&mut cluster, odd).await;
+    differs(&cluster, odd).await;
+    rebuild(&cluster, odd).await;
+    let index = check(&cluster).await;
+    tokio::time::sleep(period).await;
+    until("the digest", || {
+        let content = comparison(&cluster, odd).content?;
+        content.digest.filter(|_| content.index >= index)
+    })
+    .await;
 }
 
 /// No two replicas agree: an operator decides which one is right, and the others take its content.

@@ -140,6 +140,16 @@ impl Comparison {
         lock(&self.0)
     }
 
+    /// The state for this generation of the replica's content: what was known of an earlier one is forgotten.
+    fn state_of(&self, generation: u64) -> MutexGuard<'_, State> {
+        let mut state = self.state();
+        if state.generation < generation {
+            *state = State::default();
+            state.generation = generation;
+        }
+        state
+    }
+
     /// The last index of which a replica has spoken.
     pub(crate) fn last(&self, node: NodeId) -> u64 {
         self.state().evidence.last(node)
@@ -347,14 +357,7 @@ impl HostedGroup {
         let (voters, members) = self.voters_and_members();
         let checks = self.machine.checks();
         let (generation, before) = (checks.generation(), checks.agreement());
-        let after = {
-            let mut state = self.comparison.state();
-            if state.generation != generation {
-                *state = State::default();
-                state.generation = generation;
-            }
-            state.evidence.last(own)
-        };
+        let after = self.comparison.state_of(generation).evidence.last(own);
         let machine = self.machine.clone();
         let mine = match machine.applied_index() > after {
             true => blocking(move || machine.points_after(after)).await?,
@@ -407,7 +410,9 @@ impl HostedGroup {
                 .map(Some);
             group.comparison.state().content = digest.map(|digest| Content { index, digest });
         };
-        let mut state = self.comparison.state();
+        // Otherwise the first comparison after a snapshot would forget this digest too.
+        let generation = self.machine.checks().generation();
+        let mut state = self.comparison.state_of(generation);
         if let Some(digesting) = state.digesting.take() {
             digesting.abort();
         }

@@ -157,10 +157,14 @@ impl Caller {
             let content = found.content.filter(|content| Some(content.index) == index);
             content.and_then(|content| content.digest)
         };
+        // A replica that has missed the entry, or was restarted since, will never have this digest.
+        let is_digesting = |found: &ReplicaComparison| {
+            let content = found.content.filter(|content| Some(content.index) == index);
+            content.is_some_and(|content| content.digest.is_none())
+        };
         let found = loop {
             let found = self.standings(view, group).await;
-            let is_done = found.values().all(|found| digest(found).is_some());
-            if is_done || index.is_none() || Instant::now() >= until {
+            if !found.values().any(is_digesting) || Instant::now() >= until {
                 break found;
             }
             tokio::time::sleep(LOOK).await;
