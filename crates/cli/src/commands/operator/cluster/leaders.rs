@@ -11,8 +11,11 @@ use super::nodes::{node_rows, seconds};
 use super::{GroupChoice, group_name, group_of, name_of, node_of};
 use crate::caller::Caller;
 use crate::commands::confirmation::ConfirmOptions;
-use crate::failure::{Failure, OrFail};
+use crate::failure::{Failure, FailureKind, OrFail};
 use crate::output::{listed, yes_or_no};
+
+/// How often a leader is asked to step down.
+const TRANSFER_ATTEMPTS: usize = 3;
 
 /// `bailiwick operator raft`.
 #[derive(Debug, Subcommand)]
@@ -112,6 +115,21 @@ struct HealthRow {
     groups: usize,
 }
 
+/// Transfers the leadership until another node than `former` has it; `None` if it always comes back. A call that is
+/// answered too late is repeated, and then makes the new leader step down, perhaps in favour of the former one.
+async fn transfer_away(
+    former: Option<NodeId>,
+    transfer: impl AsyncFn() -> Result<NodeId, Failure>,
+) -> Result<Option<NodeId>, Failure> {
+    for _ in 0..TRANSFER_ATTEMPTS {
+        let leader = transfer().await?;
+        if Some(leader) != former {
+            return Ok(Some(leader));
+        }
+    }
+    Ok(None)
+}
+
 impl Caller {
     pub(super) async fn transfer_leadership(
         &self,
@@ -125,15 +143,35 @@ impl Caller {
             Some(text) => Some(node_of(&view, text)?.id),
             None => None,
         };
+        let former = match to {
+            Some(_) => None,
+            None => self
+                .reports(&view)
+                .await
+                .get(&group)
+                .map(|report| report.leader),
+        };
+        let what = format!(
+            "could not transfer the leadership of {}",
+            group_name(&view, group)
+        );
         let message = TransferGroup { shard, to };
-        let Transferred { leader } = self
-            .cluster
-            .call(shard, Operation::TransferGroup, &message)
-            .await
-            .or_fail(format!(
-                "could not transfer the leadership of {}",
-                group_name(&view, group)
-            ))?;
+        let transfer = async || {
+            let Transferred { leader } = self
+                .cluster
+                .call(shard, Operation::TransferGroup, &message)
+                .await
+                .or_fail(&what)?;
+            Ok(leader)
+        };
+        let leader = transfer_away(former, transfer).await?.ok_or_else(|| {
+            Failure::new(
+                FailureKind::Refused,
+                &what,
+                "it came back to the same node each time",
+                "name the next leader with `bailiwick operator transfer --to NODE`",
+            )
+        })?;
         self.output.fields(&[
             ("group", group_name(&view, group)),
             ("leader", name_of(&view, leader)),
@@ -487,5 +525,20 @@ mod tests {
             "dead_server_last_contact_threshold changes from 300.0 s to 2.0 s; \
              replicas on a node that is silent for 2.0 s move to other nodes, for good."
         );
+    }
+
+    /// Who leads after node 2 was asked to step down, if the transfers end at these nodes.
+    async fn leader_after(transfers: &[u64]) -> Option<NodeId> {
+        let left = std::cell::RefCell::new(transfers.iter());
+        let transfer = async || Ok(NodeId(*left.borrow_mut().next().expect("a transfer")));
+        let leader = transfer_away(Some(NodeId(2)), transfer).await;
+        leader.expect("no transfer fails")
+    }
+
+    #[tokio::test]
+    async fn a_leader_that_gets_its_leadership_back_has_not_stepped_down() {
+        assert_eq!(leader_after(&[1]).await, Some(NodeId(1)));
+        assert_eq!(leader_after(&[2, 3]).await, Some(NodeId(3)));
+        assert_eq!(leader_after(&[2, 2, 2]).await, None);
     }
 }
