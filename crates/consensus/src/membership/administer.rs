@@ -42,6 +42,19 @@ fn check_serves(group: &HostedGroup) -> Result<(), AdministerError> {
     )))
 }
 
+/// A leader that has removed itself is named the leader until it has stepped down. openraft asserts that it changes no
+/// members meanwhile.
+fn check_is_member(group: &HostedGroup) -> Result<(), AdministerError> {
+    let metrics = group.raft.metrics();
+    let metrics = metrics.borrow_watched();
+    let own = metrics
+        .membership_config
+        .membership()
+        .get_node(&group.member.0);
+    own.map(drop)
+        .ok_or(AdministerError::NotLeader { leader: None })
+}
+
 impl Host {
     pub(crate) fn administrable_group(
         &self,
@@ -129,6 +142,7 @@ impl Host {
             let group = self.led_group(id)?;
             // Whoever came would get what may be wrong.
             check_serves(&group)?;
+            check_is_member(&group)?;
             if voters.is_empty() {
                 return Err(AdministerError::Refused(
                     "the group would have no voters left".to_owned(),
@@ -159,6 +173,7 @@ impl Host {
             }
             let group = self.led_group(id)?;
             check_serves(&group)?;
+            check_is_member(&group)?;
             let seats = seats(&group);
             let change = match step {
                 Step::Transfer(to) => return self.transfer_leader(id, to).await,
@@ -259,7 +274,7 @@ impl Host {
     /// While this node leads: lets go of members whose nodes say that they are somebody else by now. What they were can
     /// never acknowledge anything again. They come back as who they are, step by step, as every newcomer does.
     pub(crate) fn remove_replaced_members(&self, group: &Arc<HostedGroup>) {
-        if group.leader() != Some(self.node()) {
+        if group.leader() != Some(self.node()) || check_is_member(group).is_err() {
             return;
         }
         let metrics = group.raft.metrics().borrow_watched().clone();
