@@ -14,7 +14,7 @@ use crate::commands::confirmation::ConfirmOptions;
 use crate::failure::{Failure, FailureKind, OrFail};
 use crate::output::{listed, yes_or_no};
 
-/// How often a leader is asked to step down.
+/// How many times a leader is asked to step down.
 const TRANSFER_ATTEMPTS: usize = 3;
 
 /// `bailiwick operator raft`.
@@ -115,7 +115,7 @@ struct HealthRow {
     groups: usize,
 }
 
-/// Transfers the leadership until another node than `former` has it; `None` if it always comes back. A call that is
+/// Transfers the leadership until a node other than `former` has it; `None` if it always comes back. A call that is
 /// answered too late is repeated, and then makes the new leader step down, perhaps in favour of the former one.
 async fn transfer_away(
     former: Option<NodeId>,
