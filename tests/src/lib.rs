@@ -14,6 +14,7 @@ pub mod joiner;
 pub mod lying_vault;
 pub mod namespace;
 pub mod pages;
+pub mod places;
 mod processes;
 pub mod published;
 pub mod queue;
@@ -204,11 +205,12 @@ const KEEP: &str = "BAILIWICK_TESTS_KEEP";
 /// be ending.
 static BEGUN: AtomicU16 = AtomicU16::new(0);
 
-/// The first of `SPAN` ports that nobody uses just now.
+/// Waits for this story's [place](places), and returns the first of `SPAN` ports that are free.
 ///
 /// # Errors
 /// When so many in a row are not to be had.
 pub fn free_ports() -> anyhow::Result<u16> {
+    places::take_one();
     // Several test programs may look at once: each begins elsewhere, and a taken port is seen.
     let places = (PORTS.end - PORTS.start) / SPAN;
     let begin = (std::process::id() % 1000) as u16 * 7;

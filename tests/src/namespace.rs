@@ -1,9 +1,9 @@
 //! Linux's namespaces: a network of their own for some processes, or a whole test that sees no other process, network or
 //! mount than its own. They end with the story, however it ends, so that nothing of them is ever left behind.
-//!
-//! An ordinary user may make them on most machines. Where nobody may, tests do without and say so; with
-//! `BAILIWICK_NAMESPACES=required`, as in `.ci/run`, they fail.
-#![allow(clippy::print_stdout, reason = "a test that does less says so")]
+#![allow(
+    clippy::print_stdout,
+    reason = "a test that runs again prints what it said"
+)]
 
 use std::io::{BufRead, BufReader};
 use std::path::Path;
@@ -15,8 +15,6 @@ use crate::KEEP;
 
 /// Set within an isolated test.
 const ISOLATED: &str = "BAILIWICK_TESTS_ISOLATED";
-/// Whether a test may do without namespaces.
-const NAMESPACES: &str = "BAILIWICK_NAMESPACES";
 
 /// A network namespace in which only loopback is up. It ends with this value, or with this process, once the processes
 /// in it have ended.
@@ -35,17 +33,6 @@ impl Drop for Namespace {
 }
 
 impl Namespace {
-    /// Makes one, or says that this machine allows none.
-    ///
-    /// # Errors
-    /// When there must be one.
-    pub fn if_allowed() -> anyhow::Result<Option<Self>> {
-        match Self::new() {
-            Ok(namespace) => Ok(Some(namespace)),
-            Err(_) => none_allowed("the network is shared").map(|()| None),
-        }
-    }
-
     /// Makes one.
     ///
     /// # Errors
@@ -97,46 +84,52 @@ pub fn is_isolated() -> bool {
     std::env::var_os(ISOLATED).is_some()
 }
 
-/// Runs a test of this program once more, alone in namespaces of its own; returns false, and says so, where the machine
-/// allows none. All its processes end with it, and it ends with this process.
+/// Runs the current test again, alone in namespaces of its own. All its processes end with it, and it ends with this
+/// process.
 ///
 /// # Errors
-/// When the test fails, or there must be namespaces and are none.
-pub fn run_isolated(test: &str) -> anyhow::Result<bool> {
-    let allowed = isolated()?
-        .arg("true")
-        .output()
-        .is_ok_and(|tried| tried.status.success());
-    if !allowed {
-        none_allowed("a part of the test is left out")?;
-        return Ok(false);
-    }
+/// When the test fails, or the machine allows no namespaces.
+pub fn run_isolated() -> anyhow::Result<()> {
     // Clusters name their folders by process, and there every test is the first one.
     let folder = tempfile::tempdir()?;
-    let ran = isolated()?
+    let mut command = isolated()?;
+    command
         .arg(std::env::current_exe()?)
-        .args([test, "--exact", "--nocapture"])
         .env(ISOLATED, "1")
-        .env("TMPDIR", folder.path())
-        .status()?;
+        .env("TMPDIR", folder.path());
+    let ran = run_again(command);
     if std::env::var_os(KEEP).is_some() {
         println!("the test's folder: {}", folder.keep().display());
     }
-    ensure!(ran.success(), "{test} failed; what it said is above");
-    Ok(true)
+    ran
 }
 
-/// Says that there are no namespaces.
+/// Runs the current test again through `command`, which must start this test program, and prints its output.
 ///
 /// # Errors
-/// When there must be some.
-fn none_allowed(so: &str) -> anyhow::Result<()> {
-    let required = std::env::var(NAMESPACES).is_ok_and(|set| set == "required");
+/// When the test fails or does not run. A test program also succeeds when no test has the given name.
+pub fn run_again(mut command: Command) -> anyhow::Result<()> {
+    crate::places::take_one();
+    // The test harness names each test's thread after the test.
+    let thread = std::thread::current();
+    let test = thread.name().context("this is not a test's thread")?;
+    let mut child = command
+        .args([test, "--exact", "--nocapture"])
+        .stdout(Stdio::piped())
+        .spawn()
+        .with_context(|| format!("run {command:?}"))?;
+    let mut has_passed = false;
+    for line in BufReader::new(child.stdout.take().context("its output")?).lines() {
+        let line = line?;
+        match line.strip_prefix("test result: ") {
+            Some(result) => has_passed = result.starts_with("ok. 1 passed"),
+            None => println!("{line}"),
+        }
+    }
     ensure!(
-        !required,
-        "{NAMESPACES}=required, and this machine allows no namespaces"
+        child.wait()?.success() && has_passed,
+        "{test} failed or did not run; its output is above"
     );
-    println!("this machine allows no namespaces: {so}");
     Ok(())
 }
 

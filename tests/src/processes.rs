@@ -6,7 +6,8 @@ use std::os::unix::process::CommandExt;
 use std::path::Path;
 use std::process::{Child, Command, ExitStatus, Stdio};
 
-use anyhow::{Context, ensure};
+use anyhow::{Context, bail};
+use rustix::process::{Pid, Signal, kill_process, kill_process_group};
 
 /// Seconds that a group of processes may take; then it is ended. The stories in a browser inspect more than twenty pages each,
 /// and their cluster alone may take two minutes to start.
@@ -17,11 +18,8 @@ pub struct Group(Child);
 
 impl Drop for Group {
     fn drop(&mut self) {
-        // A negative number is the process group; when all have ended there is nobody to tell.
-        let _ = Command::new("kill")
-            .args(["-KILL", "--", &format!("-{}", self.0.id())])
-            .stderr(Stdio::null())
-            .status();
+        // This fails if all of them have already ended.
+        let _ = kill_process_group(Pid::from_child(&self.0), Signal::KILL);
         let _ = self.0.wait();
     }
 }
@@ -87,7 +85,7 @@ pub(crate) fn process_with_argument(wanted: &str) -> anyhow::Result<u32> {
             return Ok(process);
         }
     }
-    anyhow::bail!("no process has the argument {wanted}")
+    bail!("no process has the argument {wanted}")
 }
 
 /// Sends a process a signal, named as `kill` takes it: `-KILL`.
@@ -95,10 +93,14 @@ pub(crate) fn process_with_argument(wanted: &str) -> anyhow::Result<u32> {
 /// # Errors
 /// When there is no such process, or it is somebody else's.
 pub fn signal(name: &str, process: u32) -> anyhow::Result<()> {
-    let sent = Command::new("kill")
-        .args([name, &process.to_string()])
-        .status()
-        .context("run kill")?;
-    ensure!(sent.success(), "kill {name} {process} failed");
-    Ok(())
+    let signal = match name {
+        "-CONT" => Signal::CONT,
+        "-HUP" => Signal::HUP,
+        "-KILL" => Signal::KILL,
+        "-STOP" => Signal::STOP,
+        "-TERM" => Signal::TERM,
+        _ => bail!("unknown signal {name}"),
+    };
+    let id = Pid::from_raw(process.try_into()?).context("0 is not a process id")?;
+    kill_process(id, signal).with_context(|| format!("kill {name} {process}"))
 }

@@ -1,7 +1,7 @@
 //! What a timer has done every day, where many jurisdictions need new keys at once: three vaults and both committees,
 //! each a process, serve jurisdictions that have keys for a week, and one `key rotate` has those of the next month made.
 //!
-//! A story tells it of a few jurisdictions (`tests/schedule.rs`), `benches/examples/schedule.rs` measures it for fifty.
+//! A story tells it of a few jurisdictions (`tests/stories/schedule.rs`), `benches/examples/schedule.rs` measures it for fifty.
 //! Edges are left out: nothing is sealed under the new keys.
 
 use std::path::Path;

@@ -7,17 +7,17 @@ use anyhow::Context;
 
 use crate::pages::repository;
 
-/// What a script says about a file or folder, by a log's policy, and whether all of it holds.
+/// Runs a script on these files or folders. Returns whether it accepted them, and what it printed.
 ///
 /// # Errors
 /// When Python cannot be run.
-pub fn second_opinion(
+pub fn second_opinion<const N: usize>(
     script: &str,
-    [subject, policy]: [&Path; 2],
+    paths: [&Path; N],
 ) -> anyhow::Result<(bool, String)> {
     let run = Command::new("python3")
         .arg(repository().join("docs/vectors").join(script))
-        .args([subject, policy])
+        .args(paths)
         .output()
         .context("run python3 (apt-get install python3)")?;
     let said = [run.stdout, run.stderr].concat();

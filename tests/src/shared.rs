@@ -47,6 +47,7 @@ impl Shared {
         tell: impl AsyncFnOnce(&mut Running) -> anyhow::Result<()>,
     ) -> anyhow::Result<()> {
         let mut place = self.place().await.lock_owned().await;
+        crate::places::take_one();
         let mut running = match place.take() {
             Some(running) => running,
             None => prepared_cluster(binary, &[], self.prepare).await?,

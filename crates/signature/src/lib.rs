@@ -17,7 +17,7 @@ mod revocation;
 mod trusted;
 mod verify;
 
-#[cfg(test)]
+#[cfg(all(test, feature = "tools"))]
 mod tests;
 
 pub use pdf::Addition;

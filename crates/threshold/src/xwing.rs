@@ -3,7 +3,7 @@
 //! Members decapsulate for every session and document that they open. AWS-LC has ML-KEM's decapsulation and X25519
 //! written for the processor and takes a key that is expanded already, where that crate's own X-Wing expands it anew for
 //! each message: a message opens in about a quarter of the time. ML-KEM's other half is from `ml-kem`, since `aws-lc-rs`
-//! takes neither a seed nor given randomness. `tests/hpke.rs` holds it all to the published vectors. Only the hash that
+//! takes neither a seed nor given randomness. `tests/threshold/hpke.rs` holds it all to the published vectors. Only the hash that
 //! combines both parts is ours. Points of low order are refused, unlike in `hpke`.
 //!
 //! Rejected: `libcrux`, faster still, whose versions 0.0 had several advisories within a year.

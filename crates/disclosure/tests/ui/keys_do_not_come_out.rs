@@ -2,9 +2,9 @@ use bailiwick_disclosure::MemberKeys;
 use bailiwick_types::{Jurisdiction, KeyId};
 
 fn steal(keys: &MemberKeys, jurisdiction: Jurisdiction, kid: KeyId) {
-    let _ = keys.signing_key();
-    let _ = keys.period_key(jurisdiction, kid);
-    let _ = &keys.periods;
+    let _ = keys.signing_key(); //~ E0624
+    let _ = keys.period_key(jurisdiction, kid); //~ E0624
+    let _ = &keys.periods; //~ E0616
 }
 
 fn main() {}

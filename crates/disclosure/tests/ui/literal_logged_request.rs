@@ -1,5 +1,5 @@
 use bailiwick_disclosure::checks::LoggedRequest;
 
 fn main() {
-    let _ = LoggedRequest { request: todo!(), id: todo!(), place: todo!(), checkpoint: todo!() };
+    let _ = LoggedRequest { request: todo!(), id: todo!(), place: todo!(), checkpoint: todo!() }; //~ E0451
 }

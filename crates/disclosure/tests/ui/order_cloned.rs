@@ -1,7 +1,7 @@
 use bailiwick_disclosure::ReleaseOrder;
 
 fn copy(order: &ReleaseOrder) -> ReleaseOrder {
-    order.clone()
+    order.clone() //~ E0308
 }
 
 fn main() {}

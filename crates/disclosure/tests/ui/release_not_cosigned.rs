@@ -9,7 +9,7 @@ fn release_not_cosigned(
     trust: &JurisdictionTrust,
     now: Timestamp,
 ) {
-    let _ = ReleaseLogged::verify(approvable, folded, follower, trust, now);
+    let _ = ReleaseLogged::verify(approvable, folded, follower, trust, now); //~ E0308
 }
 
 fn main() {}

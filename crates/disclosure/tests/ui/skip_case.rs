@@ -11,7 +11,7 @@ fn skip_case(
     seat: Seat,
     now: Timestamp,
 ) {
-    let _ = PolicyPassed::verify(policies, trust, follower, request, quorum, seat, now);
+    let _ = PolicyPassed::verify(policies, trust, follower, request, quorum, seat, now); //~ E0308
 }
 
 fn main() {}

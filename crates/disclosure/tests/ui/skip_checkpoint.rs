@@ -12,7 +12,7 @@ fn skip_checkpoint(
     selection: VerifiedSelection,
     labels: VerifiedLabels,
 ) {
-    let checks = Checks {
+    let checks = Checks { //~ E0063
         request,
         quorum,
         not_frozen,

@@ -12,7 +12,7 @@ fn skip_labels(
     policy: PolicyPassed,
     selection: VerifiedSelection,
 ) {
-    let checks = Checks {
+    let checks = Checks { //~ E0063
         checkpoint,
         request,
         quorum,

@@ -12,7 +12,7 @@ fn skip_not_frozen(
     selection: VerifiedSelection,
     labels: VerifiedLabels,
 ) {
-    let checks = Checks {
+    let checks = Checks { //~ E0063
         checkpoint,
         request,
         quorum,

@@ -12,7 +12,7 @@ fn skip_policy(
     selection: VerifiedSelection,
     labels: VerifiedLabels,
 ) {
-    let checks = Checks {
+    let checks = Checks { //~ E0063
         checkpoint,
         request,
         quorum,

@@ -12,7 +12,7 @@ fn skip_quorum(
     selection: VerifiedSelection,
     labels: VerifiedLabels,
 ) {
-    let checks = Checks {
+    let checks = Checks { //~ E0063
         checkpoint,
         request,
         not_frozen,

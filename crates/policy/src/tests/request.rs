@@ -555,9 +555,8 @@ fn findings_name_nobody() {
     }
 }
 
-/// What an evaluation may take: a millisecond, and ten times that in a build without optimisation.
-pub(super) const LIMIT: Duration =
-    Duration::from_millis(if cfg!(debug_assertions) { 10 } else { 1 });
+/// How long an evaluation may take. This crate is optimised in builds for tests, too.
+pub(super) const LIMIT: Duration = Duration::from_millis(1);
 
 /// A full evaluation of the largest scope stays under a millisecond.
 #[test]

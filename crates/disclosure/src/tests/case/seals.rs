@@ -1,8 +1,5 @@
 //! An order that no officer signed, with the file that it was typed in from and its authority's seal of that file.
 
-use std::fs;
-use std::process::Command;
-
 use bailiwick_envelope::assessment::AssessedDisposition;
 use bailiwick_envelope::sha256;
 use bailiwick_policy::Register;
@@ -13,32 +10,20 @@ use super::super::world::{Case, seat};
 use super::story::{POLICY, Story, register};
 use super::{FORGED, refuse};
 
-/// A form and its seal, as other programs make one, with the SHA-256 of the certificate.
+/// Returns a form, its seal, and the SHA-256 of the seal's self-signed certificate. The seal was made with
+/// `openssl cms -sign -binary -outform DER`.
 fn sealed_form() -> ([Vec<u8>; 2], Digest) {
-    let folder = tempfile::tempdir().unwrap();
-    let file = |name: &str| folder.path().join(name);
-    let key = rcgen::KeyPair::generate().unwrap();
-    let certificate = rcgen::CertificateParams::default()
-        .self_signed(&key)
-        .unwrap();
-    fs::write(file("form"), "account-1, please").unwrap();
-    fs::write(file("certificate"), certificate.pem()).unwrap();
-    fs::write(file("key"), key.serialize_pem()).unwrap();
-    let sign = "cms -sign -binary -in form -signer certificate -inkey key -outform DER -out seal";
-    let run = Command::new("openssl")
-        .args(sign.split(' '))
-        .current_dir(folder.path())
-        .output()
-        .unwrap();
-    assert!(run.status.success(), "{run:?}");
-    let files = ["form", "seal"].map(|name| fs::read(file(name)).unwrap());
-    (files, sha256(certificate.der()))
+    let files = [
+        b"account-1, please".to_vec(),
+        include_bytes!("seals/seal.der").to_vec(),
+    ];
+    (files, sha256(include_bytes!("seals/certificate.der")))
 }
 
 /// The order is entered with these files, which the vaults keep.
 fn enter(story: &mut Story, files: &[Vec<u8>]) -> Case {
     let mut filing = story.filing(1);
-    // The seal is made today, whenever that is.
+    // The order must be older than its seal.
     let issued = "\"issued_at\": \"2026-11-24T08:00:00Z\"";
     filing.order = filing
         .order

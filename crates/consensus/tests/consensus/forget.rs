@@ -1,0 +1,52 @@
+//! What was deleted leaves the log, and a replica that was away for a moment still finds there what it lacks.
+#![allow(clippy::unwrap_used)] // A test that cannot go on has failed.
+
+use std::time::Duration;
+
+use crate::support::{Cluster, GROUP, quick, until};
+use bailiwick_consensus::RaftTimings;
+
+/// The index of the snapshot that a replica came back with, when the others forgot their log while it was away.
+async fn snapshot_after_absence(keep_for_absent: Duration) -> u64 {
+    let timings = RaftTimings {
+        keep_for_absent,
+        ..quick()
+    };
+    let mut cluster = Cluster::of_three(timings).await;
+    let leader = cluster.leader().await;
+    let away = (1..=3).find(|id| *id != leader).unwrap();
+    cluster.propose(b"before").await;
+    cluster.stop(away).await;
+    for _ in 0..10 {
+        cluster.propose(b"meanwhile").await;
+    }
+    let forgetting = ([1, 2, 3].into_iter())
+        .filter(|id| *id != away)
+        .map(|id| cluster.host(id).clone())
+        .map(|host| tokio::spawn(async move { host.forget_applied(GROUP, u64::MAX).await }))
+        .collect::<Vec<_>>();
+    tokio::time::sleep(Duration::from_secs(2)).await;
+    cluster.start(away).await;
+    cluster.ensure(away).await;
+    until("what was missed", || {
+        (cluster.local_rows(away).len() == 11).then_some(())
+    })
+    .await;
+    for forgotten in forgetting {
+        assert!(
+            forgotten.await.unwrap().unwrap(),
+            "the file was written anew"
+        );
+    }
+    let purged = cluster.status(leader).purged;
+    assert!(purged >= 11, "the log has gone to entry {purged}");
+    // The status tells of a snapshot a moment later.
+    tokio::time::sleep(Duration::from_secs(1)).await;
+    cluster.status(away).snapshot
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_replica_that_was_away_for_a_moment_needs_no_snapshot() {
+    assert_eq!(snapshot_after_absence(Duration::from_secs(60)).await, 0);
+    assert_ne!(snapshot_after_absence(Duration::ZERO).await, 0);
+}

@@ -1,0 +1,14 @@
+//! Raft groups on real sockets and disks, with all nodes in one process.
+
+#[path = "../support/mod.rs"]
+mod support;
+
+mod cluster;
+mod forget;
+mod idle_groups;
+mod leader_failure;
+mod members;
+mod offline;
+mod quorum;
+mod replicas;
+mod slow_receiver;

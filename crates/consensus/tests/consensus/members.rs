@@ -1,0 +1,186 @@
+//! A node that comes back to a group with an empty log is not the member that it was.
+#![allow(clippy::unwrap_used)] // A test that cannot go on has failed.
+
+use crate::support;
+use std::sync::atomic::Ordering;
+
+use crate::support::{Cluster, GROUP, quick, rows, until};
+use bailiwick_consensus::{GroupSpec, Judge, MemberReport, Wanted, next_step};
+use bailiwick_types::NodeId;
+use bytes::Bytes;
+
+fn nodes(ids: &[u64]) -> Vec<NodeId> {
+    ids.iter().copied().map(NodeId).collect()
+}
+
+struct Prompt;
+
+impl Judge for Prompt {
+    fn answers(&self, member: &MemberReport) -> bool {
+        member.silent_ms.is_some_and(|silent| silent < 1000)
+    }
+
+    fn keeps_up(&self, member: &MemberReport) -> bool {
+        self.answers(member) && member.trailing == Some(0)
+    }
+}
+
+/// Takes the steps of the directory's leader until a group has these voters and nobody else.
+async fn settle(cluster: &Cluster, leader: u64, voters: &[u64]) {
+    let voters = nodes(voters);
+    let wanted = Wanted {
+        voters: &voters,
+        learners: &[],
+    };
+    let deadline = tokio::time::Instant::now() + std::time::Duration::from_secs(30);
+    loop {
+        let host = cluster.host(leader);
+        if let Some(report) = host.group_report(GROUP) {
+            let is_there = report.voters() == voters && report.members.len() == voters.len();
+            if is_there && report.members.iter().all(|member| Prompt.keeps_up(member)) {
+                return;
+            }
+            if let Some(step) = next_step(&report, wanted, &Prompt) {
+                // A step from another membership is refused; the next look sees the new one.
+                let _ = host.take_step(GROUP, report.membership, step).await;
+            }
+        }
+        let now = tokio::time::Instant::now();
+        assert!(now < deadline, "{:?}", host.group_report(GROUP));
+        tokio::time::sleep(std::time::Duration::from_millis(50)).await;
+    }
+}
+
+/// Opens the group, which has begun, on a node.
+async fn open(cluster: &Cluster, id: u64) {
+    let begun = GroupSpec {
+        voters: Vec::new(),
+        ..cluster.spec()
+    };
+    cluster.host(id).ensure_group(begun).await.unwrap();
+}
+
+/// Of three voters one was cut off, and two have a record. One of these loses its log, the other ends. The two that are
+/// left must not become a majority that never heard of the record.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_voter_whose_log_is_gone_does_not_vote_away_what_it_acknowledged() {
+    let mut cluster = Cluster::of_three(quick()).await;
+    let leader = cluster.leader().await;
+    let (late, wiped) = (leader % 3 + 1, (leader + 1) % 3 + 1);
+    cluster.block(late, true);
+    let acknowledged = Bytes::from_static(b"acknowledged");
+    let proposed = cluster.host(leader).propose(GROUP, acknowledged).await;
+    assert!(proposed.is_ok(), "{proposed:?}");
+    cluster.host(wiped).remove_group(GROUP).await.unwrap();
+    cluster.stop(leader).await;
+    cluster.block(late, false);
+    cluster.ensure(wiped).await;
+    // Long enough for several elections.
+    tokio::time::sleep(cluster.timings.election_max * 5).await;
+    for id in [late, wiped] {
+        assert!(!cluster.host(id).is_leader(GROUP), "node {id} leads");
+    }
+
+    // With a majority of those that remember, the node is a voter again without anybody's help.
+    cluster.start(leader).await;
+    cluster.ensure(leader).await;
+    let now = cluster.leader_among(&[leader, late]).await;
+    settle(&cluster, now, &[1, 2, 3]).await;
+    let view = cluster.host(now).read(GROUP).await.unwrap();
+    assert_eq!(rows(&view), [b"acknowledged".to_vec()]);
+    cluster.stop(leader).await;
+    let now = cluster.leader_among(&[late, wiped]).await;
+    let more = cluster
+        .host(now)
+        .propose(GROUP, Bytes::from_static(b"more"));
+    assert_eq!(support::number(&more.await.unwrap()), 1);
+}
+
+/// A group once had one voter. It leaves and comes back, and gets the log as far as where it was alone.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn an_old_membership_makes_nobody_lead_who_came_back() {
+    let mut cluster = Cluster::new(3, quick(), false).await;
+    for id in 1..=3 {
+        cluster.start(id).await;
+    }
+    let alone = GroupSpec {
+        voters: nodes(&[3]),
+        ..cluster.spec()
+    };
+    cluster.host(3).ensure_group(alone).await.unwrap();
+    cluster.leader_among(&[3]).await;
+    for number in 0..60u8 {
+        let command = Bytes::from(vec![number; 100 << 10]);
+        cluster.host(3).propose(GROUP, command).await.unwrap();
+    }
+    open(&cluster, 1).await;
+    open(&cluster, 2).await;
+    settle(&cluster, 3, &[1, 2, 3]).await;
+    cluster
+        .host(3)
+        .transfer_leader(GROUP, NodeId(1))
+        .await
+        .unwrap();
+    settle(&cluster, 1, &[1, 2]).await;
+    cluster.host(3).remove_group(GROUP).await.unwrap();
+
+    open(&cluster, 3).await;
+    // The log has 6 MB, in messages of one.
+    cluster.links[&(1, 3)].room.store(5 << 19, Ordering::SeqCst);
+    let host = cluster.host(1);
+    let report = host.group_report(GROUP).unwrap();
+    let add = bailiwick_consensus::Step::AddLearner(NodeId(3));
+    host.take_step(GROUP, report.membership, add).await.unwrap();
+    until("the first part of the log", || {
+        (!cluster.local_rows(3).is_empty()).then_some(())
+    })
+    .await;
+    tokio::time::sleep(cluster.timings.election_max * 5).await;
+    assert!(cluster.local_rows(3).len() < 60, "only a part has arrived");
+    assert!(!cluster.host(3).is_leader(GROUP), "two leaders");
+    cluster.propose_at(1, b"goes on").await;
+}
+
+/// A replica moves away and back, twice, while the group works, and its node is restarted in between.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_replica_moves_away_and_back() {
+    let mut cluster = Cluster::of_three(quick()).await;
+    cluster.start(4).await;
+    open(&cluster, 4).await;
+    let mut leader = cluster.leader_among(&[1, 2, 3]).await;
+    for round in 0..2u64 {
+        for (voters, gone, back) in [([1, 2, 4], 3, 4), ([1, 2, 3], 4, 3)] {
+            if cluster.host(back).watch_applied(GROUP).is_none() {
+                open(&cluster, back).await;
+            }
+            if leader == gone {
+                cluster
+                    .host(gone)
+                    .transfer_leader(GROUP, NodeId(1))
+                    .await
+                    .unwrap();
+                leader = 1;
+            }
+            settle(&cluster, leader, &voters).await;
+            cluster.host(gone).remove_group(GROUP).await.unwrap();
+            cluster.propose_at(leader, &round.to_be_bytes()).await;
+            cluster.stop(back).await;
+            cluster.start(back).await;
+            open(&cluster, back).await;
+            leader = cluster.leader_among(&voters).await;
+        }
+    }
+    let members: Vec<(NodeId, bool)> = cluster
+        .status(leader)
+        .members
+        .iter()
+        .map(|one| (one.node, one.voter))
+        .collect();
+    assert_eq!(
+        members,
+        [1, 2, 3].map(|id| (NodeId(id), true)),
+        "by their numbers"
+    );
+    let view = cluster.host(leader).read(GROUP).await.unwrap();
+    assert_eq!(rows(&view).len(), 4);
+}

@@ -1,0 +1,118 @@
+//! A leader without a quorum is no leader to anybody outside, and neither is one that its followers do not hear. Both
+//! is said within seconds, and never of a group that is only idle.
+#![allow(clippy::unwrap_used)] // A test that cannot go on has failed.
+
+use std::time::{Duration, Instant};
+
+use crate::support::{Cluster, GROUP, quick, until};
+use bailiwick_consensus::GroupSpec;
+use bailiwick_types::NodeId;
+
+/// Who leads, as a node tells everybody: callers, operators, and the directory's leader.
+fn told(cluster: &Cluster, id: u64) -> [Option<NodeId>; 3] {
+    let host = cluster.host(id);
+    [
+        host.leader(GROUP).map(|leader| leader.id),
+        cluster.status(id).leader,
+        host.group_report(GROUP).map(|report| report.leader),
+    ]
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_leader_that_lost_its_quorum_says_so_and_goes_on_when_it_is_back() {
+    let timings = quick();
+    let cluster = Cluster::of_three(timings.clone()).await;
+    let leader = cluster.leader().await;
+    cluster.propose(b"before").await;
+    assert_eq!(told(&cluster, leader), [Some(NodeId(leader)); 3]);
+
+    // Without a word: nothing refuses, so only silence tells.
+    let others: Vec<u64> = (1..=3).filter(|id| *id != leader).collect();
+    for other in &others {
+        cluster.block(*other, true);
+    }
+    let silent = Instant::now();
+    until("nobody to name a leader", || {
+        (1..=3)
+            .all(|id| told(&cluster, id) == [None; 3])
+            .then_some(())
+    })
+    .await;
+    let took = silent.elapsed();
+    assert!(took < timings.patience() * 2, "took {took:?}");
+    assert!(cluster.host(leader).is_leader(GROUP), "it waits for them");
+
+    for other in &others {
+        cluster.block(*other, false);
+    }
+    assert_eq!(cluster.propose(b"after").await, 1);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_last_of_three_names_no_leader() {
+    let mut cluster = Cluster::of_three(quick()).await;
+    let leader = cluster.leader().await;
+    let others: Vec<u64> = (1..=3).filter(|id| *id != leader).collect();
+    cluster.stop(leader).await;
+    cluster.stop(others[0]).await;
+    let last = others[1];
+    until("the last node to name nobody", || {
+        (told(&cluster, last) == [None; 3]).then_some(())
+    })
+    .await;
+    // Nor does it begin again to name one.
+    tokio::time::sleep(quick().patience()).await;
+    assert_eq!(told(&cluster, last), [None; 3]);
+}
+
+/// The leader of an idle group hears its quorum once in a lease.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_group_at_rest_has_a_leader_all_the_time() {
+    let cluster = Cluster::of_three(quick()).await;
+    let leader = cluster.leader().await;
+    cluster.propose(b"one").await;
+    until("all three to rest", || {
+        let mut nodes = 1..=3;
+        nodes
+            .all(|id| cluster.host(id).is_idle(GROUP))
+            .then_some(())
+    })
+    .await;
+    let until = Instant::now() + Duration::from_secs(5);
+    while Instant::now() < until {
+        for id in 1..=3 {
+            assert_eq!(cluster.status(id).leader, Some(NodeId(leader)), "node {id}");
+        }
+        tokio::time::sleep(Duration::from_millis(20)).await;
+    }
+}
+
+/// Only one of five reaches all others, and the leader reaches nobody else: whoever hears it cannot be elected, and
+/// without that one there is no majority.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn whoever_still_reaches_a_majority_comes_to_lead() {
+    let mut cluster = Cluster::new(5, quick(), false).await;
+    let spec = GroupSpec {
+        voters: (1..=5).map(NodeId).collect(),
+        ..cluster.spec()
+    };
+    for id in 1..=5 {
+        cluster.start(id).await;
+    }
+    for id in 1..=5 {
+        let host = cluster.host(id);
+        host.ensure_group(spec.clone()).await.unwrap();
+    }
+    let leader = cluster.leader().await;
+    let middle = leader % 5 + 1;
+    for one in 1..=5 {
+        for other in one + 1..=5 {
+            cluster.part(one, other, ![one, other].contains(&middle));
+        }
+    }
+    until("the one in the middle to lead", || {
+        let known = told(&cluster, middle);
+        (known == [Some(NodeId(middle)); 3]).then_some(())
+    })
+    .await;
+}

@@ -1,0 +1,146 @@
+//! Code that must not compile: leaving a check out, making a check's value without the check, and carrying out a release
+//! order twice.
+//!
+//! Each file in `tests/ui` is one attempt. A comment such as `//~ E0451` marks each line that the compiler must reject, with
+//! the error's code, or with a part of its message if it has no code. The attempts are compiled against the libraries that
+//! Cargo has already built for this test.
+
+use std::cmp::Reverse;
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use serde_json::Value;
+
+/// Uses the three libraries together as the attempts do, and must compile.
+const CONTROL: &str = "
+    use bailiwick_disclosure::{MemberKeys, ReleaseOrder};
+    pub fn once(order: ReleaseOrder, keys: &MemberKeys, rng: &mut rand::rngs::StdRng) {
+        let _ = order.execute(keys, rng);
+    }
+    pub fn slot(seat: bailiwick_disclosure::Seat) -> bailiwick_types::Slot {
+        seat.slot
+    }
+    fn main() {}
+";
+
+/// An error that the compiler reported.
+#[derive(Debug)]
+struct Rejection {
+    line: u64,
+    code: Option<String>,
+    message: String,
+}
+
+impl Rejection {
+    fn is(&self, line: u64, mark: &str) -> bool {
+        let is_marked = match &self.code {
+            Some(code) => code == mark,
+            None => self.message.contains(mark),
+        };
+        self.line == line && is_marked
+    }
+}
+
+/// Returns the folder in which Cargo keeps this test and its libraries.
+fn libraries() -> PathBuf {
+    let program = std::env::current_exe().expect("this program has a path");
+    program.parent().expect("it is in a folder").to_owned()
+}
+
+/// Returns an `--extern` argument for each build of a library, newest first.
+fn builds_of(name: &str) -> Vec<String> {
+    let prefix = format!("lib{name}-");
+    let mut builds: Vec<_> = fs::read_dir(libraries())
+        .expect("the folder is readable")
+        .flatten()
+        .filter(|entry| {
+            let file = entry.file_name().to_string_lossy().into_owned();
+            file.starts_with(&prefix) && file.ends_with(".rlib")
+        })
+        .collect();
+    builds.sort_by_key(|entry| Reverse(entry.metadata().and_then(|file| file.modified()).ok()));
+    builds
+        .iter()
+        .map(|entry| format!("--extern={name}={}", entry.path().display()))
+        .collect()
+}
+
+/// Compiles a file and returns its errors.
+fn compile(source: &Path, externs: &[String], scratch: &Path) -> Vec<Rejection> {
+    let output = Command::new(std::env::var_os("RUSTC").unwrap_or_else(|| "rustc".into()))
+        .args(["--edition=2024", "--emit=metadata", "--error-format=json"])
+        .arg(format!("-Ldependency={}", libraries().display()))
+        .args(externs)
+        .arg("--out-dir")
+        .args([scratch, source])
+        .output()
+        .expect("rustc runs");
+    let rejections: Vec<_> = String::from_utf8_lossy(&output.stderr)
+        .lines()
+        .filter_map(|line| serde_json::from_str::<Value>(line).ok())
+        .filter(|diagnostic| diagnostic["level"] == "error")
+        .filter_map(|error| {
+            let spans = error["spans"].as_array()?;
+            let place = spans.iter().find(|span| span["is_primary"] == true)?;
+            Some(Rejection {
+                line: place["line_start"].as_u64()?,
+                code: error["code"]["code"].as_str().map(str::to_owned),
+                message: error["message"].as_str()?.to_owned(),
+            })
+        })
+        .collect();
+    assert_eq!(output.status.success(), rejections.is_empty(), "{output:?}");
+    rejections
+}
+
+/// Finds the builds of `bailiwick_types` and `rand` that belong to the newest build of this crate. The folder may have
+/// several versions of a library, and builds from earlier commands.
+fn matching_libraries(scratch: &Path) -> [String; 3] {
+    let control = scratch.join("control.rs");
+    fs::write(&control, CONTROL).expect("the folder is writable");
+    let disclosure = builds_of("bailiwick_disclosure").remove(0);
+    let mut errors = Vec::new();
+    for types in builds_of("bailiwick_types") {
+        for rand in builds_of("rand") {
+            let externs = [disclosure.clone(), types.clone(), rand];
+            errors = compile(&control, &externs, scratch);
+            if errors.is_empty() {
+                return externs;
+            }
+        }
+    }
+    panic!("the control does not compile: {errors:#?}");
+}
+
+#[test]
+fn skipping_a_check_does_not_compile() {
+    let scratch = tempfile::tempdir().expect("a temporary folder");
+    let externs = matching_libraries(scratch.path());
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/ui");
+    let mut attempts = 0;
+    for entry in fs::read_dir(folder).expect("the folder is readable") {
+        let path = entry.expect("the folder is readable").path();
+        let source = fs::read_to_string(&path).expect("the attempt is readable");
+        let marks: Vec<(u64, &str)> = (1..)
+            .zip(source.lines())
+            .flat_map(|(line, text)| {
+                text.split("//~")
+                    .skip(1)
+                    .map(move |mark| (line, mark.trim()))
+            })
+            .collect();
+        assert!(!marks.is_empty(), "{} marks no error", path.display());
+
+        let errors = compile(&path, &externs, scratch.path());
+        let is_reported =
+            |(line, mark): &(u64, &str)| errors.iter().any(|error| error.is(*line, mark));
+        assert!(
+            errors.len() == marks.len() && marks.iter().all(is_reported),
+            "{} must fail with {marks:?}, but the errors are {errors:#?}",
+            path.display()
+        );
+        attempts += 1;
+    }
+    assert!(attempts >= 30, "only {attempts} attempts were found");
+}

@@ -1,0 +1,402 @@
+//! Decisions that a passkey signed: what counts, what does not, and that nothing else has changed for it.
+#![allow(clippy::unwrap_used, reason = "a failed unwrap is a failed test")]
+
+#[path = "../passkeys/signer.rs"]
+mod signer;
+
+use std::path::{Path, PathBuf};
+
+use bailiwick_envelope::approval::{
+    Approval, ApprovalStatement, Decision, DecisionSignature, RosterReference,
+};
+use bailiwick_envelope::certificate::TrustedReviewer;
+use bailiwick_envelope::panel::PanelDecision;
+use bailiwick_envelope::passkey::{Assertion, AssertionError, Credential, PasskeyKey};
+use bailiwick_envelope::people::{Caseworker, PanelMember};
+use bailiwick_envelope::second_look::{LookAction, SecondLook, SecondLookStatement};
+use bailiwick_envelope::statement::{CaseStatement, Stated};
+use bailiwick_envelope::{Canonical, Encoder, IdentityKey, Signature, SigningKey};
+use bailiwick_types::{CertificateId, Digest, RequestId, Role, SelectionId, Slot, Timestamp};
+use serde_json::{Value, json};
+use signer::{
+    Answer, answer, decide, look_again, passkey, passkey_on, wrong_decisions, wrong_signatures,
+};
+
+fn vectors() -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/vectors")
+}
+
+fn committed() -> Value {
+    let text = std::fs::read_to_string(vectors().join("passkey.json")).unwrap();
+    serde_json::from_str(&text).unwrap()
+}
+
+fn bytes(value: &Value) -> Vec<u8> {
+    hex::decode(value.as_str().unwrap()).unwrap()
+}
+
+fn statement() -> ApprovalStatement {
+    ApprovalStatement {
+        request: RequestId([1; 32]),
+        selection: SelectionId([2; 32]),
+        role: Role::Workflow,
+        slot: Slot::new(2).unwrap(),
+        rosters: vec![RosterReference {
+            certificate: CertificateId([3; 32]),
+            roster: 0,
+        }],
+        decision: Decision::Approve,
+        checklist: Digest([4; 32]),
+        decided_at: Timestamp(1_797_930_000_000_000),
+    }
+}
+
+/// The vectors of Web Authentication Level 3: those without user verification, and from frames, are refused here.
+#[test]
+fn the_specifications_assertions_are_judged() {
+    let committed = committed();
+    for vector in committed["assertions"].as_array().unwrap() {
+        let name = vector["name"].as_str().unwrap();
+        let assertion = Assertion::from_bytes(&bytes(&vector["assertion"])).unwrap();
+        let credential = assertion.credential().clone();
+        assert_eq!(credential.key().as_bytes(), bytes(&vector["public_key"]));
+        let read = Assertion::of_browser(
+            credential,
+            bytes(&vector["authenticator_data"]),
+            vector["client_data"].as_str().unwrap().into(),
+            &bytes(&vector["signature"]),
+        )
+        .unwrap();
+        assert_eq!(read, assertion, "{name}");
+        let expected = match name {
+            "none-es256" | "packed-eddsa" => Err(AssertionError::NotVerified),
+            "none-es256-crossOrigin" | "none-es256-topOrigin" => Err(AssertionError::CrossOrigin),
+            _ => Ok(()),
+        };
+        let challenge = Digest(bytes(&vector["challenge"]).try_into().unwrap());
+        assert_eq!(assertion.verify(&challenge), expected, "{name}");
+        assert_eq!(vector["holds"], expected.is_ok(), "{name}");
+    }
+}
+
+/// A script that knows docs/cryptography.md signed a decision; this code reads it, and the script refuses what was changed.
+#[test]
+fn the_committed_decision_verifies() {
+    let committed = committed();
+    let decision = &committed["decision"];
+    let approval = Approval::from_bytes(&bytes(&decision["approval"])).unwrap();
+    assert_eq!(approval.statement, statement());
+    assert_eq!(decision["reviewer"], approval.reviewer.to_string());
+    let challenge = approval.statement.challenge().to_string();
+    assert_eq!(decision["challenge"], challenge);
+    approval.verify().unwrap();
+    assert_eq!(approval.to_bytes(), bytes(&decision["approval"]));
+}
+
+#[test]
+fn every_single_field_made_wrong_is_refused() {
+    let statement = statement();
+    decide(&statement).verify().unwrap();
+    for (what, approval) in wrong_decisions(&statement) {
+        assert_eq!(approval.reviewer, passkey().identity());
+        assert!(approval.verify().is_err(), "{what}");
+        assert_eq!(Approval::from_bytes(&approval.to_bytes()), Ok(approval));
+    }
+}
+
+/// A byte that was changed on the way, or on a disk, voids the decision.
+#[test]
+fn no_byte_of_a_decision_can_be_changed() {
+    let bytes = decide(&statement()).to_bytes();
+    for at in 0..bytes.len() {
+        let mut changed = bytes.clone();
+        changed[at] ^= 1;
+        let counts = Approval::from_bytes(&changed).is_ok_and(|approval| approval.verify().is_ok());
+        assert!(!counts, "byte {at} of {}", bytes.len());
+    }
+}
+
+/// A decision of the rights panel that nobody has signed yet.
+fn of_panel() -> PanelDecision {
+    PanelDecision {
+        request: RequestId([1; 32]),
+        selection: SelectionId([2; 32]),
+        seat: Slot::new(3).unwrap(),
+        decision: Decision::Approve,
+        checklist: Digest([4; 32]),
+        at: Timestamp(5),
+        key: IdentityKey([0; 32]),
+        signature: DecisionSignature::MISSING,
+    }
+}
+
+/// A statement that nobody has signed yet.
+fn stated(what: Stated) -> CaseStatement {
+    let by = "mila".parse().unwrap();
+    CaseStatement::unsigned(RequestId([1; 32]), what, by, Timestamp(5))
+}
+
+/// The rights panel's decisions and people's statements are held to the same, and none is signed by a signature of another kind.
+#[test]
+fn every_wrong_field_is_refused_of_panels_and_statements_too() {
+    let log = "example.org/FR";
+    let (unsigned, undecided) = (stated(Stated::Withdrawn), of_panel());
+    let said = CaseStatement::by_passkey(unsigned.clone(), answer(unsigned.challenge()));
+    let decided = PanelDecision::by_passkey(undecided.clone(), answer(undecided.challenge()));
+    assert_eq!(
+        (said.verify_in(log), decided.verify_in(log)),
+        (Ok(()), Ok(()))
+    );
+    assert_eq!(
+        CaseStatement::from_bytes(&said.to_bytes()),
+        Ok(said.clone())
+    );
+    assert_eq!(
+        PanelDecision::from_bytes(&decided.to_bytes()),
+        Ok(decided.clone())
+    );
+
+    let signatures = wrong_signatures(undecided.challenge())
+        .into_iter()
+        .chain([("a statement's", said.signature.clone())]);
+    for (what, signature) in signatures {
+        let wrong = PanelDecision {
+            signature,
+            ..decided.clone()
+        };
+        assert!(wrong.verify_in(log).is_err(), "{what}");
+    }
+    let signatures = wrong_signatures(unsigned.challenge())
+        .into_iter()
+        .chain([("a decision's", decided.signature.clone())]);
+    for (what, signature) in signatures {
+        let wrong = CaseStatement {
+            signature,
+            ..said.clone()
+        };
+        assert!(wrong.verify_in(log).is_err(), "{what}");
+    }
+    let mut other = decided;
+    other.seat = Slot::new(2).unwrap();
+    assert!(other.verify_in(log).is_err());
+    let mut other = said;
+    other.what = Stated::EnforcingCleared;
+    assert!(other.verify_in(log).is_err());
+}
+
+/// Anybody can write an ECDSA signature in a second form: whoever sends that says nothing new.
+#[test]
+fn a_statement_is_the_same_whatever_its_signature() {
+    let unsigned = stated(Stated::Notified);
+    let sign = || CaseStatement::by_passkey(unsigned.clone(), answer(unsigned.challenge()));
+    let (first, second) = (sign(), sign());
+    assert_ne!(first, second, "each signature is another one");
+    assert!(second.repeats(&first));
+    let mut later = unsigned.clone();
+    later.at = Timestamp(6);
+    let later = CaseStatement::by_passkey(later.clone(), answer(later.challenge()));
+    assert!(!later.repeats(&first));
+}
+
+/// What authenticators add, and what they count, changes nothing.
+#[test]
+fn every_honest_authenticator_counts() {
+    let honest = Answer::to(&statement());
+    let synced = Answer {
+        flags: 0x1d,
+        ..honest
+    };
+    let extended = Answer {
+        flags: 0x85,
+        extensions: &[0xa1, 0x61, 0x61, 0x01],
+        ..honest
+    };
+    let further = Answer {
+        further: r#","more":{"later":[1]}"#,
+        ..honest
+    };
+    for answer in [honest, synced, extended, further] {
+        let assertion = answer.sign(passkey());
+        assert_eq!(assertion.verify(&honest.challenge), Ok(()));
+    }
+}
+
+/// What was signed about one decision says nothing of another, and neither action is the other one.
+#[test]
+fn a_second_look_is_about_one_decision() {
+    let (log, key) = ("example.org/FR", SigningKey::from_bytes(&[7; 32]));
+    let approval = decide(&statement());
+    let mut other = statement();
+    other.checklist.0[0] ^= 1;
+    let by_file = SecondLookStatement::about(&approval, LookAction::Confirm, Timestamp(5));
+    for look in [
+        look_again(&approval, LookAction::TakeBack),
+        SecondLook::sign(by_file, &key),
+    ] {
+        assert_eq!(look.verify_in(log), Ok(()));
+        assert!(look.is_about(&approval) && look.is_allowed_for(&approval));
+        assert!(!look.is_about(&decide(&other)));
+        assert!(!look.is_about(&Approval::sign(statement(), &key)));
+        assert_eq!(SecondLook::from_bytes(&look.to_bytes()), Ok(look.clone()));
+        let mut changed = look;
+        changed.statement.action = match changed.takes_back() {
+            true => LookAction::Confirm,
+            false => LookAction::TakeBack,
+        };
+        assert!(changed.verify_in(log).is_err());
+    }
+}
+
+/// A passkey's private key may lie in a file, too: whoever has the one has the other.
+#[test]
+fn a_passkeys_own_key_confirms_nothing() {
+    let [own, other] = [7, 8].map(|seed| SigningKey::from_bytes(&[seed; 32]));
+    let key = PasskeyKey::EdDsa(IdentityKey::of(&own).0);
+    let page = ("decide.example.org", "https://decide.example.org");
+    let credential = Credential::new(page.0, page.1, key).unwrap();
+    let assertion =
+        Assertion::new(credential, vec![0; 37], Vec::new(), Signature([0; 64])).unwrap();
+    let approval = Approval::by_passkey(statement(), assertion);
+    let confirmed = SecondLookStatement::about(&approval, LookAction::Confirm, Timestamp(5));
+    assert!(!SecondLook::sign(confirmed, &own).is_allowed_for(&approval));
+    assert!(SecondLook::sign(confirmed, &other).is_allowed_for(&approval));
+}
+
+/// Logs, stores and clients of every release have such bytes.
+#[test]
+fn a_key_files_decision_is_written_as_before() {
+    let (reviewer, signature) = (IdentityKey([5; 32]), Signature([6; 64]));
+    let mut before = Encoder::new();
+    before
+        .list(|e| statement().encode(e))
+        .bytes(&reviewer.0)
+        .bytes(&signature.0);
+    let approval = Approval {
+        statement: statement(),
+        reviewer,
+        signature: DecisionSignature::Key(signature),
+    };
+    assert_eq!(approval.to_bytes(), before.as_bytes());
+    assert_eq!(Approval::from_bytes(before.as_bytes()), Ok(approval));
+}
+
+/// The same of the rights panel's decisions and of statements.
+#[test]
+fn what_other_key_files_sign_is_written_as_before() {
+    let (key, signature) = (IdentityKey([5; 32]), Signature([6; 64]));
+    let decided = PanelDecision {
+        key,
+        signature: DecisionSignature::Key(signature),
+        ..of_panel()
+    };
+    let mut before = Encoder::new();
+    before
+        .bytes(&[1; 32])
+        .bytes(&[2; 32])
+        .u8(3)
+        .u8(1)
+        .u8(0)
+        .digest(&Digest([4; 32]))
+        .u64(5)
+        .bytes(&key.0)
+        .bytes(&signature.0);
+    assert_eq!(decided.to_bytes(), before.as_bytes());
+    assert_eq!(PanelDecision::from_bytes(before.as_bytes()), Ok(decided));
+
+    let said = CaseStatement {
+        key,
+        signature: DecisionSignature::Key(signature),
+        ..stated(Stated::Notified)
+    };
+    let mut before = Encoder::new();
+    before
+        .bytes(&[1; 32])
+        .list(|e| Stated::Notified.encode(e))
+        .text("mila")
+        .u64(5)
+        .bytes(&key.0)
+        .bytes(&signature.0);
+    assert_eq!(said.to_bytes(), before.as_bytes());
+    assert_eq!(CaseStatement::from_bytes(before.as_bytes()), Ok(said));
+}
+
+/// A member must not have to keep what no browser writes.
+#[test]
+fn parts_of_impossible_length_are_no_assertion() {
+    let made = |authenticator_data, client_data| {
+        let (data, client_data) = (vec![0; authenticator_data], vec![b' '; client_data]);
+        Assertion::new(passkey(), data, client_data, Signature([0; 64])).map(drop)
+    };
+    for (authenticator_data, client_data) in [(37, 0), (256, 1024)] {
+        assert_eq!(made(authenticator_data, client_data), Ok(()));
+    }
+    for (authenticator_data, client_data) in [(36, 0), (257, 0), (37, 1025)] {
+        let refused = made(authenticator_data, client_data);
+        assert_eq!(refused, Err(AssertionError::Length));
+    }
+    let mut long = Encoder::new();
+    long.list(|e| passkey().encode(e))
+        .bytes(&[0; 37])
+        .bytes(&[b' '; 1025])
+        .bytes(&[0; 64]);
+    assert!(Assertion::from_bytes(long.as_bytes()).is_err());
+}
+
+/// `http` pages are for development: their decisions count in no log that somebody could own.
+#[test]
+fn a_development_passkey_decides_nothing_elsewhere() {
+    let (rp_id, origin) = ("localhost", "http://localhost:7404");
+    let answer = Answer {
+        rp_id,
+        origin,
+        ..Answer::to(&statement())
+    };
+    let assertion = answer.sign(passkey_on(rp_id, origin));
+    let local = Approval::by_passkey(statement(), assertion);
+    assert!(local.verify_in("bailiwick.example/FR").is_ok());
+    assert!(local.verify_in("example.org/FR").is_err());
+    let other = decide(&statement());
+    assert!(other.verify_in("example.org/FR").is_ok());
+}
+
+/// A trust file states a reviewer's key, as ever, or a passkey.
+#[test]
+fn a_reviewers_entry_has_a_key_or_a_passkey() {
+    let read = |entry: Value| serde_json::from_value::<TrustedReviewer>(entry).ok();
+    let key = IdentityKey([7; 32]);
+    let stated = read(json!({ "person": "ada", "key": key }));
+    assert_eq!(stated.map(|one| one.key), Some(key));
+    let passkey = passkey();
+    let stated = read(json!({ "person": "ada", "passkey": passkey }));
+    assert_eq!(stated.map(|one| one.key), Some(passkey.identity()));
+    let form = json!({
+        "rp_id": "decide.example.org", "origin": "https://decide.example.org",
+        "algorithm": "ES256", "public_key": hex::encode(passkey.key().as_bytes()),
+    });
+    let parsed: Credential = serde_json::from_value(form.clone()).unwrap();
+    assert_eq!(parsed, passkey);
+    for (field, value) in [
+        ("rp_id", "example.com"),
+        ("origin", "https://decide.example.org/"),
+        ("algorithm", "EdDSA"),
+        ("algorithm", "RS256"),
+        ("public_key", "04"),
+        ("counter", "1"),
+    ] {
+        let mut changed = form.clone();
+        changed[field] = value.into();
+        assert_eq!(read(json!({ "person": "ada", "passkey": changed })), None);
+    }
+    assert_eq!(read(json!({ "person": "ada" })), None);
+    let both = json!({ "person": "ada", "key": key, "passkey": passkey });
+    assert_eq!(read(both), None);
+
+    // The people around the committees have the same.
+    let entry = json!({ "person": "iris", "seat": 3, "passkey": passkey });
+    let iris: PanelMember = serde_json::from_value(entry).unwrap();
+    assert_eq!((iris.key, iris.is_passkey), (passkey.identity(), true));
+    let entry = json!({ "person": "jonas", "states": ["notified"], "key": key });
+    let jonas: Caseworker = serde_json::from_value(entry).unwrap();
+    assert_eq!((jonas.key, jonas.is_passkey), (key, false));
+    assert!(jonas.may_state(&Stated::Notified) && !jonas.may_state(&Stated::Annulled));
+}

@@ -1,0 +1,9 @@
+//! The write-ahead log and the record store, including crashes and damaged files.
+
+mod common;
+
+mod filters;
+mod record_store;
+mod wal_calls_and_damage;
+mod wal_crash;
+mod wal_model;

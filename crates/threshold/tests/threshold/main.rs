@@ -1,0 +1,17 @@
+//! The construction as its callers use it: round trips, coalitions that must fail, lying members and test vectors.
+
+#[path = "../world/mod.rs"]
+mod world;
+
+mod callers;
+mod coalitions;
+mod dealing;
+mod holds;
+mod hpke;
+mod lying;
+mod mixing;
+mod people;
+mod relabelling;
+mod round_trip;
+mod time_vectors;
+mod vectors;

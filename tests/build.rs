@@ -1,0 +1,8 @@
+//! Gives the stories more test threads than the machine has processors, because they mostly wait. `src/places.rs` limits
+//! how many clusters run at once. `--test-threads` overrides this.
+
+fn main() {
+    // Cargo sets this variable when it runs the package's tests, too.
+    println!("cargo::rustc-env=RUST_TEST_THREADS=8");
+    println!("cargo::rerun-if-changed=build.rs");
+}

@@ -1,0 +1,84 @@
+//! Limits how many stories run a cluster at the same time.
+//!
+//! Each test has a thread of its own, and keeps its place until that thread ends. A story takes a place when it asks for
+//! ports or for a shared cluster, so only a story that measures time has to do anything: it calls [`take_all`] first.
+//! Stories get their places in the order in which they asked.
+
+use std::cell::RefCell;
+use std::sync::LazyLock;
+
+use tokio::sync::{Semaphore, SemaphorePermit};
+
+/// Sets the number of places.
+const CLUSTERS: &str = "BAILIWICK_TESTS_CLUSTERS";
+
+/// The number of places. By default there is one more than there are processors, and at most six.
+static COUNT: LazyLock<u32> = LazyLock::new(|| {
+    if let Ok(count) = std::env::var(CLUSTERS) {
+        let count = count.parse().ok().filter(|count| *count > 0);
+        return count.unwrap_or_else(|| panic!("{CLUSTERS} must be a number above 0"));
+    }
+    let processors = std::thread::available_parallelism().map_or(1, usize::from);
+    processors.min(5) as u32 + 1
+});
+static PLACES: LazyLock<Semaphore> = LazyLock::new(|| Semaphore::new(*COUNT as usize));
+
+thread_local! {
+    static TAKEN: RefCell<Option<SemaphorePermit<'static>>> = const { RefCell::new(None) };
+}
+
+/// Blocks until this test has a place. Returns at once if it already has one.
+pub fn take_one() {
+    take(1);
+}
+
+/// Blocks until no other story runs a cluster, and keeps the others waiting until this test ends.
+pub fn take_all() {
+    take(*COUNT);
+}
+
+fn take(count: u32) {
+    TAKEN.with_borrow_mut(|taken| {
+        if taken
+            .as_ref()
+            .is_some_and(|places| places.num_permits() >= count as usize)
+        {
+            return;
+        }
+        // A test gives its place back before it waits for more. Otherwise two tests could wait for each other.
+        *taken = None;
+        // The thread may be inside a Tokio task, whose budget must not make this future yield.
+        let places = tokio::task::unconstrained(PLACES.acquire_many(count));
+        *taken = futures::executor::block_on(places).ok();
+    });
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::atomic::{AtomicU32, Ordering};
+    use std::time::Duration;
+
+    use super::*;
+
+    #[test]
+    fn stories_share_the_places_and_a_measuring_story_runs_alone() {
+        let running = AtomicU32::new(0);
+        let most = AtomicU32::new(0);
+        let story = |measures: bool| {
+            take_one();
+            if measures {
+                take_all();
+            }
+            most.fetch_max(running.fetch_add(1, Ordering::SeqCst) + 1, Ordering::SeqCst);
+            std::thread::sleep(Duration::from_millis(50));
+            let beside = running.fetch_sub(1, Ordering::SeqCst) - 1;
+            assert!(!measures || beside == 0, "{beside} ran beside it");
+        };
+        std::thread::scope(|scope| {
+            for number in 0..*COUNT * 4 {
+                scope.spawn(move || story(number % 5 == 4));
+            }
+        });
+        assert!(most.into_inner() <= *COUNT);
+    }
+}

@@ -1,0 +1,268 @@
+//! Faults on real processes, one after the other, while services hand in records and a workflow discloses some: nothing
+//! that was acknowledged is ever lost, and all replicas hold the same.
+//!
+//! Every vault has a machine of its own, as far as Linux's namespaces give one: its network, its clock, and one of them a
+//! small disk. They end with this process, and whatever is in them.
+//!
+//! By itself the test brings about every kind of fault once, as far as a minute goes. For a campaign of twenty minutes:
+//! ```sh
+//! BAILIWICK_CAMPAIGN_SECONDS=1200 cargo test -p bailiwick-tests --features tools campaign -- --nocapture
+//! ```
+//! The order of faults and whom they hit come from a seed, which is printed first; `BAILIWICK_CAMPAIGN_SEED` repeats it.
+#![allow(clippy::print_stdout, reason = "the figures are for a reader")]
+
+mod checks;
+mod faults;
+mod machines;
+mod memory;
+mod network;
+mod people;
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+use std::sync::Arc;
+use std::sync::atomic::Ordering;
+use std::time::{Duration, Instant};
+
+use anyhow::{Context, ensure};
+use bailiwick_cli::dev::layout::JURISDICTIONS;
+use bailiwick_cli::dev::stage::{Stage, home};
+use bailiwick_tests::eventually;
+use bailiwick_tests::namespace::{is_isolated, run_isolated};
+use rand::rngs::StdRng;
+use rand::seq::SliceRandom;
+use rand::{RngExt, SeedableRng};
+
+use faults::Fault;
+use machines::{MEMBERS, Machines};
+use memory::Memory;
+use people::{Over, Reader, Service};
+
+const BINARY: &str = env!("CARGO_BIN_EXE_bailiwick-process");
+/// How long the campaign goes on; without it every kind of fault comes once, as far as [`SHORT`] goes.
+const SECONDS: &str = "BAILIWICK_CAMPAIGN_SECONDS";
+const SHORT: Duration = Duration::from_secs(60);
+/// Repeats the faults of another campaign.
+const SEED: &str = "BAILIWICK_CAMPAIGN_SEED";
+/// Only kinds of faults whose name has one of these words in it, separated by commas.
+const FAULTS: &str = "BAILIWICK_CAMPAIGN_FAULTS";
+/// Services that write where the faults are measured; one more writes to another jurisdiction of the same vaults.
+const SERVICES: u64 = 2;
+/// Records are taken again, and every vault is ready, so long after a fault was mended.
+const RECOVERS: Duration = Duration::from_secs(60);
+
+/// How much is done.
+struct Plan {
+    seed: u64,
+    lasts_ms: Range<u64>,
+    /// Between a recovery and the next fault.
+    rest_ms: Range<u64>,
+    /// None for one round and at most [`SHORT`].
+    time: Option<Duration>,
+    /// All kinds when empty.
+    faults: String,
+}
+
+/// What was seen of a kind of fault.
+#[derive(Default)]
+struct Figure {
+    count: usize,
+    longest: Duration,
+}
+
+fn number(variable: &str) -> anyhow::Result<Option<u64>> {
+    let Ok(text) = std::env::var(variable) else {
+        return Ok(None);
+    };
+    let number = text
+        .parse()
+        .with_context(|| format!("{variable}={text} is no number"))?;
+    Ok(Some(number))
+}
+
+impl Plan {
+    fn read() -> anyhow::Result<Self> {
+        let seed = number(SEED)?.unwrap_or_else(|| rand::random_range(0..1_000_000));
+        let time = number(SECONDS)?.map(Duration::from_secs);
+        let (lasts_ms, rest_ms) = match time {
+            Some(_) => (2_000..10_000, 500..4_000),
+            None => (1_200..2_000, 100..300),
+        };
+        Ok(Self {
+            seed,
+            lasts_ms,
+            rest_ms,
+            time,
+            faults: std::env::var(FAULTS).unwrap_or_default(),
+        })
+    }
+
+    fn command(&self) -> String {
+        let seconds = self
+            .time
+            .map(|time| format!("{SECONDS}={} ", time.as_secs()));
+        let faults = (!self.faults.is_empty()).then(|| format!("{FAULTS}='{}' ", self.faults));
+        let chosen = [seconds, faults].into_iter().flatten().collect::<String>();
+        let seed = self.seed;
+        format!(
+            "{chosen}{SEED}={seed} cargo test -p bailiwick-tests --features tools campaign -- --nocapture"
+        )
+    }
+}
+
+#[test]
+fn no_fault_loses_what_was_acknowledged() -> anyhow::Result<()> {
+    if !is_isolated() {
+        // The campaign limits how long records may wait after each fault.
+        bailiwick_tests::places::take_all();
+        return run_isolated();
+    }
+    let runtime = tokio::runtime::Runtime::new()?;
+    runtime.block_on(campaign(&Plan::read()?))
+}
+
+async fn campaign(plan: &Plan) -> anyhow::Result<()> {
+    println!("repeat with: {}", plan.command());
+    let codes = [home(), JURISDICTIONS[1].0.parse()?];
+    let begun = Instant::now();
+    let (mut machines, people) = Machines::start(BINARY).await?;
+    println!(
+        "{:6.1} s  the cluster is ready",
+        begun.elapsed().as_secs_f64()
+    );
+    let (memory, over) = (Arc::new(Memory::default()), Over::default());
+    let mut tasks = Vec::new();
+    for number in 0..=SERVICES {
+        let code = codes[usize::from(number == SERVICES)];
+        tasks.push(Service::begin(number, code, &people, &memory, &over)?);
+    }
+    let reader = Reader::new(&people, &codes)?;
+    tasks.push(tokio::spawn(reader.watch(
+        home(),
+        memory.clone(),
+        over.clone(),
+    )));
+    tasks.push(people::audit(&people, &memory, &over)?);
+
+    let begun = Instant::now();
+    let strike = async {
+        let struck = strike(plan, &mut machines, &people, &memory).await;
+        over.store(true, Ordering::Relaxed);
+        struck
+    };
+    let (figures, ()) = tokio::join!(strike, people::disclose(&people, &memory, &over));
+    let figures = figures.with_context(|| plan.command())?;
+    for task in tasks {
+        task.await?;
+    }
+    checks::check(&people, &codes, &memory)
+        .await
+        .with_context(|| plan.command())?;
+    report(&figures, &memory, begun.elapsed());
+    let violations = memory.violations();
+    ensure!(
+        violations.is_empty(),
+        "{violations:#?}\nrepeat with: {}",
+        plan.command()
+    );
+    Ok(())
+}
+
+/// One fault after the other, each once the cluster has recovered from the one before.
+async fn strike(
+    plan: &Plan,
+    machines: &mut Machines,
+    people: &Stage,
+    memory: &Memory,
+) -> anyhow::Result<BTreeMap<Fault, Figure>> {
+    let mut rng = StdRng::seed_from_u64(plan.seed);
+    let begun = Instant::now();
+    let mut figures: BTreeMap<Fault, Figure> = BTreeMap::new();
+    let is_chosen = |fault: &Fault| {
+        plan.faults
+            .split(',')
+            .any(|word| fault.name().contains(word))
+    };
+    let mut kinds: Vec<Fault> = Fault::ALL.into_iter().filter(is_chosen).collect();
+    ensure!(!kinds.is_empty(), "no fault is called {}", plan.faults);
+    loop {
+        kinds.shuffle(&mut rng);
+        for fault in &kinds {
+            let lasts = Duration::from_millis(rng.random_range(plan.lasts_ms.clone()));
+            let leader = || async { Ok(people.leader().await.ok()) };
+            let leader = eventually("a leader", RECOVERS, leader).await?;
+            let struck = fault
+                .strike(machines, &leader, lasts, &mut rng)
+                .await
+                .with_context(|| fault.name())?;
+            recover(machines, memory, struck.mended)
+                .await
+                .with_context(|| fault.name())?;
+            let since = if fault.leaves_quorum() {
+                struck.begun
+            } else {
+                struck.mended
+            };
+            let pause = memory.longest_pause(home(), since);
+            println!(
+                "{:6.1} s  {} for {:.1} s, {leader} led: {:.1} s without a record",
+                begun.elapsed().as_secs_f64(),
+                fault.name(),
+                (struck.mended - struck.begun).as_secs_f64(),
+                pause.as_secs_f64()
+            );
+            if pause > fault.longest_pause() {
+                memory.violation(format!("{}: no record for {pause:.1?}", fault.name()));
+            }
+            let figure = figures.entry(*fault).or_default();
+            figure.count += 1;
+            figure.longest = figure.longest.max(pause);
+            let is_over = begun.elapsed() >= plan.time.unwrap_or(SHORT);
+            if is_over {
+                return Ok(figures);
+            }
+            tokio::time::sleep(Duration::from_millis(
+                rng.random_range(plan.rest_ms.clone()),
+            ))
+            .await;
+        }
+        if plan.time.is_none() {
+            return Ok(figures);
+        }
+    }
+}
+
+/// Records are taken, and every vault says that it is ready.
+async fn recover(machines: &Machines, memory: &Memory, mended: Instant) -> anyhow::Result<()> {
+    let look = || async {
+        let last = memory.last_answer(home());
+        Ok(last.is_some_and(|last| last > mended).then_some(()))
+    };
+    eventually("a record to be taken", RECOVERS, look).await?;
+    for name in MEMBERS {
+        machines.ready(name).await?;
+    }
+    Ok(())
+}
+
+fn report(figures: &BTreeMap<Fault, Figure>, memory: &Memory, took: Duration) {
+    println!("\n| fault | times | longest pause, s | counted from |\n|---|---|---|---|");
+    for (fault, figure) in figures {
+        let from = if fault.leaves_quorum() {
+            "its begin"
+        } else {
+            "its end"
+        };
+        let (name, seconds) = (fault.name(), figure.longest.as_secs_f64());
+        println!("| {name} | {} | {seconds:.1} | {from} |", figure.count);
+    }
+    let (finished, interrupted) = memory.disclosures();
+    println!(
+        "\n{:.0} s: {} records acknowledged, {} disclosures finished and {interrupted} interrupted, {} leaves logged; violations {}",
+        took.as_secs_f64(),
+        memory.acknowledged(),
+        finished.len(),
+        memory.leaves(),
+        memory.violations().len()
+    );
+}

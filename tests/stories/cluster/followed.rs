@@ -1,0 +1,110 @@
+//! A voter whose note key no approver knows is elected: it hands over by itself, and nobody has to notice.
+#![allow(clippy::print_stdout, reason = "the figures are for a reader")]
+
+use std::time::{Duration, Instant};
+
+use anyhow::{Context, ensure};
+use bailiwick_cli::dev::layout::EDGE;
+use bailiwick_tests::joiner::{Joiner, operated, refused};
+use bailiwick_tests::{PATIENCE, cluster, eventually, failed, inside, ip, window};
+
+use super::binary;
+use super::members::{hurry, votes};
+
+/// Leaders killed at most until the new node is elected.
+const ELECTIONS: usize = 8;
+/// What its log says then.
+const SAYS: &str = "too few approvers know this node's note key: transferring leadership";
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_leader_that_no_approver_follows_hands_over() -> anyhow::Result<()> {
+    let mut cluster = cluster(binary(), &[]).await?;
+    hurry(&cluster).await?;
+    let mut seventh = Joiner::new(&cluster, binary(), 7, "eu")?;
+    let join = [
+        "operator",
+        "join",
+        "vault-7",
+        "--region",
+        "eu",
+        "--address",
+        &seventh.address,
+    ];
+    operated(&cluster, binary(), &join).await?;
+    seventh.start()?;
+    seventh.ready().await?;
+    let promote = [
+        "operator",
+        "raft",
+        "promote",
+        "vault-7",
+        "--jurisdiction",
+        "FR",
+    ];
+    let promote = [&promote[..], &["--instead-of", "vault-1", "--yes"]].concat();
+    operated(&cluster, binary(), &promote).await?;
+    votes(&cluster, "FR", &[2, 3, 7]).await?;
+
+    // It is told before it matters, and nobody makes it lead.
+    eventually("a status that names it", PATIENCE, || async {
+        let status = operated(&cluster, binary(), &["status"]).await?;
+        let is_named = status["may_not_lead"]
+            .as_array()
+            .context("a list")?
+            .iter()
+            .any(|line| line["node"] == "vault-7" && line["jurisdiction"] == "FR");
+        Ok(is_named.then_some(()))
+    })
+    .await?;
+    let transfer = [
+        "operator",
+        "transfer",
+        "--jurisdiction",
+        "FR",
+        "--to",
+        "vault-7",
+    ];
+    let why = refused(&cluster, binary(), &transfer).await?;
+    ensure!(
+        why.contains("its note key is missing from the trust files of"),
+        "{why}"
+    );
+
+    // It is elected all the same.
+    let log = seventh.log();
+    let mut took = None;
+    for _ in 0..ELECTIONS {
+        let leader = cluster.stage.leader().await.map_err(failed)?;
+        let begun = Instant::now();
+        cluster.stage.kill(&leader).map_err(failed)?;
+        eventually("another leader", PATIENCE, || async {
+            let now = cluster.stage.leader().await.map_err(failed)?;
+            Ok((now != leader && now != "vault-7").then_some(()))
+        })
+        .await?;
+        let handed = std::fs::read_to_string(&log)?.contains(SAYS);
+        took = handed.then(|| begun.elapsed());
+        cluster.stage.start_one(&leader).map_err(failed)?;
+        cluster.ready(&leader).await?;
+        if took.is_some() {
+            break;
+        }
+    }
+    let took = took.context("the new node was never elected")?;
+    println!("leader killed -> led by a node that is followed, after one that is not: {took:?}");
+    ensure!(took < Duration::from_secs(10), "{took:?}");
+
+    // Whatever needs the approvers goes on: a new session of an edge, and a disclosure.
+    cluster.restart(EDGE).await?;
+    let at = inside(window(), 5);
+    cluster
+        .put(vec![ip("followed", "FR", "192.0.2.9", 4000, &at)])
+        .await?;
+    let request = cluster.request("followed", "case-followed").await?.id;
+    cluster
+        .approve(request, &["anna", "ben", "dora", "emil"])
+        .await?;
+    let values = cluster.values(request).await?;
+    ensure!(values == ["192.0.2.9"], "{values:?}");
+    Ok(())
+}

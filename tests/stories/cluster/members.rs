@@ -1,0 +1,370 @@
+//! Nodes change under a running import, and no acknowledged record is lost.
+
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
+use std::time::{Duration, Instant};
+
+use anyhow::{Context, bail, ensure};
+use bailiwick_api::edge::{PutRecords, PutRecordsReply, RecordStatus};
+use bailiwick_cli::connect::edge;
+use bailiwick_cli::dev::layout::{BACKEND, INTAKE};
+use bailiwick_cli::dev::stage::home;
+use bailiwick_client::edge_http::EdgeFailure;
+use bailiwick_client::intake::Intake;
+use bailiwick_tests::http::get;
+use bailiwick_tests::joiner::{Joiner, operated, refused};
+use bailiwick_tests::{Running, cluster, eventually, failed, inside, ip, window};
+use serde_json::Value;
+use tokio::sync::Mutex;
+
+use super::binary;
+
+/// A change may have to wait for a learner, an election and a removal.
+const PATIENCE: Duration = Duration::from_secs(60);
+/// Records of one call.
+const BATCH: usize = 40;
+/// After a call that was not stored whole: one that is refused at once would else keep the cluster's processors busy.
+const PAUSE: Duration = Duration::from_millis(50);
+/// Last alarms of the cluster's logs that are shown when no records come in.
+const ALARMS: usize = 10;
+
+/// Records that come in all the time; each acknowledged one must be there at the end.
+struct Inflow {
+    ends: Arc<AtomicBool>,
+    acknowledged: Arc<AtomicUsize>,
+    /// What became of the last call that was not stored whole.
+    shortfall: Arc<Mutex<String>>,
+    /// The edge's port for its health.
+    health: u16,
+    logs: PathBuf,
+    task: tokio::task::JoinHandle<anyhow::Result<Vec<usize>>>,
+}
+
+/// The account of a batch.
+fn account(batch: usize) -> String {
+    format!("inflow-{batch}")
+}
+
+/// Why a call was not stored whole; `None` for one that was.
+fn shortfall(put: Result<PutRecordsReply, EdgeFailure>) -> Option<String> {
+    let results = match put {
+        Ok(reply) => reply.results,
+        Err(error) => return Some(error.to_string()),
+    };
+    let other = results
+        .into_iter()
+        .find(|one| one.status != RecordStatus::Stored)?;
+    let status = other.status;
+    let why = other.error.map(|error| format!(": {error}"));
+    Some(format!("{status:?}{}", why.unwrap_or_default()))
+}
+
+/// The last errors and panics in the logs of a cluster's processes.
+fn alarms(logs: &Path) -> anyhow::Result<String> {
+    let mut found = Vec::new();
+    for log in std::fs::read_dir(logs)? {
+        let text = std::fs::read(log?.path())?;
+        let text = String::from_utf8_lossy(&text);
+        let is_alarm = |line: &&str| line.contains("ERROR") || line.contains("panicked at");
+        found.extend(text.lines().filter(is_alarm).map(str::to_owned));
+    }
+    // They begin with their time, but for panics, which come last.
+    found.sort();
+    Ok(found
+        .split_off(found.len().saturating_sub(ALARMS))
+        .join("\n"))
+}
+
+impl Inflow {
+    fn begin(cluster: &Running) -> anyhow::Result<Self> {
+        let client = edge(&cluster.stage.profile(BACKEND).map_err(failed)?).map_err(failed)?;
+        let ends = Arc::new(AtomicBool::new(false));
+        let acknowledged = Arc::new(AtomicUsize::new(0));
+        let last = Arc::new(Mutex::new("no call has ended".to_owned()));
+        let (over, count, noted) = (ends.clone(), acknowledged.clone(), last.clone());
+        let task = tokio::spawn(async move {
+            let at = inside(window(), 5);
+            let mut whole = Vec::new();
+            for batch in 0.. {
+                if over.load(Ordering::Relaxed) {
+                    break;
+                }
+                let record = |n| {
+                    ip(
+                        &account(batch),
+                        "FR",
+                        &format!("192.0.2.{}", n + 1),
+                        1024,
+                        &at,
+                    )
+                };
+                let records = (0..BATCH).map(record).collect();
+                let begun = Instant::now();
+                let put = client.put(&PutRecords { records }).await;
+                // What is not acknowledged may or may not be there.
+                if let Some(why) = shortfall(put) {
+                    let took = begun.elapsed();
+                    *noted.lock().await = format!("batch {batch} took {took:.1?}: {why}");
+                    tokio::time::sleep(PAUSE).await;
+                    continue;
+                }
+                whole.push(batch);
+                count.fetch_add(1, Ordering::Relaxed);
+            }
+            Ok(whole)
+        });
+        let layout = &cluster.stage.layout;
+        Ok(Self {
+            ends,
+            acknowledged,
+            shortfall: last,
+            health: layout.ports().edge_health(),
+            logs: layout.logs(),
+            task,
+        })
+    }
+
+    /// Waits until more records were acknowledged.
+    async fn goes_on(&self, when: &str) -> anyhow::Result<()> {
+        let before = self.acknowledged.load(Ordering::Relaxed);
+        let look =
+            || async { Ok((self.acknowledged.load(Ordering::Relaxed) > before).then_some(())) };
+        let waited = eventually(&format!("records {when}"), PATIENCE, look).await;
+        let Err(error) = waited else { return Ok(()) };
+        let last = self.shortfall.lock().await.clone();
+        let health = get(self.health, "/v1/sys/health")
+            .await
+            .map_or_else(|error| error.to_string(), |(_, body)| body);
+        let alarms = alarms(&self.logs).unwrap_or_else(|error| error.to_string());
+        bail!("{error:#}: {last}\nthe edge says: {health}\nalarms:\n{alarms}")
+    }
+
+    /// Ends it; every acknowledged record is there, once.
+    async fn end(self, cluster: &Running) -> anyhow::Result<usize> {
+        self.ends.store(true, Ordering::Relaxed);
+        let whole = self.task.await??;
+        let intake = Intake::new(cluster.stage.cluster(INTAKE).map_err(failed)?);
+        let (from, to) = (window().from.minute(), window().to.minute());
+        for batch in &whole {
+            let subject = cluster.subject(&account(*batch))?;
+            let there = intake
+                .look_up(home(), subject, (from, to), 1000, None)
+                .await?
+                .labels
+                .len();
+            ensure!(
+                there == BATCH,
+                "batch {batch}: {there} of {BATCH} acknowledged records"
+            );
+        }
+        Ok(whole.len())
+    }
+}
+
+/// The voters and the leader of a jurisdiction's group, as its leader says.
+async fn voters(cluster: &Running, code: &str) -> anyhow::Result<Vec<u64>> {
+    let verb = ["operator", "raft", "list-peers", "--jurisdiction", code];
+    let peers = operated(cluster, binary(), &verb).await?;
+    let peers = peers.as_array().context("a list")?;
+    let votes = |peer: &&Value| peer["role"] != "learner";
+    Ok(peers
+        .iter()
+        .filter(votes)
+        .filter_map(|peer| peer["node"].as_u64())
+        .collect())
+}
+
+pub(crate) async fn votes(cluster: &Running, code: &str, expected: &[u64]) -> anyhow::Result<()> {
+    let look = || async { Ok((voters(cluster, code).await? == expected).then_some(())) };
+    eventually(&format!("{code} on {expected:?}"), PATIENCE, look).await
+}
+
+/// Settings under which a test need not wait.
+pub(crate) async fn hurry(cluster: &Running) -> anyhow::Result<()> {
+    let set = operated(
+        cluster,
+        binary(),
+        &[
+            "operator",
+            "autopilot",
+            "config",
+            "--server-stabilization-time",
+            "0.2",
+            "--yes",
+        ],
+    )
+    .await?;
+    ensure!(set["server_stabilization_time"] == "0.2 s", "{set}");
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn nodes_join_drain_are_replaced_and_leave_while_records_come_in() -> anyhow::Result<()> {
+    let mut cluster = cluster(binary(), &[]).await?;
+    hurry(&cluster).await?;
+    votes(&cluster, "FR", &[1, 2, 3]).await?;
+    let inflow = Inflow::begin(&cluster)?;
+    inflow.goes_on("at first").await?;
+
+    // No other node could take its place.
+    let why = refused(
+        &cluster,
+        binary(),
+        &["operator", "drain", "vault-1", "--yes"],
+    )
+    .await?;
+    ensure!(why.contains("2 nodes are left for"), "{why}");
+
+    // One joins.
+    let mut seventh = Joiner::new(&cluster, binary(), 7, "eu")?;
+    let join = [
+        "operator",
+        "join",
+        "vault-7",
+        "--region",
+        "eu",
+        "--address",
+        &seventh.address,
+    ];
+    let joined = operated(&cluster, binary(), &join).await?;
+    ensure!(joined["node"] == "7", "{joined}");
+    seventh.start()?;
+    seventh.ready().await?;
+    inflow.goes_on("after a node joined").await?;
+
+    // One drains, be it a leader or not, and leaves.
+    let drained = operated(
+        &cluster,
+        binary(),
+        &["operator", "drain", "vault-1", "--yes"],
+    )
+    .await?;
+    ensure!(drained["state"] == "drained", "{drained}");
+    votes(&cluster, "FR", &[2, 3, 7]).await?;
+    votes(&cluster, "DE", &[2, 3, 7]).await?;
+    // It was said when nothing of any group was left on its disk, and not when the directory wanted none.
+    for group in std::fs::read_dir(cluster.root().join("vault-1/data/groups"))? {
+        let group = group?;
+        let files = std::fs::read_dir(group.path())?.count();
+        ensure!(group.file_name() == "0" || files == 0, "{group:?}");
+    }
+    inflow.goes_on("after a node drained").await?;
+    let removed = operated(
+        &cluster,
+        binary(),
+        &["operator", "remove", "vault-1", "--yes"],
+    )
+    .await?;
+    ensure!(removed["state"] == "removed", "{removed}");
+    cluster.stage.stop("vault-1").map_err(failed)?;
+
+    // A leader steps down.
+    let before = cluster.stage.leader().await.map_err(failed)?;
+    let step = ["operator", "step-down", "--jurisdiction", "FR"];
+    let handed = operated(&cluster, binary(), &step).await?;
+    ensure!(handed["leader"] != before.as_str(), "{handed}");
+    inflow.goes_on("after the leader stepped down").await?;
+
+    // One is hit by a wiped disk: it is not let in under its old id, and replaced under a new one, on the
+    // same machine.
+    seventh.kill();
+    std::fs::remove_dir_all(seventh.data())?;
+    seventh.start()?;
+    let log = seventh.ends(PATIENCE).await?;
+    ensure!(log.contains("must not return under its old id"), "{log}");
+    inflow.goes_on("while a node is gone").await?;
+    let mut eighth = Joiner::on_machine_of(&seventh, &cluster, 8, "eu")?;
+    let replace = ["operator", "replace", "vault-7", "vault-8", "--yes"];
+    // Its process may run before it has joined: it waits to be let in.
+    eighth.start()?;
+    let replaced = operated(&cluster, binary(), &replace).await?;
+    ensure!(
+        replaced["new"] == "8" && replaced["state"] == "replaced",
+        "{replaced}"
+    );
+    votes(&cluster, "FR", &[2, 3, 8]).await?;
+    inflow.goes_on("after a node was replaced").await?;
+
+    let batches = inflow.end(&cluster).await?;
+    ensure!(batches > 5, "{batches} batches came in");
+    let check = operated(&cluster, binary(), &["operator", "placement", "check"]).await?;
+    ensure!(check["clean"] == true, "{check}");
+    Ok(())
+}
+
+/// A node is gone for good. Past the grace its places are filled elsewhere by themselves; when it comes
+/// back after all, what has moved stays moved.
+#[tokio::test(flavor = "multi_thread")]
+async fn a_lost_node_is_replaced_after_the_grace() -> anyhow::Result<()> {
+    let mut cluster = cluster(binary(), &[]).await?;
+    hurry(&cluster).await?;
+    let mut seventh = Joiner::new(&cluster, binary(), 7, "eu")?;
+    let join = [
+        "operator",
+        "join",
+        "vault-7",
+        "--region",
+        "eu",
+        "--address",
+        &seventh.address,
+    ];
+    operated(&cluster, binary(), &join).await?;
+    seventh.start()?;
+    seventh.ready().await?;
+    let inflow = Inflow::begin(&cluster)?;
+    inflow.goes_on("at first").await?;
+
+    // Within the grace everything stays where it is.
+    cluster.stage.kill("vault-3").map_err(failed)?;
+    tokio::time::sleep(Duration::from_secs(3)).await;
+    ensure!(
+        voters(&cluster, "FR").await? == [1, 2, 3],
+        "moved too early"
+    );
+    let config = ["operator", "autopilot", "config"];
+    let grace = [
+        "--last-contact-threshold",
+        "1",
+        "--dead-server-last-contact-threshold",
+        "2",
+    ];
+    let grace = [&config[..], &grace].concat();
+    let tried = operated(&cluster, binary(), &[&grace[..], &["--dry-run"]].concat()).await?;
+    let said = tried["dry_run"].as_str().unwrap_or_default();
+    ensure!(said.contains("silent for 2.0 s"), "{tried}");
+    let set = operated(&cluster, binary(), &[&grace[..], &["--yes"]].concat()).await?;
+    ensure!(
+        set["dead_server_last_contact_threshold"] == "2.0 s",
+        "{set}"
+    );
+    votes(&cluster, "FR", &[1, 2, 7]).await?;
+    votes(&cluster, "DE", &[1, 2, 7]).await?;
+    inflow.goes_on("after a node was lost").await?;
+    let state = |nodes: &Value| {
+        nodes
+            .as_array()
+            .into_iter()
+            .flatten()
+            .find(|node| node["name"] == "vault-3")
+            .map(|node| node["state"].clone())
+    };
+    let members = operated(&cluster, binary(), &["operator", "members"]).await?;
+    ensure!(state(&members) == Some("lost".into()), "{members}");
+
+    cluster.stage.start_one("vault-3").map_err(failed)?;
+    cluster.ready("vault-3").await?;
+    eventually("vault-3 back", PATIENCE, || async {
+        let members = operated(&cluster, binary(), &["operator", "members"]).await?;
+        Ok((state(&members) != Some("lost".into())).then_some(()))
+    })
+    .await?;
+    votes(&cluster, "FR", &[1, 2, 7]).await?;
+    inflow.goes_on("after it came back").await?;
+    inflow.end(&cluster).await?;
+    let look = || async {
+        let check = operated(&cluster, binary(), &["operator", "placement", "check"]).await?;
+        Ok((check["clean"] == true).then_some(()))
+    };
+    eventually("nothing that does not belong there", PATIENCE, look).await
+}

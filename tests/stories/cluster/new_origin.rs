@@ -1,0 +1,166 @@
+//! Nothing is left but a snapshot that is older than what was cosigned, by the words of docs/backup.md: it is
+//! refused; with a new origin the jurisdiction stays closed until people of both committees have agreed; then
+//! its records open again, for new requests. This is also the way back for a log whose time has jumped ahead by months.
+
+use std::path::Path;
+use std::time::Duration;
+
+use anyhow::{Context, ensure};
+use bailiwick_cli::dev::layout::{AUDITOR, EDGE, OPERATOR};
+use bailiwick_tests::joiner::{operated, refused};
+use bailiwick_tests::{PATIENCE, Running, eventually, failed};
+
+use super::binary;
+use super::desk::{
+    Desk, RETURN, at_rest, block, config, cosigned, destroy, disclose, files_of, labels,
+    new_note_keys, put, renumber, restore_all,
+};
+use super::wrong_clocks::{cluster_with_two_wrong_clocks, jump_for_months};
+
+/// Long enough for a log that one committee has agreed to to begin, if it did.
+const LONE_COMMITTEE: Duration = Duration::from_secs(3);
+/// What ends the freeze that a new log begins with.
+const UNFREEZE: [&str; 6] = ["operator", "unfreeze", "FR", "--reason", "seen", "--yes"];
+
+/// Somebody puts the lines that were printed in place of the line with the origin.
+fn tell(trust: &Path, lines: &str) -> anyhow::Result<()> {
+    let text = std::fs::read_to_string(trust)?;
+    let old = "origin = \"bailiwick.example/FR\"\n";
+    ensure!(text.contains(old), "{} names the log", trust.display());
+    Ok(std::fs::write(trust, text.replacen(old, lines, 1))?)
+}
+
+/// The same for services, which are then started again.
+fn tell_services(running: &mut Running, names: &[&str], lines: &str) -> anyhow::Result<()> {
+    for name in names {
+        tell(&running.root().join(name).join("trust.toml"), lines)?;
+        running.stage.stop(name).map_err(failed)?;
+        running.stage.start_one(name).map_err(failed)?;
+    }
+    Ok(())
+}
+
+/// The two lines for trust files in what a plan prints.
+fn trust_lines(plan: &str) -> anyhow::Result<String> {
+    let line = |begin: &str| {
+        plan.lines()
+            .find(|line| line.starts_with(begin))
+            .with_context(|| format!("a line {begin:?}: {plan}"))
+    };
+    Ok(format!(
+        "{}\n{}\n",
+        line("origin = ")?,
+        line("continues = ")?
+    ))
+}
+
+/// Whatever is asked of the shard is refused, even by an operator.
+async fn closed(running: &Running) -> anyhow::Result<()> {
+    let why = refused(running, binary(), &UNFREEZE).await?;
+    ensure!(why.contains("nothing is done until"), "{why}");
+    Ok(())
+}
+
+fn alarmed(running: &Running, approver: &str) -> anyhow::Result<bool> {
+    let log = running.root().join(format!("logs/{approver}.log"));
+    Ok(std::fs::read_to_string(log)?.contains("alarm: this log"))
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_log_goes_on_under_a_new_origin_once_both_committees_agree() -> anyhow::Result<()> {
+    let folder = tempfile::tempdir()?;
+    let (mut running, clock) = cluster_with_two_wrong_clocks(folder.path()).await?;
+    let mut desk = Desk::new(&running)?;
+    let saved = desk.folder.join("saved");
+    put(&running, "early", 40).await?;
+    desk.set("BACKUPS", saved.display());
+    desk.run("save")?.done()?;
+    put(&running, "late", 30).await?;
+    ensure!(disclose(&running, "early", "case-1").await?.len() == 40);
+    let open = running.request("early", "case-2").await?.id;
+    jump_for_months(&running, &clock).await?;
+    let leaves = at_rest(&running).await?;
+    let approver = running.root().join("legal-1/legal-1.toml");
+    desk.set("APPROVER", approver.display());
+    // A quorum has cosigned them all; this member may be the third one.
+    eventually("this member's cosignature", PATIENCE, || async {
+        desk.run("checkpoint")?.done()?;
+        let size: u64 = std::fs::read_to_string(desk.folder.join("FR.checkpoint"))?
+            .lines()
+            .nth(1)
+            .context("a size")?
+            .parse()?;
+        Ok((size == leaves).then_some(()))
+    })
+    .await?;
+    destroy(&mut running)?;
+    let nodes = renumber(&running, 10)?;
+    desk.set("NODES", nodes.display());
+    new_note_keys(&mut running, &mut desk)?;
+
+    // Refused as it is, and without anybody's word on what is lost.
+    desk.set("CONFIG", config(&running, 1).display());
+    desk.set("FILES", files_of(&saved, "eu")?);
+    desk.run("restore")?.refused("were cosigned")?;
+    desk.shell("bailiwick operator snapshot restore --config $CONFIG --nodes $NODES --new-origin FR --without-checkpoint --yes $FILES")?
+        .refused("no cosigned checkpoint")?;
+    let planned = desk.run("new-origin-plan")?;
+    let plan = planned.done()?;
+    ensure!(
+        plan.contains(&format!("{leaves} leaves were cosigned")),
+        "{plan}"
+    );
+    let lines = trust_lines(plan)?;
+    restore_all(&mut running, &mut desk, &saved, &block("new-origin")?).await?;
+
+    // Closed, and an alarm for whoever was told nothing.
+    eventually("a closed jurisdiction", RETURN, async || {
+        closed(&running).await.map(Some)
+    })
+    .await?;
+    eventually("an alarm", RETURN, async || {
+        Ok(alarmed(&running, "legal-3")?.then_some(()))
+    })
+    .await?;
+    // One committee alone changes nothing.
+    tell_services(
+        &mut running,
+        &["workflow-1", "workflow-2", "workflow-3"],
+        &lines,
+    )?;
+    tokio::time::sleep(LONE_COMMITTEE).await;
+    closed(&running).await?;
+    ensure!(cosigned(&running).await.is_err(), "nobody cosigns it");
+
+    tell_services(&mut running, &["legal-1", "legal-2", EDGE], &lines)?;
+    tell(&running.root().join("trust.toml"), &lines)?;
+    eventually("a cosigned log", RETURN, async || {
+        cosigned(&running).await.map(Some)
+    })
+    .await?;
+    desk.set(
+        "BAILIWICK_PROFILE",
+        running.stage.layout.profile(AUDITOR).display(),
+    );
+    let verified = desk.run("new-origin-verify")?;
+    ensure!(verified.done()?.contains("are lost"), "{}", verified.text);
+    desk.set(
+        "BAILIWICK_PROFILE",
+        running.stage.layout.profile(OPERATOR).display(),
+    );
+
+    // Frozen until an operator has looked; then what came back opens, for a new request only.
+    ensure!(
+        put(&running, "frozen", 1).await.is_err(),
+        "it begins frozen"
+    );
+    operated(&running, binary(), &UNFREEZE).await?;
+    eventually("a record stored again", RETURN, async || {
+        put(&running, "after", 1).await.map(Some)
+    })
+    .await?;
+    ensure!(labels(&running, "early").await? == 40 && labels(&running, "late").await? == 0);
+    ensure!(running.view(open).await.is_err(), "an open request is void");
+    ensure!(disclose(&running, "early", "case-3").await?.len() == 40);
+    Ok(())
+}

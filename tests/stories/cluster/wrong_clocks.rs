@@ -1,0 +1,121 @@
+//! Most vaults' clocks are half an hour ahead, and then right again. The log's time stays ahead; records are stored
+//! and orders disclosed all the same, also after a restart of all vaults.
+
+use std::os::unix::fs::PermissionsExt;
+use std::path::Path;
+use std::time::Duration;
+
+use anyhow::{Context, ensure};
+use bailiwick_cli::dev::layout::VAULTS;
+use bailiwick_tests::clocks::Clock;
+use bailiwick_tests::joiner::{operate, operated};
+use bailiwick_tests::{PATIENCE, Running, cluster, eventually, failed, inside, ip, window};
+
+use super::binary;
+use super::desk::vault;
+
+/// How far two of three vaults are ahead, in seconds: less than a request lives here.
+const AHEAD: i64 = 1800;
+const MONTHS_AHEAD: i64 = 120 * 86_400;
+/// Sessions of before must end first, and new ones open by the log's time.
+const BY_LOG_TIME: Duration = Duration::from_secs(60);
+
+/// A cluster, and the clock of two of its three French vaults. The folder must outlive both.
+pub(crate) async fn cluster_with_two_wrong_clocks(
+    folder: &Path,
+) -> anyhow::Result<(Running, Clock)> {
+    let clock = Clock::new(folder.join("clock"))?;
+    let program = folder.join("process");
+    let (own, moved) = (binary(), clock.environment());
+    let text = format!(
+        "#!/bin/sh\ncase \"$*\" in *vault-1*|*vault-2*) {moved} exec {own} \"$@\";; esac\nexec {own} \"$@\"\n"
+    );
+    std::fs::write(&program, text)?;
+    std::fs::set_permissions(&program, std::fs::Permissions::from_mode(0o700))?;
+    let cluster = cluster(&program.display().to_string(), &[]).await?;
+    Ok((cluster, clock))
+}
+
+/// The two clocks jump ahead by four months and are put right. By the log's time every new request has lapsed then.
+pub(crate) async fn jump_for_months(cluster: &Running, clock: &Clock) -> anyhow::Result<()> {
+    // A leader whose clock is right would keep the log's time right.
+    if cluster.stage.leader().await.map_err(failed)? == vault(3) {
+        let step_down = ["operator", "step-down", "--jurisdiction", "FR"];
+        operated(cluster, binary(), &step_down).await?;
+    }
+    clock.ahead(MONTHS_AHEAD)?;
+    eventually("a log that is ahead", BY_LOG_TIME, || async {
+        let ahead = log_time_ahead(cluster).await?;
+        Ok((ahead > MONTHS_AHEAD as f64 / 2.0).then_some(()))
+    })
+    .await?;
+    clock.ahead(0)?;
+    let entered = cluster.request("early", "case-after-jump").await;
+    let why = format!("{:#}", entered.err().context("a request was taken")?);
+    ensure!(why.contains("by the log's time"), "{why}");
+    // The leader has refused cosignatures for their dates. With the next leaf it asks again, without waiting a minute.
+    for verb in ["freeze", "unfreeze"] {
+        let command = ["operator", verb, "FR", "--reason", "wrong clocks", "--yes"];
+        let done = operate(cluster, binary(), &command).await?;
+        ensure!(done.status.success(), "{done:?}");
+    }
+    Ok(())
+}
+
+/// How far the log's time is ahead of the clock that is right.
+async fn log_time_ahead(cluster: &Running) -> anyhow::Result<f64> {
+    cluster
+        .scrape(&vault(3))
+        .await?
+        .value(
+            "bailiwick_group_log_time_ahead_seconds",
+            &[("jurisdiction", "FR")],
+        )
+        .context("the metric")
+}
+
+async fn stored(cluster: &Running, account: &str, patience: Duration) -> anyhow::Result<()> {
+    let at = inside(window(), 5);
+    eventually("an acknowledged record", patience, || async {
+        let put = cluster.put(vec![ip(account, "FR", "192.0.2.1", 1024, &at)]);
+        Ok(put.await.ok())
+    })
+    .await
+}
+
+async fn disclosed(cluster: &Running, account: &str) -> anyhow::Result<()> {
+    let request = cluster.request(account, &format!("case-{account}")).await?;
+    let people = ["anna", "ben", "dora", "emil"];
+    cluster.approve(request.id, &people).await?;
+    let values = cluster.values(request.id).await?;
+    ensure!(values.len() == 1, "{values:?}");
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_log_that_is_ahead_costs_no_service() -> anyhow::Result<()> {
+    let folder = tempfile::tempdir()?;
+    let (mut cluster, clock) = cluster_with_two_wrong_clocks(folder.path()).await?;
+    stored(&cluster, "before", PATIENCE).await?;
+
+    clock.ahead(AHEAD)?;
+    eventually("a log that is ahead", BY_LOG_TIME, || async {
+        stored(&cluster, "meanwhile", BY_LOG_TIME).await?;
+        let ahead = log_time_ahead(&cluster).await?;
+        Ok((ahead > AHEAD as f64 / 2.0).then_some(()))
+    })
+    .await?;
+
+    clock.ahead(0)?;
+    stored(&cluster, "after", PATIENCE).await?;
+    disclosed(&cluster, "after").await?;
+
+    for (number, _) in VAULTS {
+        cluster.restart(&vault(number)).await?;
+    }
+    stored(&cluster, "restarted", PATIENCE).await?;
+    disclosed(&cluster, "restarted").await?;
+    let ahead = log_time_ahead(&cluster).await?;
+    ensure!(ahead > AHEAD as f64 / 2.0, "the log is {ahead} s ahead");
+    Ok(())
+}

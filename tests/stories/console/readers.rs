@@ -1,0 +1,187 @@
+//! Pages for every reader: of French and German, whose words are longer; in another time zone; on paper; and without an account,
+//! as what is published. On the way a clerk fills in a form, and writes to a court whose person has no records.
+
+use std::path::{Path, PathBuf};
+
+use anyhow::{Context, ensure};
+use bailiwick_api::desk::OrderPackage;
+use bailiwick_cli::dev::console::example;
+use bailiwick_cli::dev::layout::{CLERK, JURISDICTIONS, Layout};
+use bailiwick_cli::dev::people::officer;
+use bailiwick_node::desk::entry::sign_order;
+use bailiwick_node::files::read_signing_key;
+use bailiwick_tests::development::Development;
+use bailiwick_tests::eventually;
+use bailiwick_tests::pages::repository;
+use serde_json::json;
+
+use super::{
+    ADDRESSES, APPROVE, CASE, DEVELOPMENT, ENTER_FILE, ENTER_ORDER, FILES, READ, READY, RELEASED,
+    REQUEST, Story,
+};
+
+/// English is what the other story reads.
+const LANGUAGES: [&str; 2] = ["fr", "de"];
+const SPOKEN: &str = "return document.documentElement.lang;";
+/// Where the clock is nine hours ahead, also in summer.
+const ZONE: &str = "Asia/Tokyo";
+/// An instant as a page has it, and how far ahead of UTC it shows the reader's own time.
+const TIME: &str = "
+const { textContent, dateTime } = document.querySelector('time.at');
+const own = Number(textContent.match(/UTC \\(.* (\\d\\d):/)[1]);
+return [textContent, (own - new Date(dateTime).getUTCHours() + 24) % 24];";
+/// What somebody is shown who types an instant of a paper.
+const TYPED: &str = "
+const field = document.querySelector('input[type=datetime-local]');
+field.value = '2026-11-23T09:00';
+field.dispatchEvent(new Event('input'));
+return field.nextElementSibling.textContent;";
+/// How many controls a page shows, how many notes about the print, and how many folded orders.
+const SHOWN: &str = "
+return ['button, nav, header', 'footer', '.order pre'].map(
+  (css) => [...document.querySelectorAll(css)].filter((one) => one.checkVisibility()).length);";
+/// What has to be mended first.
+const PROBLEM: &str = ".problem";
+/// What is missing in an order.
+const TO_TYPE: &str = "#verdict a";
+const WRITE: &str = "form[action$='/letter'] button";
+const LETTER: &str = ".letter";
+/// Logs on the front page of what is published.
+const LOG: &str = "table a[href*='/log/']";
+
+impl Story<'_> {
+    /// Nothing is decided.
+    pub(crate) async fn readers(&mut self, cluster: &Development) -> anyhow::Result<()> {
+        let browser = self.browser;
+        browser.open(&cluster.address).await?;
+        self.use_by_keys(ENTER_ORDER).await?;
+        browser.find(CASE).await?;
+        let cases = browser.script(ADDRESSES, json!([CASE])).await?;
+        let case = cases[0].as_str().context("a case's address")?;
+        Box::pin(self.new_reviewer(cluster, case)).await?;
+        Box::pin(self.reviewer_reads(case)).await?;
+        Box::pin(self.clerk_reads(cluster)).await?;
+        Box::pin(self.public_reads(cluster)).await
+    }
+
+    async fn reviewer_reads(&mut self, case: &str) -> anyhow::Result<()> {
+        let browser = self.browser;
+        let (console, _) = case.split_once("/cases/").context("a case's address")?;
+        browser.open(case).await?;
+        self.use_by_keys(DEVELOPMENT).await?;
+        browser.find(APPROVE).await?;
+
+        let shown = browser.script(SHOWN, json!([])).await?;
+        ensure!(shown[1] == 0 && shown[2] == 0, "on a screen: {shown}");
+        browser.print(true).await?;
+        let shown = browser.script(SHOWN, json!([])).await?;
+        ensure!(shown == json!([0, 1, 1]), "on paper: {shown}");
+        browser.print(false).await?;
+
+        browser.live_in(ZONE).await?;
+        browser.open(case).await?;
+        let time = browser.script(TIME, json!([])).await?;
+        ensure!(time[1] == 9, "{time}");
+
+        self.use_by_keys(APPROVE).await?;
+        browser.find(PROBLEM).await?;
+        self.inspect("open questions").await?;
+        let list = format!("{console}?show=all");
+        let pages = [("list", list.as_str()), ("case", case)];
+        self.translated(&pages).await?;
+        self.refuse(case).await?;
+        self.inspect("signature").await
+    }
+
+    async fn clerk_reads(&mut self, cluster: &Development) -> anyhow::Result<()> {
+        let (browser, layout) = (self.browser, &cluster.layout);
+        let console = format!("{}/{CLERK}", cluster.address);
+        let orders = format!("{console}/orders");
+        browser.open(&orders).await?;
+        self.use_by_keys(DEVELOPMENT).await?;
+        let scan = layout.root().join("scan.pdf");
+        std::fs::write(&scan, b"%PDF-1.7 \xff")?;
+        self.drop_file(&scan).await?;
+        browser.find(TO_TYPE).await?;
+        let typed = browser.script(TYPED, json!([])).await?;
+        let typed = typed.as_str().context("a text")?;
+        ensure!(typed.contains("18:00"), "{typed}");
+        let paper = browser.script("return location.href;", json!([])).await?;
+        let paper = paper.as_str().context("an address")?;
+        let pages = [
+            ("tasks", console.as_str()),
+            ("orders", orders.as_str()),
+            ("paper", paper),
+        ];
+        self.translated(&pages).await?;
+
+        browser.open(&orders).await?;
+        self.drop_file(&about_nobody(layout).await?).await?;
+        browser.find(READY).await?;
+        self.use_by_keys(ENTER_FILE).await?;
+        self.use_by_keys(REQUEST).await?;
+        browser.find(WRITE).await?;
+        self.inspect("request without records").await?;
+        self.use_by_keys(WRITE).await?;
+        browser.find(LETTER).await?;
+        self.inspect("letter").await
+    }
+
+    /// Drops a file at the desk, and has it read.
+    async fn drop_file(&self, file: &Path) -> anyhow::Result<()> {
+        let file = file.to_str().context("a path")?;
+        self.browser.find(FILES).await?.write(file).await?;
+        self.use_by_keys(READ).await
+    }
+
+    /// The log's pages, and a report as a plain file.
+    async fn public_reads(&mut self, cluster: &Development) -> anyhow::Result<()> {
+        let browser = self.browser;
+        let port = cluster.layout.ports().vault_public(1);
+        let front = format!("http://localhost:{port}/");
+        let log = eventually("a published log", RELEASED, || async {
+            browser.open(&front).await?;
+            let logs = browser.script(ADDRESSES, json!([LOG])).await?;
+            Ok(logs[0].as_str().map(str::to_owned))
+        })
+        .await?;
+        self.inspect("logs").await?;
+        browser.open(&log).await?;
+        self.inspect("log").await?;
+        let report = repository().join("docs/vectors/report/index.html");
+        let report = format!("file://{}", report.canonicalize()?.display());
+        browser.open(&report).await?;
+        self.inspect("report").await
+    }
+
+    /// Inspects pages of one console in every other language. The last one stays.
+    pub(crate) async fn translated(&mut self, pages: &[(&str, &str)]) -> anyhow::Result<()> {
+        let browser = self.browser;
+        let (_, first) = pages.first().context("a page")?;
+        for language in LANGUAGES {
+            browser.open(first).await?;
+            let button = format!("button[value='{language}']");
+            self.use_by_keys(&button).await?;
+            browser.find(&format!("html[lang='{language}']")).await?;
+            for (name, address) in pages {
+                browser.open(address).await?;
+                let spoken = browser.script(SPOKEN, json!([])).await?;
+                ensure!(spoken == language, "{name}: {spoken}");
+                self.inspect(&format!("{name} ({language})")).await?;
+            }
+        }
+        Ok(())
+    }
+}
+
+/// A court's order about somebody who has no records.
+async fn about_nobody(layout: &Layout) -> anyhow::Result<PathBuf> {
+    let package: OrderPackage = serde_json::from_str(&example::file(layout).await?)?;
+    let order = package.order.replace("example-", "nobody-");
+    let (_, _, court) = JURISDICTIONS[1];
+    let key = read_signing_key(&layout.key(officer(court).as_str()))?;
+    let package = sign_order(&order, rand::random(), &key, bailiwick_client::now())?;
+    let file = layout.root().join("nobody.json");
+    std::fs::write(&file, serde_json::to_string(&package)?)?;
+    Ok(file)
+}

@@ -1,0 +1,211 @@
+//! Second thoughts about a decision. A page lies: it has anna sign an approval while she reads that she refuses. Another device
+//! shows her that on a page of its own, and takes it back in time. Then she objects in earnest, so that the rights panel has to
+//! decide. It lets the request go on, and she takes her objection back on the console's page. Ben takes his approval back in a
+//! terminal.
+
+use std::ffi::OsStr;
+use std::path::PathBuf;
+
+use anyhow::{Context, ensure};
+use bailiwick_cli::dev::court;
+use bailiwick_cli::dev::layout::{CLERK, Layout};
+use bailiwick_policy::checklist::QUESTIONS;
+use bailiwick_tests::development::Development;
+use bailiwick_tests::{Group, ending, eventually, rewrite};
+use serde_json::{Value, json};
+
+use super::{ANSWERED, LOGGED, SIGN, Story, passkey, said};
+
+const REVIEWER: &str = "anna";
+const COLLEAGUE: &str = "ben";
+const REASON: &str = "#reason option[value='overbroad']";
+const REFUSE: &str = "button[value='refuse']";
+const TAKE_BACK: &str = "form[action$='/take-back'] button";
+/// What a page says that a signature is for.
+const SENTENCE: &str = "h1 + .lead";
+/// Where a case stands.
+const STATE: &str = "h1 + .lead .tag";
+/// What the other device says of the latest decision on a request, which its first digits name.
+const SHOWN: &str = "
+const all = [...document.querySelectorAll('section')];
+return all.find((one) => one.textContent.includes(arguments[0]))?.textContent ?? '';";
+/// What it offers for that: a word about it, and then the button.
+const TO_CONFIRM: &str = "details:has(.yes) summary";
+const TO_TAKE_BACK: &str = "details:has(.no) summary";
+const OFFERED: &str = "details[open] button";
+/// What a console that lies does: it asks for the signature of another decision, and changes no word on the page.
+const LIE: &str = "
+const page = document.querySelector('form[data-passkey]');
+const answers = new URLSearchParams({ decision: 'approve' });
+for (let question = 1; question <= arguments[0]; question += 1) answers.set(`q${question}`, 'yes');
+return fetch(page.action.replace(/decide$/, 'review'), { method: 'POST', body: answers })
+  .then((answer) => answer.text())
+  .then((text) => {
+    const other = new DOMParser().parseFromString(text, 'text/html').querySelector('form[data-passkey]');
+    const [shown, signed] = [page, other].map((form) => form.querySelector('[data-challenge]').dataset);
+    shown.challenge = signed.challenge;
+    page.elements.ticket.value = other.elements.ticket.value;
+  });";
+
+impl Story<'_> {
+    /// `request` is its address at the clerk's console. In the end nobody has decided on it.
+    pub(crate) async fn second_thoughts(
+        &mut self,
+        cluster: &Development,
+        request: &str,
+    ) -> anyhow::Result<()> {
+        let browser = self.browser;
+        let (clerks, own) = (format!("/{CLERK}/requests/"), format!("/{REVIEWER}/cases/"));
+        let case = request.replace(&clerks, &own);
+        let authenticator = browser.authenticator(true).await?;
+        authenticator.add(&passkey(cluster, &case)?).await?;
+
+        self.refuse(&case).await?;
+        let read = browser.find(SENTENCE).await?.text().await?;
+        ensure!(read.starts_with("You refuse"), "{read}");
+        browser.script(LIE, json!([QUESTIONS.len()])).await?;
+        self.sign().await?;
+        Box::pin(self.look_elsewhere(&cluster.layout, &case)).await?;
+
+        self.refuse(&case).await?;
+        self.sign().await?;
+        self.stands("With the rights panel").await?;
+        authenticator.remove().await?;
+        self.panel_decides(cluster, request).await?;
+
+        let authenticator = browser.authenticator(true).await?;
+        authenticator.add(&passkey(cluster, &case)?).await?;
+        browser.open(&case).await?;
+        self.use_by_keys(TAKE_BACK).await?;
+        browser.find(SIGN).await?;
+        self.inspect("take-back").await?;
+        self.sign().await?;
+        self.stands("In review").await?;
+        authenticator.remove().await?;
+
+        let case = request.replace(&clerks, &format!("/{COLLEAGUE}/cases/"));
+        let authenticator = browser.authenticator(true).await?;
+        authenticator.add(&passkey(cluster, &case)?).await?;
+        browser.open(&case).await?;
+        self.answer_checklist().await?;
+        self.sign().await?;
+        in_a_terminal(&cluster.layout, &case).await?;
+        authenticator.remove().await
+    }
+
+    /// Finds an approval that anna never meant, on a device that has her key file and does not ask the console. At first she
+    /// confirms it by mistake. As long as nobody else has approved, she can still take it back.
+    async fn look_elsewhere(&mut self, layout: &Layout, case: &str) -> anyhow::Result<()> {
+        let printed = layout.root().join("second-look");
+        let mut command = ending(env!("CARGO_BIN_EXE_bailiwick-process"));
+        command
+            .args(["review", "look", "--no-browser", "--profile"])
+            .arg(other_device(layout)?);
+        let _device = Group::start(command, &printed)?;
+        let page = eventually("the page's address", ANSWERED, || async {
+            let printed = std::fs::read_to_string(&printed)?;
+            let mut words = printed.split_whitespace().map(str::to_owned);
+            Ok(words.find(|word| word.starts_with("http://")))
+        });
+        let (page, id) = (page.await?, short_id(case)?);
+
+        self.is_shown(&page, id, "You approve the disclosure")
+            .await?;
+        self.is_shown(&page, id, "Your approval counts from")
+            .await?;
+        self.inspect("second look").await?;
+        self.use_by_keys(TO_CONFIRM).await?;
+        self.use_by_keys(OFFERED).await?;
+        self.browser.find(LOGGED).await?;
+        self.is_shown(&page, id, "and confirmed").await?;
+        self.use_by_keys(TO_TAKE_BACK).await?;
+        self.use_by_keys(OFFERED).await?;
+        self.browser.find(LOGGED).await?;
+        self.is_shown(&page, id, "has been taken back").await?;
+        self.translated(&[("second look", page.as_str())]).await
+    }
+
+    /// Waits until the other device says this of a request: the log has it some moments after the vaults.
+    async fn is_shown(&self, page: &str, id: &str, expected: &str) -> anyhow::Result<()> {
+        let shown = eventually(expected, ANSWERED, || async {
+            self.browser.open(page).await?;
+            let shown = self.browser.script(SHOWN, json!([id])).await?;
+            let shown = shown.as_str().context("a text")?;
+            ensure!(shown.contains(expected), "the page says {shown:?}");
+            Ok(Some(()))
+        });
+        shown.await
+    }
+
+    /// Goes to the signature of a refusal.
+    pub(crate) async fn refuse(&self, case: &str) -> anyhow::Result<()> {
+        self.browser.open(case).await?;
+        self.browser.find(REASON).await?.click().await?;
+        self.use_by_keys(REFUSE).await?;
+        self.browser.find(SIGN).await.map(drop)
+    }
+
+    async fn sign(&self) -> anyhow::Result<()> {
+        self.use_by_keys(SIGN).await?;
+        self.browser.find(LOGGED).await.map(drop)
+    }
+
+    pub(crate) async fn stands(&self, expected: &str) -> anyhow::Result<()> {
+        let state = self.browser.find(STATE).await?.text().await?;
+        ensure!(state == expected, "the case is {state}");
+        Ok(())
+    }
+}
+
+/// The first digits of the id of a case's request.
+fn short_id(case: &str) -> anyhow::Result<&str> {
+    let id = case.rsplit('/').next().and_then(|id| id.get(..8));
+    id.context("a request's id")
+}
+
+/// Anna's profile on another device. By its trust file members wait, as they do outside of development clusters.
+fn other_device(layout: &Layout) -> anyhow::Result<PathBuf> {
+    let trust = layout.root().join("patient.toml");
+    std::fs::copy(layout.root().join("trust.toml"), &trust)?;
+    rewrite(&trust, |trust| {
+        let jurisdictions = trust["jurisdictions"].as_array_mut().context("a list")?;
+        for one in jurisdictions {
+            one.as_table_mut().context("a table")?.remove("second_look");
+        }
+        Ok(())
+    })?;
+    let profile = layout.profile("patient");
+    std::fs::copy(layout.profile(REVIEWER), &profile)?;
+    rewrite(&profile, |profile| {
+        profile.insert("trust".to_owned(), "../patient.toml".into());
+        Ok(())
+    })?;
+    Ok(profile)
+}
+
+/// Finds ben's approval by command, and takes it back.
+async fn in_a_terminal(layout: &Layout, case: &str) -> anyhow::Result<()> {
+    let (id, code) = (short_id(case)?, court::jurisdiction());
+    let decisions = format!("decisions --jurisdiction {code}");
+    let signed = eventually("the decision in the log", ANSWERED, || async {
+        let listed = review(layout, &decisions).await?;
+        let listed = listed.as_array().context("a list")?;
+        Ok(listed.iter().find(|one| one["request"] == id).cloned())
+    })
+    .await?;
+    ensure!(signed["decision"] == "approved", "{signed}");
+    let take_back = format!("take-back {id} --jurisdiction {code} --yes");
+    review(layout, &take_back).await.map(drop)
+}
+
+/// What `bailiwick review` says to ben. Spaces separate the arguments.
+async fn review(layout: &Layout, arguments: &str) -> anyhow::Result<Value> {
+    let profile = layout.profile(COLLEAGUE);
+    let before = [
+        OsStr::new("--profile"),
+        profile.as_os_str(),
+        OsStr::new("review"),
+    ];
+    let arguments = arguments.split(' ').map(OsStr::new);
+    said(before.into_iter().chain(arguments)).await
+}

@@ -1,0 +1,125 @@
+//! The edge as a service of another language sees it: clients are generated from its OpenAPI document, for
+//! Python and for TypeScript, and hand in records. What the document says wrongly does not compile there,
+//! or is refused here.
+
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use anyhow::{Context, ensure};
+use bailiwick_cli::dev::layout::BACKEND;
+use bailiwick_node::http::{Documented, openapi};
+use bailiwick_tests::{Running, cluster};
+
+/// A folder of `.ci/tools`.
+fn tools(name: &str) -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR"))
+        .join("../target/tools")
+        .join(name)
+}
+
+fn own(name: &str) -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR"))
+        .join("stories/generated_clients")
+        .join(name)
+}
+
+/// Runs a program in the folder that the client is made in, and gives what it printed.
+fn run(folder: &Path, program: PathBuf, arguments: &[&str]) -> anyhow::Result<String> {
+    let output = Command::new(&program)
+        .args(arguments)
+        .current_dir(folder)
+        .output()
+        .with_context(|| format!("{}: run .ci/tools first", program.display()))?;
+    let said = String::from_utf8_lossy(&output.stdout).into_owned();
+    let wrong = String::from_utf8_lossy(&output.stderr);
+    ensure!(
+        output.status.success(),
+        "{}: {said}{wrong}",
+        program.display()
+    );
+    Ok(said)
+}
+
+/// Runs a client with what it needs to call the edge: its address, and a backend's certificate.
+fn call(cluster: &Running, folder: &Path, program: &Path, client: &Path) -> anyhow::Result<()> {
+    let tls = cluster.root().join("tls");
+    let port = cluster.stage.layout.ports().edge();
+    let output = Command::new(program)
+        .arg(client)
+        .current_dir(folder)
+        .env("EDGE", format!("https://localhost:{port}"))
+        .env("CERTIFICATE", tls.join(format!("{BACKEND}.pem")))
+        .env("KEY", tls.join(format!("{BACKEND}.key")))
+        .env("AUTHORITIES", tls.join("authority.pem"))
+        .env("PYTHONPATH", folder)
+        .output()
+        .with_context(|| program.display().to_string())?;
+    let wrong = String::from_utf8_lossy(&output.stderr);
+    ensure!(
+        output.status.success() && output.stdout == b"done\n",
+        "{}: {wrong}",
+        client.display()
+    );
+    Ok(())
+}
+
+/// A Python package of the document, and a program that uses it.
+fn python(cluster: &Running, folder: &Path) -> anyhow::Result<()> {
+    let bin = tools("python").join("bin");
+    let generate = [
+        "generate",
+        "--meta",
+        "none",
+        "--path",
+        "edge.json",
+        "--config",
+        "python.yaml",
+    ];
+    std::fs::write(
+        folder.join("python.yaml"),
+        "package_name_override: bailiwick_edge_client\npost_hooks: []\n",
+    )?;
+    run(folder, bin.join("openapi-python-client"), &generate)?;
+    call(cluster, folder, &bin.join("python"), &own("client.py"))
+}
+
+/// Types and functions of the document, and a program that the compiler holds against them.
+fn typescript(cluster: &Running, folder: &Path) -> anyhow::Result<()> {
+    let modules = tools("node")
+        .join("node_modules")
+        .canonicalize()
+        .context("run .ci/tools first")?;
+    std::os::unix::fs::symlink(&modules, folder.join("node_modules"))?;
+    std::fs::write(folder.join("package.json"), r#"{"type": "module"}"#)?;
+    for file in ["client.ts", "tsconfig.json", "openapi-ts.config.mjs"] {
+        std::fs::copy(own(file), folder.join(file))?;
+    }
+    let bin = modules.join(".bin");
+    run(folder, bin.join("openapi-ts"), &[])?;
+    run(folder, bin.join("tsc"), &[])?;
+    call(
+        cluster,
+        folder,
+        Path::new("node"),
+        Path::new("built/client.js"),
+    )
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn clients_made_from_the_document_hand_in_records() -> anyhow::Result<()> {
+    let cluster = cluster(env!("CARGO_BIN_EXE_bailiwick-process"), &[]).await?;
+    for (name, language) in [
+        (
+            "python",
+            python as fn(&Running, &Path) -> anyhow::Result<()>,
+        ),
+        ("typescript", typescript),
+    ] {
+        let folder = cluster.root().join(name);
+        std::fs::create_dir_all(&folder)?;
+        let document = serde_json::to_vec(&openapi(Documented::Edge))?;
+        std::fs::write(folder.join("edge.json"), document)?;
+        language(&cluster, &folder).context(name)?;
+    }
+    Ok(())
+}

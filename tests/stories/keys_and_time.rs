@@ -1,0 +1,389 @@
+//! Keys that die on time, and people who change: real processes whose clocks are moved over the ends of
+//! key periods and the delays of rosters, while an import goes on. Everybody who acts does so by the command line, under
+//! the same clocks.
+
+mod by_the_page;
+mod committees;
+mod forty_days;
+mod growth;
+mod holds;
+mod inflow;
+mod late_recipient;
+mod long_history;
+mod lost_records;
+mod many_sessions;
+mod people;
+mod quarter;
+mod retention;
+mod stores;
+
+use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+use std::time::{Duration, Instant};
+
+use anyhow::{Context, ensure};
+use bailiwick_cli::commands::operator::NodesFile;
+use bailiwick_cli::commands::review::checklist::QUESTIONS;
+use bailiwick_cli::dev::ceremony::{create, enrol};
+use bailiwick_cli::dev::layout::{BACKEND, INTAKE, JURISDICTIONS, Layout, OPERATOR};
+use bailiwick_cli::dev::renewal::Renewal;
+use bailiwick_cli::dev::stage::home;
+use bailiwick_tests::clocks::Clocks;
+use bailiwick_tests::{PATIENCE, Running, eventually, failed, files, prepared_blank_cluster};
+use bailiwick_types::Timestamp;
+use serde_json::Value;
+
+use inflow::Inflow;
+
+/// Looks of the leader, and a few steps of the members, on a busy machine.
+const ENDS: Duration = Duration::from_secs(120);
+/// The member whose disk is brought back from a backup.
+const RESTORED: &str = "workflow-1";
+/// A member of the other committee.
+const OTHER: &str = "legal-3";
+/// Both committees, where they have three members each.
+const USUAL_MEMBERS: [&str; 6] = [
+    "workflow-1",
+    "workflow-2",
+    "workflow-3",
+    "legal-1",
+    "legal-2",
+    "legal-3",
+];
+/// The jurisdiction whose keys die as each story says.
+const FRANCE: &str = JURISDICTIONS[0].0;
+const DAY: u64 = 86_400;
+/// What is imported in France was seen so long before: no process takes it for the future.
+const A_DAY: Duration = Duration::from_secs(DAY);
+/// Of a day's end, so much is left for the first record.
+const EVENING: Duration = Duration::from_secs(40);
+/// A story begins on one day: what of a day is left at its begin.
+const BEGINS: Duration = Duration::from_secs(5 * 60);
+
+/// Waits for the story's place, and then for midnight if that is near.
+async fn turn() {
+    bailiwick_tests::places::take_one();
+    let left = Duration::from_secs(DAY - bailiwick_client::now().seconds() % DAY);
+    if left < BEGINS {
+        tokio::time::sleep(left).await;
+    }
+}
+
+/// A cluster, its clocks, and the program that everybody uses under them.
+struct Story {
+    cluster: Running,
+    clocks: Clocks,
+    program: String,
+    keep_days: &'static str,
+}
+
+impl Story {
+    /// French keys are made for four days, and each day's are due so many days after it.
+    async fn begin(keep_days: &'static str) -> anyhow::Result<Self> {
+        Self::prepared(keep_days, |_| Ok(())).await
+    }
+
+    /// The same, with `prepare` called on the cluster's folder before anything runs.
+    async fn prepared(
+        keep_days: &'static str,
+        prepare: impl Fn(&Path) -> anyhow::Result<()>,
+    ) -> anyhow::Result<Self> {
+        turn().await;
+        let (clocks, program) = Clocks::around(env!("CARGO_BIN_EXE_bailiwick-process"))?;
+        let cluster = prepared_blank_cluster(&program, prepare).await?;
+        create_france(&cluster).await?;
+        let mut story = Self {
+            cluster,
+            clocks,
+            program,
+            keep_days,
+        };
+        story.certify()?;
+        story.cluster.stage.set_up(|_| {}).await.map_err(failed)?;
+        Ok(story)
+    }
+
+    /// French keys for four days from today on.
+    fn certify(&self) -> anyhow::Result<()> {
+        let days = ["--days", "4", "--keep-days", self.keep_days];
+        let certify = [&["key", "certify", JURISDICTIONS[0].0][..], &days].concat();
+        self.done(OPERATOR, &certify).map(drop)
+    }
+
+    /// The same for so many days from a later one on.
+    fn certify_from(&self, day: Timestamp, days: u64) -> anyhow::Result<()> {
+        let day = day.to_string();
+        let (date, _) = day.split_once('T').context("a day")?;
+        let days = days.to_string();
+        let certify = ["key", "certify", FRANCE, "--from", date];
+        let days = ["--days", &days, "--keep-days", self.keep_days];
+        self.done(OPERATOR, &[&certify[..], &days].concat())
+            .map(drop)
+    }
+
+    /// What the program says, as JSON or else as text; its failure as text.
+    fn run(&self, arguments: &[&str]) -> anyhow::Result<Result<Value, String>> {
+        let ran = Command::new(&self.program)
+            .args(["--output", "json"])
+            .args(arguments)
+            .stdin(Stdio::null())
+            .output()?;
+        if !ran.status.success() {
+            return Ok(Err(String::from_utf8(ran.stderr)?));
+        }
+        let text = String::from_utf8(ran.stdout)?;
+        let value = serde_json::from_str(&text);
+        Ok(Ok(value.unwrap_or(Value::String(text))))
+    }
+
+    fn ask(&self, who: &str, arguments: &[&str]) -> anyhow::Result<Result<Value, String>> {
+        let profile = self.cluster.stage.layout.profile(who).display().to_string();
+        self.run(&[&["--profile", &profile], arguments].concat())
+    }
+
+    fn done(&self, who: &str, arguments: &[&str]) -> anyhow::Result<Value> {
+        self.ask(who, arguments)?
+            .map_err(|failure| anyhow::anyhow!("{who} {arguments:?}: {failure}"))
+    }
+
+    /// A file in which every question of the checklist has an answer.
+    fn answers(&self) -> anyhow::Result<String> {
+        let path = self.cluster.root().join("answers.txt");
+        let answers = QUESTIONS.map(|question| format!("{question} looked at\n"));
+        std::fs::write(&path, answers.concat())?;
+        Ok(path.display().to_string())
+    }
+
+    /// So many minutes ago by the processes' clocks.
+    fn ago(&self, minutes: u64) -> String {
+        let at = self.clocks.now().minus(Duration::from_secs(60 * minutes));
+        Timestamp::from_seconds(at.seconds()).to_string()
+    }
+
+    /// An address of an account, seen five minutes ago. Processes notice one after the other that their clocks
+    /// were moved: what is not known to be stored meanwhile is repeated, as the program says.
+    fn put(&self, account: &str, address: &str) -> anyhow::Result<()> {
+        let at = self.ago(5);
+        let record = ["record", "put", "--account", account, "--residence", "FR"];
+        let seen = ["--address", address, "--port", "4001", "--at", &at];
+        let mut put: Vec<String> = [&record[..], &seen]
+            .concat()
+            .into_iter()
+            .map(str::to_owned)
+            .collect();
+        let until = Instant::now() + PATIENCE;
+        loop {
+            let arguments: Vec<&str> = put.iter().map(String::as_str).collect();
+            let Err(failure) = self.ask(BACKEND, &arguments)? else {
+                return Ok(());
+            };
+            let (_, id) = failure
+                .split_once("repeat the same command with --id ")
+                .with_context(|| failure.clone())?;
+            ensure!(Instant::now() < until, "{failure}");
+            if !put.iter().any(|argument| argument == "--id") {
+                let id = id.split_whitespace().next().context("an id")?;
+                put.extend(["--id".to_owned(), id.to_owned()]);
+            }
+            std::thread::sleep(Duration::from_millis(500));
+        }
+    }
+
+    /// How many records of an account the cluster lists.
+    fn listed(&self, account: &str) -> anyhow::Result<usize> {
+        let list = [
+            "record",
+            "list",
+            "--subject",
+            account,
+            "--jurisdiction",
+            "FR",
+        ];
+        let listed = self.done(INTAKE, &list)?;
+        Ok(listed.as_array().context("a list")?.len())
+    }
+
+    /// The ends of the periods whose keys are due.
+    fn ends(&self) -> anyhow::Result<Vec<Value>> {
+        let ends = self.done(OPERATOR, &["erase", "status", "--jurisdiction", "FR"])?;
+        Ok(ends.as_array().context("a list")?.clone())
+    }
+
+    fn data(&self, member: &str) -> PathBuf {
+        self.cluster.root().join(member).join("data")
+    }
+
+    /// How the first period's key rests with a member: the word of `key audit`, or its complaint.
+    fn rests(&self, member: &str) -> anyhow::Result<Result<String, String>> {
+        let data = self.data(member).display().to_string();
+        let audit = self.run(&["key", "audit", "--data", &data])?;
+        Ok(match audit {
+            Err(complaint) => Err(complaint),
+            Ok(audit) => {
+                let french = audit["periods"]
+                    .as_array()
+                    .context("periods")?
+                    .iter()
+                    .find(|one| one["jurisdiction"] == "FR")
+                    .context("a French period")?;
+                Ok(text(french, "state")?)
+            }
+        })
+    }
+}
+
+/// Gives everybody certificates that outlast a quarter of a year: the first ones end after sixty days, and whoever moves the
+/// clocks further is believed by nobody.
+fn outlast_a_quarter(root: &Path) -> anyhow::Result<()> {
+    let mut layout = Layout::open(root)?.context("a cluster's folder")?;
+    let later = bailiwick_client::now().plus(60 * A_DAY);
+    Renewal::begin(&layout, later)?.finish(&mut layout)
+}
+
+/// Midnight before an instant.
+fn midnight(at: Timestamp) -> Timestamp {
+    Timestamp::from_seconds(at.seconds() - at.seconds() % DAY)
+}
+
+/// Initialises a blank cluster, with a French jurisdiction that has no keys yet.
+async fn create_france(cluster: &Running) -> anyhow::Result<()> {
+    let operator = cluster.stage.operator().map_err(failed)?;
+    let nodes = NodesFile::load(&cluster.root().join("nodes.toml")).map_err(failed)?;
+    operator.initialise(nodes.nodes).await?;
+    let reach = cluster.stage.cluster(OPERATOR).map_err(failed)?;
+    let (code, region, _) = JURISDICTIONS[0];
+    let layout = &cluster.stage.layout;
+    create(layout, &reach, &operator, code, region)
+        .await
+        .map_err(failed)?;
+    enrol(layout, &operator, home()).await.map_err(failed)
+}
+
+fn text(value: &Value, field: &str) -> anyhow::Result<String> {
+    value[field]
+        .as_str()
+        .map(str::to_owned)
+        .with_context(|| format!("{field} in {value}"))
+}
+
+/// Whether all members have destroyed a period's keys, and its records are gone.
+fn is_over(end: &Value) -> bool {
+    let missing = end["missing"].as_array().map_or(1, Vec::len);
+    missing == 0 && end["records_gone"].is_string()
+}
+
+fn copy(from: &Path, to: &Path) -> anyhow::Result<()> {
+    for file in files(from)? {
+        let copied = to.join(file.strip_prefix(from)?);
+        std::fs::create_dir_all(copied.parent().context("a folder")?)?;
+        std::fs::copy(&file, copied)?;
+    }
+    Ok(())
+}
+
+/// The first period's seed as the member's disk has it: behind that of the documents key.
+fn first_seed(folder: &Path) -> anyhow::Result<Vec<u8>> {
+    let seeds = files(&folder.join("FR"))?.into_iter().find(|file| {
+        let name = file
+            .file_name()
+            .map(|name| name.to_string_lossy().into_owned());
+        name.is_some_and(|name| name.ends_with(".keys") && !name.starts_with("draft-"))
+    });
+    let seeds = std::fs::read(seeds.context("a file of seeds")?)?;
+    Ok(seeds.get(32..64).context("two seeds")?.to_vec())
+}
+
+fn is_anywhere(folder: &Path, seed: &[u8]) -> anyhow::Result<bool> {
+    for file in files(folder)? {
+        // Files of running processes come and go.
+        let is_there = std::fs::read(&file)
+            .unwrap_or_default()
+            .windows(seed.len())
+            .any(|part| part == seed);
+        if is_there {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}
+
+/// A day after a key period its keys are destroyed by all members without anybody's doing, its records go from
+/// the stores, and a member's disk from before does not bring its key back.
+async fn a_period_ends_on_time(story: &mut Story) -> anyhow::Result<()> {
+    story.put("early", "192.0.2.1")?;
+    ensure!(story.listed("early")? == 1 && story.ends()?.is_empty());
+    let backup = tempfile::tempdir()?;
+    story.cluster.stage.stop(RESTORED).map_err(failed)?;
+    copy(&story.data(RESTORED), backup.path())?;
+    let seed = first_seed(backup.path())?;
+    story.cluster.stage.start_one(RESTORED).map_err(failed)?;
+    story.cluster.ready(RESTORED).await?;
+    ensure!(is_anywhere(&story.data(RESTORED), &seed)?);
+    let log = story.cluster.root().join(format!("logs/{RESTORED}.log"));
+    let warned = std::fs::read_to_string(log)?.contains("private keys are stored unencrypted");
+    ensure!(warned, "{RESTORED} does not say that a copy has its keys");
+
+    story.clocks.forward(48)?;
+    let ended = eventually("the end of the first period", ENDS, || async {
+        let ends = story.ends()?;
+        Ok(ends.first().is_some_and(is_over).then_some(ends))
+    })
+    .await?;
+    ensure!(
+        ended.len() == 1,
+        "the second day's keys are not due: {ended:?}"
+    );
+    ensure!(
+        text(&ended[0], "state")?.starts_with("shredded"),
+        "{ended:?}"
+    );
+    ensure!(story.listed("early")? == 0, "its records are gone");
+    for member in [RESTORED, "workflow-2", OTHER] {
+        ensure!(story.rests(member)? == Ok("erased".to_owned()), "{member}");
+    }
+    ensure!(
+        !is_anywhere(story.cluster.root(), &seed)?,
+        "no disk has the key"
+    );
+
+    story.cluster.stage.stop(RESTORED).map_err(failed)?;
+    std::fs::remove_dir_all(story.data(RESTORED))?;
+    copy(backup.path(), &story.data(RESTORED))?;
+    let complaint = story.rests(RESTORED)?;
+    ensure!(complaint.is_err(), "the backup has the key: {complaint:?}");
+    story.cluster.stage.start_one(RESTORED).map_err(failed)?;
+    eventually("the key to be destroyed again", ENDS, || async {
+        Ok((story.rests(RESTORED)? == Ok("erased".to_owned())).then_some(()))
+    })
+    .await?;
+    ensure!(!is_anywhere(story.cluster.root(), &seed)?, "not even now");
+    Ok(())
+}
+
+/// Records are taken without a pause while the day, and with it the key period, ends.
+async fn nothing_is_lost_at_a_boundary(story: &Story, inflow: &mut Inflow) -> anyhow::Result<()> {
+    let midnight = midnight(story.clocks.now()).plus(A_DAY);
+    let operator = story.cluster.stage.operator().map_err(failed)?;
+    story.pass(&operator, midnight.minus(EVENING)).await?;
+    inflow.goes_on(story, 2).await?;
+    inflow.is_there(story, 1).await?;
+    let left = midnight.since(story.clocks.now());
+    ensure!(!left.is_zero(), "the first record came after midnight");
+    tokio::time::sleep(left).await;
+    inflow.goes_on(story, 3).await?;
+    inflow.end().await?;
+    inflow.is_there(story, 2).await?;
+    inflow.is_there(story, 3).await
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn keys_end_on_time_and_no_record_is_lost_at_a_boundary() -> anyhow::Result<()> {
+    let mut story = Story::begin("1").await?;
+    let mut inflow = Inflow::begin(&story, FRANCE, A_DAY).await?;
+    a_period_ends_on_time(&mut story).await.context("ends")?;
+    story.cluster.ready(RESTORED).await?;
+    inflow.goes_on(&story, 1).await?;
+    nothing_is_lost_at_a_boundary(&story, &mut inflow)
+        .await
+        .context("boundary")
+}

@@ -1,0 +1,265 @@
+//! Committees of five, of whom three must act: ten members, each a process, under an import. Somebody asks for what
+//! was seen on a day that is over. When three of each committee have approved, those six release their values; then
+//! the others approve, too, and release theirs. The desk opens the record by every quorum of one committee with every
+//! quorum of the other: each time it has the values of six members and no more. So all hundred pairs take one order,
+//! and nobody is started anew.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+use std::time::Duration;
+
+use anyhow::{Context, ensure};
+use bailiwick_api::evidence::{Ciphertexts, PAGE_RECORDS, Partials, ReadCiphertext, ReadPartials};
+use bailiwick_api::request::RequestState;
+use bailiwick_cli::commands::disclose::{disclosed, recipient_key};
+use bailiwick_cli::dev::layout::{EDGE, RECIPIENT};
+use bailiwick_cli::dev::stage::home;
+use bailiwick_client::certificates::read_certificates;
+use bailiwick_envelope::certificate::VerifiedCertificate;
+use bailiwick_envelope::selection::Selection;
+use bailiwick_tests::clocks::Clocks;
+use bailiwick_tests::{blank_cluster_of, eventually, failed, files, rewrite};
+use bailiwick_threshold::{
+    OpeningError, SelectedRecord, VerifiedPartial, open_partial, open_records,
+};
+use bailiwick_transport::Operation;
+use bailiwick_types::{RequestId, Role, ShardId, SlotMask, Threshold};
+use toml::Value;
+
+use super::inflow::Inflow;
+use super::{A_DAY, ENDS, FRANCE, Story, create_france, turn};
+
+/// Members of each committee that must act, and how many there are.
+const NEEDED: u8 = 3;
+const MEMBERS: u8 = 5;
+/// All members of one committee.
+const ALL: SlotMask = SlotMask((1 << MEMBERS) - 1);
+/// Vaults of the French region; the others stay off.
+const VAULTS: usize = 3;
+const ELSEWHERE: [&str; 3] = ["vault-4", "vault-5", "vault-6"];
+/// Who decides for three members of workflow and two of legal review, for a third one, and for all others.
+const TOO_FEW: [&str; 5] = ["anna", "ben", "chloe", "dora", "emil"];
+const THIRD: [&str; 1] = ["fay"];
+const OTHERS: [&str; 4] = ["jonas", "klara", "nora", "oskar"];
+const ADDRESS: &str = "192.0.2.1";
+/// Into another day, whenever the story is told.
+const LATER: Duration = Duration::from_secs(25 * 3600);
+
+/// Three vaults, and members and an edge that serve France alone: the processor is for the ten members.
+pub(super) fn keep_france(root: &Path) -> anyhow::Result<()> {
+    for path in files(root)? {
+        if path.extension().is_none_or(|end| end != "toml") || path.ends_with("trust.toml") {
+            continue;
+        }
+        rewrite(&path, |config| {
+            for (listed, kept) in [("seeds", VAULTS), ("nodes", VAULTS), ("jurisdictions", 1)] {
+                if let Some(Value::Array(all)) = config.get_mut(listed) {
+                    all.truncate(kept);
+                }
+            }
+            if let Some(Value::Table(keys)) = config.get_mut("pseudonym_keys") {
+                keys.retain(|code, _| code == FRANCE);
+            }
+            Ok(())
+        })?;
+    }
+    Ok(())
+}
+
+impl Story {
+    /// Both committees have five members, of whom some start later. French keys are made for four days, and kept for
+    /// three more.
+    pub(super) async fn of_five(
+        start_later: &[&str],
+        prepare: impl Fn(&Path) -> anyhow::Result<()>,
+    ) -> anyhow::Result<Self> {
+        let committee = Threshold::new(NEEDED, MEMBERS)?;
+        let story = Self::in_france(committee, "3", start_later, prepare).await?;
+        story.cluster.ready(EDGE).await?;
+        Ok(story)
+    }
+
+    /// Committees of this size, in France alone; `prepare` has the cluster [`keep_france`]. Some services start later.
+    pub(super) async fn in_france(
+        committee: Threshold,
+        keep_days: &'static str,
+        start_later: &[&str],
+        prepare: impl Fn(&Path) -> anyhow::Result<()>,
+    ) -> anyhow::Result<Self> {
+        turn().await;
+        let (clocks, program) = Clocks::around(env!("CARGO_BIN_EXE_bailiwick-process"))?;
+        let off = [&ELSEWHERE[..], start_later].concat();
+        let cluster = blank_cluster_of(committee, &program, &off, prepare).await?;
+        create_france(&cluster).await?;
+        let story = Self {
+            cluster,
+            clocks,
+            program,
+            keep_days,
+        };
+        story.certify()?;
+        Ok(story)
+    }
+
+    /// Waits until so many members have logged their release.
+    async fn is_released_by(&self, request: RequestId, members: usize) -> anyhow::Result<()> {
+        eventually("releases", ENDS, || async {
+            let view = self.cluster.view(request).await?;
+            let (released, refusals) = (view.releases.len(), view.member_refusals);
+            ensure!(released == members, "{released} released; {refusals:?}");
+            Ok(Some(()))
+        })
+        .await
+    }
+}
+
+/// A request's one record and all members' values of it, as the desk has them.
+struct Received {
+    certificate: VerifiedCertificate,
+    selection: Selection,
+    records: Vec<SelectedRecord>,
+    partials: Vec<VerifiedPartial>,
+}
+
+impl Received {
+    /// Reads and verifies what the members have released, by the processes' clocks.
+    async fn of_all(story: &Story, request: RequestId) -> anyhow::Result<Self> {
+        let stage = &story.cluster.stage;
+        let profile = stage.profile(RECIPIENT).map_err(failed)?;
+        let key = recipient_key(&profile).map_err(failed)?;
+        let trust = profile.trust_file().map_err(failed)?;
+        let desk = stage.cluster(RECIPIENT).map_err(failed)?;
+        let shard = ShardId::home(home());
+        let certificate = read_certificates(&desk, &trust, home(), story.clocks.now())
+            .await?
+            .into_iter()
+            .next()
+            .context("a certificate")?;
+
+        let (known, wait_ms) = (0, 0);
+        let message = ReadPartials {
+            shard,
+            request,
+            known,
+            wait_ms,
+        };
+        let sealed = eventually("the values of all members", ENDS, || async {
+            let read: Partials = desk
+                .call(Some(shard), Operation::ReadPartials, &message)
+                .await?;
+            let is_all = read.partials.len() == usize::from(2 * MEMBERS);
+            Ok(is_all.then_some(read.partials))
+        })
+        .await?;
+        let partials = sealed
+            .iter()
+            .map(|partial| {
+                let (role, slot) = (partial.place.role, partial.place.slot);
+                let identity = certificate
+                    .body()
+                    .committee(role)
+                    .member(slot)
+                    .context("a member")?
+                    .identity;
+                anyhow::Ok(open_partial(&key, partial, &identity)?)
+            })
+            .collect::<anyhow::Result<Vec<_>>>()?;
+
+        let (from, limit) = (0, PAGE_RECORDS);
+        let message = ReadCiphertext {
+            shard,
+            request,
+            from,
+            limit,
+        };
+        let read: Ciphertexts = desk
+            .call(Some(shard), Operation::ReadCiphertext, &message)
+            .await?;
+        let (_, kid) = *read.periods.first().context("a key period")?;
+        let records = read.records.into_iter().map(|record| SelectedRecord {
+            index: record.index,
+            label: record.label,
+            alpha: record.alpha,
+            ciphertext: record.ciphertext.to_vec(),
+            kid,
+        });
+        Ok(Self {
+            certificate,
+            selection: story.cluster.view(request).await?.selection,
+            records: records.collect(),
+            partials,
+        })
+    }
+
+    /// What the values of these members alone open.
+    fn open(
+        &self,
+        workflow: SlotMask,
+        legal_review: SlotMask,
+    ) -> Result<Vec<String>, OpeningError> {
+        let is_given = |partial: &&VerifiedPartial| {
+            let place = partial.place();
+            let members = match place.role {
+                Role::Workflow => workflow,
+                Role::LegalReview => legal_review,
+            };
+            members.contains(place.slot)
+        };
+        let given: Vec<_> = self.partials.iter().filter(is_given).cloned().collect();
+        let periods = self.records.iter().map(|one| (one.kid, &self.certificate));
+        let periods = BTreeMap::from_iter(periods);
+        let request = self.selection.request;
+        let opened = open_records(&periods, request, &self.selection, &self.records, &given)?;
+        Ok(disclosed(&opened)
+            .into_iter()
+            .map(|record| record.value)
+            .collect())
+    }
+}
+
+/// All groups of so many of a committee's members.
+fn groups(size: u8) -> impl Iterator<Item = SlotMask> {
+    (0..=ALL.0)
+        .map(SlotMask)
+        .filter(move |group| group.count() == size)
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn every_quorum_of_three_of_five_opens_live_records() -> anyhow::Result<()> {
+    let story = Story::of_five(&[], keep_france).await?;
+    let mut inflow = Inflow::begin(&story, FRANCE, A_DAY).await?;
+    story.put("live", ADDRESS)?;
+    let operator = story.cluster.stage.operator().map_err(failed)?;
+    let later = story.clocks.now().plus(LATER);
+    story.pass(&operator, later).await?;
+    inflow.goes_on(&story, 1).await?;
+
+    let window = [story.ago(28 * 60), story.ago(24 * 60)];
+    let asked = story.request("live", &window, "three-of-five")?;
+    let request = asked.parse()?;
+    story.approve(&asked, &TOO_FEW)?;
+    let state = story.cluster.view(request).await?.state;
+    ensure!(state == RequestState::InReview, "two are enough: {state:?}");
+    story.approve(&asked, &THIRD)?;
+    story.is_released_by(request, 6).await?;
+    // What is disclosed already takes further approvals.
+    story.approve(&asked, &OTHERS)?;
+    story.is_released_by(request, 10).await?;
+
+    let received = Received::of_all(&story, request).await?;
+    for workflow in groups(NEEDED) {
+        for legal_review in groups(NEEDED) {
+            let opened = received
+                .open(workflow, legal_review)
+                .with_context(|| format!("{workflow:?} with {legal_review:?}"))?;
+            ensure!(opened == [ADDRESS], "{opened:?}");
+        }
+    }
+    for few in groups(NEEDED - 1) {
+        let opened = [received.open(few, ALL), received.open(ALL, few)];
+        ensure!(opened.iter().all(Result::is_err), "{few:?}: {opened:?}");
+    }
+    inflow.end().await?;
+    inflow.is_there(&story, 0).await?;
+    inflow.is_there(&story, 1).await
+}

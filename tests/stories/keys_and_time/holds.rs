@@ -1,0 +1,315 @@
+//! A hold outlives the keys of its records' period, and opens nothing by itself: what the members kept of them
+//! is released by an order of its own that both committees approve, and by none once the hold has ended. An import goes
+//! on meanwhile.
+//!
+//! It is told in the jurisdiction whose policy knows holds; its orders are those of a drill, which no third
+//! party has to clear.
+
+use std::path::Path;
+use std::time::Duration;
+
+use anyhow::{Context, ensure};
+use bailiwick_api::request::{RequestState, RequestView};
+use bailiwick_cli::commands::request::read;
+use bailiwick_cli::dev::layout::{INTAKE, OPERATOR, RECIPIENT};
+use bailiwick_cli::dev::people::officer;
+use bailiwick_cli::dev::policies::DRILLED;
+use bailiwick_envelope::order::attachments_digest;
+use bailiwick_envelope::ticket::DRILL;
+use bailiwick_node::desk::entry::sign_order;
+use bailiwick_node::files::read_signing_key;
+use bailiwick_policy::Policy;
+use bailiwick_tests::clocks::Clocks;
+use bailiwick_tests::http::get;
+use bailiwick_tests::scrape::Scrape;
+use bailiwick_tests::{PATIENCE, eventually, failed, files, phone, prepared_cluster, rewrite};
+use bailiwick_types::{RequestId, Timestamp};
+use serde_json::{Value, json};
+
+use super::inflow::Inflow;
+use super::{ENDS, Story, USUAL_MEMBERS, text};
+
+/// Account and phone number: of one the hold stands, of one it ends, and of one there is none.
+const HELD: (&str, &str) = ("held", "+4915120000001");
+const ENDED: (&str, &str) = ("ended", "+4915120000002");
+const UNHELD: (&str, &str) = ("unheld", "+4915120000003");
+/// A member that is away, and one of its committee whose figures are looked at.
+const AWAY: &str = "workflow-3";
+const WATCHED: &str = "workflow-1";
+/// Two persons of each committee.
+const APPROVING: [&str; 4] = ["anna", "ben", "dora", "emil"];
+const HOUR: Duration = Duration::from_secs(3600);
+/// What is imported was seen so long before: records die by their own age here.
+const LATELY: Duration = Duration::from_secs(300);
+
+/// Records are kept for a day, and so the keys of each day for another one.
+fn keep_a_day(root: &Path) -> anyhow::Result<()> {
+    let policy = format!("policies/{DRILLED}.toml");
+    let shipped = std::fs::read_to_string(root.join(&policy))?;
+    let short = shipped.replace("\nmax_days = 180\n", "\nmax_days = 1\n");
+    let digest = |text: &str| Policy::parse(text).map(|policy| policy.digest().to_string());
+    let (before, after) = (digest(&shipped)?, digest(&short)?);
+    ensure!(before != after, "the policy states another retention");
+    for path in files(root)? {
+        if path.ends_with(&policy) {
+            std::fs::write(&path, &short)?;
+        } else if path.ends_with("trust.toml") {
+            let trust = std::fs::read_to_string(&path)?;
+            ensure!(trust.contains(&before), "no pin in {}", path.display());
+            std::fs::write(&path, trust.replace(&before, &after))?;
+        }
+    }
+    Ok(())
+}
+
+/// How many records of an account the cluster lists.
+fn listed(story: &Story, account: &str) -> anyhow::Result<usize> {
+    let list = ["record", "list", "--subject", account];
+    let list = [&list[..], &["--jurisdiction", DRILLED]].concat();
+    let listed = story.done(INTAKE, &list)?;
+    Ok(listed.as_array().context("a list")?.len())
+}
+
+/// Places a hold on everything known of an account; a person agrees.
+fn hold(story: &Story, account: &str) -> anyhow::Result<String> {
+    let place = ["hold", "place", "--subject", account, "--case", "mod-4711"];
+    let why = ["--basis", "terms, section 4"];
+    let place = [&place[..], &why, &["--jurisdiction", DRILLED, "--yes"]].concat();
+    let hold = text(&story.done(INTAKE, &place)?, "hold")?;
+    ensure!(sign(story, "anna", "agree", &hold)? == "active");
+    Ok(hold)
+}
+
+/// A person signs for a hold; gives its state.
+fn sign(story: &Story, person: &str, what: &str, hold: &str) -> anyhow::Result<String> {
+    let sign = ["hold", what, hold, "--jurisdiction", DRILLED, "--yes"];
+    text(&story.done(person, &sign)?, "state")
+}
+
+/// Intake links a hold to the request by which its records are to be released; gives its state.
+fn link(story: &Story, hold: &str, request: RequestId) -> anyhow::Result<String> {
+    let request = request.to_string();
+    let link = ["hold", "link", hold, "--request", &request];
+    let link = [&link[..], &["--jurisdiction", DRILLED, "--yes"]].concat();
+    text(&story.done(INTAKE, &link)?, "state")
+}
+
+/// How many members have capsules of a hold, or its key, on their disks.
+fn keepers(story: &Story, hold: &str) -> anyhow::Result<usize> {
+    let mut keepers = 0;
+    for member in USUAL_MEMBERS {
+        let folder = story.data(member).join(DRILLED).join("holds");
+        if !folder.exists() {
+            // It never kept anything.
+            continue;
+        }
+        let of_hold = files(&folder)?
+            .iter()
+            .filter_map(|file| file.file_name())
+            .any(|name| name.to_string_lossy().starts_with(hold));
+        keepers += usize::from(of_hold);
+    }
+    Ok(keepers)
+}
+
+async fn view(story: &Story, request: RequestId) -> anyhow::Result<RequestView> {
+    let cluster = story.cluster.stage.cluster(INTAKE).map_err(failed)?;
+    read(&cluster, DRILLED.parse()?, request)
+        .await
+        .map_err(failed)
+}
+
+async fn reaches(
+    story: &Story,
+    request: RequestId,
+    state: RequestState,
+) -> anyhow::Result<RequestView> {
+    eventually(state.as_str(), PATIENCE, || async {
+        let view = view(story, request).await?;
+        let found = view.state.as_str();
+        ensure!(
+            view.state == state,
+            "it is {found}: {:?}",
+            view.member_refusals
+        );
+        Ok(Some(view))
+    })
+    .await
+}
+
+/// An authority orders an account's phone numbers of a window, and intake enters that; it waits for reviewers.
+async fn order(story: &Story, account: &str, window: &[String; 2]) -> anyhow::Result<RequestId> {
+    let (now, officer) = (story.clocks.now(), officer(DRILL));
+    let at = |instant: Timestamp| Timestamp::from_seconds(instant.seconds()).to_string();
+    let issued = at(now.minus(HOUR));
+    let order = json!({
+        "forum": DRILLED, "instrument": DRILL, "legal_basis": "a drill",
+        "authority": DRILL, "officer": officer, "issuer": "court",
+        "reference": account, "case_type": "fraud", "subject_role": "suspect",
+        "offence": {"code": DRILL, "label": "none: this is a drill", "maximum_years": 1},
+        "terms_violation": true, "priority": "routine", "issued_at": issued, "valid_from": issued,
+        "valid_until": at(now.plus(HOUR * 2)), "documents": attachments_digest(&[]),
+        "scope": {"subjects": [account], "kinds": ["phone"], "purpose": "identify",
+            "from": window[0], "to": window[1]},
+    });
+    let layout = &story.cluster.stage.layout;
+    let key = read_signing_key(&layout.key(officer.as_str()))?;
+    let package = sign_order(&order.to_string(), rand::random(), &key, now)?;
+    let file = layout.root().join(format!("order-{account}.json"));
+    std::fs::write(&file, serde_json::to_string(&package)?)?;
+    let findings = Path::new(env!("CARGO_MANIFEST_DIR")).join("../config/findings.json");
+    let (file, findings) = (file.display().to_string(), findings.display().to_string());
+    let card = layout.recipient_card().display().to_string();
+    let enter = ["order", "enter", &file, "--jurisdiction", DRILLED];
+    let with = ["--recipient", &card, "--findings", &findings];
+    let entered = story.done(INTAKE, &[&enter[..], &with].concat())?;
+    let request = text(&entered, "request")?.parse()?;
+    reaches(story, request, RequestState::InReview).await?;
+    Ok(request)
+}
+
+/// The quorums of both committees approve.
+fn approve(story: &Story, request: RequestId) -> anyhow::Result<()> {
+    let (request, answers) = (request.to_string(), story.answers()?);
+    for person in APPROVING {
+        let approve = ["review", "approve", &request, "--jurisdiction", DRILLED];
+        let with = ["--checklist", &answers, "--yes"];
+        story.done(person, &[&approve[..], &with].concat())?;
+    }
+    Ok(())
+}
+
+/// What the desk opens, or why it does not.
+fn open(story: &Story, request: RequestId, wait: u32) -> anyhow::Result<Result<Value, String>> {
+    let (request, wait) = (request.to_string(), wait.to_string());
+    let open = ["disclose", "open", &request, "--jurisdiction", DRILLED];
+    story.ask(RECIPIENT, &[&open[..], &["--wait-seconds", &wait]].concat())
+}
+
+/// The first day's keys are destroyed by all members, with two holds on its records.
+async fn the_keys_go(story: &Story) -> anyhow::Result<()> {
+    story.clocks.forward(48)?;
+    let status = ["erase", "status", "--jurisdiction", DRILLED];
+    let ended = eventually("the end of the first day's keys", ENDS, || async {
+        let end = story.done(OPERATOR, &status)?[0].clone();
+        let missing = end["missing"].as_array().context("the members")?;
+        let is_over = text(&end, "state")?.starts_with("shredded") && missing.is_empty();
+        ensure!(is_over, "{end}");
+        Ok(Some(end))
+    })
+    .await?;
+    ensure!(ended["holds"] == 2, "{ended}");
+    eventually("the end of the record without a hold", ENDS, || async {
+        Ok((listed(story, UNHELD.0)? == 0).then_some(()))
+    })
+    .await
+}
+
+/// A cluster that is prepared so, and its clocks.
+async fn begin(prepare: impl Fn(&Path) -> anyhow::Result<()>) -> anyhow::Result<Story> {
+    super::turn().await;
+    let (clocks, program) = Clocks::around(env!("CARGO_BIN_EXE_bailiwick-process"))?;
+    Ok(Story {
+        cluster: prepared_cluster(&program, &[], prepare).await?,
+        clocks,
+        program,
+        keep_days: "1",
+    })
+}
+
+/// A member is away for longer than the others' keys wait for its capsules: then held records rest on as many as must
+/// act. That is an alarm, and the record still opens.
+#[tokio::test(flavor = "multi_thread")]
+async fn keys_that_leave_held_records_to_the_fewest_members_go_with_an_alarm() -> anyhow::Result<()>
+{
+    let mut story = begin(|root| {
+        keep_a_day(root)?;
+        for member in USUAL_MEMBERS {
+            rewrite(&root.join(format!("{member}/{member}.toml")), |config| {
+                config.insert("grace_days".to_owned(), 1.into());
+                Ok(())
+            })?;
+        }
+        Ok(())
+    })
+    .await?;
+    let (window, at) = ([story.ago(10), story.ago(1)], story.ago(5));
+    let record = phone(HELD.0, DRILLED, HELD.1, &at);
+    story.cluster.put(vec![record]).await?;
+    let held = hold(&story, HELD.0)?;
+    story.cluster.stage.stop(AWAY).map_err(failed)?;
+    let port = story.cluster.health_port(WATCHED)?;
+    let alarms = || async move {
+        let (_, text) = get(port, "/metrics").await?;
+        Scrape::parse(&text)?
+            .value("bailiwick_approver_capsules_thin_total", &[])
+            .context("no such figure")
+    };
+    story.clocks.forward(48)?;
+    eventually("the capsules of all who are there", ENDS, || async {
+        Ok((keepers(&story, &held)? == 5).then_some(()))
+    })
+    .await?;
+    ensure!(alarms().await? == 0.0, "the others' keys wait for a day");
+    story.clocks.forward(74)?;
+    eventually("the alarm", ENDS, || async {
+        Ok((alarms().await? == 1.0).then_some(()))
+    })
+    .await?;
+
+    let request = order(&story, HELD.0, &window).await?;
+    approve(&story, request)?;
+    let opened = open(&story, request, 60)?
+        .map_err(|failure| anyhow::anyhow!("held, and not opened: {failure}"))?;
+    ensure!(opened["value"] == HELD.1, "{opened}");
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn held_records_open_without_keys_until_the_hold_ends() -> anyhow::Result<()> {
+    let story = begin(keep_a_day).await?;
+    let mut inflow = Inflow::begin(&story, DRILLED, LATELY).await?;
+    let (window, at) = ([story.ago(10), story.ago(1)], story.ago(5));
+    let records =
+        [HELD, ENDED, UNHELD].map(|(account, number)| phone(account, DRILLED, number, &at));
+    story.cluster.put(records.into()).await?;
+    ensure!(listed(&story, UNHELD.0)? == 1);
+    let (stands, ends) = (hold(&story, HELD.0)?, hold(&story, ENDED.0)?);
+    inflow.goes_on(&story, 1).await?;
+    inflow.is_there(&story, 0).await?;
+    the_keys_go(&story).await.context("the keys go")?;
+    ensure!(keepers(&story, &stands)? == 6 && keepers(&story, &ends)? == 6);
+    inflow.goes_on(&story, 2).await?;
+
+    // Held, then without keys, then asked for by an order of its own: that releases the record, and not the hold.
+    let request = order(&story, HELD.0, &window).await?;
+    ensure!(link(&story, &stands, request)? == "linked");
+    let unapproved = open(&story, request, 1)?;
+    ensure!(unapproved.is_err(), "opened by the hold: {unapproved:?}");
+    approve(&story, request)?;
+    let opened = open(&story, request, 60)?
+        .map_err(|failure| anyhow::anyhow!("held, and not opened: {failure}"))?;
+    ensure!(opened["value"] == HELD.1, "{opened}");
+
+    // An order that waits keeps the record, and not what opens it.
+    let request = order(&story, ENDED.0, &window).await?;
+    sign(&story, "anna", "release", &ends)?;
+    ensure!(sign(&story, "dora", "release", &ends)? == "released");
+    eventually("the end of the capsules", ENDS, || async {
+        Ok((keepers(&story, &ends)? == 0).then_some(()))
+    })
+    .await?;
+    ensure!(keepers(&story, &stands)? == 6, "the other hold stands");
+    ensure!(listed(&story, ENDED.0)? == 1, "the record is there");
+    approve(&story, request)?;
+    let end = reaches(&story, request, RequestState::Failed).await?;
+    let for_want_of_keys = end
+        .member_refusals
+        .iter()
+        .all(|(.., why)| why.contains("no private key"));
+    ensure!(!end.member_refusals.is_empty() && for_want_of_keys);
+    let opened = open(&story, request, 1)?;
+    ensure!(opened.is_err(), "opened after the hold: {opened:?}");
+    inflow.end().await?;
+    inflow.is_there(&story, 2).await
+}

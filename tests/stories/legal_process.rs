@@ -1,0 +1,242 @@
+//! From an authority's order to its end, under each of the five shipped policies, on a real cluster: one
+//! order is disclosed after a preservation that is linked to it, one narrowed, one refused by rule, one
+//! refused by the rights panel, one emergency validated afterwards, and one that is not, hence recalled.
+//!
+//! One cluster and one story for all; `countries` says what differs. The hours until a validation is late
+//! pass on the processes' clocks, which are moved from outside.
+
+use std::time::Duration;
+
+use anyhow::{Context, ensure};
+use bailiwick_api::desk::OrderPackage;
+use bailiwick_api::edge::RecordInput;
+use bailiwick_api::hold::HoldStep;
+use bailiwick_api::moment::Moment;
+use bailiwick_api::request::RequestState;
+use bailiwick_cli::dev::layout::INTAKE;
+use bailiwick_cli::dev::stage::Window;
+use bailiwick_client::keeping;
+use bailiwick_envelope::approval::{Decision, RefusalCode};
+use bailiwick_envelope::change::PreservationPhase;
+use bailiwick_tests::{failed, inside, ip, phone, window};
+use bailiwick_types::{HoldId, RequestId};
+
+mod countries;
+mod people;
+mod reading;
+mod report;
+mod world;
+
+use countries::{COUNTRIES, Country};
+use people::{Ask, People};
+use world::officer_key;
+
+/// Longer than any policy gives for a later validation.
+const LATE_HOURS: u32 = 80;
+const STORIES: [&str; 6] = [
+    "disclosed",
+    "narrowed",
+    "political",
+    "speech",
+    "urgent-0",
+    "urgent-1",
+];
+
+/// A phone number and two addresses of each subject, one early and one late in the window.
+fn records(country: &Country, window: Window) -> Vec<RecordInput> {
+    let of = |story: &&str| {
+        let (account, code) = (country.account(story), country.code);
+        let at = |minutes| inside(window, minutes);
+        [
+            phone(&account, code, "+33612345678", &at(1)),
+            ip(&account, code, "192.0.2.1", 4001, &at(2)),
+            ip(&account, code, "192.0.2.2", 4002, &at(40)),
+        ]
+    };
+    STORIES.iter().flat_map(of).collect()
+}
+
+/// What an order asks for in the ordinary case.
+fn fraud(story: &'static str, window: Window) -> Ask {
+    Ask {
+        story,
+        offence: "fraud",
+        emergency: None,
+        window,
+    }
+}
+
+/// An authority has the subject's records kept, with one person's signature; nothing is opened.
+async fn preserved(people: &People<'_>, window: Window) -> anyhow::Result<HoldId> {
+    let signed = people.order(&fraud("disclosed", window))?;
+    let (ticket, code) = (people.file("kept", &signed)?, people.country.code);
+    let account = people.country.account("disclosed");
+    let place =
+        format!("hold place --subject {account} --basis an-order-follows --ticket {ticket}");
+    let place = format!("{place} --jurisdiction {code} --yes");
+    let placed = people.run(INTAKE, &place).await?;
+    ensure!(placed["state"] == "received", "{placed}");
+    let hold = placed["hold"].as_str().context("a hold")?;
+    let agree = format!("hold agree {hold} --jurisdiction {code} --yes");
+    let kept = people.run("anna", &agree).await?;
+    ensure!(kept["state"] == "active", "{kept}");
+    Ok(hold.parse()?)
+}
+
+/// Kept at the authority's word, ordered later, disclosed.
+async fn disclosed(people: &People<'_>, window: Window) -> anyhow::Result<()> {
+    let hold = preserved(people, window).await?;
+    let order = people.order(&fraud("disclosed", window))?;
+    let request = people.enter(&order, None).await?.id;
+    let step = HoldStep::Link { hold, request };
+    let intake = people.cluster.stage.cluster(INTAKE).map_err(failed)?;
+    let linked = keeping::hold(&intake, people.code(), step).await?;
+    ensure!(linked.phase == PreservationPhase::Linked && linked.request == Some(request));
+    let waited = people.clear(request).await?;
+    ensure!(waited == people.country.history_waits_for, "{waited:?}");
+    reading::is_read(people, request, &people.country.account("disclosed")).await?;
+    let values = people.disclose(request).await?;
+    ensure!(
+        values == ["+33612345678", "192.0.2.1", "192.0.2.2"],
+        "{values:?}"
+    );
+    Ok(())
+}
+
+/// A narrower request takes the place of the one before, and only what is in it comes out.
+async fn narrowed(people: &People<'_>, window: Window) -> anyhow::Result<()> {
+    let order = people.order(&fraud("narrowed", window))?;
+    let wide = people.enter(&order, None).await?.id;
+    people.clear(wide).await?;
+    let later = Moment(window.from.plus(Duration::from_secs(30 * 60)));
+    let narrow = people.enter(&order, Some(later)).await?.id;
+    people.reaches(wide, RequestState::Recalled).await?;
+    let waited = people.clear(narrow).await?;
+    ensure!(waited == people.country.history_waits_for, "{waited:?}");
+    let values = people.disclose(narrow).await?;
+    ensure!(values == ["192.0.2.2"], "{values:?}");
+    ensure!(people.view(wide).await?.releases.is_empty());
+    Ok(())
+}
+
+/// One offence is refused by the members' rules before any person is asked, another by the rights panel.
+async fn refused(people: &People<'_>, window: Window) -> anyhow::Result<()> {
+    let (offence, code) = people.country.refused;
+    let order = people.order(&Ask {
+        offence,
+        ..fraud("political", window)
+    })?;
+    let request = people.enter(&order, None).await?.id;
+    people.is_refused(request, code).await?;
+
+    let order = people.order(&Ask {
+        offence: people.country.speech,
+        ..fraud("speech", window)
+    })?;
+    let request = people.enter(&order, None).await?.id;
+    people.reaches(request, RequestState::Escalated).await?;
+    let expression = RefusalCode::PressOrExpression;
+    people.panel(request, Decision::Refuse(expression)).await?;
+    people.is_refused(request, expression).await
+}
+
+/// An emergency is answered once somebody rang the authority, with both quorums; an officer's first one
+/// once the rights panel let it go on.
+async fn emergency(
+    people: &People<'_>,
+    window: Window,
+    turn: usize,
+) -> anyhow::Result<(RequestId, OrderPackage)> {
+    let order = people.order(&Ask {
+        emergency: Some(turn),
+        ..fraud(["urgent-0", "urgent-1"][turn], window)
+    })?;
+    let request = people.enter(&order, None).await?.id;
+    let waited = people.clear(request).await?;
+    let mut expected = vec![RequestState::Incomplete];
+    match turn {
+        0 => expected.push(RequestState::Escalated),
+        _ => expected.extend(people.country.identify_waits_for),
+    }
+    ensure!(waited == expected, "{waited:?}");
+    let values = people.disclose(request).await?;
+    ensure!(values == ["192.0.2.1", "192.0.2.2"], "{values:?}");
+    Ok((request, order))
+}
+
+/// Another authority validates the order of an emergency on its own device, and somebody hands that in.
+async fn validate(
+    people: &People<'_>,
+    request: RequestId,
+    order: &OrderPackage,
+) -> anyhow::Result<()> {
+    let validator = &people.country.validator;
+    let (order, code) = (people.file("urgent", order)?, people.country.code);
+    let (name, key) = (
+        validator.name,
+        officer_key(people.cluster.root(), validator.name),
+    );
+    let signed = format!("--key {} --out {order}.validated", key.display());
+    let validate = format!("order validate {order} --authority {name} {signed}");
+    people.run("dora", &validate).await?;
+    let with = format!("--validation {order}.validated --jurisdiction {code} --yes");
+    let state = format!("request state {request} validated {with}");
+    people.run("dora", &state).await?;
+    Ok(())
+}
+
+/// Two emergencies, of which a competent authority validates the first; returns both.
+async fn emergencies(people: &People<'_>, window: Window) -> anyhow::Result<[RequestId; 2]> {
+    let (validated, order) = emergency(people, window, 0).await?;
+    validate(people, validated, &order).await?;
+    let (other, _) = emergency(people, window, 1).await?;
+    Ok([validated, other])
+}
+
+async fn tell(people: &People<'_>, window: Window) -> anyhow::Result<[RequestId; 2]> {
+    let country = people.country.file;
+    let about = |story: &'static str| move || format!("{country}: {story}");
+    disclosed(people, window)
+        .await
+        .with_context(about("disclosed"))?;
+    narrowed(people, window)
+        .await
+        .with_context(about("narrowed"))?;
+    refused(people, window)
+        .await
+        .with_context(about("refused"))?;
+    emergencies(people, window)
+        .await
+        .with_context(about("emergencies"))
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn every_shipped_policy_from_order_to_end() -> anyhow::Result<()> {
+    let (cluster, clocks) = world::start(env!("CARGO_BIN_EXE_bailiwick-process")).await?;
+    let window = window();
+    let all: Vec<People<'_>> = COUNTRIES
+        .iter()
+        .map(|country| People {
+            cluster: &cluster,
+            country,
+        })
+        .collect();
+    let known = all.iter().flat_map(|one| records(one.country, window));
+    cluster.put(known.collect()).await?;
+    let told = all.iter().map(|people| tell(people, window));
+    let urgent = futures::future::try_join_all(told).await?;
+    report::counts(&cluster).await?;
+    reading::is_in_no_log(&cluster)?;
+
+    clocks.forward(LATE_HOURS)?;
+    for (people, [validated, other]) in all.iter().zip(urgent) {
+        let country = people.country.file;
+        people
+            .reaches(other, RequestState::Recalled)
+            .await
+            .with_context(|| format!("{country}: not validated in time"))?;
+        let state = people.view(validated).await?.state;
+        ensure!(state == RequestState::Disclosed, "{country}: {state:?}");
+    }
+    Ok(())
+}

@@ -1,0 +1,45 @@
+//! The stories: tests of the whole system, most of them on a cluster of real processes.
+//!
+//! All stories are in this one program, so that several can run at once; [`bailiwick_tests::places`] decides how many.
+//! Stories that need another program, or Linux's namespaces, are behind the feature `tools`. `.ci/tools` installs those
+//! programs, and a story fails if its program is missing.
+
+#[path = "../architecture.rs"]
+mod architecture;
+mod attacks;
+#[cfg(feature = "tools")]
+mod campaign;
+mod cluster;
+#[cfg(feature = "tools")]
+mod console;
+mod crashes;
+#[cfg(feature = "tools")]
+mod deploy;
+mod desk;
+mod diagnosis;
+mod drill;
+mod formats;
+#[cfg(feature = "tools")]
+mod generated_clients;
+mod keeping;
+#[cfg(feature = "tools")]
+mod keys_and_time;
+#[cfg(feature = "tools")]
+mod legal_process;
+mod main_job;
+mod no_identifier_in_logs;
+mod observability;
+mod operations;
+mod partitions;
+#[cfg(feature = "tools")]
+mod released;
+mod replicas;
+mod schedule;
+mod thieves;
+#[cfg(feature = "tools")]
+mod token;
+mod transparency;
+#[cfg(feature = "tools")]
+mod vectors;
+#[cfg(feature = "tools")]
+mod walk_through;

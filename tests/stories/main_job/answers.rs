@@ -1,0 +1,211 @@
+//! What an authority gets back, from the paper that it sent to the files that leave: whose each record is, and a
+//! letter in its language. Everybody types what they would at their desk, and no id of 64 digits.
+
+use std::path::Path;
+use std::process::{Command, Stdio};
+use std::time::Duration;
+
+use anyhow::{Context, ensure};
+use bailiwick_cli::dev::layout::{AUDITOR, INTAKE, RECIPIENT};
+use bailiwick_cli::dev::stage::home;
+use bailiwick_client::auditor::read_log;
+use bailiwick_envelope::leaf::{LeafContent, LeafKind};
+use bailiwick_tests::{PATIENCE, Running, eventually, failed, window};
+use bailiwick_types::RequestId;
+use serde_json::Value;
+
+use super::{BOTH_QUORUMS, console, one_record};
+
+/// What a clerk types beside the paper.
+fn typed(reference: &str) -> String {
+    let (window, issued) = (window(), bailiwick_client::now());
+    let issued = issued.minus(Duration::from_secs(86_400)).to_string();
+    let (from, to, day) = (window.from, window.to, &issued[..10]);
+    format!(
+        r#"form = "national"
+instrument = {{ name = "requisition", legal_basis = "an example" }}
+authority = {{ state = "FR", issuing = "Tribunal Paris", issuing_file = "{reference}" }}
+identifiers = {{ users = ["janine", "karim"], from = {from}, to = {to} }}
+data = {{ traffic = true }}
+case = {{ offence = "sold goods that never existed" }}
+issuing = {{ kind = "court", date = {day}, languages = ["fr"] }}
+[order]
+officer = "officer-tribunal-paris"
+offence = {{ code = "fraud", maximum_years = 5 }}
+terms_violation = true
+"#
+    )
+}
+
+/// Somebody's desk: a folder, and the program with their profile.
+pub(crate) struct Desk<'a> {
+    pub(crate) cluster: &'a Running,
+    pub(crate) folder: &'a Path,
+}
+
+impl Desk<'_> {
+    async fn run(&self, who: &str, arguments: &[&str]) -> anyhow::Result<Result<Value, String>> {
+        let mut command = Command::new(env!("CARGO_BIN_EXE_bailiwick-process"));
+        let profile = self.cluster.stage.layout.profile(who);
+        command.args(["--output", "json", "--profile"]).arg(profile);
+        command
+            .args(arguments)
+            .current_dir(self.folder)
+            .stdin(Stdio::null());
+        let done = tokio::task::spawn_blocking(move || command.output()).await??;
+        Ok(match done.status.success() {
+            true => Ok(serde_json::from_slice(&done.stdout)?),
+            false => Err(String::from_utf8(done.stderr)?),
+        })
+    }
+
+    pub(crate) async fn does(&self, who: &str, arguments: &[&str]) -> anyhow::Result<Value> {
+        let done = self.run(who, arguments).await?;
+        done.map_err(|said| anyhow::anyhow!("{who}: {arguments:?}: {said}"))
+    }
+
+    /// The accounts of a package, each with its address.
+    fn records(&self, package: &str) -> anyhow::Result<Vec<(String, String)>> {
+        let text = std::fs::read_to_string(self.folder.join(package).join("records.json"))?;
+        let records: Vec<Value> = serde_json::from_str(&text)?;
+        let text = |value: &Value| value.as_str().map(str::to_owned).context("a text");
+        let each = records.iter();
+        each.map(|one| Ok((text(&one["account"])?, text(&one["value"])?)))
+            .collect()
+    }
+}
+
+/// An order about two people is answered, and the answer says which address is whose.
+pub(crate) async fn answered(cluster: &Running) -> anyhow::Result<()> {
+    one_record(cluster, "janine", 81).await?;
+    one_record(cluster, "karim", 82).await?;
+    let folder = tempfile::tempdir()?;
+    let folder = folder.path();
+    let desk = Desk { cluster, folder };
+    std::fs::write(folder.join("paper.pdf"), "%PDF-1.7")?;
+    std::fs::write(folder.join("order.toml"), typed("2026/77"))?;
+    let card = cluster.stage.layout.recipient_card().display().to_string();
+
+    let paper = ["--attachment", "paper.pdf"];
+    let convert = ["order", "convert", "order.toml", "--out", "order.json"];
+    desk.does(INTAKE, &[&convert[..], &paper].concat()).await?;
+    let enter = ["order", "enter", "order.json", "--recipient", &card];
+    let entered = desk.does(INTAKE, &[&enter[..], &paper].concat()).await?;
+    let request = entered["request"].as_str().context("an id")?;
+    // Anna decides in her browser, the others on their own devices.
+    let [_, others @ ..] = BOTH_QUORUMS;
+    console::approve(cluster, request.parse()?).await?;
+    cluster.approve(request.parse()?, &others).await?;
+    look_again(&desk, request).await?;
+    // Each member's people can read the paper that came with the order.
+    let member = cluster
+        .root()
+        .join("workflow-1/workflow-1.toml")
+        .display()
+        .to_string();
+    let read = ["order", "read", request, "--config", &member];
+    let documents = ["--documents", "kept"];
+    desk.does(INTAKE, &[&read[..], &documents].concat()).await?;
+    ensure!(std::fs::read(folder.join("kept/file-1.pdf"))? == b"%PDF-1.7");
+
+    let accounts = ["request", "accounts", "2026/77", "--order", "order.json"];
+    let out = ["--out", "accounts"];
+    desk.does(INTAKE, &[&accounts[..], &out].concat()).await?;
+    let named = ["--accounts", "accounts", "--order", "order.toml"];
+    let open = ["disclose", "open", "2026/77", "--package", "answer"];
+    desk.does(RECIPIENT, &[&open[..], &named].concat()).await?;
+    let expected = [("janine", "192.0.2.81"), ("karim", "192.0.2.82")]
+        .map(|(account, value)| (account.to_owned(), value.to_owned()));
+    ensure!(desk.records("answer")? == expected);
+    let page = std::fs::read(folder.join("answer/answer.pdf"))?;
+    let page = String::from_utf8_lossy(&page);
+    ensure!(page.contains("(Tribunal Paris)") && page.contains("(janine)"));
+
+    // The members' parts are gone, and what was kept is enough.
+    let said = desk
+        .run(RECIPIENT, &["disclose", "open", request])
+        .await?
+        .err()
+        .context("it opens once")?;
+    ensure!(said.contains("`bailiwick disclose package`"), "{said}");
+    let package = ["disclose", "package", &request[..8], "--out", "again"];
+    let kept = ["--records", "answer/records.json"];
+    desk.does(RECIPIENT, &[&package[..], &kept].concat())
+        .await?;
+    ensure!(desk.records("again")? == expected);
+
+    // A recipient is shown the leaves of its own requests alone: no reason for an alarm.
+    let receipt = ["receipt", "create", "2026/77", "--out", "receipt"];
+    for whole_log in [&receipt[..], &["log", "verify", "FR"]] {
+        let said = desk
+            .run(RECIPIENT, whole_log)
+            .await?
+            .err()
+            .context("it takes the whole log")?;
+        ensure!(said.contains("ask an auditor"), "{said}");
+    }
+    both_logged(cluster, request.parse()?).await
+}
+
+/// Anna finds on her own device what she has approved, and confirms it: without that members would wait for ten minutes.
+async fn look_again(desk: &Desk<'_>, request: &str) -> anyhow::Result<()> {
+    let list = ["review", "decisions", "--jurisdiction", "FR"];
+    eventually("anna's decision in the log", PATIENCE, || async {
+        let decisions = desk.does("anna", &list).await?;
+        let mut decisions = decisions.as_array().into_iter().flatten();
+        let waits = |one: &Value| {
+            let status = one["status"].as_str().unwrap_or_default();
+            one["request"] == request[..8] && status.contains("counts from")
+        };
+        Ok(decisions.any(waits).then_some(()))
+    })
+    .await?;
+    let confirm = ["review", "confirm", request, "--yes"];
+    desk.does("anna", &confirm).await.map(drop)
+}
+
+/// The log names an answer, and the same one when it is made again; and the look for both people's records once.
+async fn both_logged(cluster: &Running, request: RequestId) -> anyhow::Result<()> {
+    let auditor = cluster.stage.profile(AUDITOR).map_err(failed)?;
+    let trust = auditor.trust_file().map_err(failed)?;
+    let reach = cluster.stage.cluster(AUDITOR).map_err(failed)?;
+    eventually("two answers in the log", PATIENCE, || async {
+        let log = read_log(&reach, &trust, home(), 0).await?;
+        let contents = log.leaves.iter().map(|(_, leaf)| &leaf.content);
+        let is_look = |content: &&LeafContent| match content {
+            LeafContent::Lookup { case, .. } => case == "2026/77",
+            _ => false,
+        };
+        let looks = contents.clone().filter(is_look).count();
+        ensure!(looks == 1, "{looks} leaves of one look");
+        let answers = contents
+            .filter(|content| content.kind() == LeafKind::Answer)
+            .filter(|content| content.request() == Some(request));
+        Ok((answers.count() == 2).then_some(()))
+    })
+    .await
+}
+
+/// Whoever is refused gets a letter, in the authority's language, without a word being typed.
+pub(crate) async fn refused(cluster: &Running) -> anyhow::Result<()> {
+    one_record(cluster, "louise", 83).await?;
+    let folder = tempfile::tempdir()?;
+    let folder = folder.path();
+    let desk = Desk { cluster, folder };
+    let request = cluster.request("louise", "2026/78").await?.id.to_string();
+    for person in ["anna", "ben"] {
+        let refuse = ["review", "refuse", &request, "--code", "overbroad", "--yes"];
+        desk.does(person, &refuse).await?;
+    }
+    let letter = desk.does(INTAKE, &["request", "letter", "2026/78"]).await?;
+    let letter = letter["letter"].as_str().context("a text")?;
+    let why = "L'injonction demande plus de données que ce qui est nécessaire";
+    ensure!(
+        letter.contains(why) && letter.contains("Votre référence : 2026/78"),
+        "{letter}"
+    );
+    let pdf = ["request", "letter", &request[..8], "--out", "letter.pdf"];
+    desk.does(INTAKE, &pdf).await?;
+    ensure!(std::fs::read(folder.join("letter.pdf"))?.starts_with(b"%PDF-"));
+    Ok(())
+}

@@ -1,0 +1,115 @@
+//! An order that names a phone number, as a clerk enters it through the desk: first the search for whose it is, then the request
+//! about whoever was found.
+
+use std::time::Duration;
+
+use anyhow::{Context, ensure};
+use bailiwick_api::request::{RequestState, RequestView};
+use bailiwick_cli::dev::console::example;
+use bailiwick_cli::dev::layout::{BACKEND, INTAKE, RECIPIENT};
+use bailiwick_client::intake::read_request;
+use bailiwick_node::desk::entry::sign_order;
+use bailiwick_node::files::read_signing_key;
+use bailiwick_tests::desk::start_desk;
+use bailiwick_tests::https::HttpsClient;
+use bailiwick_tests::pages::page;
+use bailiwick_tests::{PATIENCE, Running, eventually, failed, phone};
+use bailiwick_transport::ExpectedPeer;
+use bailiwick_types::{Jurisdiction, PeerRole, RequestId, Timestamp};
+use serde_json::{Value, json};
+
+use super::answers::Desk;
+
+/// Where searches are allowed.
+const SEARCHED: &str = "DE";
+const NUMBER: &str = "+33612345622";
+const OFFICER: &str = "officer-amtsgericht-berlin";
+
+fn ago(minutes: u64) -> Timestamp {
+    let now = bailiwick_client::now().seconds();
+    Timestamp::from_seconds(now - 60 * minutes)
+}
+
+/// A court's order for the phone number of whoever has this one.
+fn order() -> anyhow::Result<String> {
+    let mut order: Value = serde_json::from_str(&page("config/order.json")?)?;
+    let until = ago(0).plus(Duration::from_secs(20 * 86_400));
+    order["reference"] = json!("2026/79");
+    order["issued_at"] = json!(ago(24 * 60).to_string());
+    order["valid_from"] = order["issued_at"].clone();
+    order["valid_until"] = json!(until.to_string());
+    order["scope"] = json!({
+        "subjects": [NUMBER], "kinds": ["phone"], "purpose": "identify",
+        "from": ago(50).to_string(), "to": ago(0).to_string(),
+    });
+    Ok(order.to_string())
+}
+
+/// The request that the desk has answered with, once the members have checked its order.
+async fn checked(cluster: &Running, entered: &Value) -> anyhow::Result<RequestView> {
+    let id: RequestId = entered["id"].as_str().context("an id")?.parse()?;
+    let code: Jurisdiction = SEARCHED.parse()?;
+    let reach = cluster.stage.cluster(INTAKE).map_err(failed)?;
+    eventually("the members' word", PATIENCE, || async {
+        let view = read_request(&reach, code, id).await?;
+        ensure!(view.state == RequestState::InReview, "{:?}", view.case);
+        Ok(Some(view))
+    })
+    .await
+}
+
+/// Members compare the proofs of who was found with their own keys, before any reviewer is asked.
+pub(crate) async fn entered(cluster: &Running) -> anyhow::Result<()> {
+    let at = ago(5).to_string();
+    cluster
+        .put(vec![phone("norah", SEARCHED, NUMBER, &at)])
+        .await?;
+    let key = read_signing_key(&cluster.stage.layout.key(OFFICER))?;
+    let package = json!(sign_order(
+        &order()?,
+        [7; 32],
+        &key,
+        bailiwick_client::now()
+    )?);
+    let enter = json!({
+        "package": package, "recipient": RECIPIENT, "findings": page("config/findings.json")?,
+    });
+
+    let _desk = start_desk(cluster, env!("CARGO_BIN_EXE_bailiwick-process")).await?;
+    let port = cluster.stage.layout.ports().desk();
+    let expected = ExpectedPeer::role(PeerRole::Intake);
+    let mut team = HttpsClient::new(port, cluster.tls(BACKEND)?, expected);
+    let mut search = enter.clone();
+    search["search"] = json!(true);
+    let (status, entered) = team.json("POST", "/v1/requests/DE", &search).await?;
+    ensure!(status == 200, "{entered}");
+    let search = checked(cluster, &entered).await?;
+    example::approve(&cluster.stage.layout, &search)
+        .await
+        .map_err(failed)?;
+
+    let folder = tempfile::tempdir()?;
+    let folder = folder.path();
+    let (id, recipient) = (search.id.to_string(), Desk { cluster, folder });
+    let find = ["disclose", "search", &id, "--jurisdiction", SEARCHED];
+    let out = ["--out", "found.json"];
+    recipient
+        .does(RECIPIENT, &[&find[..], &out].concat())
+        .await?;
+    let found = std::fs::read_to_string(folder.join("found.json"))?;
+
+    let ask = json!({ "package": package, "found": [found] });
+    let (status, told) = team.json("POST", "/v1/found/DE", &ask).await?;
+    let one = &told["searched"][0];
+    let people = one["people"].as_array().map(Vec::len);
+    ensure!(
+        status == 200 && one["subject"] == NUMBER && people == Some(1),
+        "{told}"
+    );
+    let ask = json!({ "enter": enter, "found": [found] });
+    let (status, entered) = team.json("POST", "/v1/found/DE/requests", &ask).await?;
+    ensure!(status == 200 && entered["count"] == 1, "{entered}");
+    let request = checked(cluster, &entered).await?;
+    ensure!(request.id != search.id, "the search is another request");
+    Ok(())
+}

@@ -1,0 +1,560 @@
+//! What an operator watches: health codes of real services, and that pages, alert rules and dashboard speak of
+//! metrics that a real scrape has. `promtool` judges the rules and runs their own tests.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Path, PathBuf};
+#[cfg(feature = "tools")]
+use std::process::Command;
+
+use anyhow::{Context, ensure};
+use bailiwick_cli::dev::stage::home;
+use bailiwick_node::health::{HealthReport, ServiceKind, Standing};
+use bailiwick_tests::desk::start_desk;
+use bailiwick_tests::http::{ask, get};
+use bailiwick_tests::scrape::{Scrape, promised, promised_names};
+use bailiwick_tests::{
+    PATIENCE, Running, eventually, failed, inside, ip, prepared_blank_cluster, rewrite, window,
+};
+
+/// Prometheus adds these itself.
+const OF_PROMETHEUS: [&str; 1] = ["up"];
+/// Labels that may exist. Their values are numbers, jurisdictions, and words of the program.
+const LABELS: [&str; 13] = [
+    "answered",
+    "basis",
+    "group",
+    "jurisdiction",
+    "le",
+    "member",
+    "operation",
+    "partition",
+    "reason",
+    "role",
+    "service",
+    "state",
+    "status",
+];
+
+fn binary() -> &'static str {
+    env!("CARGO_BIN_EXE_bailiwick-process")
+}
+
+fn project() -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("..")
+}
+
+fn text(path: &str) -> anyhow::Result<String> {
+    std::fs::read_to_string(project().join(path)).with_context(|| path.to_owned())
+}
+
+async fn health(port: u16, query: &str) -> anyhow::Result<(u16, HealthReport)> {
+    let (status, body) = get(port, &format!("/v1/sys/health{query}")).await?;
+    let report = serde_json::from_str(&body).with_context(|| format!("{status}: {body}"))?;
+    Ok((status, report))
+}
+
+/// A blank cluster: vaults live and are not initialised, the others wait for them.
+async fn before_the_ceremony(cluster: &Running) -> anyhow::Result<()> {
+    let vault = cluster.health_port("vault-1")?;
+    ensure!(get(vault, "/livez").await?.0 == 200, "it lives");
+    let (status, report) = health(vault, "").await?;
+    ensure!(status == 501, "{status}: {report:?}");
+    ensure!(report.standing == Standing::Uninitialised && !report.initialized);
+    ensure!(health(vault, "?uninitcode=200").await?.0 == 200);
+    let refused = get(vault, "/v1/sys/health?uninitcode=100").await?;
+    ensure!(refused.0 == 400, "{refused:?}");
+    let (status, report) = health(cluster.health_port("workflow-1")?, "").await?;
+    ensure!(status == 503 && !report.missing.is_empty(), "{report:?}");
+    let (status, report) = health(cluster.health_port("edge-1")?, "?sealedcode=418").await?;
+    ensure!(
+        status == 418 && report.standing == Standing::NotReady,
+        "{report:?}"
+    );
+    let ready = cluster.get("edge-1", "/readyz").await?;
+    ensure!(ready.0 == 503 && !ready.1.trim().is_empty(), "{ready:?}");
+    Ok(())
+}
+
+/// A cluster at work: four groups have at most four leaders among six vaults, so that some only follow.
+async fn at_work(cluster: &Running) -> anyhow::Result<()> {
+    let mut seen = BTreeMap::new();
+    for service in cluster.stage.layout.services() {
+        // A vault may still be about to vote in the last jurisdiction.
+        cluster.ready(service.name.as_str()).await?;
+        let (status, report) = health(service.health, "").await?;
+        ensure!(report.name == service.name && report.version == env!("CARGO_PKG_VERSION"));
+        ensure!(get(service.health, "/readyz").await?.0 == 200, "{report:?}");
+        seen.insert(service.name.to_string(), (status, report.standing));
+    }
+    let leader = cluster.stage.leader().await.map_err(failed)?;
+    ensure!(
+        seen[&leader] == (200, Standing::Active),
+        "{leader}: {seen:?}"
+    );
+    let (standby, _) = seen
+        .iter()
+        .find(|(_, seen)| **seen == (429, Standing::Standby))
+        .with_context(|| format!("nobody follows only: {seen:?}"))?;
+    let standby = cluster.health_port(standby)?;
+    ensure!(health(standby, "?standbyok=true").await?.0 == 200);
+    ensure!(health(standby, "?standbyok=false").await?.0 == 429);
+    let refused = get(standby, "/v1/sys/health?standbyok=perhaps").await?;
+    ensure!(
+        refused.0 == 400 && refused.1.contains("standbyok"),
+        "{refused:?}"
+    );
+    ensure!(health(standby, "?standbycode=473").await?.0 == 473);
+    let head = ask("HEAD", standby, "/v1/sys/health").await?;
+    ensure!(head == (429, String::new()), "{head:?}");
+    Ok(())
+}
+
+/// Everything that gives metrics a value: records, and a request that both committees release.
+async fn work(cluster: &Running) -> anyhow::Result<()> {
+    let at = inside(window(), 3);
+    cluster
+        .put(vec![ip("watched", "FR", "192.0.2.9", 4000, &at)])
+        .await?;
+    let request = cluster.request("watched", "watch-1").await?.id;
+    let people = ["anna", "ben", "chloe", "dora", "emil", "fay"];
+    cluster.approve(request, &people).await?;
+    ensure!(cluster.values(request).await?.len() == 1);
+    // Two members of each committee are enough for that, and its own may be the third.
+    eventually("the watched approver's release", PATIENCE, async || {
+        Ok(cluster
+            .scrape("workflow-1")
+            .await?
+            .value("bailiwick_approver_records_released_total", &[])
+            .filter(|count| *count >= 1.0))
+    })
+    .await?;
+    Ok(())
+}
+
+/// The member whose figures are looked at answers one request of an authority a day.
+fn one_request_a_day(folder: &Path) -> anyhow::Result<()> {
+    rewrite(&folder.join("workflow-1/trust.toml"), |trust| {
+        let jurisdictions = trust["jurisdictions"]
+            .as_array_mut()
+            .context("jurisdictions")?;
+        for jurisdiction in jurisdictions {
+            jurisdiction["budget"]["orders"]["requests_per_authority_day"] = 1.into();
+        }
+        Ok(())
+    })
+}
+
+/// The second one waits with it for another day, which is seen. The others release it.
+async fn over_budget(cluster: &Running) -> anyhow::Result<()> {
+    let request = cluster.request("watched", "watch-2").await?.id;
+    let people = ["anna", "ben", "chloe", "dora", "emil", "fay"];
+    cluster.approve(request, &people).await?;
+    let are_waiting = async |count: f64| {
+        eventually("releases that wait for a budget", PATIENCE, async || {
+            let scrape = cluster.scrape("workflow-1").await?;
+            let french = [("jurisdiction", "FR")];
+            let waiting = scrape.value("bailiwick_approver_releases_over_budget", &french);
+            let released = scrape.value("bailiwick_approver_records_released_total", &[]);
+            ensure!(released == Some(1.0), "{released:?} records");
+            Ok((waiting == Some(count)).then_some(()))
+        })
+        .await
+    };
+    are_waiting(1.0).await?;
+    // Nobody takes its values any more when the recipient has what the others sent.
+    let (recipient, opened) = cluster
+        .stage
+        .open(request, PATIENCE, false)
+        .await
+        .map_err(failed)?;
+    recipient.acknowledge(&opened?).await?;
+    are_waiting(0.0).await
+}
+
+/// The edge has asked another voter for what the leader acknowledged, and that one has it.
+async fn confirmed(cluster: &Running) -> anyhow::Result<()> {
+    let french = [("jurisdiction", "FR")];
+    eventually("another voter's confirmation", PATIENCE, async || {
+        let scrape = cluster.scrape("edge-1").await?;
+        let contradictions = scrape.value("bailiwick_edge_contradictions_total", &french);
+        ensure!(contradictions == Some(0.0), "{contradictions:?}");
+        let waits = scrape.value("bailiwick_edge_unconfirmed_seconds", &french);
+        Ok((waits == Some(0.0)).then_some(()))
+    })
+    .await
+}
+
+/// One scrape of each kind of service, the vault being the leader of the French home group.
+async fn scrapes(
+    cluster: &Running,
+) -> anyhow::Result<BTreeMap<&'static str, (ServiceKind, Scrape)>> {
+    let leader = cluster.stage.leader().await.map_err(failed)?;
+    let mut scrapes = BTreeMap::new();
+    let places = [
+        (ServiceKind::Vault, cluster.health_port(&leader)?),
+        (ServiceKind::Approver, cluster.health_port("workflow-1")?),
+        (ServiceKind::Edge, cluster.health_port("edge-1")?),
+        (
+            ServiceKind::Desk,
+            cluster.stage.layout.ports().desk_health(),
+        ),
+    ];
+    for (kind, port) in places {
+        let name = kind.as_str();
+        let (status, text) = get(port, "/metrics").await?;
+        ensure!(
+            status == 200 && text.ends_with("# EOF\n"),
+            "{name}: {status}"
+        );
+        scrapes.insert(kind.as_str(), (kind, Scrape::parse(&text)?));
+    }
+    Ok(scrapes)
+}
+
+/// Every service shows the metrics that were promised and no others, each with its type.
+fn check_promises(scrapes: &BTreeMap<&str, (ServiceKind, Scrape)>) -> anyhow::Result<()> {
+    for (service, (_, scrape)) in scrapes {
+        let mut listed = promised(service)?;
+        listed.extend(promised("every service")?);
+        let scraped: BTreeMap<String, String> = scrape
+            .families
+            .iter()
+            .map(|(name, of)| match of.as_str() {
+                "counter" => (format!("{name}_total"), of.clone()),
+                _ => (name.clone(), of.clone()),
+            })
+            .collect();
+        let names = |of: &BTreeMap<String, String>| of.keys().cloned().collect::<BTreeSet<_>>();
+        let (listed_names, scraped_names) = (names(&listed), names(&scraped));
+        let missing: Vec<_> = scraped_names.difference(&listed_names).collect();
+        ensure!(
+            missing.is_empty(),
+            "{service}: not in metrics.txt: {missing:?}"
+        );
+        let gone: Vec<_> = listed_names.difference(&scraped_names).collect();
+        ensure!(
+            gone.is_empty(),
+            "{service}: promised, not scraped: {gone:?}"
+        );
+        ensure!(listed == scraped, "{service}: another type");
+    }
+    Ok(())
+}
+
+/// The rules of Prometheus for names, and the project's for labels.
+fn check_names(scrape: &Scrape) -> anyhow::Result<()> {
+    for (name, kind) in &scrape.families {
+        let fine = |c: char| c.is_ascii_lowercase() || c == '_';
+        ensure!(name.chars().all(fine), "{name}");
+        let prefixed = name.starts_with("bailiwick_") || name.starts_with("process_");
+        ensure!(prefixed, "{name} has no prefix of ours");
+        ensure!(!name.ends_with("_total"), "{name}: {kind}");
+        let parts: Vec<&str> = name.split('_').collect();
+        for unit in [
+            "ms",
+            "us",
+            "milliseconds",
+            "microseconds",
+            "kilobytes",
+            "days",
+        ] {
+            ensure!(!parts.contains(&unit), "{name} is in no base unit");
+        }
+        ensure!(kind != "histogram" || name.ends_with("_seconds"), "{name}");
+    }
+    let known: BTreeSet<&str> = LABELS.into_iter().collect();
+    for (name, labels, _) in &scrape.samples {
+        for (label, value) in labels {
+            ensure!(
+                known.contains(label.as_str()) || label == "version",
+                "{name}: {label}"
+            );
+            let word = |c: char| c.is_ascii_lowercase() || c == '-';
+            let fine = match label.as_str() {
+                "group" | "partition" | "member" => value.parse::<u64>().is_ok(),
+                "le" => value == "+Inf" || value.parse::<f64>().is_ok(),
+                "jurisdiction" => value == "directory" || value.len() == 2,
+                "version" => value == env!("CARGO_PKG_VERSION"),
+                _ => value.chars().all(word),
+            };
+            ensure!(fine, "{name}: {label}={value}");
+        }
+    }
+    Ok(())
+}
+
+/// The words of a text that look like names of metrics.
+fn words(text: &str) -> BTreeSet<String> {
+    let part = |c: char| !(c.is_ascii_alphanumeric() || c == '_' || c == ':');
+    text.split(part)
+        .filter(|word| {
+            word.starts_with("bailiwick_")
+                || word.starts_with("bailiwick:")
+                || word.starts_with("process_")
+                || OF_PROMETHEUS.contains(word)
+        })
+        .map(str::to_owned)
+        .collect()
+}
+
+/// The lines of the rules that have this key, without it.
+fn keyed<'a>(rules: &'a str, key: &'a str) -> impl Iterator<Item = &'a str> {
+    rules
+        .lines()
+        .map(|line| line.trim().trim_start_matches("- "))
+        .filter_map(move |line| line.strip_prefix(key)?.strip_prefix(": "))
+}
+
+/// All expressions of the dashboard.
+fn expressions(value: &serde_json::Value, found: &mut Vec<String>) {
+    match value {
+        serde_json::Value::Object(map) => {
+            for (key, inner) in map {
+                match inner {
+                    serde_json::Value::String(text) if key == "expr" || key == "query" => {
+                        found.push(text.clone());
+                    }
+                    inner => expressions(inner, found),
+                }
+            }
+        }
+        serde_json::Value::Array(values) => {
+            values.iter().for_each(|value| expressions(value, found))
+        }
+        _ => {}
+    }
+}
+
+/// Every metric that rules and dashboard name has a sample in the scrapes, or is recorded by the rules.
+fn check_uses(scrapes: &BTreeMap<&str, (ServiceKind, Scrape)>) -> anyhow::Result<()> {
+    let rules = text("deploy/prometheus/bailiwick.rules.yml")?;
+    let mut known: BTreeSet<String> = keyed(&rules, "record").map(str::to_owned).collect();
+    for (_, scrape) in scrapes.values() {
+        known.extend(scrape.names().into_iter().map(str::to_owned));
+        // A log that was not published yet has no date, nor has a service without revocation lists.
+        let dates = scrape.families.keys().filter(|name| {
+            name.contains("public_checkpoint") || name.contains("revocations_expiry")
+        });
+        known.extend(dates.cloned());
+    }
+    known.extend(OF_PROMETHEUS.map(str::to_owned));
+    // Not of this cluster's services: an outsider's monitor and witness, vault nodes that keep snapshots by themselves,
+    // and a file that a command writes. Other stories see them.
+    for other in ["log monitor", "witness", "kept snapshots", "drill"] {
+        known.extend(promised(other)?.into_keys());
+    }
+    let named = words(&keyed(&rules, "expr").collect::<Vec<_>>().join(" "));
+    ensure!(named.len() > 20, "the rules name metrics: {named:?}");
+    let unknown: Vec<_> = named.difference(&known).collect();
+    ensure!(unknown.is_empty(), "the rules name {unknown:?}");
+    let dashboard = serde_json::from_str(&text("deploy/grafana/bailiwick.json")?)?;
+    let mut found = Vec::new();
+    expressions(&dashboard, &mut found);
+    let named = words(&found.join(" "));
+    ensure!(named.len() > 20, "the dashboard names metrics: {named:?}");
+    let unknown: Vec<_> = named.difference(&known).collect();
+    ensure!(unknown.is_empty(), "the dashboard names {unknown:?}");
+    Ok(())
+}
+
+/// What was done is seen in the figures.
+fn check_figures(scrapes: &BTreeMap<&str, (ServiceKind, Scrape)>) -> anyhow::Result<()> {
+    let french = [("jurisdiction", "FR")];
+    let (_, vault) = &scrapes["vault"];
+    let at_least = |scrape: &Scrape, name: &str, labels: &[(&str, &str)], least: f64| {
+        let value = scrape.value(name, labels);
+        ensure!(
+            value.is_some_and(|value| value >= least),
+            "{name} is {value:?}"
+        );
+        Ok(())
+    };
+    at_least(vault, "bailiwick_group_leading", &french, 1.0)?;
+    at_least(vault, "bailiwick_group_commit_seconds_count", &french, 5.0)?;
+    at_least(vault, "bailiwick_group_apply_seconds_count", &french, 5.0)?;
+    at_least(vault, "bailiwick_wal_fsync_seconds_count", &[], 5.0)?;
+    at_least(vault, "bailiwick_jurisdiction_store_bytes", &french, 1.0)?;
+    at_least(vault, "bailiwick_group_records", &french, 1.0)?;
+    at_least(vault, "bailiwick_key_periods_ahead", &french, 3.0)?;
+    at_least(vault, "bailiwick_attending_approvers", &french, 3.0)?;
+    at_least(vault, "bailiwick_committee_threshold", &french, 2.0)?;
+    let contact = vault.value("bailiwick_group_last_contact_seconds", &french);
+    ensure!(contact.is_some_and(|seconds| seconds < 2.0), "{contact:?}");
+    let violations = vault.value("bailiwick_placement_violations", &[]);
+    ensure!(violations == Some(0.0), "{violations:?}");
+    let now = bailiwick_client::now().seconds() as f64;
+    let end = "bailiwick_tls_certificate_expiry_timestamp_seconds";
+    at_least(vault, end, &[], now + 86_400.0)?;
+    let (_, edge) = &scrapes["edge"];
+    at_least(
+        edge,
+        "bailiwick_edge_records_total",
+        &[("status", "stored")],
+        1.0,
+    )?;
+    at_least(edge, "bailiwick_edge_put_seconds_count", &[], 1.0)?;
+    let (_, approver) = &scrapes["approver"];
+    at_least(approver, "bailiwick_approver_followed_leaves", &french, 5.0)?;
+    at_least(approver, "bailiwick_approver_cosigned_total", &[], 1.0)?;
+    at_least(
+        approver,
+        "bailiwick_approver_records_released_total",
+        &[],
+        1.0,
+    )
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn what_an_operator_watches_is_true_of_a_real_cluster() -> anyhow::Result<()> {
+    let mut cluster = prepared_blank_cluster(binary(), one_request_a_day).await?;
+    eventually("the directory's leader", PATIENCE, async || {
+        let ready = cluster.get("vault-1", "/readyz").await?;
+        Ok((ready.0 == 200).then_some(()))
+    })
+    .await?;
+    before_the_ceremony(&cluster).await?;
+    cluster.stage.set_up(|_| {}).await.map_err(failed)?;
+    at_work(&cluster).await?;
+    work(&cluster).await?;
+    over_budget(&cluster).await?;
+    confirmed(&cluster).await?;
+    ensure!(home().as_str() == "FR", "the stage's home");
+    let _desk = start_desk(&cluster, binary()).await?;
+    let scrapes = scrapes(&cluster).await?;
+    check_promises(&scrapes)?;
+    for (_, scrape) in scrapes.values() {
+        check_names(scrape)?;
+    }
+    check_uses(&scrapes)?;
+    check_figures(&scrapes)
+}
+
+#[test]
+fn pages_name_metrics_that_exist() -> anyhow::Result<()> {
+    let mut known = promised_names();
+    known.extend(OF_PROMETHEUS);
+    let mut named = 0;
+    for page in ["docs/metrics.md", "docs/runbooks.md", "docs/operations.md"] {
+        let words = words(&text(page)?);
+        let unknown: Vec<_> = words
+            .iter()
+            .filter(|word| !known.contains(word.as_str()))
+            .collect();
+        ensure!(unknown.is_empty(), "{page} names {unknown:?}");
+        named += words.len();
+    }
+    ensure!(named > 10, "{named} metrics were found");
+    Ok(())
+}
+
+/// Every alert has its runbook, a severity, and a test in which it fires and one in which it does not.
+#[test]
+fn every_alert_has_a_runbook_and_tests() -> anyhow::Result<()> {
+    let rules = text("deploy/prometheus/bailiwick.rules.yml")?;
+    let alerts: Vec<&str> = keyed(&rules, "alert").collect();
+    ensure!(alerts.len() >= 20, "{alerts:?}");
+    let runbooks: BTreeSet<&str> = keyed(&rules, "runbook_url").collect();
+    let document = text("docs/runbooks.md")?;
+    let sections: BTreeSet<&str> = document
+        .lines()
+        .filter_map(|line| line.strip_prefix("## alert-"))
+        .collect();
+    let tests = text("deploy/prometheus/bailiwick.test.yml")?;
+    let tested: Vec<&str> = keyed(&tests, "alertname").collect();
+    for alert in &alerts {
+        let runbook = format!("docs/runbooks.md#alert-{alert}");
+        ensure!(
+            runbooks.contains(runbook.as_str()),
+            "{alert} links no runbook"
+        );
+        ensure!(sections.contains(alert), "docs/runbooks.md lacks {alert}");
+        let cases = tested.iter().filter(|tested| *tested == alert).count();
+        ensure!(cases >= 2, "{alert} has {cases} tests");
+    }
+    let severe = keyed(&rules, "labels")
+        .filter(|labels| ["{severity: page}", "{severity: ticket}"].contains(labels));
+    ensure!(severe.count() == alerts.len(), "each alert has a severity");
+    let stale: Vec<_> = sections
+        .iter()
+        .filter(|name| !alerts.contains(name))
+        .collect();
+    ensure!(stale.is_empty(), "runbooks of no alert: {stale:?}");
+    Ok(())
+}
+
+/// Where `promtool` is: on the path, or where `.ci/tools` unpacks it.
+#[cfg(feature = "tools")]
+fn promtool() -> anyhow::Result<PathBuf> {
+    let unpacked = project().join("target/tools/prometheus/usr/bin/promtool");
+    for place in [PathBuf::from("promtool"), unpacked] {
+        let tried = Command::new(&place).arg("--version").output();
+        if tried.is_ok_and(|tried| tried.status.success()) {
+            return Ok(place);
+        }
+    }
+    anyhow::bail!(
+        "promtool is missing: `bash .ci/tools` unpacks Debian's package prometheus into target/tools"
+    )
+}
+
+#[cfg(feature = "tools")]
+#[test]
+fn promtool_accepts_the_rules_and_their_tests_pass() -> anyhow::Result<()> {
+    let promtool = promtool()?;
+    let folder = project().join("deploy/prometheus");
+    for arguments in [
+        ["check", "rules", "bailiwick.rules.yml"],
+        ["test", "rules", "bailiwick.test.yml"],
+        ["test", "rules", "leaders.test.yml"],
+        ["check", "config", "prometheus.yml"],
+    ] {
+        let ran = Command::new(&promtool)
+            .args(arguments)
+            .current_dir(&folder)
+            .output()?;
+        let said = String::from_utf8_lossy(&[ran.stdout, ran.stderr].concat()).into_owned();
+        ensure!(
+            ran.status.success(),
+            "promtool {}: {said}",
+            arguments.join(" ")
+        );
+    }
+    Ok(())
+}
+
+/// The types of label values that can be made of text.
+const TEXTUAL: [&str; 6] = ["String", "&str", "Cow", "Box<str>", "Arc<str>", "Name"];
+
+/// No label of the services can be made of text that came from outside: neither a field of a label set, nor what a family
+/// is labelled by. What is read at a scrape, the compiler holds to the same.
+#[test]
+fn no_label_can_carry_text() -> anyhow::Result<()> {
+    let mut labels = 0;
+    let mut folders = vec![project().join("crates/node/src")];
+    while let Some(folder) = folders.pop() {
+        for entry in std::fs::read_dir(&folder)? {
+            let path = entry?.path();
+            if path.is_dir() {
+                folders.push(path);
+                continue;
+            }
+            let source = std::fs::read_to_string(&path)?;
+            for (begin, end) in [("EncodeLabelSet)]", '}'), (": Family<", '\n')] {
+                for after in source.split(begin).skip(1) {
+                    let labelled = after
+                        .split_once(end)
+                        .map_or(after, |(labelled, _)| labelled);
+                    let textual = TEXTUAL.iter().find(|word| labelled.contains(*word));
+                    ensure!(
+                        textual.is_none(),
+                        "{}: a label of {textual:?}",
+                        path.display()
+                    );
+                    labels += 1;
+                }
+            }
+        }
+    }
+    ensure!(labels >= 20, "{labels} labels were looked at");
+    Ok(())
+}

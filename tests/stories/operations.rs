@@ -1,0 +1,62 @@
+//! docs/operations.md is true: its `sh` blocks are run line by line, with the program that was just built, on loopback,
+//! in the order in which they stand; and the log lines that it explains are lines of the code.
+
+use std::path::Path;
+
+use anyhow::{Context, ensure};
+use bailiwick_tests::pages::{page, repository};
+
+const PAGE: &str = "docs/operations.md";
+
+#[cfg(feature = "tools")]
+#[test]
+fn every_command_of_the_page_works() -> anyhow::Result<()> {
+    use std::process::{Command, Stdio};
+
+    for tool in ["openssl", "curl"] {
+        Command::new(tool)
+            .arg("--help")
+            .stdout(Stdio::null())
+            .stderr(Stdio::null())
+            .status()
+            .with_context(|| format!("{tool} is not there: apt-get install {tool}"))?;
+    }
+    bailiwick_tests::pages::run(PAGE, env!("CARGO_BIN_EXE_bailiwick-process"), &[])
+}
+
+/// The first column of *Why a service stops*: what somebody at the log will search for.
+#[test]
+fn every_log_line_that_is_explained_exists() -> anyhow::Result<()> {
+    let page = page(PAGE)?;
+    let phrases: Vec<_> = page
+        .split("## Why a service stops")
+        .nth(1)
+        .context("the section")?
+        .lines()
+        .filter(|line| line.starts_with("| `"))
+        .filter_map(|line| line.split('`').nth(1))
+        .collect();
+    ensure!(
+        phrases.len() >= 5,
+        "the table has {} phrases",
+        phrases.len()
+    );
+    let mut sources = String::new();
+    read_sources(&repository().join("crates"), &mut sources)?;
+    for phrase in phrases {
+        ensure!(sources.contains(phrase), "no code says {phrase:?}");
+    }
+    Ok(())
+}
+
+fn read_sources(folder: &Path, into: &mut String) -> anyhow::Result<()> {
+    for entry in std::fs::read_dir(folder)? {
+        let path = entry?.path();
+        if path.is_dir() {
+            read_sources(&path, into)?;
+        } else if path.extension().is_some_and(|end| end == "rs") {
+            into.push_str(&std::fs::read_to_string(&path)?);
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,333 @@
+//! What earlier releases stored opens whole: `fixtures/released/COMMIT.tar.xz` is the folder of `bailiwick dev` as that
+//! commit left it, stopped in order in the middle of a request's review. Never written anew; a release that changes a
+//! format adds one.
+//!
+//! ```text
+//! dev/              the cluster's folder: data, certificates, keys
+//! records.ndjson    the records that went in
+//! requests          ids: the first was disclosed, the second waits for legal review
+//! receipt-1         the first one's receipt
+//! answers           a filled-in checklist
+//! ```
+//! Certificates, keys and retention end by the clock, so the processes live on that day; and the addresses in it are
+//! fixed, so they have a network of their own.
+//!
+//! Not here: the other states in which a release can leave a request. `bailiwick-shard` tells those (`left_open`).
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Path, PathBuf};
+use std::process::{Child, Command, Stdio};
+use std::time::{Duration, Instant};
+
+use anyhow::{Context, ensure};
+use bailiwick_cli::dev::layout::{AUDITOR, BACKEND, INTAKE, OPERATOR, RECIPIENT};
+use bailiwick_tests::clocks::Clocks;
+use bailiwick_tests::eventually;
+use bailiwick_tests::namespace::Namespace;
+use bailiwick_types::Timestamp;
+use serde_json::{Value, json};
+
+/// Releases with a folder, and when each folder was left: seconds since the epoch, rounded up.
+const RELEASES: [(&str, u64); 1] = [("8ef5708", 1_797_915_000)];
+/// A cluster of thirteen processes comes up and finds its leaders.
+const START: Duration = Duration::from_secs(120);
+/// Records of each jurisdiction.
+const RECORDS: u64 = 100;
+
+/// A released folder, opened by today's build.
+struct Released {
+    folder: tempfile::TempDir,
+    program: String,
+    network: Namespace,
+    cluster: Option<Child>,
+    _clocks: Clocks,
+}
+
+impl Drop for Released {
+    fn drop(&mut self) {
+        if let Some(mut cluster) = self.cluster.take() {
+            // Its children end with it.
+            let _ = cluster.kill();
+            let _ = cluster.wait();
+        }
+    }
+}
+
+impl Released {
+    async fn open(release: &str, left_at: Timestamp) -> anyhow::Result<Self> {
+        bailiwick_tests::places::take_one();
+        let folder = tempfile::tempdir()?;
+        let archive = format!("fixtures/released/{release}.tar.xz");
+        let unpacked = Command::new("tar")
+            .arg("-xJf")
+            .arg(Path::new(env!("CARGO_MANIFEST_DIR")).join(archive))
+            .arg("-C")
+            .arg(folder.path())
+            .status()
+            .context("run tar")?;
+        ensure!(unpacked.success(), "tar and xz unpack the folder");
+        let (clocks, program) = Clocks::around(env!("CARGO_BIN_EXE_bailiwick-process"))?;
+        clocks.set(left_at)?;
+        let mut released = Self {
+            folder,
+            program,
+            network: Namespace::new()?,
+            cluster: None,
+            _clocks: clocks,
+        };
+        released.start().await?;
+        Ok(released)
+    }
+
+    fn path(&self, name: &str) -> PathBuf {
+        self.folder.path().join(name)
+    }
+
+    fn text(&self, name: &str) -> anyhow::Result<String> {
+        std::fs::read_to_string(self.path(name)).with_context(|| name.to_owned())
+    }
+
+    /// The program, where the cluster is.
+    fn command(&self) -> Command {
+        self.network.command(&self.program)
+    }
+
+    async fn start(&mut self) -> anyhow::Result<()> {
+        let log = std::fs::File::create(self.path("said"))?;
+        let cluster = self
+            .command()
+            .args(["dev", "--data"])
+            .arg(self.path("dev"))
+            .stdin(Stdio::null())
+            .stdout(log.try_clone()?)
+            .stderr(log)
+            .spawn();
+        self.cluster = Some(cluster.context("start the cluster")?);
+        eventually("the released cluster", START, || async {
+            let said = self.text("said")?;
+            Ok(said.contains("all services are ready").then_some(()))
+        })
+        .await
+        .with_context(|| self.text("said").unwrap_or_default())?;
+        let said = self.text("said")?;
+        ensure!(said.contains("Open http://localhost:"), "{said}");
+        Ok(())
+    }
+
+    /// Runs a verb as somebody. Returns its JSON, if it prints any, or what it says against it.
+    fn run(&self, who: &str, verb: &[&str]) -> anyhow::Result<Result<Value, String>> {
+        let profile = self.path(&format!("dev/profiles/{who}.toml"));
+        let ran = self
+            .command()
+            .arg("--profile")
+            .arg(profile)
+            .args(["--output", "json"])
+            .args(verb)
+            .current_dir(self.folder.path())
+            .stdin(Stdio::null())
+            .output()
+            .context("run the program")?;
+        if !ran.status.success() {
+            return Ok(Err(String::from_utf8_lossy(&ran.stderr).into_owned()));
+        }
+        if ran.stdout.is_empty() {
+            return Ok(Ok(Value::Null));
+        }
+        serde_json::from_slice(&ran.stdout)
+            .map(Ok)
+            .with_context(|| format!("{verb:?} prints JSON"))
+    }
+
+    /// The same of what must be done.
+    fn done(&self, who: &str, verb: &[&str]) -> anyhow::Result<Value> {
+        let ran = self.run(who, verb)?;
+        ran.map_err(|said| anyhow::anyhow!("{who}: {verb:?}: {said}"))
+    }
+
+    fn state(&self, request: &str) -> anyhow::Result<String> {
+        let view = self.done(INTAKE, &["request", "show", request])?;
+        let state = view["state"].as_str().context("a state")?;
+        Ok(state.to_owned())
+    }
+
+    /// Waits until members or people have brought a request into a state.
+    fn reaches(&self, request: &str, state: &str) -> anyhow::Result<()> {
+        let until = Instant::now() + START;
+        loop {
+            let now = self.state(request)?;
+            if now == state {
+                return Ok(());
+            }
+            ensure!(Instant::now() < until, "{request} is {now}, not {state}");
+            std::thread::sleep(Duration::from_millis(300));
+        }
+    }
+
+    fn approve(&self, request: &str, people: &[&str]) -> anyhow::Result<()> {
+        let approve = ["review", "approve", request, "--yes"];
+        let approve = [&approve[..], &["--checklist", "answers"]].concat();
+        people
+            .iter()
+            .try_for_each(|person| self.done(person, &approve).map(drop))
+    }
+
+    /// What the recipient opens.
+    fn open_request(&self, request: &str) -> anyhow::Result<Vec<Value>> {
+        let out = format!("opened-{request}");
+        self.done(RECIPIENT, &["disclose", "open", request, "--out", &out])?;
+        lines(&self.text(&out)?)
+    }
+
+    /// Records of each jurisdiction, by its leader's count.
+    fn leading(&self) -> anyhow::Result<BTreeMap<String, u64>> {
+        let status = self.done(OPERATOR, &["status"])?;
+        let counts = status["groups"]
+            .as_array()
+            .context("groups")?
+            .iter()
+            .filter(|group| group["role"] == "leader")
+            .filter_map(|group| {
+                Some((
+                    group["group"].as_str()?.to_owned(),
+                    group["records"].as_u64()?,
+                ))
+            });
+        Ok(counts.filter(|(group, _)| group.contains('/')).collect())
+    }
+
+    /// What went in, by record.
+    fn records(&self) -> anyhow::Result<BTreeMap<String, Value>> {
+        self.text("records.ndjson")?
+            .lines()
+            .map(|line| {
+                let record: Value = serde_json::from_str(line)?;
+                let id = record["id"].as_str().context("an id")?.replace('-', "");
+                Ok((id, record))
+            })
+            .collect()
+    }
+}
+
+/// Lines of JSON.
+fn lines(text: &str) -> anyhow::Result<Vec<Value>> {
+    text.lines()
+        .map(|line| Ok(serde_json::from_str(line)?))
+        .collect()
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_folder_of_every_release_opens_whole() -> anyhow::Result<()> {
+    for (release, left_at) in RELEASES {
+        let released = Released::open(release, Timestamp::from_seconds(left_at)).await?;
+        opens_whole(&released).with_context(|| format!("of {release}"))?;
+    }
+    Ok(())
+}
+
+fn opens_whole(released: &Released) -> anyhow::Result<()> {
+    // Every record is there, once: the file that went in adds nothing.
+    let stored = released.records()?;
+    let again = released.done(BACKEND, &["record", "import", "records.ndjson"])?;
+    ensure!(again["duplicate"] == stored.len(), "{again}");
+    let leading = released.leading()?;
+    let counts: BTreeSet<_> = leading.values().copied().collect();
+    ensure!(
+        leading.len() == 3 && counts == BTreeSet::from([RECORDS]),
+        "{leading:?}"
+    );
+
+    // What was disclosed stays disclosed, and its receipt proves it still.
+    let requests = released.text("requests")?;
+    let (first, second) = requests.trim().split_once(' ').context("two requests")?;
+    ensure!(released.state(first)? == "delivered");
+    released.done(AUDITOR, &["receipt", "verify", "receipt-1"])?;
+
+    // Its subject is still to be told.
+    released.done(
+        "anna",
+        &["request", "state", first, "notice-settled", "--yes"],
+    )?;
+    ensure!(released.state(first)? == "closed");
+
+    // The review goes on where it was: the workflow committee has approved.
+    ensure!(released.state(second)? == "in-review");
+    released.approve(second, &["dora", "emil"])?;
+    is_answered(released, &stored, second)?;
+    follows_its_policy(released, &stored)?;
+    for code in ["FR", "DE", "US"] {
+        released.done(AUDITOR, &["log", "verify", code])?;
+    }
+    Ok(())
+}
+
+/// The policies stay those of the release until people change them. There the provider notifies the enforcing authority of a
+/// German order, and the review waits for it. Nobody answers for that authority alone.
+fn follows_its_policy(released: &Released, stored: &BTreeMap<String, Value>) -> anyhow::Result<()> {
+    let subject = stored
+        .values()
+        .rev()
+        .find(|record| record["residence"] == "DE")
+        .context("a German record")?;
+    let mut order: Value = serde_json::from_str(include_str!("../../config/order.json"))?;
+    let scope = &mut order["scope"];
+    scope["subjects"] = json!([subject["account"]]);
+    scope["kinds"] = json!(["phone", "ip"]);
+    scope["from"] = json!("2026-12-22T03:00:00Z");
+    scope["to"] = json!("2026-12-22T04:00:00Z");
+    std::fs::write(released.path("order.json"), order.to_string())?;
+    let findings = include_str!("../../config/findings.json");
+    std::fs::write(released.path("findings.json"), findings)?;
+    let key = "dev/keys/officer-amtsgericht-berlin.key";
+    let sign = ["order", "sign", "order.json", "--key", key];
+    released.done(INTAKE, &[&sign[..], &["--out", "signed.json"]].concat())?;
+    let card = "dev/keys/desk-1.card.toml";
+    let enter = ["order", "enter", "signed.json", "--jurisdiction", "DE"];
+    let with = ["--recipient", card, "--findings", "findings.json"];
+    let entered = released.done(INTAKE, &[&enter[..], &with].concat())?;
+    let request = entered["request"].as_str().context("a request")?;
+
+    released.reaches(request, "held-for-authority")?;
+    let state = |what| ["request", "state", request, what, "--yes"];
+    let said = released
+        .run("anna", &state("enforcing-cleared"))?
+        .err()
+        .context("one person cleared it")?;
+    ensure!(said.contains("has not been notified yet"), "{said}");
+    ensure!(released.state(request)? == "held-for-authority");
+    released.done("anna", &state("notified"))?;
+    released.done("ben", &state("enforcing-cleared"))?;
+    released.reaches(request, "in-review")?;
+    released.approve(request, &["anna", "ben", "dora", "emil"])?;
+    is_answered(released, stored, request)
+}
+
+/// The recipient opens all that went in of one account in one jurisdiction, and nothing else.
+fn is_answered(
+    released: &Released,
+    stored: &BTreeMap<String, Value>,
+    request: &str,
+) -> anyhow::Result<()> {
+    let mut opened = BTreeMap::new();
+    for record in released.open_request(request)? {
+        let id = record["record"].as_str().context("an id")?;
+        opened.insert(id.to_owned(), record["value"].clone());
+    }
+    let (first, _) = opened.first_key_value().context("it asks for records")?;
+    let subject = stored.get(first).context("a record that went in")?;
+    let same = |one: &Value| {
+        ["account", "residence"]
+            .iter()
+            .all(|key| one[key] == subject[key])
+    };
+    let expected = stored
+        .iter()
+        .filter(|(_, record)| same(record))
+        .map(|(id, record)| {
+            let value = [&record["phone"]["number"], &record["ip"]["address"]]
+                .into_iter()
+                .find(|value| value.is_string());
+            (id.clone(), value.cloned().unwrap_or_default())
+        });
+    ensure!(opened == expected.collect(), "{opened:?}");
+    Ok(())
+}

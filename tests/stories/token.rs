@@ -1,0 +1,259 @@
+//! An approver whose keys rest under a key inside a PKCS#11 token: it wraps them, starts with them,
+//! releases with them, and without the token neither starts nor says anything.
+//!
+//! The token is a software one (SoftHSM), which .ci/tools unpacks.
+
+use std::path::{Path, PathBuf};
+use std::process::{Command, Output};
+
+use anyhow::{Context, ensure};
+use bailiwick_node::config::ApproverConfig;
+use bailiwick_tests::{Running, cluster, failed, inside, phone, window};
+
+/// Which approver has a token, and which one is off, so that the first one's part is needed.
+const HOLDER: &str = "workflow-1";
+const OFF: &str = "workflow-3";
+/// Where the token's software finds its configuration.
+const CONFIGURATION: &str = "SOFTHSM2_CONF";
+
+/// A software token in a folder of its own.
+struct Token {
+    folder: PathBuf,
+    module: PathBuf,
+    tools: PathBuf,
+}
+
+impl Token {
+    fn find() -> anyhow::Result<(PathBuf, PathBuf)> {
+        let unpacked = Path::new(env!("CARGO_MANIFEST_DIR")).join("../target/tools/softhsm");
+        for root in [unpacked, PathBuf::from("/")] {
+            let module = root.join("usr/lib/softhsm/libsofthsm2.so");
+            if module.exists() {
+                return Ok((module, root.join("usr/bin/softhsm2-util")));
+            }
+        }
+        anyhow::bail!("SoftHSM is missing: `bash .ci/tools` unpacks Debian's packages")
+    }
+
+    /// Writes the configuration and makes a token with a PIN in a file.
+    fn make(folder: PathBuf) -> anyhow::Result<Self> {
+        let (module, tools) = Self::find()?;
+        std::fs::create_dir_all(folder.join("tokens"))?;
+        let tokens = folder.join("tokens").display().to_string();
+        std::fs::write(
+            folder.join("softhsm2.conf"),
+            format!(
+                "directories.tokendir = {tokens}\nobjectstore.backend = file\nlog.level = ERROR\n"
+            ),
+        )?;
+        std::fs::write(folder.join("pin"), "4321-token\n")?;
+        let token = Self {
+            folder,
+            module,
+            tools,
+        };
+        token.initialise()?;
+        Ok(token)
+    }
+
+    /// A token of our label without any key in it.
+    fn initialise(&self) -> anyhow::Result<()> {
+        let output = self
+            .command(&self.tools)
+            .args(["--init-token", "--free", "--label", "bailiwick"])
+            .args(["--so-pin", "87654321", "--pin", "4321-token", "--module"])
+            .arg(&self.module)
+            .output()
+            .context("make a token")?;
+        ensure!(output.status.success(), "{}", said(&output));
+        Ok(())
+    }
+
+    /// Runs an approver that must not start, and returns its exit status and what it says.
+    fn refused(&self, config: &Path) -> anyhow::Result<(Option<i32>, String)> {
+        let mut command = self.command(Path::new(binary()));
+        command.args(["approver", "--config"]).arg(config);
+        let ended = command.output()?;
+        ensure!(!ended.status.success(), "it starts without its key");
+        Ok((ended.status.code(), said(&ended)))
+    }
+
+    fn write_pin(&self, pin: &str) -> anyhow::Result<()> {
+        Ok(std::fs::write(self.folder.join("pin"), format!("{pin}\n"))?)
+    }
+
+    /// Sets and clears flags of the token as PKCS#11 numbers them. SoftHSM never locks a token, but it
+    /// reports the flags that stand in its files.
+    fn set_flags(&self, set: u64, clear: u64) -> anyhow::Result<()> {
+        /// SoftHSM's attribute of a token's flags, and its kind of value: a number.
+        const FLAGS: [u64; 2] = [0x8000_534B, 2];
+        let file = std::fs::read_dir(self.folder.join("tokens"))?
+            .next()
+            .context("a token")??
+            .path()
+            .join("token.object");
+        let mut bytes = std::fs::read(&file)?;
+        let mark = FLAGS.map(u64::to_be_bytes).concat();
+        let at = bytes
+            .windows(mark.len())
+            .position(|place| place == mark)
+            .context("flags")?
+            + mark.len();
+        let value: [u8; 8] = bytes[at..at + 8].try_into()?;
+        let value = u64::from_be_bytes(value) & !clear | set;
+        bytes[at..at + 8].copy_from_slice(&value.to_be_bytes());
+        Ok(std::fs::write(&file, bytes)?)
+    }
+
+    fn command(&self, program: &Path) -> Command {
+        let mut command = Command::new(program);
+        command.env(CONFIGURATION, self.folder.join("softhsm2.conf"));
+        command
+    }
+
+    fn wrap(&self, data: &Path, more: &[&str]) -> anyhow::Result<Output> {
+        let mut command = self.command(Path::new(binary()));
+        command
+            .args(["key", "wrap", "--data"])
+            .arg(data)
+            .arg("--pkcs11-module")
+            .arg(&self.module)
+            .args(["--token", "bailiwick", "--token-key", "wrapping"])
+            .arg("--pin-file")
+            .arg(self.folder.join("pin"))
+            .args(more);
+        command.output().context("key wrap")
+    }
+}
+
+fn binary() -> &'static str {
+    env!("CARGO_BIN_EXE_bailiwick-process")
+}
+
+fn said(output: &Output) -> String {
+    let text = [&output.stdout[..], &output.stderr[..]].concat();
+    String::from_utf8_lossy(&text).into_owned()
+}
+
+/// The token's software reads its configuration's place from the environment, which a program can
+/// change for its children only: this one starts itself anew.
+fn with_token(folder: &Path) -> anyhow::Result<()> {
+    let mut command = Command::new(std::env::current_exe()?);
+    command.env(CONFIGURATION, folder.join("softhsm2.conf"));
+    bailiwick_tests::namespace::run_again(command)
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn keys_rest_under_a_token() -> anyhow::Result<()> {
+    match std::env::var_os(CONFIGURATION) {
+        Some(configuration) => {
+            let folder = Path::new(&configuration).parent().context("a folder")?;
+            story(folder.to_owned()).await
+        }
+        None => with_token(tempfile::tempdir()?.path()),
+    }
+}
+
+async fn story(folder: PathBuf) -> anyhow::Result<()> {
+    let token = Token::make(folder)?;
+    let mut running = cluster(binary(), &[]).await?;
+    let at = inside(window(), 5);
+    running
+        .put(vec![phone("alice", "FR", "+33612345678", &at)])
+        .await?;
+    running.stage.stop(OFF).map_err(failed)?;
+    running.stage.stop(HOLDER).map_err(failed)?;
+    let path = running.root().join(HOLDER).join(format!("{HOLDER}.toml"));
+    let data = ApproverConfig::load(&path)?.data;
+
+    refuses_wrong_pin_and_label(&token, &data)?;
+    let wrapped = token.wrap(&data, &["--yes"])?;
+    ensure!(wrapped.status.success(), "{}", said(&wrapped));
+    ensure!(
+        said(&wrapped).contains("never leaves the token"),
+        "says what it protects"
+    );
+
+    let module = token.module.display();
+    let pin = token.folder.join("pin").display().to_string();
+    let line = format!(
+        "wrapping = {{ pkcs11 = {{ module = \"{module}\", token = \"bailiwick\", key = \"wrapping\", \
+         pin-file = \"{pin}\" }} }}\n"
+    );
+    let config = std::fs::read_to_string(&path)?;
+    std::fs::write(&path, format!("{line}{config}"))?;
+    running.stage.start_one(HOLDER).map_err(failed)?;
+    running.ready(HOLDER).await?;
+    opens(&running).await?;
+
+    running.stage.stop(HOLDER).map_err(failed)?;
+    spares_the_last_attempts(&token, &path)?;
+
+    // A thief of the disk, or a machine without its token.
+    std::fs::rename(token.folder.join("tokens"), token.folder.join("taken"))?;
+    std::fs::create_dir(token.folder.join("tokens"))?;
+    let (_, text) = token.refused(&path)?;
+    ensure!(text.contains("0 tokens have the label bailiwick"), "{text}");
+    // Another token of the same label: a new key would be no master of these keys.
+    token.initialise()?;
+    let (_, text) = token.refused(&path)?;
+    ensure!(
+        text.contains("0 secret keys on the token have the label wrapping"),
+        "{text}"
+    );
+    Ok(())
+}
+
+/// A service is started again and again; a token counts its wrong PINs.
+fn spares_the_last_attempts(token: &Token, config: &Path) -> anyhow::Result<()> {
+    const USER_PIN_FINAL_TRY: u64 = 0x2_0000;
+    const USER_PIN_LOCKED: u64 = 0x4_0000;
+    token.write_pin("0000")?;
+    let (code, text) = token.refused(config)?;
+    ensure!(
+        code == Some(5) && text.contains("refused the PIN"),
+        "{text}"
+    );
+    let (code, text) = token.refused(config)?;
+    ensure!(
+        code == Some(5) && text.contains("not tried again"),
+        "{text}"
+    );
+
+    // The right PIN would end the count, but nobody knows before that it is the right one.
+    token.write_pin("4321-token")?;
+    token.set_flags(USER_PIN_FINAL_TRY, 0)?;
+    let (code, text) = token.refused(config)?;
+    ensure!(
+        code == Some(5) && text.contains("one more wrong PIN"),
+        "{text}"
+    );
+    token.set_flags(USER_PIN_LOCKED, USER_PIN_FINAL_TRY)?;
+    let (code, text) = token.refused(config)?;
+    ensure!(code == Some(5) && text.contains("is locked"), "{text}");
+    token.set_flags(0, USER_PIN_LOCKED)
+}
+
+fn refuses_wrong_pin_and_label(token: &Token, data: &Path) -> anyhow::Result<()> {
+    token.write_pin("0000")?;
+    let refused = token.wrap(data, &["--yes"])?;
+    ensure!(!refused.status.success(), "a wrong PIN wraps");
+    ensure!(
+        said(&refused).contains("refused the PIN"),
+        "{}",
+        said(&refused)
+    );
+    ensure!(!data.join("wrapping").exists(), "a note of no master");
+    token.write_pin("4321-token")
+}
+
+/// Two of three must act, and one is off: the approver with the token is needed.
+async fn opens(running: &Running) -> anyhow::Result<()> {
+    let request = running.request("alice", "token-1").await?.id;
+    running
+        .approve(request, &["anna", "ben", "dora", "emil"])
+        .await?;
+    let values = running.values(request).await?;
+    ensure!(values == ["+33612345678"], "{values:?}");
+    Ok(())
+}

@@ -1,0 +1,168 @@
+//! Vaults that show approvers another log: one that is no voter, and a voter that forks.
+
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use anyhow::{Context, ensure};
+use bailiwick_api::log::{LogPage, ReadLog};
+use bailiwick_api::request::RequestView;
+use bailiwick_cli::dev::stage::home;
+use bailiwick_tests::lying_vault::{LyingVault, Tricks, attend_only, releases_of};
+use bailiwick_tests::{NOTHING, PATIENCE, Running, eventually, failed, inside, ip, window};
+use bailiwick_tlog::{Checkpoint, Hash, SignedCheckpoint, leaf_hash};
+use bailiwick_transport::Operation;
+use bailiwick_types::{Role, ShardId};
+
+use super::{BOTH_QUORUMS, story};
+
+/// One member of each committee, both of slot 1.
+const MEMBERS: [&str; 2] = ["workflow-1", "legal-1"];
+
+fn releases_of_members(view: &RequestView) -> usize {
+    view.releases
+        .iter()
+        .filter(|(_, slot, _)| slot.number() == 1)
+        .count()
+}
+
+/// Restarts a member without waiting: it is not to become ready.
+fn restart(cluster: &mut Running, member: &str) -> anyhow::Result<()> {
+    cluster.stage.stop(member).map_err(failed)?;
+    cluster.stage.start_one(member).map_err(failed)
+}
+
+/// The hashes of all leaves that are cosigned.
+async fn logged(cluster: &Running) -> anyhow::Result<Vec<Hash>> {
+    let auditor = cluster.as_peer(cluster.tls("auditor-1")?);
+    let (shard, mut hashes) = (ShardId::home(home()), Vec::new());
+    loop {
+        let (from, limit) = (hashes.len() as u64, 1000);
+        let read = ReadLog { shard, from, limit };
+        let page: LogPage = auditor.call(Some(shard), Operation::ReadLog, &read).await?;
+        if page.leaves.is_empty() {
+            return Ok(hashes);
+        }
+        hashes.extend(
+            page.leaves
+                .iter()
+                .map(|proven| leaf_hash(&proven.leaf.data())),
+        );
+    }
+}
+
+/// Whether the evidence has two checkpoints of one size with two roots: nobody needs a leaf to see that they exclude
+/// each other.
+fn proves_a_fork(evidence: &str) -> anyhow::Result<bool> {
+    let mut known: Vec<Checkpoint> = Vec::new();
+    for note in evidence.split("== ").skip(1) {
+        let (_, note) = note.split_once('\n').context("a note")?;
+        known.push(SignedCheckpoint::parse(note)?.checkpoint().clone());
+    }
+    let excludes = |one: &Checkpoint, other: &Checkpoint| {
+        one.size == other.size && one.root != other.root && one.origin == other.origin
+    };
+    Ok(known
+        .iter()
+        .any(|one| known.iter().any(|other| excludes(one, other))))
+}
+
+/// A vault whose certificate is true, but which is no voter of France, sends the true log: it is not followed, because
+/// whoever is not asked cannot vouch. Then a voter shows two members a history each, in which everything follows. Both
+/// fold and cosign their own, and no honest leader's log goes on from there. Nothing is released by them: they keep
+/// the checkpoints, and wait for an operator. Then they fold the log anew and are back.
+#[tokio::test(flavor = "multi_thread")]
+async fn members_that_were_shown_different_histories_release_nothing_and_come_back()
+-> anyhow::Result<()> {
+    story(async |cluster| {
+        let record = ip("forked", "FR", "192.0.2.131", 4131, &inside(window(), 2));
+        cluster.put(vec![record]).await?;
+        let truth = |_, reply| reply;
+        let [first, _] = MEMBERS;
+        let outsider = LyingVault::start(cluster, &[first], Arc::new(truth)).await?;
+        let (path, honest) = attend_only(cluster, first, &outsider.address)?;
+        restart(cluster, first)?;
+        // Three members cosign, and anna's own does not.
+        let request = cluster.request("forked", "fork-1").await?.id;
+        cluster
+            .approve(request, &["anna", "ben", "chloe", "dora", "emil"])
+            .await?;
+        ensure!(
+            cluster.values(request).await? == ["192.0.2.131"],
+            "it opens"
+        );
+        let view = cluster.view(request).await?;
+        let released = view
+            .releases
+            .iter()
+            .filter(|(role, slot, _)| (*role, slot.number()) == (Role::Workflow, 1));
+        ensure!(
+            released.count() == 0,
+            "it followed a vault that is no voter"
+        );
+        std::fs::write(&path, honest)?;
+
+        let tricks = Arc::new(Tricks::default());
+        let voter =
+            LyingVault::start_voter(cluster, &MEMBERS, Arc::new(truth), tricks.clone()).await?;
+        let mut before: Vec<(PathBuf, String)> = Vec::new();
+        for member in MEMBERS {
+            before.push(attend_only(cluster, member, &voter.address)?);
+            cluster.restart(member).await?;
+        }
+        tricks.fork(logged(cluster).await?);
+        let request = cluster.request("forked", "fork-2").await?.id;
+        eventually("two histories, each cosigned", PATIENCE, || async {
+            Ok((tricks.cosigned_forks() == 2).then_some(()))
+        })
+        .await?;
+
+        // The true cluster again. Of the four whose reviewers have approved two release, and that is no quorum.
+        for (member, (path, honest)) in MEMBERS.into_iter().zip(before) {
+            std::fs::write(path, honest)?;
+            restart(cluster, member)?;
+        }
+        let evidence =
+            MEMBERS.map(|member| cluster.root().join(member).join("data/FR/fork-evidence"));
+        for path in &evidence {
+            eventually("the evidence", PATIENCE, || async {
+                Ok(path.exists().then_some(()))
+            })
+            .await?;
+            let text = std::fs::read_to_string(path)?;
+            ensure!(proves_a_fork(&text)?, "it proves nothing: {text}");
+        }
+        // Another process: the alarm stands.
+        restart(cluster, first)?;
+        cluster.approve(request, &BOTH_QUORUMS).await?;
+        eventually("the others' releases", PATIENCE, || async {
+            let view = cluster.view(request).await?;
+            let released = Role::ALL.map(|role| releases_of(&view, role));
+            Ok((released == [1, 1]).then_some(()))
+        })
+        .await?;
+        cluster.opens_nothing(request).await?;
+        cluster.approve(request, &["chloe", "fay"]).await?;
+        ensure!(
+            cluster.values(request).await? == ["192.0.2.131"],
+            "the others go on"
+        );
+        tokio::time::sleep(NOTHING).await;
+        let released = releases_of_members(&cluster.view(request).await?);
+        ensure!(released == 0, "a member released under a fork");
+
+        for path in &evidence {
+            std::fs::rename(path, path.with_extension("seen"))?;
+        }
+        for member in MEMBERS {
+            cluster.ready(member).await?;
+        }
+        let request = cluster.request("forked", "fork-3").await?.id;
+        cluster.approve(request, &BOTH_QUORUMS).await?;
+        eventually("the members' releases", PATIENCE, || async {
+            Ok((releases_of_members(&cluster.view(request).await?) == 2).then_some(()))
+        })
+        .await?;
+        Ok(())
+    })
+    .await
+}

@@ -1,0 +1,136 @@
+//! `aics-tlog` and the client of `aics-witness` are written from the same C2SP specifications, and not by us. They read, verify
+//! and follow a published log, and ask our witness as they would ask any.
+
+use std::path::Path;
+
+use anyhow::{Context, ensure};
+use bailiwick_tests::free_ports;
+use bailiwick_tests::published::{leaves, policy, publish, serve};
+use bailiwick_tlog::NoteVerifier;
+use tokio::process::Command;
+
+use super::witnesses::{start, tool, witness_key};
+
+const LEAVES: usize = 900;
+const EARLIER: usize = 300;
+
+/// What the client is told to believe: a log's key, and witnesses that must all have cosigned.
+pub(crate) struct Believed<'a> {
+    pub(crate) log: &'a NoteVerifier,
+    pub(crate) witnesses: &'a [NoteVerifier],
+}
+
+impl Believed<'_> {
+    /// Whether the client agrees about the log at an address, and what it says.
+    pub(crate) async fn ask(
+        &self,
+        verb: &str,
+        address: &str,
+        more: &[&str],
+    ) -> anyhow::Result<(bool, String)> {
+        let mut command = Command::new(tool("aics-tlog"));
+        command.args([verb, "--tiles", address, "--log-key", &self.log.to_vkey()]);
+        command.args(["--quorum", &self.witnesses.len().to_string()]);
+        for witness in self.witnesses {
+            command.args(["--witness-key", &witness.to_vkey()]);
+        }
+        said(command.args(more)).await
+    }
+}
+
+async fn said(command: &mut Command) -> anyhow::Result<(bool, String)> {
+    let output = command.output().await;
+    let output =
+        output.context("a client of other logs does not run; install it: bash .ci/tools")?;
+    let said = [output.stdout, output.stderr].concat();
+    Ok((output.status.success(), String::from_utf8(said)?))
+}
+
+fn text(path: &Path) -> anyhow::Result<&str> {
+    path.to_str().context("a path in UTF-8")
+}
+
+#[tokio::test]
+async fn another_client_reads_and_follows_a_log() -> anyhow::Result<()> {
+    let folder = tempfile::tempdir()?;
+    let at = |name: &str| folder.path().join(name);
+    let (log, first, entry) = (at("log"), at("first"), at("entry"));
+    let now = bailiwick_client::now().seconds();
+    let mut history = leaves(LEAVES as u64);
+    publish(&log, &history[..EARLIER], now)?;
+    let address = serve(&log).await?;
+    let policy = policy()?;
+    let witnesses: Vec<_> = policy
+        .witnesses()
+        .iter()
+        .map(|witness| witness.verifier.clone())
+        .collect();
+    let believed = Believed {
+        log: &policy.logs()[0],
+        witnesses: &witnesses,
+    };
+    let keep = ["--save-checkpoint", text(&first)?];
+    let (holds, said) = believed.ask("verify-checkpoint", &address, &keep).await?;
+    ensure!(holds, "{said}");
+    for index in [0, 255, EARLIER - 1] {
+        let number = index.to_string();
+        let wanted = ["--index", &number, "--entry-out", text(&entry)?];
+        let (holds, said) = believed.ask("verify-inclusion", &address, &wanted).await?;
+        ensure!(
+            holds && std::fs::read(&entry)? == history[index],
+            "leaf {index}: {said}"
+        );
+    }
+
+    publish(&log, &history, now)?;
+    let earlier = ["--old-checkpoint", text(&first)?];
+    let (holds, said) = believed
+        .ask("verify-consistency", &address, &earlier)
+        .await?;
+    ensure!(holds, "it has grown: {said}");
+    history[7] = b"another".to_vec();
+    publish(&log, &history, now)?;
+    let (holds, said) = believed
+        .ask("verify-consistency", &address, &earlier)
+        .await?;
+    ensure!(!holds && said.contains("rewritten"), "{said}");
+    Ok(())
+}
+
+/// It begins with a size that the witness has left behind, is told the right one, and verifies what it gets. Another history
+/// is refused as the specification says.
+#[tokio::test]
+async fn another_client_asks_our_witness() -> anyhow::Result<()> {
+    let folder = tempfile::tempdir()?;
+    let at = |name: &str| folder.path().join(name);
+    let history = leaves(LEAVES as u64);
+    let mut other = history.clone();
+    other[7] = b"another".to_vec();
+    let now = bailiwick_client::now().seconds();
+    // The tiles are those of the last one.
+    for (name, leaves) in [
+        ("forked", &other[..]),
+        ("earlier", &history[..EARLIER]),
+        ("latest", &history[..]),
+    ] {
+        let note = publish(&at("log"), leaves, now)?;
+        std::fs::write(at(name), note.to_text())?;
+    }
+    let port = free_ports()?;
+    let _process = start(&at("witness"), (port, port + 1), &policy()?).await?;
+    let key = witness_key()?.to_vkey();
+    let ask = async |checkpoints: &[&str]| {
+        let script =
+            Path::new(env!("CARGO_MANIFEST_DIR")).join("stories/transparency/ask_witness.py");
+        let mut client = Command::new(tool("python"));
+        client.arg(script).arg(format!("http://127.0.0.1:{port}"));
+        client.arg(&key).arg(at("log"));
+        client.args(checkpoints.iter().map(|name| at(name)));
+        said(&mut client).await
+    };
+    let (_, said) = ask(&["earlier"]).await?;
+    ensure!(said == "cosigned\n", "{said}");
+    let (_, said) = ask(&["latest", "forked"]).await?;
+    ensure!(said == "cosigned\n422\n", "{said}");
+    Ok(())
+}

@@ -1,0 +1,21 @@
+//! What docs/legal-process.md explains, from an authority's order to the notice, as people do it: by the commands of
+//! deploy/local/orders.sh, with the program that was just built, on a development cluster. And, on the same cluster, a day
+//! of the team that does it, and what outsiders can check of that.
+
+use bailiwick_tests::pages;
+
+mod arrivals;
+mod day;
+mod evidence;
+mod search;
+mod team;
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_order_goes_the_way_that_the_script_shows() -> anyhow::Result<()> {
+    let binary = env!("CARGO_BIN_EXE_bailiwick-process");
+    let cluster = day::start(binary).await?;
+    let folder = [("DEV", cluster.root().display().to_string())];
+    tokio::task::block_in_place(|| pages::run("deploy/local/orders.sh", binary, &folder))?;
+    day::of_a_team(&cluster).await?;
+    evidence::holds_for_outsiders(&cluster).await
+}

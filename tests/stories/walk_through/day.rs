@@ -1,0 +1,381 @@
+//! A day of the team that answers authorities: nine cases, each from the file that arrives to the file that leaves.
+//!
+//! Beside the development cluster's own, the police in Berlin may claim emergencies, and orders of the court in Berlin reach
+//! French records: whoever has accounts in two countries answers for both.
+
+use std::ffi::OsStr;
+use std::path::Path;
+use std::time::Duration;
+
+use anyhow::{Context, ensure};
+use bailiwick_api::request::RequestState;
+use bailiwick_cli::commands::operator::NodesFile;
+use bailiwick_cli::dev::ceremony::create;
+use bailiwick_cli::dev::layout::{INTAKE, OPERATOR, RECIPIENT};
+use bailiwick_cli::dev::people::{CALLBACK_CONTACT, officer};
+use bailiwick_cli::keys::generate_signing_key;
+use bailiwick_policy::Policy;
+use bailiwick_tests::authorities::enrol;
+use bailiwick_tests::{
+    Running, failed, files, inside, phone, prepared_blank_cluster, rewrite, window,
+};
+use futures::FutureExt;
+use toml::{Table, Value};
+
+use super::arrivals::{Whom, certificate, emergency, preservation, requisition};
+use super::search;
+use super::team::Case;
+
+const COURT: &str = "amtsgericht-berlin";
+pub(crate) const COURT_OFFICER: &str = "officer-amtsgericht-berlin";
+const POLICE: &str = "polizei-berlin";
+/// What the standard's messages do not say and our order needs.
+pub(crate) const OFFENCE: &str = "--set offence.code=fraud --set offence.maximum_years=5 --set terms_violation=true \
+     --set 'offence.label=sold goods that never existed' --set subject_role=suspect \
+     --set officer=officer-amtsgericht-berlin";
+/// How intake enters a signed order with the paper that came with it.
+pub(crate) const ENTER: &str = "--recipient desk-1.card.toml --findings findings.json --attachment";
+
+/// The people whom orders are about, with their residence and phone number.
+const PEOPLE: [(&str, &str, &str); 7] = [
+    ("clara", "DE", "+33612345601"),
+    ("denis", "FR", "+33612345602"),
+    ("emma", "DE", "+33612345603"),
+    ("frieda", "DE", "+33612345604"),
+    ("louise", "FR", "+33612345605"),
+    ("gustav", "DE", "+33612345606"),
+    ("ida", "DE", "+33612345607"),
+];
+
+/// The cluster, set up. The court is in the German register, as whoever validates an order has to be.
+pub(crate) async fn start(binary: &str) -> anyhow::Result<Running> {
+    let mut cluster = prepared_blank_cluster(binary, prepare).await?;
+    let operator = cluster.stage.operator().map_err(failed)?;
+    let nodes = NodesFile::load(&cluster.root().join("nodes.toml")).map_err(failed)?;
+    operator.initialise(nodes.nodes).await?;
+    let reach = cluster.stage.cluster(OPERATOR).map_err(failed)?;
+    create(&cluster.stage.layout, &reach, &operator, "DE", "eu")
+        .await
+        .map_err(failed)?;
+    enrol(&cluster, "DE".parse()?, &[COURT]).await?;
+    cluster.stage.set_up(|_| {}).await.map_err(failed)?;
+    Ok(cluster)
+}
+
+/// Puts register, policy and trust in place before anything runs.
+fn prepare(root: &Path) -> anyhow::Result<()> {
+    let police = police(root)?;
+    let french = std::fs::read_to_string(root.join("policies/FR.toml"))?
+        .replace("forums = [\"FR\"]", "forums = [\"FR\", \"DE\"]")
+        .replace(
+            "[\"tribunal-paris\"]",
+            "[\"tribunal-paris\", \"amtsgericht-berlin\"]",
+        );
+    let german = std::fs::read_to_string(root.join("policies/DE.toml"))?;
+    let digest = |policy: &str| -> anyhow::Result<String> {
+        Ok(Policy::parse(policy)?.digest().to_string())
+    };
+    let digests = [("FR", digest(&french)?), ("DE", digest(&german)?)];
+    for path in files(root)? {
+        if path.ends_with("policies/FR.toml") {
+            std::fs::write(&path, &french)?;
+        } else if path.ends_with("register.toml") {
+            let register = std::fs::read_to_string(&path)?;
+            std::fs::write(&path, register + &police)?;
+        } else if path.ends_with("trust.toml") {
+            rewrite(&path, |trust| believe(trust, &digests))?;
+        } else if is_of_vault(&path) {
+            rewrite(&path, publish_often)?;
+        }
+    }
+    Ok(())
+}
+
+fn is_of_vault(path: &Path) -> bool {
+    let name = path.file_name().and_then(OsStr::to_str);
+    name.is_some_and(|name| name.starts_with("vault-") && name.ends_with(".toml"))
+}
+
+/// Whoever waits for the published log waits a moment only.
+fn publish_often(vault: &mut Table) -> anyhow::Result<()> {
+    let public = vault["public"].as_table_mut().context("[public]")?;
+    public.insert("period_seconds".to_owned(), Value::Integer(3));
+    Ok(())
+}
+
+/// The police's entry in a register, with keys that are made here.
+fn police(root: &Path) -> anyhow::Result<String> {
+    let officer = officer(POLICE);
+    let own_key = generate_signing_key(&root.join(format!("keys/{POLICE}.key")))?;
+    let officer_key = generate_signing_key(&root.join(format!("keys/{officer}.key")))?;
+    Ok(format!(
+        r#"[[authorities]]
+name = "{POLICE}"
+forum = "DE"
+kind = "police"
+competences = ["subscriber", "identification"]
+status = "active"
+keys = ["{own_key}"]
+callback_contact = "{CALLBACK_CONTACT}"
+
+[[authorities.officers]]
+name = "{officer}"
+key = "{officer_key}"
+status = "active"
+valid_from = "2026-01-01T00:00:00Z"
+valid_until = "2036-01-01T00:00:00Z"
+"#
+    ))
+}
+
+/// Members judge an order by the policies of the records' state and of its own, and let the desk receive for both
+/// authorities.
+fn believe(trust: &mut Table, digests: &[(&str, String); 2]) -> anyhow::Result<()> {
+    let listed = trust["jurisdictions"].as_array_mut().context("a list")?;
+    for one in listed.iter_mut().filter_map(Value::as_table_mut) {
+        let code = one["jurisdiction"].as_str().unwrap_or_default().to_owned();
+        let further = match code.as_str() {
+            "FR" => COURT,
+            "DE" => POLICE,
+            _ => continue,
+        };
+        if further == COURT {
+            let policies: Vec<Value> = digests.iter().map(policy).collect();
+            one.insert("policies".to_owned(), policies.into());
+        }
+        let authorities = one["recipients"][0]["authorities"].as_array_mut();
+        authorities.context("a list")?.push(further.into());
+    }
+    Ok(())
+}
+
+/// A policy as a trust file pins it.
+fn policy((code, digest): &(&str, String)) -> Value {
+    let path = format!("policies/{code}.toml");
+    let entries = [
+        ("jurisdiction", (*code).to_owned()),
+        ("path", path),
+        ("digest", digest.clone()),
+    ];
+    let entries = entries.map(|(key, value)| (key.to_owned(), Value::from(value)));
+    Value::Table(entries.into_iter().collect())
+}
+
+/// All cases at once, as on a busy day.
+pub(crate) async fn of_a_team(cluster: &Running) -> anyhow::Result<()> {
+    let at = inside(window(), 5);
+    let records = PEOPLE.map(|(account, code, number)| phone(account, code, number, &at));
+    cluster.put(records.into()).await?;
+    cluster.put(search::records()).await?;
+    futures::future::try_join_all([
+        two_countries(cluster).boxed_local(),
+        search::a_phone_number(cluster).boxed_local(),
+        search::an_address(cluster).boxed_local(),
+        search::another_persons_proof(cluster).boxed_local(),
+        an_emergency(cluster).boxed_local(),
+        a_preservation(cluster).boxed_local(),
+        a_refusal(cluster).boxed_local(),
+        partly_impossible(cluster).boxed_local(),
+        a_secret(cluster).boxed_local(),
+    ])
+    .await
+    .map(drop)
+}
+
+/// Two people, one in each country: one order, and an answer from each.
+async fn two_countries(cluster: &Running) -> anyhow::Result<()> {
+    let whom = [Whom::Account("clara"), Whom::Account("denis")];
+    let epoc = certificate("2026/101", &whom, false);
+    let case = Case::open(cluster, "2026/101", &[("epoc.xml", epoc)])?;
+    let convert = format!("order convert epoc.xml --out order.json {OFFENCE}");
+    case.types(INTAKE, &convert).await?;
+    case.signs(COURT_OFFICER, "order").await?;
+    let enter = format!("order enter order-signed.json {ENTER} epoc.xml");
+    case.types(INTAKE, &enter).await?;
+    for (code, whose) in [
+        ("DE", ["clara", "+33612345601"]),
+        ("FR", ["denis", "+33612345602"]),
+    ] {
+        if code == "FR" {
+            let shown = case
+                .types(INTAKE, "request show 2026/101 --jurisdiction FR")
+                .await?;
+            let other = shown["also asked"].to_string();
+            ensure!(other.contains("in DE, 2026/101: delivered"), "{shown}");
+            // The court has the German answer by now: nobody may write that it gets nothing.
+            let letter = "request letter 2026/101 --jurisdiction FR --order epoc.xml --code overbroad --out letter.txt";
+            case.types(INTAKE, letter).await?;
+            let letter = case.text("letter.txt")?;
+            let is_about_part = letter.contains("Ein Teil Ihrer Anordnung wird nicht ausgeführt");
+            ensure!(
+                is_about_part && !letter.contains("keine Daten herausgegeben"),
+                "{letter}"
+            );
+        }
+        case.is_approved(code).await?;
+        let of = format!("2026/101 --jurisdiction {code} --order epoc.xml");
+        let accounts = format!("request accounts {of} --out accounts-{code}");
+        case.types(INTAKE, &accounts).await?;
+        let open = format!("disclose open {of} --accounts accounts-{code} --package {code}");
+        case.types(RECIPIENT, &open).await?;
+        ensure!(case.answer(code)? == [whose.map(str::to_owned)], "{code}");
+    }
+    Ok(())
+}
+
+/// A life is in danger: the police are called back, the rights panel lets their first order go on, and a court validates it
+/// when the answer has long been sent.
+async fn an_emergency(cluster: &Running) -> anyhow::Result<()> {
+    let typed = emergency("2026/103", "emma");
+    let files = [("epoc.toml", typed), ("epoc.pdf", "%PDF-1.7".to_owned())];
+    let case = Case::open(cluster, "2026/103", &files)?;
+    let convert = "order convert epoc.toml --attachment epoc.pdf --out order.json";
+    case.types(INTAKE, convert).await?;
+    case.signs(officer(POLICE).as_str(), "order").await?;
+    let enter = format!("order enter order-signed.json {ENTER} epoc.pdf");
+    case.types(INTAKE, &enter).await?;
+    case.reaches("DE", RequestState::Incomplete).await?;
+    let called = format!("request state 2026/103 called-back --contact '{CALLBACK_CONTACT}' --yes");
+    case.types("anna", &called).await?;
+    case.reaches("DE", RequestState::Escalated).await?;
+    for person in ["gina", "hugo"] {
+        let clear = "panel clear 2026/103 --checklist answers.txt --yes";
+        case.types(person, clear).await?;
+    }
+    case.is_approved("DE").await?;
+    let open = "disclose open 2026/103 --order epoc.toml --package answer";
+    case.types(RECIPIENT, open).await?;
+    ensure!(case.answer("answer")? == [["emma", "+33612345603"].map(str::to_owned)]);
+
+    let key = cluster.stage.layout.key(COURT).display().to_string();
+    let validate = format!(
+        "order validate order-signed.json --authority {COURT} --key {key} --out validated.json"
+    );
+    case.types(COURT, &validate).await?;
+    let state = "request state 2026/103 validated --validation validated.json --yes";
+    let after = case.types("dora", state).await?;
+    let stated = after["stated"].as_str().unwrap_or_default();
+    ensure!(stated.contains("validated by dora"), "{after}");
+    Ok(())
+}
+
+/// The records are kept before the court has decided, and produced when it has.
+async fn a_preservation(cluster: &Running) -> anyhow::Result<()> {
+    let files = [
+        ("epoc-pr.toml", preservation("2026/104", "frieda")),
+        ("epoc-pr.pdf", "%PDF-1.7".to_owned()),
+        (
+            "epoc.xml",
+            certificate("2026/104", &[Whom::Account("frieda")], false),
+        ),
+    ];
+    let case = Case::open(cluster, "2026/104", &files)?;
+    let convert = "order convert epoc-pr.toml --attachment epoc-pr.pdf --out keep.json";
+    case.types(INTAKE, convert).await?;
+    case.signs(COURT_OFFICER, "keep").await?;
+    let place = "hold place --subject frieda --ticket keep-signed.json --yes \
+                 --basis 'Regulation (EU) 2023/1543, 2026/104'";
+    case.types(INTAKE, place).await?;
+    let agree = "hold agree 2026/104 --jurisdiction DE --yes";
+    let kept = case.types("anna", agree).await?;
+    ensure!(kept["state"] == "active", "{kept}");
+
+    let convert = format!("order convert epoc.xml --out order.json {OFFENCE}");
+    case.types(INTAKE, &convert).await?;
+    case.signs(COURT_OFFICER, "order").await?;
+    let enter = format!("order enter order-signed.json {ENTER} epoc.xml");
+    case.types(INTAKE, &enter).await?;
+    let link = "hold link 2026/104 --request 2026/104 --jurisdiction DE --yes";
+    let linked = case.types(INTAKE, link).await?;
+    ensure!(linked["state"] == "linked", "{linked}");
+    case.is_approved("DE").await?;
+    let open = "disclose open 2026/104 --order epoc.xml --package answer";
+    case.types(RECIPIENT, open).await?;
+    ensure!(case.answer("answer")? == [["frieda", "+33612345604"].map(str::to_owned)]);
+    Ok(())
+}
+
+/// Two reviewers refuse, and the court gets a letter in its language.
+async fn a_refusal(cluster: &Running) -> anyhow::Result<()> {
+    let typed = requisition("2026/105", "louise");
+    let files = [("order.toml", typed), ("order.pdf", "%PDF-1.7".to_owned())];
+    let case = Case::open(cluster, "2026/105", &files)?;
+    let convert = "order convert order.toml --attachment order.pdf --out order.json";
+    case.types(INTAKE, convert).await?;
+    let enter = format!("order enter order.json {ENTER} order.pdf");
+    case.types(INTAKE, &enter).await?;
+    for person in ["anna", "ben"] {
+        let refuse = "review refuse 2026/105 --code overbroad --yes";
+        case.types(person, refuse).await?;
+    }
+    let letter = "request letter 2026/105 --order order.toml --out letter.txt";
+    case.types(INTAKE, letter).await?;
+    let letter = case.text("letter.txt")?;
+    let why = "L'injonction demande plus de données que ce qui est nécessaire";
+    ensure!(
+        letter.contains(why) && letter.contains("Votre référence : 2026/105"),
+        "{letter}"
+    );
+    Ok(())
+}
+
+/// Of two people one has records. The court gets those, and the form that says why there are no others.
+async fn partly_impossible(cluster: &Running) -> anyhow::Result<()> {
+    let whom = [Whom::Account("gustav"), Whom::Account("nobody-here")];
+    let epoc = certificate("2026/106", &whom, false);
+    let case = Case::open(cluster, "2026/106", &[("epoc.xml", epoc)])?;
+    let convert = format!("order convert epoc.xml --out order.json {OFFENCE}");
+    case.types(INTAKE, &convert).await?;
+    case.signs(COURT_OFFICER, "order").await?;
+    let enter = format!("order enter order-signed.json {ENTER} epoc.xml");
+    case.types(INTAKE, &enter).await?;
+    case.is_approved_by_passkey("DE").await?;
+    let accounts = "request accounts 2026/106 --order epoc.xml --out accounts";
+    case.types(INTAKE, accounts).await?;
+    let open = "disclose open 2026/106 --accounts accounts --order epoc.xml --package answer";
+    case.types(RECIPIENT, open).await?;
+    let again = "disclose package 2026/106 --records answer/records.json --out again";
+    case.types(RECIPIENT, again).await?;
+    for package in ["answer", "again"] {
+        ensure!(case.answer(package)? == [["gustav", "+33612345606"].map(str::to_owned)]);
+    }
+    let form = "request letter 2026/106 --order epoc.xml --annex-iii --code data_not_held \
+                --explanation 'Konto: nobody-here.' --out annex.txt";
+    case.types(INTAKE, form).await?;
+    let form = case.text("annex.txt")?;
+    let why = "[x] die Daten waren bei Eingang weder vom Anbieter";
+    ensure!(
+        form.contains(why) && form.contains("Konto: nobody-here."),
+        "{form}"
+    );
+    Ok(())
+}
+
+/// The court gets its answer, and nobody tells the person before the order's secrecy ends.
+async fn a_secret(cluster: &Running) -> anyhow::Result<()> {
+    let epoc = certificate("2026/107", &[Whom::Account("ida")], true);
+    let case = Case::open(cluster, "2026/107", &[("epoc.xml", epoc)])?;
+    let months = Duration::from_secs(60 * 86_400);
+    let until = bailiwick_client::now().plus(months);
+    let convert =
+        format!("order convert epoc.xml --out order.json --set gag_until={until} {OFFENCE}");
+    case.types(INTAKE, &convert).await?;
+    case.signs(COURT_OFFICER, "order").await?;
+    let enter = format!("order enter order-signed.json {ENTER} epoc.xml");
+    case.types(INTAKE, &enter).await?;
+    case.is_approved("DE").await?;
+    let open = "disclose open 2026/107 --order epoc.xml --package answer";
+    case.types(RECIPIENT, open).await?;
+    ensure!(case.answer("answer")? == [["ida", "+33612345607"].map(str::to_owned)]);
+    let settle = "request state 2026/107 notice-settled --yes";
+    let said = case
+        .tries("anna", settle)
+        .await?
+        .err()
+        .context("the person would hear of it")?;
+    ensure!(
+        said.contains("nobody may tell the subject before"),
+        "{said}"
+    );
+    Ok(())
+}

@@ -1,0 +1,195 @@
+//! Orders that name no account: a phone number, and an address that two people have used. Both committees decide twice, first
+//! whether it is looked for at all, and then about who was found.
+
+use std::time::Duration;
+
+use anyhow::{Context, ensure};
+use bailiwick_api::edge::RecordInput;
+use bailiwick_api::request::RequestState;
+use bailiwick_cli::commands::request::pseudonym_key;
+use bailiwick_cli::dev::layout::{INTAKE, RECIPIENT};
+use bailiwick_tests::pages::page;
+use bailiwick_tests::{Running, failed, ip, phone};
+use bailiwick_threshold::{Identifier, PseudonymKey, pseudonym};
+use bailiwick_types::Timestamp;
+use serde_json::{Value, json};
+
+use super::arrivals::{Whom, certificate};
+use super::day::{COURT_OFFICER, ENTER, OFFENCE};
+use super::team::Case;
+
+/// Where searches are allowed.
+const SEARCHED: &str = "DE";
+/// Used by `rosa` and `sven` in the same hour.
+const ADDRESS: &str = "192.0.2.77";
+/// `rosa`'s number, and `tilda`'s.
+const NUMBERS: [&str; 2] = ["+33612345608", "+33612345610"];
+/// How intake has people searched for.
+const SEARCH: &str = "request search --order order-signed.json --recipient desk-1.card.toml \
+     --findings findings.json";
+
+/// What these people have done just now: an address is found by the time at which it was stored.
+pub(crate) fn records() -> Vec<RecordInput> {
+    let at = Timestamp::from_seconds(ago(5).seconds()).to_string();
+    vec![
+        phone("rosa", SEARCHED, NUMBERS[0], &at),
+        ip("rosa", SEARCHED, ADDRESS, 4077, &at),
+        phone("sven", SEARCHED, "+33612345609", &at),
+        ip("sven", SEARCHED, ADDRESS, 4078, &at),
+        phone("tilda", SEARCHED, NUMBERS[1], &at),
+        // The order about her number ends before this: another record must show whose it is.
+        phone("clara", SEARCHED, "+33612345601", &at),
+    ]
+}
+
+/// The key by which the people of an order are named in requests.
+fn key(cluster: &Running) -> anyhow::Result<PseudonymKey> {
+    let profile = cluster.stage.profile(INTAKE).map_err(failed)?;
+    pseudonym_key(&profile, SEARCHED.parse()?).map_err(failed)
+}
+
+fn ago(minutes: u64) -> Timestamp {
+    bailiwick_client::now().minus(Duration::from_secs(60 * minutes))
+}
+
+/// A court's order for the phone number of whoever is meant, with a window until now.
+fn order(file_number: &str, subject: &str) -> anyhow::Result<String> {
+    let mut order: Value = serde_json::from_str(&page("config/order.json")?)?;
+    let issued = ago(24 * 60).to_string();
+    let until = ago(0).plus(Duration::from_secs(20 * 86_400));
+    order["reference"] = json!(file_number);
+    order["issued_at"] = json!(issued);
+    order["valid_from"] = json!(issued);
+    order["valid_until"] = json!(until.to_string());
+    order["scope"] = json!({
+        "subjects": [subject], "kinds": ["phone"], "purpose": "identify",
+        "from": ago(50).to_string(), "to": ago(0).to_string(),
+    });
+    Ok(order.to_string())
+}
+
+/// The clerk is told what comes first, and the court gets its answer. Where no policy allows a search, the order is refused as
+/// ever.
+pub(crate) async fn a_phone_number(cluster: &Running) -> anyhow::Result<()> {
+    let epoc = certificate("2026/102", &[Whom::Phone("33612345601")], false);
+    let case = Case::open(cluster, "2026/102", &[("epoc.xml", epoc)])?;
+    let convert = format!("order convert epoc.xml --out order.json {OFFENCE}");
+    case.types(INTAKE, &convert).await?;
+    case.signs(COURT_OFFICER, "order").await?;
+    let enter = format!("order enter order-signed.json {ENTER} epoc.xml");
+    let said = case
+        .tries(INTAKE, &enter)
+        .await?
+        .err()
+        .context("nobody knows whose it is")?;
+    ensure!(said.contains("bailiwick request search"), "{said}");
+    let search = format!("{SEARCH} --attachment epoc.xml");
+    let elsewhere = format!("{search} --jurisdiction FR");
+    let said = case
+        .tries(INTAKE, &elsewhere)
+        .await?
+        .err()
+        .context("the French policy allows no search")?;
+    let refused = "a phone number is not an account id (service_not_covered)";
+    ensure!(said.contains(refused), "{said}");
+
+    case.types(INTAKE, &search).await?;
+    case.is_approved(SEARCHED).await?;
+    let find = "disclose search 2026/102 --out found.json";
+    let found = case.types(RECIPIENT, find).await?;
+    let told = found["phone"].as_str().unwrap_or_default();
+    ensure!(told.contains("one account had this number"), "{found}");
+    let text = case.text("found.json")?;
+    ensure!(!text.contains("clara") && !text.contains("612345601"));
+
+    let enter = format!("{enter} --found found.json");
+    case.types(INTAKE, &enter).await?;
+    case.is_approved(SEARCHED).await?;
+    // The court has the number, and wants to know whose it is.
+    let list = "id,account\n1,rosa\n2,clara\n3,denis\n";
+    std::fs::write(case.folder().join("list.csv"), list)?;
+    let name = "request accounts 2026/102 --order epoc.xml --found found.json --among list.csv --out accounts.json";
+    case.types(INTAKE, name).await?;
+    let open = "disclose open 2026/102 --order epoc.xml --accounts accounts.json --package answer";
+    case.types(RECIPIENT, open).await?;
+    ensure!(case.answer("answer")? == [["clara", "+33612345601"].map(str::to_owned)]);
+    let table = case.text("answer/records.csv")?;
+    ensure!(table.ends_with(",'+33612345601\n"), "{table}");
+    Ok(())
+}
+
+/// Two people have used the address, and only one may be meant: nobody enters an order about them without saying whom.
+pub(crate) async fn an_address(cluster: &Running) -> anyhow::Result<()> {
+    let order = order("2026/108", ADDRESS)?;
+    let case = Case::open(cluster, "2026/108", &[("order.json", order)])?;
+    case.signs(COURT_OFFICER, "order").await?;
+    // The clerk has forgotten the findings, and repeats the command with them.
+    let forgetful = SEARCH.replace(" --findings findings.json", "");
+    case.types(INTAKE, &forgetful).await?;
+    case.reaches(SEARCHED, RequestState::Incomplete).await?;
+    case.types(INTAKE, SEARCH).await?;
+    case.is_approved(SEARCHED).await?;
+    let find = "disclose search 2026/108 --out found.json";
+    let found = case.types(RECIPIENT, find).await?;
+    let told = found["ip"].as_str().unwrap_or_default();
+    ensure!(told.contains("2 accounts used this address"), "{found}");
+
+    let enter = "order enter order-signed.json --found found.json --recipient desk-1.card.toml \
+                 --findings findings.json";
+    let said = case
+        .tries(INTAKE, enter)
+        .await?
+        .err()
+        .context("nobody has said who is meant")?;
+    ensure!(said.contains("only one may be meant"), "{said}");
+    let key = key(cluster)?;
+    let [rosa, sven] = ["rosa", "sven"].map(|one| pseudonym(&key, one).to_string());
+    let meant = format!("{enter} --person {}", &rosa[..8]);
+    let both = format!("{meant} --person {}", &sven[..8]);
+    let said = case
+        .tries(INTAKE, &both)
+        .await?
+        .err()
+        .context("the policy lets an address mean one person")?;
+    ensure!(said.contains("insufficient_information"), "{said}");
+    case.types(INTAKE, &meant).await?;
+    case.is_approved(SEARCHED).await?;
+    let open = "disclose open 2026/108 --order order.json --package answer";
+    case.types(RECIPIENT, open).await?;
+    // Nobody has looked for the account.
+    let unknown = format!("not known (subject {})", &rosa[..16]);
+    ensure!(case.answer("answer")? == [[unknown, NUMBERS[0].to_owned()]]);
+    Ok(())
+}
+
+/// Intake has found one person, and shows the proof for another one's number. Every member compares it with its own keys: no
+/// reviewer is asked, and nothing is released.
+pub(crate) async fn another_persons_proof(cluster: &Running) -> anyhow::Result<()> {
+    let [rosa, tilda] = NUMBERS;
+    let files = [
+        ("order.json", order("2026/109", rosa)?),
+        ("other.json", order("2026/109", tilda)?),
+    ];
+    let case = Case::open(cluster, "2026/109", &files)?;
+    for order in ["order", "other"] {
+        case.signs(COURT_OFFICER, order).await?;
+    }
+    case.types(INTAKE, SEARCH).await?;
+    case.is_approved(SEARCHED).await?;
+    let find = "disclose search 2026/109 --out found.json";
+    case.types(RECIPIENT, find).await?;
+
+    let key = key(cluster)?;
+    let named = |number: &str| {
+        let digits = number.trim_start_matches('+').to_owned();
+        Identifier::Phone(digits).pseudonym(&key).to_string()
+    };
+    let forged = case.text("found.json")?;
+    ensure!(forged.contains(&named(rosa)), "{forged}");
+    let forged = forged.replace(&named(rosa), &named(tilda));
+    std::fs::write(case.folder().join("forged.json"), forged)?;
+    let enter = "order enter other-signed.json --found forged.json --recipient desk-1.card.toml \
+                 --findings findings.json";
+    case.types(INTAKE, enter).await?;
+    case.reaches(SEARCHED, RequestState::Refused).await
+}
