@@ -24,46 +24,54 @@ pub struct Heading {
     pub written_at: Timestamp,
 }
 
+/// How a letter begins.
+pub(crate) const GREETING: [&str; 3] = [
+    "Dear Sir or Madam,",
+    "Madame, Monsieur,",
+    "Sehr geehrte Damen und Herren,",
+];
+
+/// How a letter ends.
+pub(crate) const CLOSING: [&str; 3] = [
+    "Yours faithfully,",
+    "Veuillez agréer, Madame, Monsieur, l'expression de notre considération distinguée.",
+    "Mit freundlichen Grüßen",
+];
+
 impl Heading {
-    /// A letter with this head: `subject` names what it is about, `body` has a paragraph for each text.
-    pub(crate) fn letter(&self, language: Language, subject: &str, body: &[String]) -> String {
-        let (yours, ours) = (
-            language.of(["Your reference:", "Votre référence :", "Ihr Zeichen:"]),
-            language.of(["Our reference:", "Notre référence :", "Unser Zeichen:"]),
-        );
-        let received = language.of([
+    /// Both file numbers and the date of receipt, each with its label.
+    pub(crate) fn references(&self, language: Language) -> [(&'static str, String); 3] {
+        let yours = ["Your reference:", "Votre référence :", "Ihr Zeichen:"];
+        let ours = ["Our reference:", "Notre référence :", "Unser Zeichen:"];
+        let received = [
             "Order received on",
             "Injonction reçue le",
             "Anordnung eingegangen am",
-        ]);
-        let greeting = language.of([
-            "Dear Sir or Madam,",
-            "Madame, Monsieur,",
-            "Sehr geehrte Damen und Herren,",
-        ]);
-        let end = language.of([
-            "Yours faithfully,",
-            "Veuillez agréer, Madame, Monsieur, l'expression de notre considération distinguée.",
-            "Mit freundlichen Grüßen",
-        ]);
+        ];
+        [
+            (language.of(yours), self.reference.clone()),
+            (language.of(ours), self.case.clone()),
+            (language.of(received), language.date(self.received_at)),
+        ]
+    }
+
+    /// A letter with this head: `subject` names what it is about, `body` has a paragraph for each text.
+    pub(crate) fn letter(&self, language: Language, subject: &str, body: &[String]) -> String {
         let head = [
             self.sender.join("\n"),
             self.authority.clone(),
             language.date(self.written_at),
-            format!(
-                "{yours} {}\n{ours} {}\n{received} {}",
-                self.reference,
-                self.case,
-                language.date(self.received_at)
-            ),
+            self.references(language)
+                .map(|(label, value)| format!("{label} {value}"))
+                .join("\n"),
             subject.to_owned(),
-            greeting.to_owned(),
+            language.of(GREETING).to_owned(),
         ];
         let parts: Vec<&str> = head
             .iter()
             .chain(body)
             .map(String::as_str)
-            .chain([end])
+            .chain([language.of(CLOSING)])
             .filter(|part| !part.is_empty())
             .collect();
         parts.join("\n\n") + "\n"

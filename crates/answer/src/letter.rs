@@ -71,7 +71,7 @@ impl Letter {
     }
 
     /// A text for each paragraph.
-    fn body(&self, language: Language) -> Vec<String> {
+    pub(crate) fn body(&self, language: Language) -> Vec<String> {
         let say = |texts: [&'static str; 3]| language.of(texts).to_owned();
         match self {
             Self::Refusal(code) => {

@@ -5,13 +5,15 @@
 //! is sent.
 
 pub mod archive;
+pub mod cover;
 pub mod heading;
 pub mod impossibility;
 pub mod language;
 pub mod letter;
 pub mod package;
-mod pdf;
+pub mod pdf;
 pub mod questions;
+mod readable;
 mod reasons;
 pub mod reply;
 

@@ -3,19 +3,21 @@
 //! ```text
 //! records.csv     a line for each record
 //! records.json    the same, with everything that is known of each
-//! answer.pdf      the letter, and the records as a table
+//! answer.pdf      the letter, the records as tables, and a certificate of authenticity
 //! manifest.json   the other files with their sizes and SHA-256 hashes
 //! ```
 //! The same records and salt give the same files, byte for byte: a package can be made again, and compared.
+
+use std::collections::BTreeSet;
 
 use bailiwick_envelope::tags::sha256;
 use bailiwick_types::Digest;
 use serde::{Deserialize, Serialize};
 
+use crate::cover::Cover;
 use crate::heading::Heading;
 use crate::language::Language;
-use crate::letter::Letter;
-use crate::pdf::Document;
+use crate::readable::Readable;
 
 /// The form that this program writes.
 pub const FORMAT: &str = "bailiwick-answer-1";
@@ -51,13 +53,22 @@ pub struct AnswerRecord {
     /// How far the clock may have been off, in milliseconds; of an address.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub accuracy_ms: Option<u32>,
+    /// When the account got a phone number, in UTC.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub from: Option<String>,
+    /// When the number ended. If a number has `from`, but neither this nor `at_least_until`, the account still has it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub until: Option<String>,
+    /// Until when the account is known to have had the number, if its end is not known.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub at_least_until: Option<String>,
     /// The record's id.
     pub record: String,
 }
 
 impl AnswerRecord {
     /// Whether other people may have used the same address at the same time.
-    fn may_be_shared(&self) -> bool {
+    pub(crate) fn may_be_shared(&self) -> bool {
         self.kind == "ip" && self.port.is_none() && !self.value.contains(':')
     }
 }
@@ -109,7 +120,18 @@ pub enum PackageError {
     Json(#[from] serde_json::Error),
 }
 
-/// The package of an answer. `records` are sorted by account and time here.
+/// The files of an answer.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Package {
+    /// The files, with the manifest last.
+    pub files: Vec<File>,
+    /// How many records they contain.
+    pub records: usize,
+    /// The characters that `answer.pdf` shows as escapes; see [`crate::pdf::warning`].
+    pub escaped: BTreeSet<char>,
+}
+
+/// Makes the files of an answer that does not restate its order.
 ///
 /// # Errors
 /// [`PackageError`].
@@ -118,15 +140,46 @@ pub fn package(
     language: Language,
     request: &str,
     salt: &Digest,
-    mut records: Vec<AnswerRecord>,
+    records: Vec<AnswerRecord>,
 ) -> Result<Vec<File>, PackageError> {
+    let cover = Cover::default();
+    Ok(package_with_cover(heading, &cover, language, request, salt, records)?.files)
+}
+
+/// Makes the package of an answer. The records are sorted by account, kind and time.
+///
+/// # Errors
+/// [`PackageError`].
+pub fn package_with_cover(
+    heading: &Heading,
+    cover: &Cover,
+    language: Language,
+    request: &str,
+    salt: &Digest,
+    mut records: Vec<AnswerRecord>,
+) -> Result<Package, PackageError> {
     records.sort_by_cached_key(|one| (one.account.clone(), one.kind.clone(), one.at.clone()));
+    // A number that was confirmed several times has a record for each time.
+    let mut numbers = BTreeSet::new();
+    records.retain(|one| {
+        let is_first =
+            |from: &String| numbers.insert([&one.account, &one.value, from].map(String::clone));
+        one.from.as_ref().is_none_or(is_first)
+    });
     let file = |name, bytes| File { name, bytes };
     let mut files = vec![
         file("records.csv", table(&records)?),
         file("records.json", json(&records)?),
-        file("answer.pdf", readable(heading, language, &records)),
     ];
+    let certified: Vec<ListedFile> = files.iter().map(listed).collect();
+    let readable = Readable {
+        heading,
+        cover,
+        language,
+        records: &records,
+    };
+    let printed = readable.print(request, &certified);
+    files.push(file("answer.pdf", printed.bytes));
     let manifest = Manifest {
         format: FORMAT.to_owned(),
         request: request.to_owned(),
@@ -135,7 +188,11 @@ pub fn package(
         files: files.iter().map(listed).collect(),
     };
     files.push(file(MANIFEST, json(&manifest)?));
-    Ok(files)
+    Ok(Package {
+        files,
+        records: records.len(),
+        escaped: printed.escaped,
+    })
 }
 
 fn listed(file: &File) -> ListedFile {
@@ -175,7 +232,13 @@ fn table(records: &[AnswerRecord]) -> Result<Vec<u8>, PackageError> {
         "accuracy_ms",
         "record",
     ];
-    writer.write_record(heads.into_iter().chain(is_found.then_some("found_by")))?;
+    let has_periods = records.iter().any(|record| record.from.is_some());
+    let periods = has_periods.then_some(["from", "until", "at_least_until"]);
+    let optional = is_found
+        .then_some("found_by")
+        .into_iter()
+        .chain(periods.into_iter().flatten());
+    writer.write_record(heads.into_iter().chain(optional))?;
     for record in records {
         let of = |text: &Option<String>| text.clone().unwrap_or_default();
         let cells = [
@@ -193,56 +256,12 @@ fn table(records: &[AnswerRecord]) -> Result<Vec<u8>, PackageError> {
             record.record.clone(),
         ];
         let found_by = is_found.then(|| cell(&of(&record.found_by)));
-        writer.write_record(cells.into_iter().chain(found_by))?;
+        let period =
+            has_periods.then(|| [&record.from, &record.until, &record.at_least_until].map(of));
+        let optional = found_by.into_iter().chain(period.into_iter().flatten());
+        writer.write_record(cells.into_iter().chain(optional))?;
     }
     writer
         .into_inner()
         .map_err(|error| csv::Error::from(error.into_error()).into())
-}
-
-/// An account for people, who are told in their language where nobody knows it.
-fn whose(language: Language, account: &str) -> String {
-    let unknown = language.of(["Account not known", "Compte inconnu", "Konto nicht bekannt"]);
-    match account.strip_prefix(NOT_KNOWN) {
-        Some(person) => format!("{unknown}{person}"),
-        None => account.to_owned(),
-    }
-}
-
-fn readable(heading: &Heading, language: Language, records: &[AnswerRecord]) -> Vec<u8> {
-    let letter = Letter::Answer {
-        records: records.len(),
-        without_port: records.iter().filter(|one| one.may_be_shared()).count(),
-    };
-    let mut document = Document::new();
-    document.text(&letter.write(heading, language));
-    for of_account in records.chunk_by(|one, other| one.account == other.account) {
-        document.heading(&whose(language, &of_account[0].account));
-        if let Some(found_by) = &of_account[0].found_by {
-            let found = language.of(["Found by:", "Trouvé par :", "Gefunden über:"]);
-            document.text(&format!("{found} {found_by}"));
-        }
-        let heads = [
-            language.of(["Kind", "Type", "Art"]),
-            language.of(["Value", "Valeur", "Wert"]),
-            language.of(["Port", "Port", "Port"]),
-            language.of(["Time (UTC)", "Heure (UTC)", "Zeit (UTC)"]),
-        ];
-        let unknown = language.of(["unknown", "inconnu", "unbekannt"]);
-        let rows = of_account.iter().map(|record| {
-            let port = match (record.port, record.kind.as_str()) {
-                (Some(port), _) => port.to_string(),
-                (None, "ip") => unknown.to_owned(),
-                (None, _) => String::new(),
-            };
-            [
-                record.kind.clone(),
-                record.value.clone(),
-                port,
-                record.at.clone(),
-            ]
-        });
-        document.table([0.0, 45.0, 265.0, 320.0], heads, rows);
-    }
-    document.finish(&heading.reference)
 }

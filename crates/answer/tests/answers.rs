@@ -1,13 +1,15 @@
 //! What an authority gets: every reason in every language, the European form, and a package that can be checked.
 #![allow(clippy::unwrap_used, reason = "a failed unwrap is a failed test")]
 
+use bailiwick_answer::cover::{Asked, Cover, Period};
 use bailiwick_answer::impossibility::{Certificate, Impossibility};
 use bailiwick_answer::letter::Letter;
-use bailiwick_answer::package::{AnswerRecord, Manifest, package};
+use bailiwick_answer::package::{AnswerRecord, Manifest, package, package_with_cover};
+use bailiwick_answer::pdf::text_of;
 use bailiwick_answer::{Heading, Language, Reply};
 use bailiwick_envelope::approval::RefusalCode;
 use bailiwick_envelope::tags::sha256;
-use bailiwick_types::{Digest, Timestamp};
+use bailiwick_types::{Category, Digest, Timestamp};
 
 fn heading() -> Heading {
     let at = |text| Timestamp::parse_rfc3339(text).unwrap();
@@ -115,6 +117,9 @@ fn record(account: &str, value: &str, port: Option<u16>) -> AnswerRecord {
         event: None,
         at: "2026-12-01T08:00:00Z".to_owned(),
         accuracy_ms: None,
+        from: None,
+        until: None,
+        at_least_until: None,
         record: "0b1c".to_owned(),
     }
 }
@@ -148,11 +153,9 @@ fn a_package_says_whose_each_record_is_and_can_be_made_again() {
         assert_eq!(listed.sha256, sha256(file(&listed.name)).to_string());
     }
     assert_eq!(manifest.files.len(), 3);
-    let page = String::from_utf8_lossy(file("answer.pdf")).into_owned();
-    assert!(
-        page.contains("(zoe)") && page.contains("(inconnu)"),
-        "the port is not known"
-    );
+    let page = text_of(file("answer.pdf")).unwrap();
+    let row = "\n192.0.2.7\n2026-12-01 08:00:00\ninconnu\n";
+    assert!(page.contains("\nzoe\n") && page.contains(row), "{page}");
 }
 
 /// The authority has the number already. It wants to know whose it is, and must not take the number for that.
@@ -176,8 +179,108 @@ fn a_found_person_has_an_account_and_what_led_to_it() {
         table.ends_with("0b1c,'+33199001215\n") && !table.contains("\n'+33"),
         "{table}"
     );
-    let page = text(2);
-    for said in ["(alice)", "(Konto nicht bekannt (subject 0b1c))"] {
+    let page = text_of(&files[2].bytes).unwrap();
+    for said in ["\nalice\n", "\nKonto nicht bekannt (subject 0b1c)\n"] {
         assert!(page.contains(said), "{said}");
     }
+}
+
+#[test]
+fn an_answer_restates_its_order_and_says_what_was_not_found() {
+    let at = |text| Timestamp::parse_rfc3339(text).unwrap();
+    let period = Period {
+        from: at("2026-11-01T00:00:00Z"),
+        to: at("2026-12-02T18:30:00Z"),
+    };
+    let asked = |account: &str| {
+        Category::ALL.map(|kind| Asked {
+            account: account.to_owned(),
+            kind,
+            period,
+        })
+    };
+    let cover = Cover {
+        legal_basis: Some("§ 100j StPO".to_owned()),
+        issued_at: Some(at("2026-12-19T09:00:00Z")),
+        ordered: Some(period),
+        custody: "DE".parse().ok(),
+        asked: ["Иван", "Петр", "محمد", "Łukasz", "王伟"]
+            .map(asked)
+            .concat(),
+        left_out: vec!["Νίκος".to_owned()],
+        signatory: vec!["Zoë Example".to_owned(), "Head of Legal".to_owned()],
+    };
+    let heading = Heading {
+        reference: "ΑΒΜ 12/Дело-7/قضية".to_owned(),
+        ..heading()
+    };
+    let records = vec![
+        record("Иван", "+4915112345622", None),
+        record("Иван", "192.0.2.7", Some(40123)),
+        record("Иван", "2001:db8:aaaa:bbbb:cccc:dddd:eeee:ffff", None),
+        record("محمد", "+4915112345623", None),
+        record("Łukasz", "+48512345678", None),
+        record("王伟", "192.0.2.8", None),
+    ];
+    let request = "25388b61".repeat(8);
+    let make = |language| {
+        let salt = Digest([1; 32]);
+        package_with_cover(&heading, &cover, language, &request, &salt, records.clone()).unwrap()
+    };
+    let package = make(Language::English);
+    assert_eq!(package.escaped, ['王', '伟'].into());
+    let text = text_of(&package.files[2].bytes).unwrap();
+    let searched = "2026-11-01 00:00 – 2026-12-02 18:30";
+    for said in [
+        "Example Messenger SAS\n1 rue Exemple, Paris\nAmtsgericht Berlin\n",
+        "Your reference:\nΑΒΜ 12/Дело-7/ةيضق\n",
+        "Order issued on\n19 December 2026\nLegal basis:\n§ 100j StPO\n",
+        &format!("Period ordered (UTC):\n{searched}\n"),
+        &format!("Иван\nIP addresses\n{searched}\n2\n"),
+        &format!("Петр\nPhone numbers\n{searched}\nnone\n"),
+        "we found no such records",
+        "does not cover:\nΝίκος\n",
+        "\nŁukasz\nPhone number\n",
+        "\nدمحم\nPhone number\n",
+        "\n[U+738B][U+4F1F]\nIP address\n",
+        "printed as Unicode code points",
+        "Certificate of authenticity",
+        &format!("records.csv\n{}\n", sha256(&package.files[0].bytes)),
+    ] {
+        assert!(text.contains(said), "{said}: {text}");
+    }
+    assert_eq!(text.matches("Zoë Example\nHead of Legal\n").count(), 2);
+    for language in [Language::French, Language::German] {
+        let other = make(language);
+        assert_eq!(other.escaped, package.escaped, "our own texts need none");
+    }
+}
+
+#[test]
+fn a_number_is_listed_once_with_its_start_and_end() {
+    let number = |value, from: &str, until: Option<&str>| AnswerRecord {
+        from: Some(from.to_owned()),
+        until: until.map(str::to_owned),
+        ..record("zoe", value, None)
+    };
+    let [start, change] = ["2021-03-01T10:00:00Z", "2026-05-02T11:30:00Z"];
+    let current = number("+33199001215", change, None);
+    let records = vec![
+        number("+33199001214", start, Some(change)),
+        current.clone(),
+        current,
+    ];
+    let salt = Digest([1; 32]);
+    let files = package(&heading(), Language::English, "25388b61", &salt, records).unwrap();
+    let table = String::from_utf8_lossy(&files[0].bytes);
+    assert_eq!(table.lines().count(), 3, "{table}");
+    assert!(
+        table.contains(",record,from,until,at_least_until\n"),
+        "{table}"
+    );
+    assert!(table.contains(&format!(",{start},{change},\n")), "{table}");
+    let text = text_of(&files[2].bytes).unwrap();
+    let rows = "+33199001214\n2021-03-01 10:00:00\n2026-05-02 11:30:00\n\
+                +33199001215\n2026-05-02 11:30:00\nstill in use\n";
+    assert!(text.contains(rows), "{text}");
 }

@@ -118,8 +118,8 @@ pub(crate) async fn answered(cluster: &Running) -> anyhow::Result<()> {
         .map(|(account, value)| (account.to_owned(), value.to_owned()));
     ensure!(desk.records("answer")? == expected);
     let page = std::fs::read(folder.join("answer/answer.pdf"))?;
-    let page = String::from_utf8_lossy(&page);
-    ensure!(page.contains("(Tribunal Paris)") && page.contains("(janine)"));
+    let page = bailiwick_answer::pdf::text_of(&page).context("a PDF")?;
+    ensure!(page.contains("Tribunal Paris\n") && page.contains("\njanine\n"));
 
     // The members' parts are gone, and what was kept is enough.
     let said = desk

@@ -1,0 +1,42 @@
+//! The facts with which an answer restates its order, so that a court can read it without the order at hand.
+
+use bailiwick_types::{Category, Jurisdiction, Timestamp};
+
+/// What an answer says beside its heading and its records. The answer leaves out what is not known.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Cover {
+    /// The law that the order cites.
+    pub legal_basis: Option<String>,
+    /// When the order was issued.
+    pub issued_at: Option<Timestamp>,
+    /// The period that the order names. The answer may cover less.
+    pub ordered: Option<Period>,
+    /// The jurisdiction whose records were searched.
+    pub custody: Option<Jurisdiction>,
+    /// What was looked for.
+    pub asked: Vec<Asked>,
+    /// The accounts, numbers and addresses that the order names and this answer does not cover.
+    pub left_out: Vec<String>,
+    /// The name and position of the person who signs, a line for each. If it is empty, they are filled in by hand.
+    pub signatory: Vec<String>,
+}
+
+/// A period of time.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Period {
+    /// The first instant.
+    pub from: Timestamp,
+    /// The first instant after the period.
+    pub to: Timestamp,
+}
+
+/// One kind of record of one account that was looked for.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Asked {
+    /// The account, exactly as its records name it.
+    pub account: String,
+    /// The kind of record.
+    pub kind: Category,
+    /// The period that was searched.
+    pub period: Period,
+}

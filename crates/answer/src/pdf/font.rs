@@ -1,0 +1,282 @@
+//! Turns text into lines of positioned glyphs of DejaVu Sans. The fonts and their licence are in `fonts/`.
+//!
+//! Lines follow the Unicode bidirectional algorithm (UAX #9), and Arabic letters are joined. All lengths are fractions of
+//! the font size.
+
+use std::sync::LazyLock;
+
+use harfrust::{Direction, Feature, ShapeOptions, ShaperData, UnicodeBuffer, script};
+use pdf_writer::Name;
+use read_fonts::tables::{cmap::Cmap, head::Head, hhea::Hhea, hmtx::Hmtx};
+use read_fonts::types::{GlyphId, Tag};
+use read_fonts::{FontRef, ReadError, TableProvider};
+use unicode_bidi::{BidiClass, Level, ParagraphBidiInfo, bidi_class};
+
+static FILES: [&[u8]; 2] = [
+    include_bytes!("../../fonts/DejaVuSans.ttf"),
+    include_bytes!("../../fonts/DejaVuSans-Bold.ttf"),
+];
+
+static FACES: LazyLock<[Face; 2]> =
+    LazyLock::new(|| FILES.map(|file| Face::read(file).expect("the built-in fonts are valid")));
+
+/// The first combining mark. The characters before it are Latin, and need no shaping.
+const FIRST_SHAPED: char = '\u{300}';
+
+/// The glyph and width of each character before [`FIRST_SHAPED`]. Large tables contain little else.
+static LATIN: LazyLock<[Vec<(u16, f32)>; 2]> = LazyLock::new(|| {
+    Weight::ALL.map(|weight| {
+        ('\0'..FIRST_SHAPED)
+            .map(|character| weight.face().glyph(character).unwrap_or(0))
+            .map(|id| (id, weight.width(id)))
+            .collect()
+    })
+});
+
+/// The tables of a font.
+pub(super) struct Face {
+    font: FontRef<'static>,
+    shaping: ShaperData,
+    characters: Cmap<'static>,
+    widths: Hmtx<'static>,
+    pub(super) header: Head<'static>,
+    pub(super) heights: Hhea<'static>,
+}
+
+impl Face {
+    fn read(file: &'static [u8]) -> Result<Self, ReadError> {
+        let font = FontRef::new(file)?;
+        Ok(Self {
+            shaping: ShaperData::new(&font),
+            characters: font.cmap()?,
+            widths: font.hmtx()?,
+            header: font.head()?,
+            heights: font.hhea()?,
+            font,
+        })
+    }
+
+    fn glyph(&self, character: char) -> Option<u16> {
+        let id = self.characters.map_codepoint(character)?.to_u32();
+        u16::try_from(id).ok().filter(|id| *id != 0)
+    }
+}
+
+/// One of the two fonts.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Weight {
+    Regular,
+    Bold,
+}
+
+impl Weight {
+    pub(super) const ALL: [Self; 2] = [Self::Regular, Self::Bold];
+
+    pub(super) fn file(self) -> &'static [u8] {
+        FILES[self as usize]
+    }
+
+    pub(super) fn face(self) -> &'static Face {
+        &FACES[self as usize]
+    }
+
+    /// The name by which pages refer to the font.
+    pub(super) fn resource(self) -> Name<'static> {
+        Name([b"F0", b"F1"][self as usize])
+    }
+
+    /// The width of a glyph before any kerning.
+    pub(super) fn width(self, id: u16) -> f32 {
+        let units = self.face().widths.advance(GlyphId::from(id)).unwrap_or(0);
+        self.scale(units.into())
+    }
+
+    /// Converts the font's own units.
+    pub(super) fn scale(self, units: i32) -> f32 {
+        units as f32 / f32::from(self.face().header.units_per_em())
+    }
+}
+
+/// Whether both fonts can draw a character.
+pub(super) fn has_glyph(character: char) -> bool {
+    FACES.iter().all(|face| face.glyph(character).is_some())
+}
+
+/// A glyph in a line.
+pub(super) struct Glyph {
+    pub(super) id: u16,
+    /// The characters that it stands for. This is empty for all but one glyph of a letter that is drawn with several.
+    pub(super) text: String,
+    pub(super) advance: f32,
+    /// How far it is moved right and up.
+    pub(super) offset: [f32; 2],
+    /// Whether it has no offset and advances by its own width.
+    pub(super) is_plain: bool,
+}
+
+/// Glyphs from left to right.
+pub(super) struct Line {
+    pub(super) glyphs: Vec<Glyph>,
+}
+
+impl Line {
+    /// Shapes a line that runs from left to right.
+    pub(super) fn new(text: &str, weight: Weight) -> Self {
+        Self::directed(text, weight, Level::ltr())
+    }
+
+    fn directed(text: &str, weight: Weight, level: Level) -> Self {
+        if text.is_empty() || (level.is_ltr() && text.chars().all(|one| one < FIRST_SHAPED)) {
+            let glyphs = text.chars().map(|one| latin(one, weight)).collect();
+            return Self { glyphs };
+        }
+        let (levels, runs) = ParagraphBidiInfo::new(text, Some(level)).visual_runs(0..text.len());
+        let glyphs = runs
+            .into_iter()
+            .flat_map(|run| shape(&text[run.clone()], weight, levels[run.start]))
+            .collect();
+        Self { glyphs }
+    }
+
+    pub(super) fn width(&self) -> f32 {
+        self.glyphs.iter().map(|glyph| glyph.advance).sum()
+    }
+}
+
+/// Breaks a paragraph into at least one line, at spaces where possible. Its first letter decides its direction.
+pub(super) fn break_lines(text: &str, weight: Weight, room: f32) -> Vec<Line> {
+    let level = match unicode_bidi::get_base_direction(text) {
+        unicode_bidi::Direction::Rtl => Level::rtl(),
+        _ => Level::ltr(),
+    };
+    let whole = Line::directed(text, weight, level);
+    if whole.width() <= room {
+        return vec![whole];
+    }
+    let measure = |text: &str| Line::new(text, weight).width();
+    let mut lines = Vec::new();
+    let mut line = String::new();
+    let mut used = 0.0;
+    for word in text.split_inclusive(' ') {
+        let pieces = if measure(word.trim_end_matches(' ')) <= room {
+            vec![word]
+        } else {
+            word.split_inclusive(|_: char| true).collect()
+        };
+        for piece in pieces {
+            let needed = measure(piece.trim_end_matches(' '));
+            if needed > 0.0 && used + needed > room && !line.is_empty() {
+                lines.push(Line::directed(line.trim_end_matches(' '), weight, level));
+                line.clear();
+                used = 0.0;
+            }
+            line.push_str(piece);
+            used += measure(piece);
+        }
+    }
+    lines.push(Line::directed(line.trim_end_matches(' '), weight, level));
+    lines
+}
+
+fn latin(character: char, weight: Weight) -> Glyph {
+    let (id, advance) = LATIN[weight as usize][character as usize];
+    Glyph {
+        id,
+        text: character.to_string(),
+        advance,
+        offset: [0.0; 2],
+        is_plain: true,
+    }
+}
+
+/// Shapes text of one direction.
+fn shape(text: &str, weight: Weight, level: Level) -> Vec<Glyph> {
+    let mut buffer = UnicodeBuffer::new();
+    buffer.push_str(text);
+    buffer.set_direction(if level.is_rtl() {
+        Direction::RightToLeft
+    } else {
+        Direction::LeftToRight
+    });
+    // The shaper would guess the script from the first letter, which may be Hebrew.
+    if text.chars().any(|one| bidi_class(one) == BidiClass::AL) {
+        buffer.set_script(script::ARABIC);
+    }
+    buffer.guess_segment_properties();
+    // Latin text has neither optional ligatures nor kerning, and other scripts should match it.
+    let features = [b"liga", b"kern"].map(|tag| Feature::new(Tag::new(tag), 0, ..));
+    let face = weight.face();
+    let shaper = face.shaping.shaper(&face.font).build();
+    let shaped = shaper.shape(buffer, ShapeOptions::new().features(&features));
+    let infos = shaped.glyph_infos();
+    let mut starts: Vec<usize> = infos.iter().map(|info| info.cluster as usize).collect();
+    starts.sort_unstable();
+    let mut previous = None;
+    let mut glyphs = Vec::new();
+    for (info, position) in infos.iter().zip(shaped.glyph_positions()) {
+        let start = info.cluster as usize;
+        let next = starts.get(starts.partition_point(|other| *other <= start));
+        let is_first = previous.replace(start) != Some(start);
+        let end = if is_first {
+            next.copied().unwrap_or(text.len())
+        } else {
+            start
+        };
+        // A TrueType font has at most 65,535 glyphs.
+        let id = info.glyph_id as u16;
+        let advance = weight.scale(position.x_advance);
+        let offset = [position.x_offset, position.y_offset];
+        glyphs.push(Glyph {
+            id,
+            text: text[start..end].to_owned(),
+            advance,
+            offset: offset.map(|units| weight.scale(units)),
+            is_plain: offset == [0; 2] && advance == weight.width(id),
+        });
+    }
+    glyphs
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn lines(text: &str, room: f32) -> Vec<Line> {
+        break_lines(text, Weight::Regular, room)
+    }
+
+    fn visible(line: &Line) -> String {
+        line.glyphs.iter().map(|one| one.text.as_str()).collect()
+    }
+
+    /// The expected glyphs are Unicode's presentation forms: final dal, medial meem, medial hah, initial meem.
+    #[test]
+    fn arabic_is_joined_and_runs_from_right_to_left() {
+        let face = Weight::Regular.face();
+        let expected = ['\u{feaa}', '\u{fee4}', '\u{fea4}', '\u{fee3}']
+            .map(|form| face.glyph(form).expect("a glyph"));
+        let line = &lines("محمد", 50.0)[0];
+        let ids: Vec<u16> = line.glyphs.iter().map(|glyph| glyph.id).collect();
+        assert_eq!(ids, expected);
+    }
+
+    #[test]
+    fn digits_and_latin_letters_keep_their_order_beside_arabic() {
+        assert_eq!(visible(&lines("No. قضية 12 x", 50.0)[0]), "No. 12 ةيضق x");
+        assert_eq!(visible(&lines("قضية 12 ab", 50.0)[0]), "ab 12 ةيضق");
+    }
+
+    #[test]
+    fn a_right_to_left_paragraph_begins_in_its_first_line() {
+        let broken: Vec<String> = lines("محمد قضية", 3.0).iter().map(visible).collect();
+        assert_eq!(broken, ["دمحم", "ةيضق"]);
+    }
+
+    #[test]
+    fn a_word_that_is_too_long_is_broken_without_loss() {
+        let word = "Щw".repeat(64);
+        let broken = lines(&word, 20.0);
+        assert!(broken.iter().all(|line| line.width() <= 20.0));
+        assert_eq!(broken.iter().map(visible).collect::<String>(), word);
+    }
+}

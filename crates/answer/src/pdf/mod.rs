@@ -1,0 +1,406 @@
+//! Lays out text and tables on A4 pages and writes them as a PDF with embedded fonts.
+//!
+//! ```text
+//! text -> escape: replace what cannot be printed -> font: break lines, order and shape glyphs -> pages -> embed the fonts
+//! ```
+//! The same calls give the same bytes, because the file contains no time and no random id.
+
+mod embed;
+mod escape;
+mod extract;
+mod font;
+
+use std::collections::BTreeSet;
+use std::io::Write;
+
+use flate2::Compression;
+use flate2::write::ZlibEncoder;
+use pdf_writer::{Content, Filter, Finish, Pdf, Rect, Ref, Str, TextStr};
+
+use embed::UsedGlyphs;
+use escape::escape;
+pub use escape::warning;
+pub use extract::text_of;
+use font::{Line, Weight};
+
+// All lengths are in points.
+const PAGE_WIDTH: f32 = 595.0;
+const PAGE_HEIGHT: f32 = 842.0;
+const MARGIN: f32 = 60.0;
+/// The width between the margins.
+pub(crate) const WIDTH: f32 = PAGE_WIDTH - 2.0 * MARGIN;
+/// The space between two columns.
+const GUTTER: f32 = 8.0;
+/// The space above and below the text of a table's row.
+const PADDING: f32 = 2.0;
+/// The width of the labels in [`Document::facts`].
+const LABEL_WIDTH: f32 = 160.0;
+
+const BODY: Style = Style::new(Weight::Regular, 9.5);
+const HEADING: Style = Style::new(Weight::Bold, 10.5);
+const TITLE: Style = Style::new(Weight::Bold, 13.0);
+const SMALL: Style = Style::new(Weight::Regular, 8.5);
+const SMALL_BOLD: Style = Style::new(Weight::Bold, 8.5);
+
+/// A finished PDF.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Printed {
+    /// The file.
+    pub bytes: Vec<u8>,
+    /// The characters that were printed as escapes; see [`warning`].
+    pub escaped: BTreeSet<char>,
+}
+
+/// Prints plain text. Indented lines stay indented when they are broken.
+pub fn print(text: &str, title: &str) -> Printed {
+    let mut document = Document::new();
+    document.text(text);
+    document.finish(title)
+}
+
+/// Prints plain text as [`print`] does, and returns only the file.
+pub fn on_pages(text: &str, title: &str) -> Vec<u8> {
+    print(text, title).bytes
+}
+
+#[derive(Clone, Copy)]
+struct Style {
+    weight: Weight,
+    size: f32,
+}
+
+impl Style {
+    const fn new(weight: Weight, size: f32) -> Self {
+        Self { weight, size }
+    }
+
+    fn leading(self) -> f32 {
+        self.size * 1.4
+    }
+}
+
+/// The lines of one cell, and its distance from the left margin.
+type Cell = (f32, Vec<Line>);
+
+/// A document that grows downwards.
+pub(crate) struct Document {
+    full_pages: Vec<Content>,
+    page: Content,
+    /// The distance of the free space from the bottom of the page.
+    top: f32,
+    /// The glyphs of each [`Weight`].
+    glyphs: [UsedGlyphs; 2],
+    escaped: BTreeSet<char>,
+}
+
+impl Document {
+    pub(crate) fn new() -> Self {
+        Self {
+            full_pages: Vec::new(),
+            page: Content::new(),
+            top: PAGE_HEIGHT - MARGIN,
+            glyphs: Weight::ALL.map(UsedGlyphs::new),
+            escaped: BTreeSet::new(),
+        }
+    }
+
+    /// Adds the sender's name and address above a rule. Adds nothing if there are no lines.
+    pub(crate) fn letterhead(&mut self, lines: &[String]) {
+        let Some((name, address)) = lines.split_first() else {
+            return;
+        };
+        self.block(name, TITLE, 0.0);
+        for line in address {
+            self.block(line, SMALL, 0.0);
+        }
+        self.space(4.0);
+        self.rule(WIDTH, 0.8);
+        self.space(18.0);
+    }
+
+    /// Adds the title of a part of the document.
+    pub(crate) fn title(&mut self, text: &str) {
+        self.keep_together(110.0);
+        self.block(text, TITLE, 0.0);
+        self.space(6.0);
+    }
+
+    /// Adds a heading, on the same page as the lines that follow it.
+    pub(crate) fn heading(&mut self, text: &str) {
+        self.keep_together(80.0);
+        self.space(4.0);
+        self.block(text, HEADING, 0.0);
+        self.space(3.0);
+    }
+
+    /// Adds plain text, line by line.
+    pub(crate) fn text(&mut self, text: &str) {
+        for line in text.lines() {
+            let words = line.trim_start_matches(' ');
+            let indent = (line.len() - words.len()) as f32 * BODY.size / 3.0;
+            self.block(words, BODY, indent.min(WIDTH / 2.0));
+        }
+    }
+
+    /// Adds text with space below it.
+    pub(crate) fn paragraph(&mut self, text: &str) {
+        self.text(text);
+        self.space(7.0);
+    }
+
+    /// Adds labels with their values. Each value has its own writing direction.
+    pub(crate) fn facts(&mut self, facts: &[(&str, String)]) {
+        for (label, value) in facts {
+            let widths = [LABEL_WIDTH, WIDTH - LABEL_WIDTH];
+            let cells = self.cells(&widths, [*label, value.as_str()], BODY);
+            self.row(&cells, BODY);
+        }
+        self.space(7.0);
+    }
+
+    /// Adds a table with columns of these widths. Its head is repeated on every page.
+    pub(crate) fn table<const N: usize>(
+        &mut self,
+        widths: [f32; N],
+        heads: [&str; N],
+        rows: impl Iterator<Item = [String; N]>,
+    ) {
+        let heads = self.cells(&widths, heads, SMALL_BOLD);
+        for (number, row) in rows.enumerate() {
+            let cells = self.cells(&widths, row.each_ref().map(String::as_str), SMALL);
+            let needed = height(&cells, SMALL) + 2.0 * PADDING;
+            if number == 0 || self.top - needed < MARGIN {
+                self.keep_together(needed + height(&heads, SMALL_BOLD) + 2.0 * PADDING);
+                self.ruled_row(&heads, SMALL_BOLD, 0.6);
+            }
+            self.ruled_row(&cells, SMALL, 0.15);
+        }
+        self.space(10.0);
+    }
+
+    /// Adds room to sign, and a line with these texts below it.
+    pub(crate) fn signature(&mut self, below: &[String]) {
+        self.space(30.0);
+        self.rule(220.0, 0.5);
+        self.space(2.0);
+        for line in below {
+            self.block(line, BODY, 0.0);
+        }
+    }
+
+    /// Leaves vertical space.
+    pub(crate) fn space(&mut self, height: f32) {
+        self.top -= height;
+    }
+
+    /// Starts a new page unless this one has that much room left.
+    pub(crate) fn keep_together(&mut self, height: f32) {
+        if self.top - height < MARGIN {
+            self.new_page();
+        }
+    }
+
+    /// Starts a new page unless this one is empty.
+    pub(crate) fn new_page(&mut self) {
+        if self.top < PAGE_HEIGHT - MARGIN {
+            let full = std::mem::replace(&mut self.page, Content::new());
+            self.full_pages.push(full);
+            self.top = PAGE_HEIGHT - MARGIN;
+        }
+    }
+
+    /// The characters that have been printed as escapes so far.
+    pub(crate) fn escaped(&self) -> &BTreeSet<char> {
+        &self.escaped
+    }
+
+    /// Writes the file. The foot of every page has the title and the page's number.
+    pub(crate) fn finish(mut self, title: &str) -> Printed {
+        let mut pages = std::mem::take(&mut self.full_pages);
+        pages.push(std::mem::replace(&mut self.page, Content::new()));
+        let count = pages.len();
+        let foot = self.lines(title, SMALL, WIDTH - 80.0);
+        let mut pdf = Pdf::new();
+        let mut next = Ref::new(1);
+        let [catalog, tree, info, regular, bold] = [(); 5].map(|()| next.bump());
+        let fonts = [regular, bold];
+        let mut ids = Vec::new();
+        for (number, page) in (1..).zip(pages) {
+            self.page = page;
+            let baseline = MARGIN - 24.0;
+            self.draw(&foot[0], SMALL, MARGIN, baseline);
+            let counter = Line::new(&format!("{number} / {count}"), SMALL.weight);
+            let left = MARGIN + WIDTH - counter.width() * SMALL.size;
+            self.draw(&counter, SMALL, left, baseline);
+
+            let [id, content] = [(); 2].map(|()| next.bump());
+            let mut written = pdf.page(id);
+            written.media_box(Rect::new(0.0, 0.0, PAGE_WIDTH, PAGE_HEIGHT));
+            written.parent(tree).contents(content);
+            let names = Weight::ALL.map(Weight::resource);
+            written
+                .resources()
+                .fonts()
+                .pairs(names.into_iter().zip(fonts));
+            written.finish();
+            let drawn = std::mem::replace(&mut self.page, Content::new()).finish();
+            pdf.stream(content, &compress(&drawn))
+                .filter(Filter::FlateDecode);
+            ids.push(id);
+        }
+        for (glyphs, id) in self.glyphs.iter().zip(fonts) {
+            glyphs.embed(&mut pdf, id, &mut next);
+        }
+        pdf.pages(tree).count(count as i32).kids(ids);
+        pdf.catalog(catalog).pages(tree);
+        pdf.document_info(info).title(TextStr(title));
+        Printed {
+            bytes: pdf.finish(),
+            escaped: self.escaped,
+        }
+    }
+
+    fn block(&mut self, text: &str, style: Style, indent: f32) {
+        let lines = self.lines(text, style, WIDTH - indent);
+        self.row(&[(indent, lines)], style);
+    }
+
+    /// Breaks a text into at least one line.
+    fn lines(&mut self, text: &str, style: Style, width: f32) -> Vec<Line> {
+        let text = escape(text, &mut self.escaped);
+        font::break_lines(&text, style.weight, width / style.size)
+    }
+
+    fn cells<const N: usize>(
+        &mut self,
+        widths: &[f32; N],
+        texts: [&str; N],
+        style: Style,
+    ) -> Vec<Cell> {
+        let mut left = 0.0;
+        let mut cells = Vec::new();
+        for (width, text) in widths.iter().zip(texts) {
+            cells.push((left, self.lines(text, style, width - GUTTER)));
+            left += width;
+        }
+        cells
+    }
+
+    fn ruled_row(&mut self, cells: &[Cell], style: Style, thickness: f32) {
+        self.space(PADDING);
+        self.row(cells, style);
+        self.space(PADDING);
+        self.rule(WIDTH, thickness);
+    }
+
+    /// Draws cells side by side, and continues on the next page if necessary.
+    fn row(&mut self, cells: &[Cell], style: Style) {
+        for number in 0..line_count(cells) {
+            self.keep_together(style.leading());
+            for (left, lines) in cells {
+                if let Some(line) = lines.get(number) {
+                    self.draw(line, style, MARGIN + left, self.top - style.size);
+                }
+            }
+            self.space(style.leading());
+        }
+    }
+
+    fn rule(&mut self, width: f32, thickness: f32) {
+        self.page
+            .set_line_width(thickness)
+            .move_to(MARGIN, self.top)
+            .line_to(MARGIN + width, self.top)
+            .stroke();
+    }
+
+    fn draw(&mut self, line: &Line, style: Style, left: f32, baseline: f32) {
+        let used = &mut self.glyphs[style.weight as usize];
+        self.page
+            .begin_text()
+            .set_font(style.weight.resource(), style.size);
+        let mut pen = 0.0;
+        for run in line.glyphs.chunk_by(|a, b| a.is_plain && b.is_plain) {
+            let x = left + (pen + run[0].offset[0]) * style.size;
+            let y = baseline + run[0].offset[1] * style.size;
+            let codes: Vec<u8> = run
+                .iter()
+                .flat_map(|glyph| used.code(glyph).to_be_bytes())
+                .collect();
+            self.page
+                .set_text_matrix([1.0, 0.0, 0.0, 1.0, x, y])
+                .show(Str(&codes));
+            pen += run.iter().map(|glyph| glyph.advance).sum::<f32>();
+        }
+        self.page.end_text();
+    }
+}
+
+fn line_count(cells: &[Cell]) -> usize {
+    let counts = cells.iter().map(|(_, lines)| lines.len());
+    counts.max().unwrap_or(0)
+}
+
+fn height(cells: &[Cell], style: Style) -> f32 {
+    line_count(cells) as f32 * style.leading()
+}
+
+fn compress(bytes: &[u8]) -> Vec<u8> {
+    let mut encoder = ZlibEncoder::new(Vec::new(), Compression::default());
+    encoder
+        .write_all(bytes)
+        .and_then(|()| encoder.finish())
+        .expect("writing to memory does not fail")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn read(text: &str) -> String {
+        text_of(&on_pages(text, "title")).expect("a PDF of this crate")
+    }
+
+    #[test]
+    fn latin_greek_and_cyrillic_text_is_read_back_as_given() {
+        for text in [
+            "Łukasz Żółć, Nguyễn, İğdır – 5 €",
+            "ΑΒΜ Δ26/4711",
+            "Иван, Петр, Їжак",
+            "e\u{301} (office) \\ <script>",
+        ] {
+            assert_eq!(read(text), format!("{text}\ntitle\n1 / 1\n"));
+        }
+    }
+
+    #[test]
+    fn missing_characters_become_distinct_escapes() {
+        let printed = print("王 李", "title");
+        assert_eq!(printed.escaped, BTreeSet::from(['王', '李']));
+        let text = text_of(&printed.bytes).expect("a PDF of this crate");
+        assert!(text.starts_with("[U+738B] [U+674E]\n"), "{text}");
+    }
+
+    #[test]
+    fn long_text_continues_on_the_next_page_without_loss() {
+        let text = read(&"Zustellung an die Behörde ".repeat(400));
+        assert_eq!(text.matches("Behörde").count(), 400);
+        assert!(text.contains("\n2 / 3\n"), "{text}");
+    }
+
+    #[test]
+    fn a_table_repeats_its_head_on_every_page() {
+        let mut document = Document::new();
+        let rows = (0..100).map(|number| [format!("row {number}")]);
+        document.table([WIDTH], ["Head"], rows);
+        let text = text_of(&document.finish("title").bytes).expect("a PDF of this crate");
+        assert_eq!(text.matches("row ").count(), 100);
+        assert_eq!(text.matches("Head\nrow ").count(), 3);
+        assert!(text.ends_with("3 / 3\n"), "{text}");
+    }
+
+    #[test]
+    fn only_the_glyphs_in_use_are_embedded() {
+        assert!(on_pages("Иван", "title").len() < 30_000);
+    }
+}

@@ -1,0 +1,360 @@
+//! `answer.pdf`: a letter that restates the order and its result, the records of each account, and a certificate of
+//! authenticity. The letter and the certificate are signed by a person, outside this program.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use bailiwick_types::{Category, Timestamp};
+
+use crate::cover::{Asked, Cover, Period};
+use crate::heading::{BLANK, CLOSING, GREETING, Heading};
+use crate::language::Language;
+use crate::letter::Letter;
+use crate::package::{AnswerRecord, ListedFile, NOT_KNOWN};
+use crate::pdf::{Document, Printed};
+
+const ACCOUNT: [&str; 3] = ["Account", "Compte", "Konto"];
+const DATA: [&str; 3] = ["Data", "Données", "Daten"];
+
+/// The statements of the certificate. They are those that rules of evidence ask for records of a business.
+const CERTIFIED: [[&str; 3]; 4] = [
+    [
+        "I am authorised to make this statement for the provider, and I know how it keeps its records.",
+        "Je suis habilité(e) à faire cette déclaration au nom du fournisseur et je sais comment il conserve ses données.",
+        "Ich bin befugt, diese Erklärung für den Anbieter abzugeben, und weiß, wie er seine Daten aufbewahrt.",
+    ],
+    [
+        "The provider's systems recorded the data at or near the times stated, and the provider keeps such records in the ordinary course of its business.",
+        "Les systèmes du fournisseur ont enregistré les données aux moments indiqués ou peu après, et le fournisseur conserve de telles données dans le cours normal de son activité.",
+        "Die Systeme des Anbieters haben die Daten zu den angegebenen Zeiten oder kurz danach aufgezeichnet. Der Anbieter bewahrt solche Daten im gewöhnlichen Geschäftsbetrieb auf.",
+    ],
+    [
+        "The records in this answer are true copies of the records that the provider has stored.",
+        "Les données de cette réponse sont des copies conformes de celles que le fournisseur a stockées.",
+        "Die Datensätze in dieser Antwort stimmen mit den beim Anbieter gespeicherten überein.",
+    ],
+    [
+        "The files below contain the same records. Their SHA-256 hashes show whether they have been changed.",
+        "Les fichiers ci-dessous contiennent les mêmes données. Leur empreinte SHA-256 permet de vérifier qu'ils n'ont pas été modifiés.",
+        "Die folgenden Dateien enthalten dieselben Datensätze. Ihre SHA-256-Prüfsummen zeigen, ob sie verändert wurden.",
+    ],
+];
+
+/// The contents of `answer.pdf`.
+pub(crate) struct Readable<'a> {
+    pub(crate) heading: &'a Heading,
+    pub(crate) cover: &'a Cover,
+    pub(crate) language: Language,
+    /// The records, sorted by account, kind and time.
+    pub(crate) records: &'a [AnswerRecord],
+}
+
+impl Readable<'_> {
+    /// Prints the answer to `request`. Its certificate lists `files`.
+    pub(crate) fn print(&self, request: &str, files: &[ListedFile]) -> Printed {
+        let mut document = Document::new();
+        self.letter(&mut document);
+        if !self.records.is_empty() {
+            document.new_page();
+            self.tables(&mut document);
+        }
+        document.new_page();
+        self.certificate(&mut document, request, files);
+        document.finish(&self.heading.reference)
+    }
+
+    fn say(&self, texts: [&'static str; 3]) -> &'static str {
+        self.language.of(texts)
+    }
+
+    fn letter(&self, document: &mut Document) {
+        let shared = self.records.iter().filter(|one| one.may_be_shared());
+        let letter = Letter::Answer {
+            records: self.records.len(),
+            without_port: shared.count(),
+        };
+        document.letterhead(&self.heading.sender);
+        document.paragraph(&self.heading.authority);
+        document.space(6.0);
+        document.paragraph(&self.language.date(self.heading.written_at));
+        document.title(letter.subject(self.language));
+        document.facts(&self.order());
+        document.paragraph(self.say(GREETING));
+        let found = self.counts();
+        self.results(document, &found);
+        self.limits(document, &found);
+        if !document.escaped().is_empty() {
+            document.paragraph(self.say([
+                "Characters that this document cannot show are printed as Unicode code points in square brackets. The files records.csv and records.json contain the original characters.",
+                "Les caractères que ce document ne peut pas afficher sont remplacés par leur point de code Unicode entre crochets. Les fichiers records.csv et records.json contiennent les caractères d'origine.",
+                "Zeichen, die dieses Dokument nicht darstellen kann, stehen als Unicode-Codepunkte in eckigen Klammern. Die Dateien records.csv und records.json enthalten die ursprünglichen Zeichen.",
+            ]));
+        }
+        let body = letter.body(self.language);
+        // The signature must not stand alone on a page.
+        document.keep_together(85.0 + 27.0 * body.len() as f32);
+        for paragraph in &body {
+            document.paragraph(paragraph);
+        }
+        document.text(self.say(CLOSING));
+        document.signature(&self.signatory());
+    }
+
+    /// The order's facts, each with its label.
+    fn order(&self) -> Vec<(&'static str, String)> {
+        let cover = self.cover;
+        let optional = [
+            (
+                [
+                    "Order issued on",
+                    "Injonction émise le",
+                    "Anordnung erlassen am",
+                ],
+                cover.issued_at.map(|at| self.language.date(at)),
+            ),
+            (
+                ["Legal basis:", "Base légale :", "Rechtsgrundlage:"],
+                cover.legal_basis.clone(),
+            ),
+            (
+                [
+                    "Period ordered (UTC):",
+                    "Période demandée (UTC) :",
+                    "Verlangter Zeitraum (UTC):",
+                ],
+                cover.ordered.map(period),
+            ),
+        ];
+        let known = optional
+            .into_iter()
+            .filter_map(|(label, value)| Some((self.say(label), value?)));
+        let references = self.heading.references(self.language);
+        references.into_iter().chain(known).collect()
+    }
+
+    /// How many records there are of each account and kind.
+    fn counts(&self) -> Counts<'_> {
+        let mut counts = Counts::new();
+        for record in self.records {
+            let key = (record.account.as_str(), record.kind.as_str());
+            *counts.entry(key).or_default() += 1;
+        }
+        counts
+    }
+
+    /// Lists what was looked for, and how many records were found.
+    fn results(&self, document: &mut Document, found: &Counts<'_>) {
+        let mut periods: BTreeMap<(&str, Category), BTreeSet<Period>> = BTreeMap::new();
+        for asked in &self.cover.asked {
+            let key = (asked.account.as_str(), asked.kind);
+            periods.entry(key).or_default().insert(asked.period);
+        }
+        if periods.is_empty() {
+            return;
+        }
+        document.paragraph(self.say([
+            "In response to your order, we have searched our records for the following data:",
+            "En exécution de votre injonction, nous avons recherché les données suivantes :",
+            "Auf Ihre Anordnung haben wir nach folgenden Daten gesucht:",
+        ]));
+        let heads = [
+            ACCOUNT,
+            DATA,
+            [
+                "Period searched (UTC)",
+                "Période examinée (UTC)",
+                "Durchsuchter Zeitraum (UTC)",
+            ],
+            ["Records", "Résultats", "Datensätze"],
+        ];
+        let none = self.say(["none", "aucun", "keine"]);
+        let rows = periods.into_iter().map(|((account, kind), periods)| {
+            let periods: Vec<String> = periods.into_iter().map(period).collect();
+            let count = found.get(&(account, kind.as_str()));
+            [
+                self.account(account),
+                self.kind(kind).to_owned(),
+                periods.join("; "),
+                count.map_or(none.to_owned(), usize::to_string),
+            ]
+        });
+        let heads = heads.map(|head| self.say(head));
+        document.table([125.0, 110.0, 175.0, 65.0], heads, rows);
+    }
+
+    /// Says what was not found, and what the answer does not cover.
+    fn limits(&self, document: &mut Document, found: &Counts<'_>) {
+        let is_missing =
+            |one: &Asked| !found.contains_key(&(one.account.as_str(), one.kind.as_str()));
+        if self.cover.asked.iter().any(is_missing) {
+            document.paragraph(self.say([
+                "Where the table says \"none\", we found no such records of that account for that period.",
+                "Lorsque le tableau indique « aucun », nous n'avons trouvé aucune donnée de ce type pour ce compte et cette période.",
+                "Wo die Tabelle „keine“ nennt, haben wir zu diesem Konto und Zeitraum keine solchen Daten gefunden.",
+            ]));
+        }
+        if let Some(custody) = self.cover.custody {
+            let covered = self.say([
+                "This answer covers the records that we keep in the following jurisdiction:",
+                "Cette réponse porte sur les données que nous conservons dans le ressort suivant :",
+                "Diese Antwort umfasst die Daten, die wir in folgendem Rechtsraum aufbewahren:",
+            ]);
+            document.paragraph(&format!("{covered} {custody}."));
+        }
+        if !self.cover.left_out.is_empty() {
+            document.text(self.say([
+                "Your order also names the following, which this answer does not cover:",
+                "Votre injonction désigne aussi les éléments suivants, sur lesquels cette réponse ne porte pas :",
+                "Ihre Anordnung nennt außerdem Folgendes, das diese Antwort nicht umfasst:",
+            ]));
+            let indented = |one: &String| format!("    {one}");
+            let names: Vec<String> = self.cover.left_out.iter().map(indented).collect();
+            document.paragraph(&names.join("\n"));
+        }
+    }
+
+    fn tables(&self, document: &mut Document) {
+        document.title(self.say(["Records", "Données communiquées", "Datensätze"]));
+        for of_account in self.records.chunk_by(|a, b| a.account == b.account) {
+            document.heading(&self.account(&of_account[0].account));
+            if let Some(found_by) = &of_account[0].found_by {
+                let found = self.say(["Found by:", "Trouvé par :", "Gefunden über:"]);
+                document.text(&format!("{found} {found_by}"));
+            }
+            for of_kind in of_account.chunk_by(|a, b| a.kind == b.kind).rev() {
+                if of_kind[0].kind == Category::Ip.as_str() {
+                    self.addresses(document, of_kind);
+                } else {
+                    self.numbers(document, of_kind);
+                }
+            }
+        }
+    }
+
+    fn numbers(&self, document: &mut Document, records: &[AnswerRecord]) {
+        let heads = [
+            self.say(["Phone number", "Numéro de téléphone", "Telefonnummer"]),
+            self.say(["From (UTC)", "Depuis (UTC)", "Von (UTC)"]),
+            self.say(["Until (UTC)", "Jusqu'au (UTC)", "Bis (UTC)"]),
+        ];
+        let rows = records.iter().map(|record| {
+            let from = record.from.as_ref().unwrap_or(&record.at);
+            [record.value.clone(), instant(from), self.end(record)]
+        });
+        document.table([125.0, 160.0, 190.0], heads, rows);
+    }
+
+    /// Until when the account had a number.
+    fn end(&self, record: &AnswerRecord) -> String {
+        match (&record.until, &record.at_least_until, &record.from) {
+            (Some(until), ..) => instant(until),
+            (None, Some(until), _) => {
+                let at_least = self.say(["at least", "au moins", "mindestens"]);
+                format!("{at_least} {}", instant(until))
+            }
+            (None, None, Some(_)) => self
+                .say(["still in use", "toujours utilisé", "weiterhin in Gebrauch"])
+                .to_owned(),
+            (None, None, None) => self.say(["unknown", "inconnu", "unbekannt"]).to_owned(),
+        }
+    }
+
+    fn addresses(&self, document: &mut Document, records: &[AnswerRecord]) {
+        let heads = [
+            self.say(["IP address", "Adresse IP", "IP-Adresse"]),
+            self.say(["Time (UTC)", "Heure (UTC)", "Zeit (UTC)"]),
+            self.say(["Source port", "Port source", "Quellport"]),
+            self.say(["Protocol", "Protocole", "Protokoll"]),
+        ];
+        let unknown = self.say(["unknown", "inconnu", "unbekannt"]);
+        let rows = records.iter().map(|record| {
+            let port = record.port.map(|port| port.to_string());
+            [
+                record.value.clone(),
+                instant(&record.at),
+                port.unwrap_or_else(|| unknown.to_owned()),
+                record.transport.as_deref().unwrap_or(unknown).to_owned(),
+            ]
+        });
+        document.table([205.0, 140.0, 70.0, 60.0], heads, rows);
+    }
+
+    fn certificate(&self, document: &mut Document, request: &str, files: &[ListedFile]) {
+        document.letterhead(&self.heading.sender);
+        document.title(self.say([
+            "Certificate of authenticity",
+            "Attestation d'authenticité",
+            "Echtheitsbescheinigung",
+        ]));
+        let count = [
+            "Number of records:",
+            "Nombre de données :",
+            "Anzahl der Datensätze:",
+        ];
+        let id = [
+            "Request in our log:",
+            "Demande dans notre journal :",
+            "Vorgang in unserem Protokoll:",
+        ];
+        let mut facts = self.heading.references(self.language).to_vec();
+        facts.push((self.say(id), request.to_owned()));
+        facts.push((self.say(count), self.records.len().to_string()));
+        document.facts(&facts);
+        document.paragraph(self.say([
+            "I certify the following:",
+            "J'atteste ce qui suit :",
+            "Ich bescheinige Folgendes:",
+        ]));
+        for (number, statement) in (1..).zip(CERTIFIED) {
+            document.paragraph(&format!("{number}. {}", self.say(statement)));
+        }
+        let heads = [self.say(["File", "Fichier", "Datei"]), "SHA-256"];
+        let rows = files
+            .iter()
+            .map(|file| [file.name.clone(), file.sha256.clone()]);
+        document.table([100.0, 375.0], heads, rows);
+        let place = self.say(["Place and date:", "Lieu et date :", "Ort und Datum:"]);
+        document.space(14.0);
+        document.text(&format!("{place} {}", BLANK.repeat(5)));
+        document.signature(&self.signatory());
+    }
+
+    fn signatory(&self) -> Vec<String> {
+        if !self.cover.signatory.is_empty() {
+            return self.cover.signatory.clone();
+        }
+        let label = self.say(["Name and position", "Nom et fonction", "Name und Funktion"]);
+        vec![label.to_owned()]
+    }
+
+    /// An account as the letter names it. An unknown one is described in the letter's language.
+    fn account(&self, account: &str) -> String {
+        let unknown = self.say(["Account not known", "Compte inconnu", "Konto nicht bekannt"]);
+        match account.strip_prefix(NOT_KNOWN) {
+            Some(person) if person.starts_with(" (") => format!("{unknown}{person}"),
+            _ => account.to_owned(),
+        }
+    }
+
+    fn kind(&self, kind: Category) -> &'static str {
+        self.say(match kind {
+            Category::Ip => ["IP addresses", "Adresses IP", "IP-Adressen"],
+            Category::Phone => ["Phone numbers", "Numéros de téléphone", "Telefonnummern"],
+        })
+    }
+}
+
+/// The number of records of each account and kind.
+type Counts<'a> = BTreeMap<(&'a str, &'a str), usize>;
+
+/// An instant of RFC 3339 in UTC, without the letters that only programs need.
+fn instant(text: &str) -> String {
+    text.trim_end_matches('Z').replacen('T', " ", 1)
+}
+
+fn period(period: Period) -> String {
+    let short = |at: Timestamp| {
+        let text = instant(&at.to_string());
+        text.strip_suffix(":00").unwrap_or(&text).to_owned()
+    };
+    format!("{} – {}", short(period.from), short(period.to))
+}
