@@ -7,11 +7,10 @@ use bailiwick_client::operator::Operator;
 use bailiwick_client::recipient::Recipient;
 use bailiwick_client::reviewer::Reviewer;
 
-use crate::commands::disclose::recipient_key;
 use crate::connect;
 use crate::failure::Failure;
 use crate::output::Output;
-use crate::profile::{Profile, ReviewerSection};
+use crate::profile::{Profile, ReviewerSection, recipient_key};
 
 /// What a command needs that calls a cluster.
 pub struct Caller {

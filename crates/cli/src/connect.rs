@@ -1,20 +1,18 @@
-//! Connects a profile to its cluster, and turns errors of the client library into failures.
+//! Connects a profile to its cluster and to its edge.
 
 use std::time::Duration;
 
-use bailiwick_client::auditor::AuditError;
-use bailiwick_client::certificates::CertificatesError;
-use bailiwick_client::checkpoint::CheckpointError;
-use bailiwick_client::edge_http::{EdgeClient, EdgeFailure};
-use bailiwick_client::named::FindError;
-use bailiwick_client::recipient::DiscloseError;
-use bailiwick_client::reviewer::ReviewError;
-use bailiwick_client::{CallFailure, Cluster, ClusterOptions};
+use bailiwick_client::edge_http::EdgeClient;
+use bailiwick_client::{Cluster, ClusterOptions};
 use bailiwick_transport::TlsIdentity;
 use bailiwick_types::PeerRole;
 
-use crate::failure::{Failure, FailureKind, ToFailure, WithRemedy, chain};
+use crate::failure::{Failure, WithRemedy};
 use crate::profile::{Profile, missing};
+
+pub use crate::failed_calls::{
+    disclosure_failure, edge_failure, review_failure, search_failure, verification_failure,
+};
 
 /// How long a command looks for a leader before it gives up.
 pub const DEADLINE: Duration = Duration::from_secs(20);
@@ -65,36 +63,6 @@ pub fn edge(profile: &Profile) -> Result<EdgeClient, Failure> {
     ))
 }
 
-/// The failure of a call of an edge.
-pub fn edge_failure(error: &EdgeFailure) -> Failure {
-    let what = "the edge did not accept the records";
-    match error {
-        EdgeFailure::Refused { .. } if error.is_transient() => Failure::new(
-            FailureKind::Unreachable,
-            what,
-            format!("{error}: it is overloaded, or has no session yet"),
-            "wait a few seconds and run it again; the edge's health port says what is missing",
-        ),
-        EdgeFailure::Refused { .. } => Failure::refused(
-            what,
-            error.to_string(),
-            "correct the named field, then run it again",
-        ),
-        EdgeFailure::Unreachable { .. } => Failure::new(
-            FailureKind::Unreachable,
-            what,
-            chain(error),
-            "check `edge` in the profile, and that the edge is running",
-        ),
-        EdgeFailure::Unknown(_) | EdgeFailure::Malformed(_) => Failure::new(
-            FailureKind::Unknown,
-            what,
-            chain(error),
-            "run it again with the same record ids; a record sent twice is stored once",
-        ),
-    }
-}
-
 /// The TLS identity of a profile.
 ///
 /// # Errors
@@ -120,192 +88,5 @@ pub fn check_reads_log(profile: &Profile, what: impl Into<String>) -> Result<(),
             "ask an auditor to run this; anybody with a trust file can verify the result",
         )),
         _ => Ok(()),
-    }
-}
-
-impl ToFailure for CallFailure {
-    fn to_failure(&self, what: &str) -> Failure {
-        match self {
-            CallFailure::Refused(refusal) => Failure::from_refusal(what, refusal),
-            CallFailure::NotAuthorised(operation) => Failure::refused(
-                what,
-                format!("this profile's role may not call {operation}"),
-                "use a profile with a role that may",
-            ),
-            CallFailure::Deadline {
-                outcome_unknown: true,
-                last,
-            } => Failure::new(
-                FailureKind::Unknown,
-                what,
-                format!("no answer in time: {last}"),
-                "check whether the command took effect before you run it again",
-            ),
-            CallFailure::Deadline {
-                outcome_unknown: false,
-                last,
-            } => Failure::new(
-                FailureKind::Unreachable,
-                what,
-                format!("no node that could handle this answered: {last}"),
-                "check the profile's `seeds`, and run `bailiwick status`",
-            ),
-            CallFailure::Malformed(operation) => Failure::refused(
-                what,
-                format!("this program and the node disagree about the format of {operation}"),
-                "use the nodes' version of bailiwick; `bailiwick status` shows it",
-            ),
-        }
-    }
-}
-
-impl ToFailure for FindError {
-    fn to_failure(&self, what: &str) -> Failure {
-        let (kind, remedy) = match self {
-            FindError::Call(call) => return call.to_failure(what),
-            FindError::Unknown { .. } => (
-                FailureKind::Refused,
-                "give the id, at least its first 8 digits, or the case reference of the order; `bailiwick \
-                 request list` shows them",
-            ),
-            FindError::Ambiguous { .. } => (
-                FailureKind::Refused,
-                "give more digits of the id, or --jurisdiction",
-            ),
-            FindError::Silent { .. } => (
-                FailureKind::Unreachable,
-                "run it again later, or name another jurisdiction with --jurisdiction",
-            ),
-        };
-        Failure::new(kind, what, self.to_string(), remedy)
-    }
-}
-
-/// The failure for an answer of the cluster that could not be verified.
-pub fn verification_failure(what: impl AsRef<str>, error: &dyn std::error::Error) -> Failure {
-    Failure::refused(
-        what.as_ref(),
-        format!("{}; the cluster or the trust file is wrong", chain(error)),
-        "check the trust file with its members; if it is right, raise an alarm",
-    )
-}
-
-impl ToFailure for CheckpointError {
-    fn to_failure(&self, what: &str) -> Failure {
-        match self {
-            CheckpointError::Missing | CheckpointError::TooFew { .. } => Failure::refused(
-                what,
-                format!("{self}: too few approvers are running"),
-                "make sure that enough approvers of both committees are running, then try again",
-            ),
-            other => verification_failure(what, other),
-        }
-    }
-}
-
-fn untrusted_jurisdiction(what: &str, code: impl std::fmt::Display) -> Failure {
-    Failure::usage(
-        what,
-        format!("the profile's trust file does not list {code}"),
-        "add the jurisdiction, with the keys that its members gave you in person",
-    )
-}
-
-impl ToFailure for CertificatesError {
-    fn to_failure(&self, what: &str) -> Failure {
-        match self {
-            CertificatesError::NotTrusted(code) => untrusted_jurisdiction(what, code),
-            CertificatesError::Call(call) => call.to_failure(what),
-            CertificatesError::Checkpoint(checkpoint) => checkpoint.to_failure(what),
-            CertificatesError::NoPeriod(code) => Failure::refused(
-                what,
-                self.to_string(),
-                format!("run `bailiwick key certify {code}`"),
-            ),
-            other => verification_failure(what, other),
-        }
-    }
-}
-
-impl ToFailure for AuditError {
-    fn to_failure(&self, what: &str) -> Failure {
-        match self {
-            AuditError::NotTrusted(code) => untrusted_jurisdiction(what, code),
-            AuditError::Call(call) => call.to_failure(what),
-            AuditError::Checkpoint(checkpoint) => checkpoint.to_failure(what),
-            other => verification_failure(what, other),
-        }
-    }
-}
-
-/// The failure of a decision.
-pub fn review_failure(error: &ReviewError) -> Failure {
-    let what = "could not submit the decision";
-    match error {
-        ReviewError::Call(call) => call.to_failure(what),
-        other => verification_failure(what, other),
-    }
-}
-
-/// The failure of a search. One whose result has been received can be made again: nothing has been disclosed.
-pub fn search_failure(error: &DiscloseError) -> Failure {
-    match error {
-        DiscloseError::NotReleased {
-            state: "delivered" | "closed",
-            ..
-        } => Failure::refused(
-            "the search was not carried out",
-            error.to_string(),
-            "use the file that was written at that time. If it is lost, enter the search again: \
-             `bailiwick request search --again`",
-        ),
-        other => Failure {
-            what: "the search was not carried out".to_owned(),
-            ..disclosure_failure(other)
-        },
-    }
-}
-
-/// The failure of a disclosure.
-pub fn disclosure_failure(error: &DiscloseError) -> Failure {
-    let what = "nothing was opened";
-    match error {
-        DiscloseError::Call(call) => call.to_failure(what),
-        DiscloseError::Certificates(error) => error.to_failure(what),
-        DiscloseError::NotReleased {
-            state: "delivered" | "closed",
-            ..
-        } => Failure::refused(
-            what,
-            error.to_string(),
-            "use the records that were saved at that time: `bailiwick disclose package` writes \
-             the answer from them again. If nothing was saved, the authority must issue a new \
-             order with another file number",
-        ),
-        DiscloseError::NotReleased { .. } => Failure::refused(
-            what,
-            error.to_string(),
-            "`bailiwick request show` says who has approved and released; run it again after that",
-        ),
-        other => verification_failure(what, other),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    /// It has disclosed nothing, so that the authority need not order it again.
-    #[test]
-    fn a_search_whose_result_was_received_can_be_made_again() {
-        let received = DiscloseError::NotReleased {
-            workflow: 0,
-            legal_review: 0,
-            state: "delivered",
-        };
-        let failure = search_failure(&received);
-        assert!(failure.remedy.contains("search --again"), "{failure}");
-        let opened = disclosure_failure(&received);
-        assert!(opened.remedy.contains("disclose package"), "{opened}");
     }
 }

@@ -11,12 +11,15 @@ pub mod connect;
 pub mod demo;
 pub mod dev;
 pub mod diagnosis;
+mod failed_calls;
 pub mod failure;
 pub mod files;
 pub mod keys;
 pub mod output;
+mod probe;
 pub mod profile;
 pub mod runtime;
+mod terminal;
 
 use std::ffi::OsString;
 use std::process::ExitCode;

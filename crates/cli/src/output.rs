@@ -11,6 +11,8 @@ use serde::Serialize;
 
 use crate::failure::Failure;
 
+pub use crate::terminal::note;
+
 /// The output format.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, clap::ValueEnum)]
 pub enum OutputForm {
@@ -157,11 +159,6 @@ pub(crate) fn note_fields(fields: &[(&str, String)]) {
     for (name, value) in fields {
         note(&format!("{name:14}  {value}"));
     }
-}
-
-/// Prints a note to standard error.
-pub fn note(text: &str) {
-    let _ = writeln!(std::io::stderr().lock(), "{text}");
 }
 
 /// Whether standard error is a terminal.

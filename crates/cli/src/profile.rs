@@ -8,7 +8,9 @@ use std::path::{Path, PathBuf};
 
 use bailiwick_client::{JurisdictionTrust, TrustFile};
 use bailiwick_envelope::SigningKey;
+use bailiwick_node::files::{PSEUDONYM_VERSION, read_secret};
 use bailiwick_policy::{Policy, Register};
+use bailiwick_threshold::{DecapsulationKey, PseudonymKey};
 use bailiwick_transport::TlsFiles;
 use bailiwick_types::{Jurisdiction, Name, Role, Slot};
 use serde::{Deserialize, Serialize};
@@ -299,4 +301,38 @@ pub fn missing(key: &str, what: &str) -> Failure {
         format!("this command needs {what}"),
         format!("add `{key}` to the profile, or use a profile that has it"),
     )
+}
+
+/// A jurisdiction's pseudonym key, from the profile.
+///
+/// # Errors
+/// [`Failure`] (usage) when the profile has none.
+pub fn pseudonym_key(profile: &Profile, code: Jurisdiction) -> Result<PseudonymKey, Failure> {
+    let path = profile
+        .pseudonym_keys
+        .get(code.as_str())
+        .ok_or_else(|| missing("pseudonym_keys", &format!("the pseudonym key of {code}")))?;
+    let secret = read_secret(path).for_file(path)?;
+    Ok(PseudonymKey::new(PSEUDONYM_VERSION, *secret))
+}
+
+/// The recipient's private key of a profile.
+///
+/// # Errors
+/// [`Failure`] (usage) when the profile has none.
+pub fn recipient_key(profile: &Profile) -> Result<DecapsulationKey, Failure> {
+    let path = profile
+        .recipient_key
+        .as_ref()
+        .ok_or_else(|| missing("recipient_key", "a recipient's private key"))?;
+    let secret = read_secret(path).for_file(path)?;
+    Ok(DecapsulationKey::from_bytes(&secret))
+}
+
+/// The policies of all jurisdictions in which a profile enters requests.
+pub(crate) fn policies(profile: &Profile) -> Vec<Policy> {
+    profile
+        .keyed_jurisdictions()
+        .filter_map(|code| profile.policy(code, None).ok())
+        .collect()
 }

@@ -17,6 +17,7 @@
 //! ```
 
 pub mod approver;
+mod approver_checkpoint;
 pub mod backup;
 pub mod config;
 pub mod data_folder;
@@ -25,6 +26,7 @@ pub mod edge;
 mod host;
 pub mod http;
 mod observability;
+mod openapi;
 mod review;
 mod service;
 mod trust_in_use;

@@ -12,10 +12,9 @@ use bailiwick_types::{Digest, Jurisdiction, Name};
 use clap::{Args, Subcommand};
 use serde::Serialize;
 
-use super::GlobalOptions;
 use super::confirmation::{ConfirmOptions, confirm_or_fail};
+use super::options::{GlobalOptions, instant};
 use super::proposals::{confirm_change, propose};
-use super::request::instant;
 use crate::caller::Caller;
 use crate::failure::{Failure, OrFail};
 use crate::files;

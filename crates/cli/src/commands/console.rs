@@ -6,8 +6,9 @@ use bailiwick_console::ConsoleConfig;
 use bailiwick_types::Name;
 use clap::{Args, Subcommand};
 
-use super::GlobalOptions;
-use super::service::{self, ServiceOptions};
+use super::options::GlobalOptions;
+use super::serving;
+use super::serving::ServiceOptions;
 use crate::failure::{Failure, WithRemedy};
 use crate::output::Output;
 
@@ -56,12 +57,12 @@ pub(super) fn run(options: &ConsoleOptions, global: &GlobalOptions) -> Result<()
         config: file.clone(),
         exit_with_parent: options.exit_with_parent,
     };
-    let config = service::load(&service, ConsoleConfig::load)?;
+    let config = serving::load(&service, ConsoleConfig::load)?;
     match &options.verb {
         Some(ConsoleVerb::Invite { person, signs }) => {
             invite(&config, person, *signs, global.output())
         }
-        None => service::run("console", &service, |stop| {
+        None => serving::run("console", &service, |stop| {
             bailiwick_console::run(config, stop)
         }),
     }

@@ -8,46 +8,45 @@ pub mod answer;
 mod deliveries;
 pub mod encryption;
 mod kept_packages;
+mod lapse;
+mod opened;
 pub mod search;
 pub mod serve;
 
-use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use bailiwick_api::Refusal;
 use bailiwick_api::request::RequestView;
-use bailiwick_client::CallFailure;
 use bailiwick_client::named::RequestName;
-use bailiwick_client::recipient::{DiscloseError, log_answer};
-use bailiwick_envelope::record::{IpEvent, IpRecord, Plaintext, TransportProtocol};
+use bailiwick_envelope::record::Plaintext;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_node::config::LogSection;
-use bailiwick_node::files::read_secret;
 use bailiwick_node::telemetry;
-use bailiwick_threshold::{DecapsulationKey, OpenedRecord, Opening};
-use bailiwick_types::{Jurisdiction, Role, Slot};
+use bailiwick_threshold::Opening;
+use bailiwick_types::Jurisdiction;
 use clap::{Args, Subcommand};
-use serde::Serialize;
 
-use super::GlobalOptions;
-use super::correspondence::accounts::unnamed;
-use super::request::read_named;
+use super::lookup::read_named;
+use super::options::GlobalOptions;
 use crate::caller::Caller;
-use crate::connect::disclosure_failure;
+use crate::failed_calls::disclosure_failure;
 use crate::failure::{Failure, ForFile, OrFail};
 use crate::files::write_new;
 use crate::output::{self, Output};
-use crate::profile::{Profile, missing};
 use crate::runtime::shutdown_token;
 use answer::{Answer, AnswerOptions, Kept};
+use lapse::{patience, too_late};
+use opened::lines;
 use search::SearchOptions;
 use serve::ServeOptions;
 
+pub use crate::commands::disclose::opened::{
+    Circumstances, DisclosedRecord, contradicted, disclosed,
+};
+pub use crate::profile::recipient_key;
+
 /// How long somebody at a terminal can stop before records open that nothing keeps.
 const SECOND_THOUGHTS: Duration = Duration::from_secs(5);
-/// Longest wait after a request's end. Members take a few seconds to release again, if this machine's clock is ahead of theirs.
-const LATE_SECONDS: u64 = 15;
 
 /// `bailiwick disclose`.
 #[derive(Debug, Subcommand)]
@@ -107,44 +106,6 @@ pub struct PackageOptions {
     /// What the answer says beside its records.
     #[command(flatten)]
     pub answer: AnswerOptions,
-}
-
-/// An opened record in the output.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct DisclosedRecord {
-    /// Its place in the selection.
-    pub index: u32,
-    /// Its id.
-    pub record: String,
-    /// Its kind.
-    pub kind: &'static str,
-    /// The phone number with its plus, or the IP address.
-    pub value: String,
-    /// The source port, when it is known.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub port: Option<u16>,
-    /// The transport protocol and the event.
-    #[serde(flatten, skip_serializing_if = "Option::is_none")]
-    pub circumstances: Option<Circumstances>,
-    /// The exact instant.
-    pub at: String,
-    /// Whose it is: the account, or `subject` and the first digits of the pseudonym where nobody said
-    /// which account that is.
-    pub account: String,
-}
-
-/// What an IP observation says besides address and port.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Circumstances {
-    /// `tcp` or `udp`.
-    pub transport: TransportProtocol,
-    /// What happened.
-    pub event: IpEvent,
-    /// How far the clock may have been off.
-    pub accuracy_ms: u32,
-    /// Whether the service did not know the source port: several subscribers may share the address.
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
-    pub port_unknown: bool,
 }
 
 /// Runs the verb.
@@ -286,40 +247,6 @@ fn check_encryption(options: &OpenOptions) -> Result<(), Failure> {
     }
 }
 
-/// How long to wait for the members: a request that has ended releases nothing more.
-fn patience(view: &RequestView, seconds: u64) -> Duration {
-    Duration::from_secs(match view.state.is_end() {
-        true => 0,
-        false if has_lapsed(view) => seconds.min(LATE_SECONDS),
-        false => seconds,
-    })
-}
-
-/// Whether the request's time is over by this machine's clock. One that was disclosed stays in its state.
-fn has_lapsed(view: &RequestView) -> bool {
-    view.request.not_after <= bailiwick_client::now()
-}
-
-/// The failure of whoever comes after the request's end, with what was not done and what to do; `None` where it is another one.
-fn too_late(
-    view: &RequestView,
-    error: &DiscloseError,
-    [what, remedy]: [&str; 2],
-) -> Option<Failure> {
-    let was_disclosed = matches!(
-        error,
-        DiscloseError::NotReleased {
-            state: "disclosed",
-            ..
-        }
-    );
-    (was_disclosed && has_lapsed(view)).then(|| {
-        let end = view.request.not_after;
-        let why = format!("the request lapsed at {end}, and members release nothing after that");
-        Failure::refused(what, why, remedy)
-    })
-}
-
 /// Writes an answer of kept records into a folder. The log names it first.
 async fn write_package(
     caller: &Caller,
@@ -327,18 +254,17 @@ async fn write_package(
     answer: &Answer,
     (folder, kept): (&Path, &Kept<'_>),
 ) -> Result<(), Failure> {
-    let package = answer.make(kept)?;
-    let code = view.request.jurisdiction;
-    match log_answer(&caller.cluster, code, view.id, package.manifest()).await {
-        Err(CallFailure::Refused(Refusal::NotFound(_))) => output::note(
+    let written = answer
+        .write_logged(&caller.cluster, view, kept, folder)
+        .await?;
+    if !written.is_logged {
+        output::note(
             "the log will not name this answer: some vault nodes are of an earlier release",
-        ),
-        logged => logged.or_fail("could not log the answer")?,
+        );
     }
-    package.write(folder)?;
     let mut fields = vec![
         ("package", folder.display().to_string()),
-        ("records", package.records.to_string()),
+        ("records", written.records.to_string()),
     ];
     if let Some(certificate) = answer.only_for() {
         fields.push(("encrypted to", certificate.subject.clone()));
@@ -346,55 +272,6 @@ async fn write_package(
     }
     caller.output.fields(&fields);
     Ok(())
-}
-
-/// The recipient's private key of a profile.
-///
-/// # Errors
-/// [`Failure`] (usage) when the profile has none.
-pub fn recipient_key(profile: &Profile) -> Result<DecapsulationKey, Failure> {
-    let path = profile
-        .recipient_key
-        .as_ref()
-        .ok_or_else(|| missing("recipient_key", "a recipient's private key"))?;
-    let secret = read_secret(path).for_file(path)?;
-    Ok(DecapsulationKey::from_bytes(&secret))
-}
-
-/// The opened records in the form of the output. Nobody has said yet which account each subject is.
-pub fn disclosed(opening: &Opening) -> Vec<DisclosedRecord> {
-    let record = |opened: &OpenedRecord| {
-        let (value, port, circumstances, at) = match &opened.plaintext {
-            Plaintext::Phone(phone) => {
-                let number = format!("+{}", phone.digits);
-                (number, None, None, phone.confirmed_at)
-            }
-            Plaintext::Ip(ip) => {
-                let address = ip.address.to_string();
-                (address, ip.port, Some(circumstances(ip)), ip.seen_at)
-            }
-        };
-        DisclosedRecord {
-            index: opened.index,
-            record: opened.label.record.to_string(),
-            kind: opened.label.category.as_str(),
-            value,
-            port,
-            circumstances,
-            at: at.to_string(),
-            account: unnamed(&opened.label.subject),
-        }
-    };
-    opening.records.iter().map(record).collect()
-}
-
-fn circumstances(ip: &IpRecord) -> Circumstances {
-    Circumstances {
-        transport: ip.transport,
-        event: ip.event,
-        accuracy_ms: ip.accuracy_ms,
-        port_unknown: ip.port.is_none(),
-    }
 }
 
 fn print_records(records: &[DisclosedRecord], output: Output) {
@@ -422,14 +299,6 @@ fn print_records(records: &[DisclosedRecord], output: Output) {
             ("account", |record| record.account.clone()),
         ],
     );
-}
-
-/// Records as `--out` keeps them.
-fn lines(records: &[DisclosedRecord]) -> Result<String, serde_json::Error> {
-    records
-        .iter()
-        .map(|record| serde_json::to_string(record).map(|line| line + "\n"))
-        .collect()
 }
 
 /// Reports contradictions and ignored answers on standard error.
@@ -461,26 +330,11 @@ fn report(opening: &Opening) {
     }
 }
 
-/// Contradicted members with the number of records.
-pub fn contradicted(opening: &Opening) -> Vec<(Role, Slot, usize)> {
-    let mut counts: BTreeMap<(Role, Slot), usize> = BTreeMap::new();
-    for contradiction in &opening.contradicted {
-        *counts
-            .entry((contradiction.role, contradiction.slot))
-            .or_default() += 1;
-    }
-    counts
-        .into_iter()
-        .map(|((role, slot), count)| (role, slot, count))
-        .collect()
-}
-
 #[cfg(test)]
 mod tests {
     use clap::Parser;
 
     use super::*;
-    use crate::commands::correspondence::samples::view_about;
     use crate::output::OutputForm;
 
     #[derive(Parser)]
@@ -504,26 +358,5 @@ mod tests {
             let line = Line::try_parse_from(line.split_whitespace()).expect("a command");
             assert_eq!(is_only_printed(&line.open, output), is_warned, "{options}");
         }
-    }
-
-    /// They would wait for members that release nothing any more, and then read that nobody has released yet.
-    #[test]
-    fn whoever_comes_after_the_end_hears_of_it() {
-        let mut view = view_about(&[]);
-        let error = DiscloseError::NotReleased {
-            workflow: 0,
-            legal_review: 0,
-            state: "disclosed",
-        };
-        let late = |view: &RequestView| {
-            let failure = too_late(view, &error, ["nothing was opened", "order them again"]);
-            (patience(view, 60).as_secs(), failure.map(|said| said.why))
-        };
-        let (wait, why) = late(&view);
-        let end = view.request.not_after.to_string();
-        assert!(why.is_some_and(|why| why.contains(&end)), "{end}");
-        assert_eq!(wait, LATE_SECONDS);
-        view.request.not_after = bailiwick_client::now().plus(Duration::from_secs(3600));
-        assert_eq!(late(&view), (60, None));
     }
 }

@@ -15,11 +15,16 @@ pub mod disclose;
 mod documented_options_tests;
 pub mod erase;
 pub mod hold;
+pub(crate) mod holds;
 pub mod key;
+pub(crate) mod letter;
 pub mod log;
+pub(crate) mod lookup;
 pub mod openapi;
 pub mod operator;
+pub(crate) mod options;
 pub mod order;
+pub(crate) mod order_file;
 pub mod panel;
 pub mod policy;
 pub mod proposals;
@@ -30,22 +35,18 @@ pub mod request;
 pub mod review;
 pub mod roster;
 pub mod service;
+pub(crate) mod serving;
+pub(crate) mod setup;
 pub mod status;
 
-use std::path::{Path, PathBuf};
-
-use bailiwick_client::TrustFile;
 use bailiwick_types::{Jurisdiction, Role};
-use clap::{Args, Parser, Subcommand};
+use clap::{Parser, Subcommand};
 
-use crate::caller::Caller;
 use crate::demo::liar::LiarOptions;
 use crate::demo::{self, DemoOptions};
+use crate::dev;
 use crate::dev::run::DevOptions;
 use crate::failure::{EXIT_CODES, Failure};
-use crate::output::{Output, OutputForm};
-use crate::profile::{Profile, read_trust};
-use crate::{dev, runtime};
 use authority::AuthorityVerb;
 use config::ConfigVerb;
 use console::ConsoleOptions;
@@ -65,7 +66,9 @@ use report::ReportVerb;
 use request::RequestVerb;
 use review::ReviewVerb;
 use roster::RosterVerb;
-use service::ServiceOptions;
+use serving::ServiceOptions;
+
+pub use crate::commands::options::GlobalOptions;
 
 /// Keeps phone numbers and IP addresses encrypted, by jurisdiction, and discloses them only for a
 /// logged request that both committees have approved.
@@ -79,17 +82,6 @@ pub struct Arguments {
     /// The command.
     #[command(subcommand)]
     pub verb: Verb,
-}
-
-/// Options of all commands.
-#[derive(Clone, Debug, Args)]
-pub struct GlobalOptions {
-    /// The profile: who you are, and where the cluster is (TOML; see config/profile-*.toml).
-    #[arg(long, global = true, env = "BAILIWICK_PROFILE", value_name = "FILE")]
-    pub profile: Option<PathBuf>,
-    /// The output format.
-    #[arg(long, global = true, value_enum, default_value_t)]
-    pub output: OutputForm,
 }
 
 /// The commands.
@@ -191,51 +183,6 @@ pub enum Verb {
     DemoLiar(LiarOptions),
 }
 
-impl GlobalOptions {
-    /// Where results go, and in which form.
-    pub fn output(&self) -> Output {
-        Output::new(self.output)
-    }
-
-    /// The caller's profile.
-    ///
-    /// # Errors
-    /// [`Failure`] (usage) when no profile was given, or it is invalid.
-    pub fn profile(&self) -> Result<Profile, Failure> {
-        let path = self.profile.as_ref().ok_or_else(|| {
-            Failure::usage(
-                "no profile was given",
-                "the profile says who you are, and where the cluster is",
-                "give --profile FILE or set BAILIWICK_PROFILE; see config/profile-*.toml",
-            )
-        })?;
-        Profile::load(path)
-    }
-
-    /// The trust file that was given, or else the profile's.
-    ///
-    /// # Errors
-    /// [`Failure`] (usage) when there is none, or it is invalid.
-    pub fn trust_file(&self, named: Option<&Path>) -> Result<TrustFile, Failure> {
-        match named {
-            Some(path) => read_trust(path),
-            None => self.profile()?.trust_file(),
-        }
-    }
-
-    /// Runs a command that calls the profile's cluster.
-    ///
-    /// # Errors
-    /// The command's, or [`Failure`] (usage) when the profile cannot be used.
-    pub fn with_caller(
-        &self,
-        command: impl AsyncFnOnce(&Caller) -> Result<(), Failure>,
-    ) -> Result<(), Failure> {
-        let profile = self.profile()?;
-        runtime::block_on(async { command(&Caller::new(profile, self.output())?).await })
-    }
-}
-
 /// Runs a parsed command line: hands each noun to its module, which matches its own verbs. Both
 /// matches are exhaustive, so a new verb that is forgotten does not compile.
 ///
@@ -280,6 +227,7 @@ pub fn run(arguments: &Arguments) -> Result<(), Failure> {
 mod tests {
     use clap::CommandFactory;
 
+    use super::review::ReviewVerb;
     use super::*;
 
     #[test]
@@ -299,5 +247,15 @@ mod tests {
         ] {
             assert!(help.contains(code), "{code} is missing");
         }
+    }
+
+    /// Whoever double-clicks on it sees no message about a wrong option.
+    #[test]
+    fn the_desktop_entry_opens_the_page() {
+        let entry = include_str!("../../../../deploy/desktop/bailiwick.desktop");
+        let line = entry.lines().find_map(|line| line.strip_prefix("Exec="));
+        let words = line.expect("a command").split(' ');
+        let arguments = Arguments::try_parse_from(words).expect("a valid command");
+        assert!(matches!(arguments.verb, Verb::Review(ReviewVerb::Look(_))));
     }
 }

@@ -7,12 +7,13 @@ use bailiwick_client::case::PanelPerson;
 use bailiwick_envelope::approval::Decision;
 use clap::Subcommand;
 
-use super::GlobalOptions;
+use super::letter::refusal_code;
+use super::lookup::read_named;
+use super::options::GlobalOptions;
 use super::request::display::{details, show};
-use super::request::read_named;
 use super::review::checklist::{KeptAnswers, answers};
-use super::review::{ReviewOptions, ensure_signed, refusal_code};
-use crate::connect::review_failure;
+use super::review::{ReviewOptions, ensure_signed};
+use crate::failed_calls::review_failure;
 use crate::failure::Failure;
 use crate::output::note_fields;
 

@@ -13,10 +13,11 @@ use bailiwick_types::Jurisdiction;
 use clap::{Args, Subcommand, ValueEnum};
 use futures::future::LocalBoxFuture;
 
-use super::GlobalOptions;
-use super::request::locate;
+use super::lookup::locate;
+use super::options::GlobalOptions;
 use crate::caller::Caller;
-use crate::connect::{check_reads_log, verification_failure};
+use crate::connect::check_reads_log;
+use crate::failed_calls::verification_failure;
 use crate::failure::{Failure, ForFile, ToFailure};
 use crate::output::Output;
 

@@ -34,9 +34,9 @@ use bailiwick_types::{CertificateId, Jurisdiction, Quarter, RequestId, Role};
 use clap::{Args, Subcommand};
 use futures::future::LocalBoxFuture;
 
-use super::GlobalOptions;
+use super::options::GlobalOptions;
 use crate::caller::Caller;
-use crate::connect::verification_failure;
+use crate::failed_calls::verification_failure;
 use crate::failure::{Failure, ForFile, OrFail, WithRemedy};
 use crate::files;
 use crate::output::{Output, listed, note};

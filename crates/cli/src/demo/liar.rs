@@ -18,7 +18,8 @@ use bailiwick_threshold::hpke;
 use bailiwick_types::Threshold;
 use clap::Args;
 
-use crate::commands::service::{self, ServiceOptions};
+use crate::commands::serving;
+use crate::commands::serving::ServiceOptions;
 use crate::failure::{Failure, ForFile};
 use crate::keys::RecipientCard;
 
@@ -41,14 +42,14 @@ const INVENTED_RECORDS: u32 = 64;
 /// # Errors
 /// [`Failure`] when its configuration, its key, the recipient's card or the approver fails.
 pub fn run(options: &LiarOptions) -> Result<(), Failure> {
-    let config = service::load(&options.service, ApproverConfig::load)?;
+    let config = serving::load(&options.service, ApproverConfig::load)?;
     let key = read_signing_key(&config.identity_key).for_file(&config.identity_key)?;
     let recipient = RecipientCard::load(&options.recipient)?;
     let lie = move |outgoing: Outgoing| invent(&outgoing, &recipient, &key);
     let lies = ApproverOptions {
         tamper: Some(Arc::new(lie)),
     };
-    service::run("approver", &options.service, |stop| {
+    serving::run("approver", &options.service, |stop| {
         bailiwick_node::approver::run(config, lies, stop)
     })
 }

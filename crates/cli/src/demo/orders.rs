@@ -13,12 +13,12 @@ use serde_json::{Value, json};
 
 use super::people::{SPEAKER, speaker};
 use super::timeline::{Timeline, expect};
-use crate::commands::request::read;
-use crate::connect::review_failure;
+use crate::commands::lookup::read;
 use crate::dev::court::{self, FORUM};
 use crate::dev::layout::INTAKE;
 use crate::dev::people::{PANEL, officer};
 use crate::dev::stage::{Stage, Window};
+use crate::failed_calls::review_failure;
 use crate::failure::{Failure, ForFile};
 use crate::keys::draw;
 

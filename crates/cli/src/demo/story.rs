@@ -13,12 +13,12 @@ use bailiwick_types::{RequestId, Role};
 
 use super::people::{OTHER, SUBJECT, crowd, more, subject};
 use super::timeline::{Timeline, expect};
-use crate::commands::disclose::{contradicted, disclosed};
+use crate::commands::disclose::opened::{contradicted, disclosed};
+use crate::commands::lookup::read;
 use crate::commands::receipt::receipt_failure;
-use crate::commands::request::read;
-use crate::connect::disclosure_failure;
 use crate::dev::layout::{AUDITOR, INTAKE};
 use crate::dev::stage::{Stage, Window, home};
+use crate::failed_calls::disclosure_failure;
 use crate::failure::{Failure, OrFail};
 
 /// How long to wait for a release that must not happen.

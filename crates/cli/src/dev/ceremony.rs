@@ -20,10 +20,9 @@ use super::people::PANEL;
 use crate::caller::Caller;
 use crate::commands::key::DAY;
 use crate::commands::key::certify::{certify, plan_for};
-use crate::commands::operator::enrol::recipient;
-use crate::commands::operator::{NodesFile, read_new_policy};
-use crate::diagnosis::ports::get;
+use crate::commands::setup::{NodesFile, read_new_policy, recipient};
 use crate::failure::{Failure, ForFile, OrFail, ToFailure};
+use crate::probe::get;
 use crate::profile::Profile;
 
 /// Days that a certificate of a development cluster covers.

@@ -24,9 +24,10 @@ use super::renewal::renew_running;
 use super::run::{prepare, set_up, start};
 use super::supervise::Fleet;
 use crate::caller::Caller;
+use crate::commands::lookup::read;
 use crate::commands::request::new::{NewRequestOptions, PurposeWord, enter};
-use crate::commands::request::read;
-use crate::connect::{edge, edge_failure, review_failure};
+use crate::connect::edge;
+use crate::failed_calls::{edge_failure, review_failure};
 use crate::failure::{Failure, OrFail};
 use crate::profile::Profile;
 

@@ -11,12 +11,12 @@ use bailiwick_client::operator::Operator;
 use futures::future::LocalBoxFuture;
 use serde::Serialize;
 
-use super::ports::get;
 use super::scrub::Scrubber;
 use super::service::ServiceFile;
 use super::{Finding, of_service};
 use crate::failure::{Failure, ForFile};
 use crate::files::write_new;
+use crate::probe::get;
 
 /// How many bytes of the end of a log are included.
 const LOG_BYTES: u64 = 1 << 20;

@@ -6,13 +6,12 @@
 //! one permits more; therefore none at all must be said aloud, and every approver still refuses a log
 //! that does not go on from what it folded.
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
-use bailiwick_disclosure::LogFollower;
 use bailiwick_tlog::{Checkpoint, SignedCheckpoint};
 use bailiwick_types::{Digest, Jurisdiction};
 
-use crate::approver::{KeystoreError, read_followed};
+pub use crate::approver_checkpoint::of_approver;
 
 /// A checkpoint file that cannot be used.
 #[derive(Debug, thiserror::Error)]
@@ -149,27 +148,6 @@ impl KnownCheckpoints {
         }
         Ok(())
     }
-}
-
-/// The last checkpoint that an approver folded, persisted and cosigned, as a signed note; read from
-/// its data folder, whether it runs or not.
-///
-/// # Errors
-/// [`CheckpointsError`] names the file.
-pub fn of_approver(data: &Path, of: Jurisdiction) -> Result<String, CheckpointsError> {
-    let folder = data.join(of.as_str());
-    let follower = read_followed(&folder).map_err(|error| match error {
-        KeystoreError::Io { path, source } => CheckpointsError::Read { path, source },
-        damaged => CheckpointsError::Form {
-            path: folder.clone(),
-            reason: damaged.to_string(),
-        },
-    })?;
-    follower
-        .as_ref()
-        .and_then(LogFollower::last_checkpoint)
-        .map(SignedCheckpoint::to_text)
-        .ok_or(CheckpointsError::Blank(of))
 }
 
 #[cfg(test)]

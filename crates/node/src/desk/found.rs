@@ -18,6 +18,8 @@ use bailiwick_threshold::{Identifier, PseudonymKey};
 use bailiwick_types::{Category, Jurisdiction, Minute, RequestId, SubjectPseudonym, Timestamp};
 use serde::{Deserialize, Serialize};
 
+use crate::http::Problem;
+
 /// The form that this program writes and reads.
 const FORMAT: &str = "bailiwick-found-1";
 /// Fewest digits of a pseudonym by which somebody is chosen.
@@ -326,6 +328,23 @@ fn people<'a>(records: impl Iterator<Item = &'a FoundRecord>) -> Vec<FoundPerson
         .into_iter()
         .filter_map(|(subject, records)| FoundPerson::new(subject, records))
         .collect()
+}
+
+impl From<FoundError> for Problem {
+    fn from(error: FoundError) -> Self {
+        let (field, code) = match &error {
+            // What is wrong with it may name a value.
+            FoundError::Damaged(_) => {
+                let reason = "no file as `bailiwick disclose search` writes it";
+                return Self::input("found", "malformed", reason);
+            }
+            FoundError::Version => ("found", "version"),
+            FoundError::OtherOrder => ("found", "other_order"),
+            FoundError::Choice(_) => ("people", "choice"),
+            FoundError::TooMany(_) => ("enter.subjects", "length"),
+        };
+        Self::input(field, code, &error.to_string())
+    }
 }
 
 #[cfg(test)]

@@ -19,6 +19,7 @@ mod requests;
 mod routes;
 pub mod search;
 mod signers;
+mod summary;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::AtomicBool;
@@ -44,7 +45,7 @@ use tokio_util::sync::CancellationToken;
 use zeroize::Zeroizing;
 
 pub use config::DeskConfig;
-pub use orders::summary as order_summary;
+pub use summary::summary as order_summary;
 
 use crate::health::{self, Health, ServiceKind};
 use crate::http::local::{LocalCaller, serve_local};

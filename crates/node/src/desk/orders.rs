@@ -12,7 +12,7 @@ use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_client::holdings::{AskedAccounts, look_for_records};
 use bailiwick_client::intake::{Intake, find_requests, seal_files_and_proofs};
 use bailiwick_envelope::request::Purpose;
-use bailiwick_policy::{Order, OrderRefusal, Policy};
+use bailiwick_policy::{OrderRefusal, Policy};
 use bailiwick_threshold::pseudonym;
 use bailiwick_types::{Digest, Identity, Jurisdiction, Timestamp};
 use hmac::{Hmac, KeyInit, Mac};
@@ -23,6 +23,7 @@ use super::entered_before::{EnteredBefore, complete, withdraw_unsigned};
 use super::entry::{Entered, Entry, read_package};
 use super::found::{FoundError, FoundFile, FoundPerson, accounts_of};
 use super::search::{check_recipient, needs_search, search_places};
+use super::summary::summary;
 use super::{Custody, Desk};
 use crate::clock;
 use crate::http::{Call, Problem};
@@ -30,40 +31,6 @@ use crate::review::views;
 
 /// How long other jurisdictions are waited for: the request is entered already.
 const LOOK: Duration = Duration::from_secs(2);
-
-/// The refusal of an order, in the domain's own words: its code is answered to the authority.
-impl From<OrderRefusal> for Problem {
-    fn from(refusal: OrderRefusal) -> Self {
-        let field = match refusal.field {
-            "json" => "order".to_owned(),
-            field => format!("order.{field}"),
-        };
-        Self::input(&field, refusal.code.as_str(), &refusal.reason)
-    }
-}
-
-/// What an order says, and whether its officer signed it. It names nobody.
-pub fn summary(order: &Order, signed: bool) -> OrderSummary {
-    let scope = &order.scope;
-    OrderSummary {
-        forum: order.forum,
-        instrument: order.instrument.clone(),
-        authority: order.authority.clone(),
-        officer: order.officer.clone(),
-        reference: order.reference.clone(),
-        legal_basis: order.legal_basis.clone(),
-        priority: order.priority.as_str().to_owned(),
-        // At most 256: an order of more is refused.
-        subjects: scope.subjects.len() as u32,
-        kinds: scope.kinds.iter().copied().collect(),
-        purpose: scope.purpose,
-        from: scope.from.into(),
-        to: scope.to.into(),
-        valid_until: order.valid_until.into(),
-        signed,
-        search: Vec::new(),
-    }
-}
 
 pub(super) async fn check(
     desk: Call<Desk>,
@@ -215,23 +182,6 @@ fn person(found: &FoundPerson) -> Result<PersonFound, FoundError> {
         first: minute(&found.first)?.into(),
         last: minute(&found.last)?.into(),
     })
-}
-
-impl From<FoundError> for Problem {
-    fn from(error: FoundError) -> Self {
-        let (field, code) = match &error {
-            // What is wrong with it may name a value.
-            FoundError::Damaged(_) => {
-                let reason = "no file as `bailiwick disclose search` writes it";
-                return Self::input("found", "malformed", reason);
-            }
-            FoundError::Version => ("found", "version"),
-            FoundError::OtherOrder => ("found", "other_order"),
-            FoundError::Choice(_) => ("people", "choice"),
-            FoundError::TooMany(_) => ("enter.subjects", "length"),
-        };
-        Self::input(field, code, &error.to_string())
-    }
 }
 
 impl Desk {

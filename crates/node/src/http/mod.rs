@@ -13,10 +13,9 @@ mod route;
 mod server;
 mod signed_objects;
 
+pub use crate::openapi::{Documented, openapi};
 pub use loopback::serve_own_user;
 pub(crate) use problem::{Problem, refuse};
-pub use route::Documented;
-pub use route::openapi;
 pub(crate) use route::{Call, Route, Service, document, get, post, router};
 pub use server::{Listener, accept_connections, serve_router};
 pub(crate) use server::{serve, serve_plain};

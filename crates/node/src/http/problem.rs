@@ -7,6 +7,7 @@ use axum::response::{IntoResponse, Response};
 use bailiwick_api::Refusal;
 use bailiwick_api::edge::{ErrorBody, FieldError};
 use bailiwick_client::CallFailure;
+use bailiwick_policy::OrderRefusal;
 use bailiwick_types::RejectionCode;
 
 /// Seconds after which a cluster that could not do it just now is worth another call.
@@ -115,6 +116,17 @@ impl Problem {
             Refusal::Malformed(_) => of(StatusCode::BAD_GATEWAY, "service", "version"),
             Refusal::Store => of(StatusCode::BAD_GATEWAY, "service", "store"),
         }
+    }
+}
+
+/// The refusal of an order, in the domain's own words: its code is answered to the authority.
+impl From<OrderRefusal> for Problem {
+    fn from(refusal: OrderRefusal) -> Self {
+        let field = match refusal.field {
+            "json" => "order".to_owned(),
+            field => format!("order.{field}"),
+        };
+        Self::input(&field, refusal.code.as_str(), &refusal.reason)
     }
 }
 

@@ -340,23 +340,6 @@ fn operation<S>(route: &Route<S>, schemas: &mut Schemas) -> Value {
     operation
 }
 
-/// A service that has such a document.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Documented {
-    /// The edge, which takes records.
-    Edge,
-    /// The intake desk.
-    Desk,
-}
-
-/// The OpenAPI document of a service.
-pub fn openapi(service: Documented) -> Value {
-    match service {
-        Documented::Edge => crate::edge::document(),
-        Documented::Desk => crate::desk::document(),
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use axum::body::Body;

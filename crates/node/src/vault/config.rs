@@ -2,7 +2,6 @@
 
 use std::path::{Path, PathBuf};
 
-use bailiwick_shard::PADDING_STEP;
 use bailiwick_tlog::{KeyType, NoteVerifier};
 use bailiwick_transport::TlsFiles;
 use bailiwick_types::{Name, NodeId, Region, Timestamp};
@@ -12,6 +11,9 @@ use crate::config::{ConfigError, LogSection, parse, refuse};
 
 /// The most records a group may hold. At about 250 bytes each, its snapshot is half of the 1 TiB that a node accepts.
 const MAX_GROUP_RECORDS: u64 = 2_000_000_000;
+
+/// The largest `public.size_step`: one command appends at most this many leaves of padding.
+pub const MAX_SIZE_STEP: u16 = 1024;
 
 /// `bailiwick vault`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -94,8 +96,8 @@ impl VaultConfig {
             if public.period_seconds == 0 {
                 return Err(refuse(path, "public.period_seconds", "must be at least 1"));
             }
-            if public.size_step > PADDING_STEP {
-                let reason = format!("must be at most {PADDING_STEP} leaves");
+            if public.size_step > MAX_SIZE_STEP {
+                let reason = format!("must be at most {MAX_SIZE_STEP} leaves");
                 return Err(refuse(path, "public.size_step", &reason));
             }
             let addresses = [
@@ -242,6 +244,10 @@ pub struct WitnessSection {
 pub fn default_cache_mib() -> u16 {
     256
 }
+
+/// The file of a vault's note key in its data folder. Its public half stands in approvers' trust files
+/// before the vault comes to lead: it may be made beforehand, as any identity key.
+pub const NOTE_KEY: &str = "note.key";
 
 #[cfg(test)]
 mod tests {

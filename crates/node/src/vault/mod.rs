@@ -55,6 +55,7 @@ use tokio_util::sync::CancellationToken;
 use crate::config::VaultConfig;
 pub(crate) use cluster::joining::DISK_FILE;
 use cluster::versions::Versions;
+pub use config::NOTE_KEY;
 use cosigning::state::Cosigning;
 use cosigning::witnesses::OutsideWitness;
 use metrics::counters::VaultMetrics;
@@ -63,7 +64,7 @@ pub(crate) use publication::published::PUBLISHED;
 use publication::published::PublishedLogs;
 use requests::spool::Spool;
 use snapshots::Snapshots;
-pub use start::{NOTE_KEY, VaultOptions, run};
+pub use start::{VaultOptions, run};
 
 /// Which regions a jurisdiction allows, as this node's directory says.
 type AllowedRegions = Arc<ArcSwap<BTreeMap<Jurisdiction, Vec<Region>>>>;

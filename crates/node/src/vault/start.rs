@@ -18,6 +18,7 @@ use tokio_util::sync::CancellationToken;
 
 use super::cluster::joining::disk_id;
 use super::cluster::versions::Versions;
+use super::config::NOTE_KEY;
 use super::cosigning::witnesses::OutsideWitness;
 use super::metrics::Scrape;
 use super::metrics::counters::VaultMetrics;
@@ -190,10 +191,6 @@ fn host_options(
     });
     options
 }
-
-/// The file of a vault's note key in its data folder. Its public half stands in approvers' trust files
-/// before the vault comes to lead: it may be made beforehand, as any identity key.
-pub const NOTE_KEY: &str = "note.key";
 
 /// This node's note key: drawn once, listed with the log, signs only what is committed and applied.
 fn note_key(data: &Path) -> anyhow::Result<SigningKey> {

@@ -15,8 +15,9 @@ use bailiwick_node::witness::WitnessConfig;
 use bailiwick_policy::{Policy, Register};
 use clap::{Subcommand, ValueEnum};
 
-use super::GlobalOptions;
-use super::operator::{NodesFile, check_retention, diagnose};
+use super::operator::diagnose;
+use super::options::GlobalOptions;
+use super::setup::{NodesFile, check_retention};
 use crate::dev::layout::Layout;
 use crate::diagnosis::{self, Level};
 use crate::failure::{Failure, ForFile, WithRemedy, chain};

@@ -6,7 +6,7 @@
 //! ```
 //! A list is read once, line by line, until everybody is found. It goes nowhere.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use bailiwick_threshold::{PseudonymKey, pseudonym};
@@ -14,7 +14,6 @@ use bailiwick_types::SubjectPseudonym;
 use bailiwick_types::account::{plain, spellings};
 use csv::StringRecord;
 
-use super::accounts::Accounts;
 use crate::commands::record::import::cells::{
     CellForm, CellRows, SEPARATORS, first_row, line_ends,
 };
@@ -31,7 +30,7 @@ const NONE: u8 = 0xff;
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Looked {
     /// Who was found.
-    pub accounts: Accounts,
+    pub accounts: BTreeMap<SubjectPseudonym, String>,
     /// How many lines were read.
     pub lines: u64,
 }

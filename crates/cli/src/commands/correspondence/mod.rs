@@ -18,8 +18,7 @@ use bailiwick_types::account::named;
 use bailiwick_types::{Name, Timestamp};
 use serde_json::Value;
 
-use super::order::load;
-use super::order::received::not_read;
+use super::order_file::{load, not_read};
 use crate::failure::{Failure, ForFile};
 use crate::profile::Profile;
 

@@ -6,7 +6,10 @@ use std::path::{Path, PathBuf};
 
 use bailiwick_answer::package::{AnswerRecord, File, MANIFEST, NOT_KNOWN, package};
 use bailiwick_answer::{Heading, Language};
+use bailiwick_api::Refusal;
 use bailiwick_api::request::RequestView;
+use bailiwick_client::recipient::log_answer;
+use bailiwick_client::{CallFailure, Cluster};
 use bailiwick_envelope::{HashTag, hash, sha256};
 use bailiwick_node::files::create_private_folder;
 use bailiwick_types::{Digest, RequestId};
@@ -15,10 +18,10 @@ use clap::Args;
 use super::encryption::AuthorityCertificate;
 use crate::commands::correspondence::OrderSaid;
 use crate::commands::correspondence::accounts::{self, People, Person, subjects, unnamed};
-use crate::failure::{Failure, ForFile};
+use crate::failure::{Failure, ForFile, OrFail};
 use crate::files::write_new;
 use crate::keys::draw;
-use crate::profile::Profile;
+use crate::profile::{Profile, recipient_key};
 
 /// What an answer says beside its records.
 #[derive(Clone, Debug, Default, Args)]
@@ -79,7 +82,7 @@ impl Answer {
             .unwrap_or_default();
         order.check_is_of(view)?;
         let sealed = match &options.accounts {
-            Some(file) => accounts::open(file, view.id, &super::recipient_key(profile)?)?,
+            Some(file) => accounts::open(file, view.id, &recipient_key(profile)?)?,
             None => People::new(),
         };
         let subjects = subjects(view);
@@ -195,6 +198,39 @@ impl Answer {
             only_for: self.only_for(),
         })
     }
+
+    /// Makes the package, records its manifest in the log, and then writes it into a folder.
+    ///
+    /// # Errors
+    /// [`Failure`] when the package cannot be made, logged or written.
+    pub async fn write_logged(
+        &self,
+        cluster: &Cluster,
+        view: &RequestView,
+        kept: &Kept<'_>,
+        folder: &Path,
+    ) -> Result<Written, Failure> {
+        let package = self.make(kept)?;
+        let code = view.request.jurisdiction;
+        let is_logged = match log_answer(cluster, code, view.id, package.manifest()).await {
+            Err(CallFailure::Refused(Refusal::NotFound(_))) => false,
+            logged => logged.map(|()| true).or_fail("could not log the answer")?,
+        };
+        package.write(folder)?;
+        Ok(Written {
+            records: package.records,
+            is_logged,
+        })
+    }
+}
+
+/// The result of writing a package.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Written {
+    /// How many records the package contains.
+    pub records: usize,
+    /// Whether the log names the package. Vault nodes of an earlier release cannot log it.
+    pub is_logged: bool,
 }
 
 /// The salt of a request's answers: the same when one is made again. It follows from the recipient's key.
@@ -202,7 +238,7 @@ fn salt(profile: &Profile, request: RequestId) -> Result<Digest, Failure> {
     if profile.recipient_key.is_none() {
         return Ok(Digest(draw()?));
     }
-    let key = super::recipient_key(profile)?.to_bytes();
+    let key = recipient_key(profile)?.to_bytes();
     Ok(hash(HashTag::Salt, |e| {
         e.bytes(key.as_slice()).text("answer").bytes(&request.0);
     }))

@@ -8,11 +8,11 @@ use bailiwick_envelope::request::Purpose;
 use bailiwick_types::Jurisdiction;
 use clap::Args;
 
-use super::{patience, too_late};
+use super::lapse::{patience, too_late};
 use crate::caller::Caller;
 use crate::commands::correspondence::found::{FoundFile, in_words};
-use crate::commands::request::read_named;
-use crate::connect::search_failure;
+use crate::commands::lookup::read_named;
+use crate::failed_calls::search_failure;
 use crate::failure::{Failure, ForFile, OrFail};
 use crate::files::write_new;
 use crate::output;

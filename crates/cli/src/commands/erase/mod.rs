@@ -13,13 +13,13 @@ use bailiwick_types::{Category, Jurisdiction, SubjectPseudonym, Timestamp};
 use clap::{Args, Subcommand};
 use serde::Serialize;
 
-use super::GlobalOptions;
 use super::confirmation::{ConfirmOptions, confirm_or_fail};
+use super::options::GlobalOptions;
 use super::request::custody::{self, custodies};
-use super::request::pseudonym_key;
 use crate::caller::Caller;
 use crate::failure::{Failure, OrFail};
 use crate::output::{Output, note};
+use crate::profile::pseudonym_key;
 
 /// `bailiwick erase`.
 #[derive(Debug, Subcommand)]
@@ -94,7 +94,7 @@ async fn request(caller: &Caller, options: &RequestOptions) -> Result<(), Failur
         case: CASE,
     };
     let named = &options.jurisdictions;
-    let custodies = custodies(caller, named, asked, true).await?;
+    let custodies = custodies(&caller.profile, &caller.cluster, named, asked, true).await?;
     for (name, value) in custodies.holdings.iter().flat_map(custody::fields) {
         note(&format!("{name} {value}"));
     }

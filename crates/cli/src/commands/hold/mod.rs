@@ -4,32 +4,31 @@
 pub mod named;
 
 use std::path::PathBuf;
-use std::time::Duration;
 
 use bailiwick_api::hold::{HoldStep, HoldView};
 use bailiwick_client::holdings::AskedAccounts;
-use bailiwick_client::intake::scope_line;
 use bailiwick_client::named::RequestName;
-use bailiwick_client::{holds, now};
-use bailiwick_envelope::hold::{HoldAction, HoldDecision, HoldOrder, HoldStatement};
+use bailiwick_client::now;
+use bailiwick_envelope::hold::{HoldAction, HoldDecision, HoldOrder};
 use bailiwick_envelope::preservation::HoldOrigin;
 use bailiwick_envelope::ticket::OrderTicket;
-use bailiwick_threshold::pseudonym;
 use bailiwick_types::account::spellings;
-use bailiwick_types::{Category, Digest, HoldId, Jurisdiction, Timestamp};
+use bailiwick_types::{Category, HoldId, Jurisdiction, Timestamp};
 use clap::{Args, Subcommand};
 use serde::Serialize;
 
-use super::GlobalOptions;
 use super::confirmation::{ConfirmOptions, confirm_or_fail};
-use super::order::signed_part;
+use super::holds::{self, NewHold};
+use super::lookup::locate;
+use super::options::{GlobalOptions, instant};
+use super::order_file::signed_part;
 use super::request::custody::{self, custodies};
-use super::request::{instant, locate, pseudonym_key};
 use crate::caller::Caller;
-use crate::failure::{Failure, OrFail};
+use crate::failure::Failure;
 use crate::keys::draw;
 use crate::output::{Output, counted};
-use named::{HoldName, meant};
+use crate::profile::pseudonym_key;
+use named::HoldName;
 
 /// `bailiwick hold`.
 #[derive(Debug, Subcommand)]
@@ -123,8 +122,6 @@ pub struct PlaceHold {
     pub confirm: ConfirmOptions,
 }
 
-const DAY: Duration = Duration::from_secs(24 * 3600);
-
 /// Runs the verb.
 ///
 /// # Errors
@@ -155,7 +152,7 @@ pub(super) fn run(verb: &HoldVerb, global: &GlobalOptions) -> Result<(), Failure
         }
         HoldVerb::List { jurisdiction } => {
             let code = caller.profile.jurisdiction_or(*jurisdiction)?;
-            list(&holds(caller, code).await?, caller.output);
+            list(&holds::list(&caller.cluster, code).await?, caller.output);
             Ok(())
         }
         HoldVerb::Show(hold) => {
@@ -168,47 +165,29 @@ pub(super) fn run(verb: &HoldVerb, global: &GlobalOptions) -> Result<(), Failure
 /// Finds the hold that a person has named, and its custody jurisdiction.
 async fn find(caller: &Caller, options: &HoldOptions) -> Result<(Jurisdiction, HoldId), Failure> {
     let code = caller.profile.jurisdiction_or(options.jurisdiction)?;
-    let name = match &options.hold {
-        HoldName::Id(id) => return Ok((code, *id)),
-        HoldName::Short(name) => name,
-    };
-    Ok((code, meant(name, code, &holds(caller, code).await?)?))
-}
-
-async fn holds(caller: &Caller, code: Jurisdiction) -> Result<Vec<HoldView>, Failure> {
-    holds::read_holds(&caller.cluster, code)
-        .await
-        .or_fail(format!("could not read the holds of {code}"))
+    Ok((
+        code,
+        holds::find(&caller.cluster, code, &options.hold).await?,
+    ))
 }
 
 async fn read(caller: &Caller, options: &HoldOptions) -> Result<HoldView, Failure> {
     let (code, hold) = find(caller, options).await?;
-    let read = holds::read_hold(&caller.cluster, code, hold)
-        .await
-        .or_fail(format!("could not read hold {hold}"))?;
-    // People sign exactly what they were shown.
-    read.filter(|view| (view.id, view.order.id()) == (hold, hold))
-        .ok_or_else(|| {
-            Failure::refused(
-                format!("cannot show hold {hold}"),
-                "the cluster answered with another hold",
-                "run it again; if the same happens, tell the operators of the vaults",
-            )
-        })
+    holds::read(&caller.cluster, code, hold).await
 }
 
 /// Places the hold wherever there may be records: what it leaves out is deleted.
 async fn place(caller: &Caller, options: &PlaceHold) -> Result<(), Failure> {
     let origin = origin(options)?;
     let home = caller.profile.jurisdiction_or(options.jurisdiction)?;
-    let first = order(caller, options, home)?;
+    let first = order(caller, options, home, &origin)?;
     let (named, line) = (Vec::from_iter(options.jurisdiction), first.scope.first());
     let asked = AskedAccounts {
         accounts: &spellings(&options.subject),
         line: line.expect("a subject has at least one spelling"),
         case: options.case.as_deref().unwrap_or(&options.basis),
     };
-    let custodies = custodies(caller, &named, asked, true).await?;
+    let custodies = custodies(&caller.profile, &caller.cluster, &named, asked, true).await?;
     let looked = custodies
         .holdings
         .as_ref()
@@ -221,7 +200,7 @@ async fn place(caller: &Caller, options: &PlaceHold) -> Result<(), Failure> {
     let (wanted, mut missed) = (orders.len(), Vec::new());
     for order in orders {
         let (code, order, origin) = (order.jurisdiction, Box::new(order), origin.clone());
-        match change(caller, code, HoldStep::Place { order, origin }).await {
+        match holds::change(&caller.cluster, code, HoldStep::Place { order, origin }).await {
             Ok(view) => caller
                 .output
                 .fields(&[&fields(&view)[..], &looked].concat()),
@@ -229,7 +208,7 @@ async fn place(caller: &Caller, options: &PlaceHold) -> Result<(), Failure> {
             Err(failure) => missed.push((code, failure)),
         }
     }
-    placed(wanted, missed)
+    holds::placed(wanted, missed)
 }
 
 /// The order for a jurisdiction, if it is to be placed.
@@ -239,14 +218,7 @@ fn agreed(
     code: Jurisdiction,
     origin: &HoldOrigin,
 ) -> Result<Option<HoldOrder>, Failure> {
-    let order = order(caller, options, code)?;
-    let order = HoldOrder {
-        authority: match origin {
-            HoldOrigin::Authority(ticket) => ticket.authority.clone(),
-            HoldOrigin::Moderation(_) => caller.profile.name.clone(),
-        },
-        ..order
-    };
+    let order = order(caller, options, code, origin)?;
     let consequences = format!(
         "once enough people agree, the subject's records in {code} are kept until {}; the \
          hold discloses nothing",
@@ -256,45 +228,33 @@ fn agreed(
     Ok(is_agreed.then_some(order))
 }
 
-fn order(caller: &Caller, options: &PlaceHold, code: Jurisdiction) -> Result<HoldOrder, Failure> {
+fn order(
+    caller: &Caller,
+    options: &PlaceHold,
+    code: Jurisdiction,
+    origin: &HoldOrigin,
+) -> Result<HoldOrder, Failure> {
     let key = pseudonym_key(&caller.profile, code)?;
     let placed_at = now();
-    let from = match &options.from {
-        Some(text) => instant("from", text)?,
-        None => Timestamp(0),
-    };
-    let to = match &options.to {
-        Some(text) => instant("to", text)?,
-        None => placed_at,
-    };
-    let kinds = match options.kinds.is_empty() {
-        true => Category::ALL.to_vec(),
-        false => options.kinds.clone(),
-    };
-    let mut scope: Vec<_> = spellings(&options.subject)
-        .into_iter()
-        .map(|account| scope_line(pseudonym(&key, &account), kinds.clone(), from, to))
-        .collect();
-    scope.sort();
-    Ok(HoldOrder {
-        jurisdiction: code,
-        scope,
-        authority: caller.profile.name.clone(),
-        basis: options.basis.clone(),
-        entered_by: caller.profile.name.clone(),
+    let hold = NewHold {
+        accounts: std::slice::from_ref(&options.subject),
+        kinds: &options.kinds,
+        from: match &options.from {
+            Some(text) => instant("from", text)?,
+            None => Timestamp(0),
+        },
+        to: match &options.to {
+            Some(text) => instant("to", text)?,
+            None => placed_at,
+        },
+        origin,
+        service: &caller.profile.name,
+        basis: &options.basis,
+        entered_by: &caller.profile.name,
         placed_at,
-        expires_at: placed_at.plus(DAY.saturating_mul(options.days)),
-        salt: draw()?,
-    })
-}
-
-async fn change(caller: &Caller, code: Jurisdiction, step: HoldStep) -> Result<HoldView, Failure> {
-    let what = match &step {
-        HoldStep::Place { .. } => format!("could not place the hold in {code}"),
-        HoldStep::Link { hold, .. } => format!("could not link hold {hold}"),
-        HoldStep::Cancel { hold } => format!("could not cancel hold {hold}"),
+        days: options.days,
     };
-    holds::hold(&caller.cluster, code, step).await.or_fail(what)
+    Ok(hold.order(code, &key, draw()?))
 }
 
 async fn confirm_step(
@@ -305,14 +265,13 @@ async fn confirm_step(
     consequences: &str,
 ) -> Result<(), Failure> {
     if confirm_or_fail(confirm, consequences, caller.output)? {
-        let view = change(caller, code, step).await?;
+        let view = holds::change(&caller.cluster, code, step).await?;
         caller.output.fields(&fields(&view));
     }
     Ok(())
 }
 
-/// Signs a step with the person's own key. The statement is the same as in earlier signatures,
-/// because only equal statements count together.
+/// Signs a step with the person's own key.
 async fn sign(
     caller: &Caller,
     options: &HoldOptions,
@@ -321,7 +280,7 @@ async fn sign(
 ) -> Result<(), Failure> {
     let (section, key) = caller.profile.reviewer()?;
     let view = read(caller, options).await?;
-    let statement = statement(&view, action, days);
+    let statement = holds::statement(&view, action, days);
     let consequences = match action {
         HoldAction::Place => format!("its records are kept until {}", statement.until),
         HoldAction::Extend => format!("it lasts until {}", statement.until),
@@ -342,61 +301,9 @@ async fn sign(
     }
     let decision = HoldDecision::sign(statement, section.role, section.slot, &key);
     let code = view.order.jurisdiction;
-    let what = format!("could not submit the decision on hold {}", view.id);
-    let view = holds::decide_hold(&caller.cluster, code, decision)
-        .await
-        .or_fail(what)?;
+    let view = holds::decide(&caller.cluster, code, decision).await?;
     caller.output.fields(&fields(&view));
     Ok(())
-}
-
-/// Fails if no hold was placed in some of the `wanted` jurisdictions: whoever believes that records are kept there finds them
-/// deleted.
-fn placed(wanted: usize, missed: Vec<(Jurisdiction, Failure)>) -> Result<(), Failure> {
-    let codes: Vec<Jurisdiction> = missed.iter().map(|(code, _)| *code).collect();
-    let why: Vec<String> = missed
-        .iter()
-        .map(|(code, failure)| format!("{code}: {}", failure.why))
-        .collect();
-    match missed.into_iter().next() {
-        None => Ok(()),
-        Some((_, failure)) if wanted == 1 => Err(failure),
-        Some(_) => Err(Failure::refused(
-            format!(
-                "no hold was placed in {}: the subject's records there can be deleted",
-                custody::list(&codes)
-            ),
-            why.join("; "),
-            "run it again with --jurisdiction for each of them",
-        )),
-    }
-}
-
-fn statement(view: &HoldView, action: HoldAction, days: Option<u32>) -> HoldStatement {
-    let open = |known: &&HoldStatement| match action {
-        HoldAction::Place | HoldAction::Refuse => known.until == view.until,
-        HoldAction::Extend => days.is_none() && known.until > view.until,
-        // A time in the future would extend the hold.
-        HoldAction::Release => known.until <= now(),
-    };
-    let mut same = view
-        .decisions
-        .iter()
-        .map(|(decision, _)| &decision.statement)
-        .filter(|known| known.action == action);
-    let further = DAY.saturating_mul(days.unwrap_or(view.terms.extension_days));
-    HoldStatement {
-        hold: view.id,
-        action,
-        // Only the time is taken from what others have allegedly signed.
-        until: match (same.rfind(open), action) {
-            (Some(known), _) => known.until,
-            (None, HoldAction::Place | HoldAction::Refuse) => view.until,
-            (None, HoldAction::Extend) => view.until.plus(further),
-            (None, HoldAction::Release) => now(),
-        },
-        root: Digest::default(),
-    }
 }
 
 fn origin(options: &PlaceHold) -> Result<HoldOrigin, Failure> {
@@ -477,17 +384,6 @@ fn list(holds: &[HoldView], output: Output) {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn whoever_believes_that_records_are_kept_is_told_where_they_are_not() {
-        let [de, us]: [Jurisdiction; 2] = ["DE", "US"].map(|code| code.parse().expect("a state"));
-        let silent = |code| (code, Failure::refused("nothing", "no answer", "wait"));
-        assert_eq!(placed(3, Vec::new()), Ok(()));
-        let failure = placed(3, vec![silent(de), silent(us)]).expect_err("two are missing");
-        assert!(failure.what.contains("in DE, US"), "{failure}");
-        assert_eq!(failure.why, "DE: no answer; US: no answer");
-        assert_eq!(placed(1, vec![silent(de)]), Err(silent(de).1));
-    }
 
     #[test]
     fn one_person_alone_releases_nothing() {

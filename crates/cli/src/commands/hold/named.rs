@@ -40,7 +40,7 @@ impl FromStr for HoldName {
 ///
 /// # Errors
 /// [`Failure`] (refused) when there is none, or several.
-pub(super) fn meant(name: &str, code: Jurisdiction, holds: &[HoldView]) -> Result<HoldId, Failure> {
+pub(crate) fn meant(name: &str, code: Jurisdiction, holds: &[HoldView]) -> Result<HoldId, Failure> {
     let found = found(name, holds);
     let why = match found.as_slice() {
         [one] => return Ok(one.id),

@@ -20,7 +20,7 @@ use tokio::time::Instant;
 use super::DAY;
 use super::policy_terms::ensure_terms_stated;
 use crate::caller::Caller;
-use crate::commands::operator::command_key;
+use crate::commands::setup::command_key;
 use crate::failure::{Failure, FailureKind, OrFail, WithRemedy};
 use crate::output;
 use crate::profile::Profile;

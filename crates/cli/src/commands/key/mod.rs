@@ -18,7 +18,7 @@ use bailiwick_types::{Digest, Jurisdiction};
 use clap::Subcommand;
 use serde::Serialize;
 
-use super::GlobalOptions;
+use super::options::GlobalOptions;
 use crate::caller::Caller;
 use crate::failure::{Failure, OrFail};
 use crate::output::Output;

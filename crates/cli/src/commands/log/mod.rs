@@ -22,10 +22,11 @@ use bailiwick_types::{Digest, Jurisdiction};
 use clap::Subcommand;
 use serde::Serialize;
 
-use super::GlobalOptions;
-use super::request::locate;
+use super::lookup::locate;
+use super::options::GlobalOptions;
 use crate::caller::Caller;
-use crate::connect::{check_reads_log, verification_failure};
+use crate::connect::check_reads_log;
+use crate::failed_calls::verification_failure;
 use crate::failure::{Failure, OrFail};
 use crate::output::{Output, counted};
 use crate::runtime;

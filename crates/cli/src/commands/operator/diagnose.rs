@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 
-use crate::commands::GlobalOptions;
+use crate::commands::options::GlobalOptions;
 use crate::diagnosis::bundle::Bundle;
 use crate::diagnosis::service::ServiceFile;
 use crate::diagnosis::{Finding, Level, of_service, print, worst};

@@ -32,12 +32,14 @@ use serde_json::json;
 use tokio::time::Instant;
 
 use crate::caller::Caller;
-use crate::commands::disclose::{self, disclosed};
+use crate::commands::disclose;
+use crate::commands::disclose::opened::disclosed;
 use crate::commands::log::monitor;
+use crate::commands::lookup::read;
 use crate::commands::order::submit_synthetic;
 use crate::commands::receipt::{invalid_receipt, receipt_failure};
-use crate::commands::request::read;
-use crate::connect::{disclosure_failure, edge, edge_failure, review_failure};
+use crate::connect::edge;
+use crate::failed_calls::{disclosure_failure, edge_failure, review_failure};
 use crate::failure::{Failure, FailureKind, ForFile, OrFail, WithRemedy, chain};
 use crate::keys::{RecipientCard, draw};
 use crate::output::{self, Output};

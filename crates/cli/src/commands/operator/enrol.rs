@@ -1,6 +1,6 @@
 //! `bailiwick operator enrol`: says who may act in a jurisdiction.
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use bailiwick_api::cluster::Enrolment;
 use bailiwick_envelope::IdentityKey;
@@ -8,9 +8,11 @@ use bailiwick_types::{Jurisdiction, Name, Slot};
 use clap::Subcommand;
 
 use crate::caller::Caller;
-use crate::commands::GlobalOptions;
+use crate::commands::options::GlobalOptions;
+use crate::commands::setup::seat;
 use crate::failure::{Failure, OrFail};
-use crate::keys::RecipientCard;
+
+pub use crate::commands::setup::recipient;
 
 /// `bailiwick operator enrol`.
 #[derive(Debug, Subcommand)]
@@ -56,12 +58,6 @@ pub enum EnrolVerb {
         #[arg(long, value_name = "IDENTITY")]
         passkey: Option<IdentityKey>,
     },
-}
-
-/// A seat of the rights panel, from 1.
-pub(crate) fn seat(text: &str) -> Result<Slot, String> {
-    let number: u8 = text.parse().map_err(|_| "not a number".to_owned())?;
-    Slot::new(number).map_err(|error| error.to_string())
 }
 
 /// Runs the verb.
@@ -127,18 +123,4 @@ fn panel(
             "give --key or --passkey",
         )),
     }
-}
-
-/// The enrolment of a recipient by its card.
-///
-/// # Errors
-/// [`Failure`] (usage) names the file and what is wrong with it.
-pub fn recipient(card: &Path) -> Result<Enrolment, Failure> {
-    let recipient = RecipientCard::load(card)?;
-    let (name, key, certificate) = (recipient.name, recipient.key, recipient.certificate);
-    Ok(Enrolment::Recipient {
-        name,
-        key,
-        certificate,
-    })
 }

@@ -4,8 +4,8 @@
 use bailiwick_types::Jurisdiction;
 use clap::Args;
 
-use crate::commands::GlobalOptions;
 use crate::commands::confirmation::ensure_yes;
+use crate::commands::options::GlobalOptions;
 use crate::failure::{Failure, OrFail};
 
 /// Which jurisdiction, and why.

@@ -1,5 +1,6 @@
 //! `bailiwick operator`: sets up, changes and repairs a cluster and its jurisdictions.
 
+mod admin;
 pub mod cluster;
 pub mod diagnose;
 pub mod drill;
@@ -13,16 +14,10 @@ pub mod snapshot;
 
 use std::path::{Path, PathBuf};
 
-use bailiwick_envelope::schedule::Retention;
-use bailiwick_policy::Policy;
-use bailiwick_types::{CommandKey, Jurisdiction, VaultNode};
 use clap::Subcommand;
-use serde::Deserialize;
 
-use super::GlobalOptions;
-use crate::failure::{Failure, ForFile, OrFail, WithRemedy, chain};
-use crate::keys::draw;
-use crate::profile::read_policy;
+use super::options::GlobalOptions;
+use crate::failure::{Failure, OrFail};
 use diagnose::{DebugOptions, DiagnoseOptions};
 use drill::DrillOptions;
 use enrol::EnrolVerb;
@@ -32,6 +27,8 @@ use policy::PolicyVerb;
 use recover::RecoverArguments;
 use revoke::RevokeVerb;
 use snapshot::SnapshotVerb;
+
+pub use crate::commands::setup::{NodesFile, command_key, read_new_policy};
 
 /// `bailiwick operator`.
 #[derive(Debug, Subcommand)]
@@ -75,46 +72,6 @@ pub enum OperatorVerb {
     Debug(DebugOptions),
 }
 
-/// The file of `operator init`.
-#[derive(Clone, Debug, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct NodesFile {
-    /// The vault nodes of the new cluster.
-    pub nodes: Vec<VaultNode>,
-}
-
-impl NodesFile {
-    /// Parses the file.
-    ///
-    /// # Errors
-    /// What is wrong with it, on one line.
-    pub fn parse(text: &str) -> Result<Self, String> {
-        toml::from_str(text).map_err(|error| chain(&error))
-    }
-
-    /// Reads the file.
-    ///
-    /// # Errors
-    /// [`Failure`] (usage) names the file and what is wrong with it.
-    pub fn load(path: &Path) -> Result<Self, Failure> {
-        let text = std::fs::read_to_string(path).for_file(path)?;
-        Self::parse(&text).or_usage(
-            format!("{} is not a list of nodes", path.display()),
-            "compare it with config/nodes.toml",
-        )
-    }
-}
-
-/// A random key that makes a command take effect only once.
-///
-/// # Errors
-/// When the operating system has no randomness.
-pub fn command_key() -> Result<CommandKey, Failure> {
-    let mut key = [0; 16];
-    key.copy_from_slice(&draw()?[..16]);
-    Ok(CommandKey(key))
-}
-
 /// Runs the verb.
 ///
 /// # Errors
@@ -150,33 +107,4 @@ fn init(nodes: &Path, global: &GlobalOptions) -> Result<(), Failure> {
         ]);
         Ok(())
     })
-}
-
-/// Checks that keys can be made for the policy's retention. Otherwise records would be refused
-/// sooner or later.
-///
-/// # Errors
-/// Why not.
-pub(crate) fn check_retention(policy: &Policy) -> Result<(), String> {
-    let retention = policy
-        .statement()
-        .terms
-        .retention
-        .map(|terms| Retention::of_terms(&terms))
-        .transpose();
-    let why = |error| format!("retention: {error}, so no keys can be made for its records");
-    retention.map(drop).map_err(why)
-}
-
-/// Reads a policy that is to be put into force.
-///
-/// # Errors
-/// [`Failure`] (usage) names the file and what is wrong with it.
-pub fn read_new_policy(path: &Path, code: Jurisdiction) -> Result<Policy, Failure> {
-    let policy = read_policy(path, code)?;
-    check_retention(&policy).or_usage(
-        format!("{} cannot be put into force", path.display()),
-        "correct `retention`",
-    )?;
-    Ok(policy)
 }

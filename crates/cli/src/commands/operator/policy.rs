@@ -5,8 +5,8 @@ use std::path::PathBuf;
 use bailiwick_types::Jurisdiction;
 use clap::Subcommand;
 
-use super::read_new_policy;
-use crate::commands::GlobalOptions;
+use crate::commands::options::GlobalOptions;
+use crate::commands::setup::read_new_policy;
 use crate::failure::{Failure, OrFail};
 
 /// `bailiwick operator policy`.

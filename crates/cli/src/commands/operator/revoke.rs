@@ -4,8 +4,8 @@ use bailiwick_api::cluster::EnrolmentKind;
 use bailiwick_types::{Jurisdiction, Name};
 use clap::{Args, Subcommand};
 
-use crate::commands::GlobalOptions;
 use crate::commands::confirmation::{ConfirmOptions, confirm_or_stop};
+use crate::commands::options::GlobalOptions;
 use crate::failure::{Failure, OrFail};
 
 /// `bailiwick operator revoke`: whose enrolment ends.

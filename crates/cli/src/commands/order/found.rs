@@ -7,30 +7,21 @@ use std::path::Path;
 
 use bailiwick_client::JurisdictionTrust;
 use bailiwick_envelope::found::FoundAccounts;
-use bailiwick_node::desk::entry::read_package;
 use bailiwick_node::desk::found::accounts_of;
 use bailiwick_node::desk::search::needs_search;
-use bailiwick_policy::{Order, Policy};
+use bailiwick_policy::Policy;
 use bailiwick_threshold::Identifier;
 use bailiwick_types::{Jurisdiction, Name};
 
-use super::{EnterOptions, enter_once, load, order_failure, prepare};
+use super::{EnterOptions, enter_once, prepare};
 use crate::caller::Caller;
 use crate::commands::correspondence::found::{load as load_found, not_entered};
+use crate::commands::order_file::{order_failure, read_order};
 use crate::commands::request::display::show;
-use crate::commands::request::pseudonym_key;
 use crate::failure::Failure;
 use crate::files;
 use crate::output::note;
-use crate::profile::Profile;
-
-/// The policies of all jurisdictions in which a profile enters requests.
-pub(crate) fn policies(profile: &Profile) -> Vec<Policy> {
-    profile
-        .keyed_jurisdictions()
-        .filter_map(|code| profile.policy(code, None).ok())
-        .collect()
-}
+use crate::profile::{Profile, policies, pseudonym_key};
 
 /// The same of the profile in this file, if there is one.
 pub(super) fn policies_of(profile: Option<&Path>) -> Vec<Policy> {
@@ -68,14 +59,6 @@ pub(super) fn may_be_searched(refused: Failure) -> Failure {
         refused.remedy
     );
     Failure { remedy, ..refused }
-}
-
-/// Reads an order in our own form.
-pub(crate) fn read_order(file: &Path) -> Result<Order, Failure> {
-    match read_package(&load(file)?) {
-        Ok((order, _)) => Ok(order),
-        Err(refusal) => Err(order_failure(file, &refusal)),
-    }
 }
 
 /// Refuses to sign an order that names somebody by a number or an address, if no policy at hand lets anybody be looked for by it.

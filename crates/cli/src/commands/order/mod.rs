@@ -17,9 +17,9 @@ use bailiwick_api::request::RequestView;
 use bailiwick_client::holdings::AskedAccounts;
 use bailiwick_client::intake::{Intake, seal_files, seal_files_and_proofs};
 use bailiwick_client::named::RequestName;
+use bailiwick_envelope::SigningKey;
 use bailiwick_envelope::request::Recipient;
 use bailiwick_envelope::ticket::OrderTicket;
-use bailiwick_envelope::{Canonical, SigningKey};
 use bailiwick_node::desk::entered_before::{complete, withdraw_unsigned};
 use bailiwick_node::desk::entry::{Entered, Entry, read_package, sign_order, validate_order};
 use bailiwick_node::desk::order_summary;
@@ -31,21 +31,23 @@ use clap::{Args, Subcommand};
 use futures::future::LocalBoxFuture;
 use serde_json::Value;
 
-use super::GlobalOptions;
+use super::options::{GlobalOptions, instant};
+use super::order_file::{attachment, read_text};
 use super::request::custody::custodies;
-use super::request::new::attachment;
+use super::request::display::show_entered;
 use super::request::repeated::{look_before, note_same};
-use super::request::{instant, pseudonym_key};
 use crate::caller::Caller;
-use crate::connect::verification_failure;
+use crate::failed_calls::verification_failure;
 use crate::failure::{Failure, ForFile, OrFail};
 use crate::keys::{RecipientCard, draw};
 use crate::output::{self, Output, counted};
-use crate::profile::Profile;
+use crate::profile::{Profile, pseudonym_key};
 use crate::runtime;
 use read::ReadOptions;
 use received::{ConvertOptions, Readable, TemplateOptions};
 use verify::VerifyOptions;
+
+pub use crate::commands::order_file::{load, order_failure};
 
 /// `bailiwick order`.
 #[derive(Debug, Subcommand)]
@@ -279,12 +281,13 @@ pub fn enter<'a>(
             case: &first.request.reference,
         };
         let as_written = options.accounts_as_written;
-        let custodies = custodies(caller, named, asked, as_written).await?;
+        let custodies =
+            custodies(&caller.profile, &caller.cluster, named, asked, as_written).await?;
         for custody in &custodies.codes {
             let entered = prepare(&caller.profile, *custody, options)?;
             let files = &options.attachments;
             let view = enter_once(caller, entered, files, options.again).await?;
-            custodies.show(caller, asked, &view).await;
+            show_entered(caller, &custodies, asked, &view).await;
         }
         Ok(())
     })
@@ -518,59 +521,6 @@ fn check_is_verifiable(ticket: Option<&OrderTicket>, files: usize) -> Result<(),
     ))
 }
 
-fn read_text(file: &Path) -> Result<String, Failure> {
-    std::fs::read_to_string(file).for_file(file)
-}
-
-/// Reads an order from a file: signed by its officer, or the order alone.
-///
-/// # Errors
-/// [`Failure`] (usage) when the file cannot be read.
-pub fn load(file: &Path) -> Result<OrderPackage, Failure> {
-    let text = read_text(file)?;
-    Ok(serde_json::from_str(&text).unwrap_or(OrderPackage {
-        order: text,
-        salt: None,
-        ticket: None,
-        validation: None,
-    }))
-}
-
-/// Reads an authority's signature from a signed order, or from a file with only its canonical bytes
-/// in hexadecimal.
-///
-/// # Errors
-/// [`Failure`] (usage) when the file cannot be read, or has none.
-pub(super) fn signed_part<T: Canonical>(
-    file: &Path,
-    what: &str,
-    part: impl FnOnce(&OrderPackage) -> Option<&String>,
-) -> Result<T, Failure> {
-    let package = load(file)?;
-    let text = part(&package).unwrap_or(&package.order);
-    let wrong = |reason: String| {
-        let remedy = format!("ask the authority for its signed {what}");
-        Failure::usage(format!("{} has no {what}", file.display()), reason, remedy)
-    };
-    let bytes = hex::decode(text.trim()).map_err(|_| {
-        wrong("the file is neither a signed order nor a hexadecimal signature".into())
-    })?;
-    T::from_bytes(&bytes).map_err(|error| wrong(error.to_string()))
-}
-
-/// The failure of an order that is refused.
-pub fn order_failure(file: &Path, refusal: &OrderRefusal) -> Failure {
-    let (code, file) = (refusal.code.as_str(), file.display());
-    Failure::refused(
-        format!("cannot accept the order in {file}"),
-        refusal.to_string(),
-        format!(
-            "refuse it with the code {code}: `bailiwick request letter --order '{file}' --code \
-             {code}` writes the answer to the authority"
-        ),
-    )
-}
-
 fn describe(order: &OrderSummary) -> String {
     let kinds: Vec<_> = order.kinds.iter().map(|kind| kind.as_str()).collect();
     let purpose = match order.purpose {
@@ -620,6 +570,7 @@ mod tests {
     use bailiwick_types::Timestamp;
 
     use super::*;
+    use crate::commands::order_file::signed_part;
     use crate::output::OutputForm;
 
     const ORDER: &str = include_str!("../../../../../config/order.json");

@@ -8,7 +8,7 @@ use bailiwick_signature::{
 };
 use clap::Args;
 
-use crate::commands::request::instant;
+use crate::commands::options::instant;
 use crate::failure::{Failure, ForFile};
 use crate::output::Output;
 

@@ -14,12 +14,12 @@ use bailiwick_types::{Category, Jurisdiction, Timestamp};
 use clap::{Args, Subcommand};
 
 use crate::caller::Caller;
-use crate::commands::GlobalOptions;
 use crate::commands::authority::describe_change;
 use crate::commands::confirmation::{ConfirmOptions, confirm_or_fail};
 use crate::commands::key::sealing_keys::{SealingKeys, fate_of_new_records, policy_effects};
-use crate::commands::operator::read_new_policy;
+use crate::commands::options::GlobalOptions;
 use crate::commands::proposals::{confirm_change, propose};
+use crate::commands::setup::read_new_policy;
 use crate::failure::{Failure, OrFail};
 use crate::output::counted;
 

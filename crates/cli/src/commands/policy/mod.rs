@@ -13,7 +13,7 @@ use bailiwick_policy::Policy;
 use bailiwick_types::Jurisdiction;
 use clap::Subcommand;
 
-use super::GlobalOptions;
+use super::options::GlobalOptions;
 use crate::failure::{Failure, ForFile};
 use change::PolicyChangeVerb;
 

@@ -3,12 +3,7 @@
 
 pub mod import;
 
-use std::sync::Mutex;
-
-use bailiwick_api::edge::{
-    IpInput, PhoneInput, PutRecords, RecordInput, RecordResult, RecordStatus,
-};
-use bailiwick_client::edge_http::EdgeClient;
+use bailiwick_api::edge::{IpInput, PhoneInput, RecordInput, RecordStatus};
 use bailiwick_client::intake::Intake;
 use bailiwick_threshold::pseudonym;
 use bailiwick_types::account::spellings;
@@ -16,15 +11,16 @@ use bailiwick_types::{Jurisdiction, Minute, Timestamp};
 use clap::{Args, Subcommand};
 use serde::Serialize;
 
-use super::GlobalOptions;
-use super::request::{instant, pseudonym_key};
-use crate::connect::{cluster, edge, edge_failure};
+use super::options::{GlobalOptions, instant};
+use crate::connect::{cluster, edge};
 use crate::failure::{Failure, FailureKind, OrFail, WithRemedy};
 use crate::output::{self, Output};
-use crate::profile::Profile;
+use crate::profile::{Profile, pseudonym_key};
 use crate::runtime;
 use import::transfer::Sink;
 use import::{IMPORT_HELP, ImportOptions};
+
+pub use crate::commands::record::import::edge_sink::EdgeSink;
 
 /// `bailiwick record`.
 #[derive(Debug, Subcommand)]
@@ -94,40 +90,6 @@ pub struct ListOptions {
     /// The case that this is for. Auditors can see it.
     #[arg(long)]
     pub case: Option<String>,
-}
-
-/// The edge that an import sends to, with a pool of connections: one for each batch that is sent at
-/// the same time.
-pub struct EdgeSink {
-    first: EdgeClient,
-    idle: Mutex<Vec<EdgeClient>>,
-}
-
-impl EdgeSink {
-    /// A sink of this edge.
-    pub fn new(edge: EdgeClient) -> Self {
-        Self {
-            first: edge,
-            idle: Mutex::default(),
-        }
-    }
-
-    fn idle(&self) -> std::sync::MutexGuard<'_, Vec<EdgeClient>> {
-        self.idle
-            .lock()
-            .expect("nothing panics while it holds the idle connections")
-    }
-}
-
-impl Sink for EdgeSink {
-    async fn put(&self, records: Vec<RecordInput>) -> Result<Vec<RecordResult>, Failure> {
-        let kept = self.idle().pop();
-        let edge = kept.unwrap_or_else(|| self.first.clone());
-        let put = edge.put(&PutRecords { records }).await;
-        self.idle().push(edge);
-        put.map(|reply| reply.results)
-            .map_err(|error| edge_failure(&error))
-    }
 }
 
 /// Runs the verb.

@@ -8,15 +8,16 @@ use bailiwick_threshold::pseudonym;
 use bailiwick_types::Jurisdiction;
 use clap::Args;
 
-use super::{pseudonym_key, read_named};
 use crate::caller::Caller;
 use crate::commands::correspondence::OrderSaid;
 use crate::commands::correspondence::account_list::{Looked, look};
 use crate::commands::correspondence::accounts::{Accounts, People, match_people, seal, subjects};
 use crate::commands::correspondence::found;
+use crate::commands::lookup::read_named;
 use crate::failure::Failure;
 use crate::files::write_new;
 use crate::output::note;
+use crate::profile::pseudonym_key;
 
 /// `bailiwick request accounts`.
 #[derive(Clone, Debug, Args)]

@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use bailiwick_api::request::{RequestState, RequestView};
+use bailiwick_client::Cluster;
 use bailiwick_client::holdings::{AskedAccounts, Holdings, look_for_records};
 use bailiwick_client::normalise::may_be_phone;
 use bailiwick_policy::Policy;
@@ -13,11 +13,8 @@ use bailiwick_threshold::PseudonymKey;
 use bailiwick_types::{Category, Jurisdiction};
 use futures::future::LocalBoxFuture;
 
-use super::display::details;
-use super::pseudonym_key;
-use crate::caller::Caller;
-use crate::commands::order::found::policies;
 use crate::failure::{Failure, OrFail};
+use crate::profile::{Profile, policies, pseudonym_key};
 
 /// Where something is entered.
 pub(crate) struct Custodies {
@@ -38,26 +35,6 @@ impl Custodies {
         codes.dedup();
         codes
     }
-
-    /// Shows a request that was entered, and where the accounts have records. Before anybody is told that there are none
-    /// somebody looks everywhere.
-    pub(crate) async fn show(&self, caller: &Caller, asked: AskedAccounts<'_>, view: &RequestView) {
-        let mut shown = details(view, None);
-        let looked = match &self.holdings {
-            Some(holdings) => Some(Ok(holdings.clone())),
-            None if view.state == RequestState::NoData => Some(look(caller, asked).await),
-            None => None,
-        };
-        match looked {
-            Some(Ok(holdings)) if view.state == RequestState::NoData => {
-                shown.extend(fields(&holdings.without(view.request.jurisdiction)));
-            }
-            Some(Ok(holdings)) => shown.extend(fields(&holdings)),
-            Some(Err(failure)) => shown.push(("not looked in", format!("others: {}", failure.why))),
-            None => {}
-        }
-        caller.output.fields(&shown);
-    }
 }
 
 /// Chooses the jurisdictions: `named`, or all that have records, and the profile's where none has or nobody could look into it.
@@ -66,7 +43,8 @@ impl Custodies {
 /// # Errors
 /// [`Failure`] when an account without records looks like a phone number, or the cluster does not answer.
 pub(crate) fn custodies<'a>(
-    caller: &'a Caller,
+    profile: &'a Profile,
+    cluster: &'a Cluster,
     named: &'a [Jurisdiction],
     asked: AskedAccounts<'a>,
     as_written: bool,
@@ -88,10 +66,10 @@ pub(crate) fn custodies<'a>(
                 holdings: None,
             });
         }
-        let holdings = look(caller, asked).await?;
+        let holdings = look(profile, cluster, asked).await?;
         let looked = !holdings.looked.is_empty();
         if looked && numbers.iter().any(|place| !holdings.has_records(*place)) {
-            let policies = policies(&caller.profile);
+            let policies = policies(profile);
             let may_search = |policy: &Policy| policy.allows_search(Category::Phone);
             return Err(looks_like_a_number(
                 &holdings,
@@ -99,7 +77,7 @@ pub(crate) fn custodies<'a>(
             ));
         }
         if codes.is_empty() {
-            let home = caller.profile.jurisdiction_or(None)?;
+            let home = profile.jurisdiction_or(None)?;
             codes = holdings.found();
             if codes.is_empty() || holdings.unknown.contains_key(&home) {
                 codes.push(home);
@@ -111,14 +89,20 @@ pub(crate) fn custodies<'a>(
 }
 
 /// Looks into every jurisdiction of the cluster whose pseudonym key the profile has.
-async fn look(caller: &Caller, asked: AskedAccounts<'_>) -> Result<Holdings, Failure> {
-    let own_keys: BTreeMap<Jurisdiction, PseudonymKey> = caller
-        .profile
+///
+/// # Errors
+/// [`Failure`] when the cluster does not answer.
+pub(crate) async fn look(
+    profile: &Profile,
+    cluster: &Cluster,
+    asked: AskedAccounts<'_>,
+) -> Result<Holdings, Failure> {
+    let own_keys: BTreeMap<Jurisdiction, PseudonymKey> = profile
         .keyed_jurisdictions()
-        .filter_map(|code| Some((code, pseudonym_key(&caller.profile, code).ok()?)))
+        .filter_map(|code| Some((code, pseudonym_key(profile, code).ok()?)))
         .collect();
     let keys = own_keys.iter().map(|(code, key)| (*code, key)).collect();
-    look_for_records(&caller.cluster, &keys, asked)
+    look_for_records(cluster, &keys, asked)
         .await
         .or_fail("could not find out which jurisdictions have records")
 }

@@ -4,14 +4,15 @@ use bailiwick_answer::reply::is_wrongly_entered;
 use bailiwick_answer::{Language, Reply};
 use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_client::JurisdictionTrust;
-use bailiwick_envelope::approval::Decision;
+use bailiwick_client::holdings::AskedAccounts;
+use bailiwick_envelope::approval::{Approval, Decision};
 use bailiwick_envelope::request::{DisclosureRequest, Purpose};
 use bailiwick_policy::next_step;
-use bailiwick_types::Role;
+use bailiwick_types::{Role, Timestamp};
 
 use super::case;
-use crate::commands::review::objection::objections;
-use crate::commands::review::queue::time_left;
+use super::custody::{self, Custodies};
+use crate::caller::Caller;
 use crate::output::{Output, counted, listed};
 
 /// Describes a request and its selection, for reviewers too.
@@ -198,6 +199,71 @@ fn purpose_word(purpose: Purpose) -> &'static str {
     }
 }
 
+/// Every reviewer's refusal, with its code. `trust` names the people.
+pub(crate) fn objections(
+    view: &RequestView,
+    trust: Option<&JurisdictionTrust>,
+) -> Vec<(&'static str, String)> {
+    let objection = |approval: &Approval| {
+        let statement = &approval.statement;
+        let Decision::Refuse(code) = statement.decision else {
+            return None;
+        };
+        let (role, slot) = (statement.role, statement.slot);
+        let person = trust.and_then(|trust| trust.reviewer_at(role, slot, &approval.reviewer));
+        let who = match person {
+            Some((person, _)) => format!("{person} ({role} {slot})"),
+            None => format!("{role} {slot}"),
+        };
+        let (code, at) = (code.as_str(), statement.decided_at);
+        Some(("objection", format!("{code} by {who}, {at}")))
+    };
+    view.decisions.iter().filter_map(objection).collect()
+}
+
+/// The time until a deadline, in the largest useful unit: `3 h`, `overdue 2 d`.
+pub(crate) fn time_left(due: Timestamp, now: Timestamp) -> String {
+    let minutes = due.0.abs_diff(now.0) / bailiwick_types::time::MICROS_PER_MINUTE;
+    let length = match minutes {
+        0..120 => format!("{minutes} min"),
+        120..2880 => format!("{} h", minutes / 60),
+        _ => format!("{} d", minutes / 1440),
+    };
+    match due <= now {
+        true => format!("overdue {length}"),
+        false => format!("in {length}"),
+    }
+}
+
+/// Shows a request that was entered, and where the accounts have records. Before it reports that there are none, it looks
+/// in every jurisdiction.
+pub(crate) async fn show_entered(
+    caller: &Caller,
+    custodies: &Custodies,
+    asked: AskedAccounts<'_>,
+    view: &RequestView,
+) {
+    let mut shown = details(view, None);
+    let looked = match &custodies.holdings {
+        Some(holdings) => Some(Ok(holdings.clone())),
+        None if view.state == RequestState::NoData => {
+            Some(custody::look(&caller.profile, &caller.cluster, asked).await)
+        }
+        None => None,
+    };
+    match looked {
+        Some(Ok(holdings)) if view.state == RequestState::NoData => {
+            shown.extend(custody::fields(
+                &holdings.without(view.request.jurisdiction),
+            ));
+        }
+        Some(Ok(holdings)) => shown.extend(custody::fields(&holdings)),
+        Some(Err(failure)) => shown.push(("not looked in", format!("others: {}", failure.why))),
+        None => {}
+    }
+    caller.output.fields(&shown);
+}
+
 #[cfg(test)]
 mod tests {
     use bailiwick_envelope::approval::RefusalCode;
@@ -243,5 +309,16 @@ mod tests {
             said.starts_with("encrypted") && !said.contains("without"),
             "{said}"
         );
+    }
+
+    #[test]
+    fn a_deadline_is_said_in_the_unit_that_matters() {
+        let at = |minutes: u64| Timestamp(minutes * bailiwick_types::time::MICROS_PER_MINUTE);
+        let now = at(100_000);
+        assert_eq!(time_left(at(100_030), now), "in 30 min");
+        assert_eq!(time_left(at(100_180), now), "in 3 h");
+        assert_eq!(time_left(at(114_400), now), "in 10 d");
+        assert_eq!(time_left(at(99_700), now), "overdue 5 h");
+        assert_eq!(time_left(now, now), "overdue 0 min");
     }
 }

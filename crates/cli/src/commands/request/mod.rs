@@ -15,26 +15,20 @@ pub(crate) mod repeated;
 pub mod search;
 pub mod state;
 
-use bailiwick_api::request::{RequestState, RequestSummary, RequestView};
+use bailiwick_api::request::{RequestState, RequestSummary};
 use bailiwick_client::Cluster;
-use bailiwick_client::intake::{Intake, list_requests, read_request, watch_request};
-use bailiwick_client::named::{RequestName, find_request};
-use bailiwick_client::reviewer::ReviewError;
-use bailiwick_node::files::{PSEUDONYM_VERSION, read_secret};
-use bailiwick_threshold::PseudonymKey;
-use bailiwick_types::{Jurisdiction, ParseTimeError, RequestId, Slot, Timestamp};
+use bailiwick_client::intake::{Intake, list_requests, watch_request};
+use bailiwick_client::named::RequestName;
+use bailiwick_types::{Jurisdiction, RequestId, Slot};
 use clap::Subcommand;
-use futures::future::LocalBoxFuture;
 use serde::Serialize;
 
-use super::GlobalOptions;
+use super::options::GlobalOptions;
 use super::order::EnterOptions;
 use super::review::queue;
 use crate::caller::Caller;
-use crate::connect::review_failure;
-use crate::failure::{Failure, ForFile, OrFail};
+use crate::failure::{Failure, OrFail};
 use crate::output::Output;
-use crate::profile::{Profile, missing};
 use accounts::AccountsOptions;
 use case::other_requests;
 use display::{approvals, awaited, details, show};
@@ -42,6 +36,10 @@ use letter::LetterOptions;
 use new::NewRequestOptions;
 use search::SearchOptions;
 use state::StateOptions;
+
+pub use crate::commands::lookup::{locate, read, read_named};
+pub use crate::commands::options::instant;
+pub use crate::profile::pseudonym_key;
 
 /// `bailiwick request`.
 #[derive(Debug, Subcommand)]
@@ -174,63 +172,6 @@ pub(super) fn run(verb: &RequestVerb, global: &GlobalOptions) -> Result<(), Fail
     })
 }
 
-/// Finds the request that a person has named, and its custody jurisdiction.
-///
-/// # Errors
-/// [`Failure`] when the name means no request, or several.
-pub fn locate<'a>(
-    caller: &'a Caller,
-    name: &'a RequestName,
-    jurisdiction: Option<Jurisdiction>,
-) -> LocalBoxFuture<'a, Result<(Jurisdiction, RequestId), Failure>> {
-    Box::pin(async move {
-        find_request(
-            &caller.cluster,
-            name,
-            jurisdiction,
-            caller.profile.jurisdiction,
-        )
-        .await
-        .or_fail("could not find the request")
-    })
-}
-
-/// Finds the request that a person has named, and reads it.
-///
-/// # Errors
-/// [`Failure`] when the name means no request, or several, or the cluster does not answer.
-pub fn read_named<'a>(
-    caller: &'a Caller,
-    name: &'a RequestName,
-    jurisdiction: Option<Jurisdiction>,
-) -> LocalBoxFuture<'a, Result<RequestView, Failure>> {
-    Box::pin(async move {
-        let (code, request) = locate(caller, name, jurisdiction).await?;
-        read(&caller.cluster, code, request).await
-    })
-}
-
-/// Reads a request.
-///
-/// # Errors
-/// [`Failure`].
-pub fn read(
-    cluster: &Cluster,
-    code: Jurisdiction,
-    request: RequestId,
-) -> LocalBoxFuture<'_, Result<RequestView, Failure>> {
-    Box::pin(async move {
-        let view = read_request(cluster, code, request)
-            .await
-            .or_fail("could not read the request")?;
-        // People decide about exactly what they were shown.
-        match (view.id, view.request.id()) == (request, request) {
-            true => Ok(view),
-            false => Err(review_failure(&ReviewError::OtherRequest(request))),
-        }
-    })
-}
-
 async fn list(cluster: &Cluster, code: Jurisdiction) -> Result<Vec<RequestSummary>, Failure> {
     let mut requests: Vec<RequestSummary> = Vec::new();
     loop {
@@ -331,41 +272,6 @@ fn print_list(requests: &[RequestSummary], output: Output) {
     );
 }
 
-/// A jurisdiction's pseudonym key, from the profile.
-///
-/// # Errors
-/// [`Failure`] (usage) when the profile has none.
-pub fn pseudonym_key(profile: &Profile, code: Jurisdiction) -> Result<PseudonymKey, Failure> {
-    let path = profile
-        .pseudonym_keys
-        .get(code.as_str())
-        .ok_or_else(|| missing("pseudonym_keys", &format!("the pseudonym key of {code}")))?;
-    let secret = read_secret(path).for_file(path)?;
-    Ok(PseudonymKey::new(PSEUDONYM_VERSION, *secret))
-}
-
-/// Parses a time from the command line.
-///
-/// # Errors
-/// [`Failure`] (usage) names the option, and how to write what was probably meant.
-pub fn instant(option: &str, text: &str) -> Result<Timestamp, Failure> {
-    Timestamp::parse_rfc3339(text).map_err(|error| {
-        let what = format!("invalid time for --{option}: {text}");
-        match error {
-            ParseTimeError::NoOffset(local) => Failure::usage(
-                what,
-                "it has no UTC offset, so the exact time is unknown",
-                format!("write {local}Z for UTC, or add the offset: {local}+01:00"),
-            ),
-            other => Failure::usage(
-                what,
-                other.to_string(),
-                "write it like this: 2026-11-24T08:00:00Z",
-            ),
-        }
-    })
-}
-
 /// Parses the state of a request.
 ///
 /// # Errors
@@ -380,18 +286,4 @@ pub(super) fn request_state(word: &str) -> Result<RequestState, String> {
                 RequestState::ALL.map(RequestState::as_str).join(", ")
             )
         })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_time_without_its_offset_is_answered_with_one_that_can_be_typed() {
-        let refused = instant("from", "22.12.2026 09:03").expect_err("it has no offset");
-        assert!(refused.why.contains("no UTC offset"), "{refused}");
-        let (_, example) = refused.remedy.rsplit_once(' ').expect("an example");
-        assert!(instant("from", example).is_ok(), "{refused}");
-        assert!(refused.remedy.contains("2026-12-22T09:03:00Z"), "{refused}");
-    }
 }

@@ -10,8 +10,8 @@ use bailiwick_envelope::request::{DisclosureRequest, Purpose};
 use bailiwick_policy::revision::{RevisionError, check_correction, check_narrowing};
 
 use super::display::show;
-use super::{locate, read};
 use crate::caller::Caller;
+use crate::commands::lookup::{locate, read};
 use crate::commands::order::{EnterOptions, prepare, prepare_search, seal_and_submit};
 use crate::failure::{Failure, OrFail};
 

@@ -1,6 +1,6 @@
 //! `bailiwick request new`: enters a request for one subject.
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::time::Duration;
 
 use bailiwick_api::request::RequestView;
@@ -8,20 +8,21 @@ use bailiwick_client::holdings::AskedAccounts;
 use bailiwick_client::intake::{Intake, SealOrderError, scope_line};
 use bailiwick_envelope::order::OrderDocument;
 use bailiwick_envelope::request::{DisclosureRequest, Purpose};
-use bailiwick_envelope::sha256;
 use bailiwick_threshold::pseudonym;
 use bailiwick_types::account::named;
-use bailiwick_types::{Category, Digest, Jurisdiction, Name, SubjectPseudonym, Timestamp};
+use bailiwick_types::{Category, Jurisdiction, Name, SubjectPseudonym, Timestamp};
 use clap::{Args, ValueEnum};
 use futures::future::LocalBoxFuture;
 
 use super::custody::custodies;
+use super::display::show_entered;
 use super::repeated::{look_before, note_same};
-use super::{instant, pseudonym_key};
 use crate::caller::Caller;
-use crate::failure::{Failure, ForFile, OrFail, ToFailure};
+use crate::commands::options::instant;
+use crate::commands::order_file::attachment;
+use crate::failure::{Failure, OrFail, ToFailure};
 use crate::keys::{RecipientCard, draw};
-use crate::profile::Profile;
+use crate::profile::{Profile, pseudonym_key};
 
 /// `bailiwick request new`.
 #[derive(Clone, Debug, Args)]
@@ -216,7 +217,7 @@ pub(super) async fn run(caller: &Caller, options: &NewRequestOptions) -> Result<
         case: &options.reference,
     };
     let as_written = options.accounts_as_written;
-    let custodies = custodies(caller, &named, asked, as_written).await?;
+    let custodies = custodies(&caller.profile, &caller.cluster, &named, asked, as_written).await?;
     for code in &custodies.codes {
         let (request, document) = make(&caller.profile, options, *code)?;
         let before = look_before(&caller.cluster, &request, false, options.again).await?;
@@ -227,7 +228,7 @@ pub(super) async fn run(caller: &Caller, options: &NewRequestOptions) -> Result<
             }
             None => seal_and_submit(caller, request, &document).await?,
         };
-        custodies.show(caller, asked, &view).await;
+        show_entered(caller, &custodies, asked, &view).await;
     }
     Ok(())
 }
@@ -243,10 +244,4 @@ fn window(options: &NewRequestOptions) -> Result<(Timestamp, Timestamp), Failure
             "correct --from and --to",
         )),
     }
-}
-
-/// The digest of a file that came with the order.
-pub(crate) fn attachment(path: &Path) -> Result<Digest, Failure> {
-    let file = std::fs::read(path).for_file(path)?;
-    Ok(sha256(&file))
 }

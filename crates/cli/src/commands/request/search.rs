@@ -15,11 +15,12 @@ use clap::Args;
 use super::custody::list;
 use super::display::details;
 use crate::caller::Caller;
-use crate::commands::order::found::{self, given_again};
+use crate::commands::order::found::given_again;
 use crate::commands::order::{EnterOptions, enter_once, prepare_search};
+use crate::commands::order_file::read_order;
 use crate::failure::{Failure, OrFail};
 use crate::output;
-use crate::profile::Profile;
+use crate::profile::{Profile, policies};
 
 /// `bailiwick request search`.
 #[derive(Clone, Debug, Args)]
@@ -83,7 +84,7 @@ impl SearchOptions {
 
 /// Enters the search, and says what happens next.
 pub(super) async fn run(caller: &Caller, options: &SearchOptions) -> Result<(), Failure> {
-    let order = found::read_order(&options.order)?;
+    let order = read_order(&options.order)?;
     let mut subjects = order.scope.subjects.iter();
     if !subjects.any(|subject| Identifier::named(subject).is_some()) {
         return Err(Failure::usage(
@@ -101,7 +102,7 @@ pub(super) async fn run(caller: &Caller, options: &SearchOptions) -> Result<(), 
             .await
             .or_fail(what)?
             .jurisdictions();
-        codes = search_places(&order, &found::policies(&caller.profile))
+        codes = search_places(&order, &policies(&caller.profile))
             .into_iter()
             .filter(|code| served.contains(code))
             .collect();

@@ -14,10 +14,10 @@ use bailiwick_types::{Jurisdiction, Timestamp};
 use clap::{Args, ValueEnum};
 
 use super::display::{show, summary};
-use super::read_named;
 use crate::caller::Caller;
 use crate::commands::confirmation::ensure_yes;
-use crate::commands::order::signed_part;
+use crate::commands::lookup::read_named;
+use crate::commands::order_file::signed_part;
 use crate::failure::{Failure, OrFail};
 use crate::output;
 

@@ -249,11 +249,7 @@ async fn sign(
 mod tests {
     use std::rc::Rc;
 
-    use clap::Parser;
-
-    use super::super::ReviewVerb;
     use super::*;
-    use crate::commands::{Arguments, Verb};
 
     const SOON: Duration = Duration::from_millis(20);
     /// Only a failing test waits so long.
@@ -313,15 +309,5 @@ mod tests {
             closed = timeout(PATIENCE, calls.closed()) => closed.expect("the page expires"),
         }
         assert_eq!(held.strong_count(), 0);
-    }
-
-    /// Whoever double-clicks on it sees no message about a wrong option.
-    #[test]
-    fn the_desktop_entry_opens_the_page() {
-        let entry = include_str!("../../../../../deploy/desktop/bailiwick.desktop");
-        let line = entry.lines().find_map(|line| line.strip_prefix("Exec="));
-        let words = line.expect("a command").split(' ');
-        let arguments = Arguments::try_parse_from(words).expect("a valid command");
-        assert!(matches!(arguments.verb, Verb::Review(ReviewVerb::Look(_))));
     }
 }

@@ -17,26 +17,27 @@ use bailiwick_api::order::CaseView;
 use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_client::JurisdictionTrust;
 use bailiwick_client::named::RequestName;
-use bailiwick_envelope::approval::{Decision, RefusalCode};
+use bailiwick_envelope::approval::Decision;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_envelope::second_look::LookAction;
 use bailiwick_types::Jurisdiction;
 use clap::{Args, Subcommand};
 
-use super::GlobalOptions;
 use super::confirmation::ensure_yes;
+use super::letter::refusal_code;
+use super::lookup::read_named;
+use super::options::GlobalOptions;
 use super::request::case::related_requests;
-use super::request::display::{approvals, details, summary};
-use super::request::read_named;
+use super::request::display::{approvals, details, objections, summary};
 use crate::caller::Caller;
-use crate::connect::review_failure;
+use crate::failed_calls::review_failure;
 use crate::failure::Failure;
 use crate::output::{note, note_fields};
 use crate::profile::ReviewerSection;
 use checklist::{KeptAnswers, answers};
 use enrol::EnrolOptions;
 use look::PageOptions;
-use objection::{check_undecided, consequences, objections};
+use objection::{check_undecided, consequences};
 use queue::QueueOptions;
 use second_look::{DecisionsOptions, LookOptions};
 
@@ -258,17 +259,6 @@ fn confirm_decision(
 pub(super) fn ensure_signed(yes: bool, question: &str) -> Result<(), Failure> {
     let remedy = "run it again when you have decided";
     ensure_yes(yes, question, "nothing was signed", remedy)
-}
-
-pub(super) fn refusal_code(word: &str) -> Result<RefusalCode, Failure> {
-    RefusalCode::from_word(word).ok_or_else(|| {
-        let words = RefusalCode::ALL.map(RefusalCode::as_str).join(", ");
-        Failure::usage(
-            format!("unknown refusal code: {word}"),
-            format!("the codes are {words}"),
-            "use one of them",
-        )
-    })
 }
 
 #[cfg(test)]

@@ -9,28 +9,6 @@ use bailiwick_types::{Role, Slot};
 
 use crate::failure::Failure;
 
-/// Every reviewer's refusal, with its code. `trust` names the people.
-pub(crate) fn objections(
-    view: &RequestView,
-    trust: Option<&JurisdictionTrust>,
-) -> Vec<(&'static str, String)> {
-    let objection = |approval: &Approval| {
-        let statement = &approval.statement;
-        let Decision::Refuse(code) = statement.decision else {
-            return None;
-        };
-        let (role, slot) = (statement.role, statement.slot);
-        let person = trust.and_then(|trust| trust.reviewer_at(role, slot, &approval.reviewer));
-        let who = match person {
-            Some((person, _)) => format!("{person} ({role} {slot})"),
-            None => format!("{role} {slot}"),
-        };
-        let (code, at) = (code.as_str(), statement.decided_at);
-        Some(("objection", format!("{code} by {who}, {at}")))
-    };
-    view.decisions.iter().filter_map(objection).collect()
-}
-
 /// Nobody decides twice, so that nobody signs what would be rejected.
 ///
 /// # Errors
@@ -95,6 +73,7 @@ pub(super) mod tests {
 
     use super::*;
     use crate::commands::correspondence::samples::view_about;
+    use crate::commands::request::display::objections;
 
     /// Three members of each committee; ada decides for workflow 1.
     pub(in crate::commands::review) fn trust(key: &SigningKey) -> JurisdictionTrust {

@@ -12,6 +12,7 @@ use bailiwick_types::{Jurisdiction, Role, Timestamp};
 use clap::Args;
 
 use crate::caller::Caller;
+use crate::commands::request::display::time_left;
 use crate::failure::{Failure, OrFail, ToFailure};
 use crate::output::{self, Output};
 
@@ -170,20 +171,6 @@ fn urgency(entry: &QueueEntry) -> &'static str {
     }
 }
 
-/// The time until a deadline, in the largest useful unit: `3 h`, `overdue 2 d`.
-pub(crate) fn time_left(due: Timestamp, now: Timestamp) -> String {
-    let minutes = due.0.abs_diff(now.0) / bailiwick_types::time::MICROS_PER_MINUTE;
-    let length = match minutes {
-        0..120 => format!("{minutes} min"),
-        120..2880 => format!("{} h", minutes / 60),
-        _ => format!("{} d", minutes / 1440),
-    };
-    match due <= now {
-        true => format!("overdue {length}"),
-        false => format!("in {length}"),
-    }
-}
-
 /// Who still has to decide: `1 of workflow 1, 3; 2 of legal-review 1, 2, 3`.
 fn still_to_decide(entry: &QueueEntry) -> String {
     if entry.needed.is_empty() {
@@ -211,20 +198,4 @@ fn still_to_decide(entry: &QueueEntry) -> String {
         })
         .collect();
     committees.join("; ")
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_deadline_is_said_in_the_unit_that_matters() {
-        let at = |minutes: u64| Timestamp(minutes * bailiwick_types::time::MICROS_PER_MINUTE);
-        let now = at(100_000);
-        assert_eq!(time_left(at(100_030), now), "in 30 min");
-        assert_eq!(time_left(at(100_180), now), "in 3 h");
-        assert_eq!(time_left(at(114_400), now), "in 10 d");
-        assert_eq!(time_left(at(99_700), now), "overdue 5 h");
-        assert_eq!(time_left(now, now), "overdue 0 min");
-    }
 }

@@ -17,9 +17,9 @@ use bailiwick_types::{Digest, Jurisdiction, Role, Timestamp};
 use clap::Subcommand;
 use serde::Serialize;
 
-use super::GlobalOptions;
 use super::config::trust_check::departures_elsewhere;
 use super::confirmation::ConfirmOptions;
+use super::options::GlobalOptions;
 use crate::caller::Caller;
 use crate::failure::{Failure, OrFail};
 use crate::output::{self, yes_or_no};

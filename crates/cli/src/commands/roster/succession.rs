@@ -24,7 +24,7 @@ use super::{EXPOSED_KEYS, describe_committee};
 use crate::caller::Caller;
 use crate::commands::config::trust_check::departures_elsewhere;
 use crate::commands::confirmation::{ConfirmOptions, confirm_or_fail};
-use crate::commands::operator::enrol::seat;
+use crate::commands::setup::seat;
 use crate::connect::DEADLINE;
 use crate::failure::{Failure, ForFile, OrFail, WithRemedy, chain};
 use crate::output::{self, Output};

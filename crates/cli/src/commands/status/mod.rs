@@ -15,7 +15,7 @@ use bailiwick_types::{GroupId, Jurisdiction, VaultNode};
 use serde::Serialize;
 use tokio::time::Instant;
 
-use super::GlobalOptions;
+use super::options::GlobalOptions;
 use crate::failure::{Failure, OrFail, ToFailure};
 use crate::output::Output;
 use faults::{GroupFault, at_risk, ensure_no_faults, group_name, leaderless_groups};

@@ -9,7 +9,7 @@ use bailiwick_client::queue::{QueueAsk, review_queue};
 use futures::future::LocalBoxFuture;
 
 use crate::caller::Caller;
-use crate::commands::request::read;
+use crate::commands::lookup::read;
 use crate::dev::court;
 use crate::dev::layout::{CLERK, INTAKE, Layout};
 use crate::failure::{Failure, OrFail};

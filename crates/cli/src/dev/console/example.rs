@@ -4,7 +4,6 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use anyhow::Context;
-
 use bailiwick_api::edge::{PhoneInput, PutRecords, RecordInput};
 use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_client::intake::watch_request;
@@ -19,14 +18,15 @@ use futures::future::LocalBoxFuture;
 use serde_json::Value;
 
 use crate::caller::Caller;
-use crate::commands::disclose::{DisclosedRecord, disclosed};
-use crate::commands::order::order_failure;
-use crate::commands::request::read;
-use crate::connect::{disclosure_failure, edge, review_failure};
+use crate::commands::disclose::opened::{DisclosedRecord, disclosed};
+use crate::commands::lookup::read;
+use crate::commands::order_file::order_failure;
+use crate::connect::edge;
 use crate::dev::court::{self, FORUM};
 use crate::dev::layout::{BACKEND, INTAKE, Layout, RECIPIENT, reviewers};
 use crate::dev::people::officer;
 use crate::dev::stage::{Window, put_batch};
+use crate::failed_calls::{disclosure_failure, review_failure};
 use crate::failure::{Failure, ForFile, OrFail};
 use crate::keys::draw;
 use crate::profile::Profile;

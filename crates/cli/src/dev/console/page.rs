@@ -10,7 +10,7 @@ use bailiwick_types::{Role, Threshold};
 
 use super::example::{deciding, decision_at};
 use super::steps::Progress;
-use crate::commands::disclose::DisclosedRecord;
+use crate::commands::disclose::opened::DisclosedRecord;
 use crate::dev::court;
 use crate::dev::layout::{AUDITOR, CLERK, Layout, quorums};
 use crate::dev::people::{PANEL, title};

@@ -13,7 +13,7 @@ use futures::future::LocalBoxFuture;
 use tokio::sync::{mpsc, oneshot, watch};
 
 use super::{entered, example};
-use crate::commands::disclose::DisclosedRecord;
+use crate::commands::disclose::opened::DisclosedRecord;
 use crate::dev::layout::Layout;
 use crate::failure::Failure;
 

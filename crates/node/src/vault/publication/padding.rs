@@ -6,13 +6,17 @@
 
 use bailiwick_api::Refusal;
 use bailiwick_api::log::{Publication, ReadPublication};
-use bailiwick_shard::{CommandBody, PaddedLog, query};
+use bailiwick_shard::{CommandBody, PADDING_STEP, PaddedLog, query};
 use bailiwick_tlog::SignedCheckpoint;
 use bailiwick_transport::Operation;
 use bailiwick_types::{GroupId, Identity, ShardId};
 
 use crate::vault::Vault;
+use crate::vault::config::MAX_SIZE_STEP;
 use crate::vault::queries::read_inline;
+
+// The configuration is checked without the state machine, so it has its own copy of this limit.
+const _: () = assert!(MAX_SIZE_STEP == PADDING_STEP);
 
 impl Vault {
     /// Another vault of the home group publishes the log, too. Nobody else may have it padded: each time it grows.

@@ -9,8 +9,8 @@ use serde::Serialize;
 
 use super::nodes::{node_rows, seconds};
 use super::{GroupChoice, group_name, group_of, name_of, node_of};
-use crate::caller::Caller;
 use crate::commands::confirmation::ConfirmOptions;
+use crate::commands::operator::admin::Admin;
 use crate::failure::{Failure, FailureKind, OrFail};
 use crate::output::{listed, yes_or_no};
 
@@ -130,7 +130,7 @@ async fn transfer_away(
     Ok(None)
 }
 
-impl Caller {
+impl Admin<'_> {
     pub(super) async fn transfer_leadership(
         &self,
         choice: GroupChoice,

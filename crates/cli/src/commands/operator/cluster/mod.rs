@@ -17,10 +17,10 @@ use bailiwick_transport::Operation;
 use bailiwick_types::{GroupId, Jurisdiction, NodeId, ShardId, VaultNode};
 use clap::{Args, Subcommand};
 
-use super::command_key;
-use crate::caller::Caller;
-use crate::commands::GlobalOptions;
+use super::admin::Admin;
 use crate::commands::confirmation::{ConfirmOptions, confirm_or_stop};
+use crate::commands::options::GlobalOptions;
+use crate::commands::setup::command_key;
 use crate::failure::{Failure, OrFail};
 use leaders::{AutopilotVerb, RaftVerb};
 use nodes::{JoinOptions, ReplaceOptions};
@@ -129,31 +129,37 @@ pub(super) fn run(verb: &ClusterVerb, global: &GlobalOptions) -> Result<(), Fail
         return placement::check_folders(data, output);
     }
     global.with_caller(async |caller| match verb {
-        ClusterVerb::Members => caller.members().await,
-        ClusterVerb::Join(options) => caller.join(options).await,
-        ClusterVerb::Remove { node, confirm } => caller.remove(node, *confirm).await,
-        ClusterVerb::Replace(options) => caller.replace(options).await,
+        ClusterVerb::Members => Admin(caller).members().await,
+        ClusterVerb::Join(options) => Admin(caller).join(options).await,
+        ClusterVerb::Remove { node, confirm } => Admin(caller).remove(node, *confirm).await,
+        ClusterVerb::Replace(options) => Admin(caller).replace(options).await,
         ClusterVerb::Update {
             node,
             address,
             confirm,
-        } => caller.update(node, address, *confirm).await,
+        } => Admin(caller).update(node, address, *confirm).await,
         ClusterVerb::Drain {
             node,
             undo,
             wait_seconds,
             confirm,
-        } => caller.drain(node, *undo, *wait_seconds, *confirm).await,
-        ClusterVerb::StepDown(group) => caller.transfer_leadership(*group, None).await,
-        ClusterVerb::Transfer { group, to } => caller.transfer_leadership(*group, Some(to)).await,
-        ClusterVerb::Raft(verb) => caller.raft(verb).await,
-        ClusterVerb::Autopilot(verb) => caller.autopilot(verb).await,
-        ClusterVerb::Placement(verb) => caller.placement(verb).await,
-        ClusterVerb::Replicas(verb) => caller.replicas(verb).await,
+        } => {
+            Admin(caller)
+                .drain(node, *undo, *wait_seconds, *confirm)
+                .await
+        }
+        ClusterVerb::StepDown(group) => Admin(caller).transfer_leadership(*group, None).await,
+        ClusterVerb::Transfer { group, to } => {
+            Admin(caller).transfer_leadership(*group, Some(to)).await
+        }
+        ClusterVerb::Raft(verb) => Admin(caller).raft(verb).await,
+        ClusterVerb::Autopilot(verb) => Admin(caller).autopilot(verb).await,
+        ClusterVerb::Placement(verb) => Admin(caller).placement(verb).await,
+        ClusterVerb::Replicas(verb) => Admin(caller).replicas(verb).await,
     })
 }
 
-impl Caller {
+impl Admin<'_> {
     /// The directory, as a quorum confirms it.
     pub(super) async fn view(&self) -> Result<ClusterView, Failure> {
         self.cluster

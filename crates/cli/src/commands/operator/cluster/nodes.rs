@@ -13,8 +13,8 @@ use clap::Args;
 use serde::Serialize;
 
 use super::{group_name, node_of};
-use crate::caller::Caller;
 use crate::commands::confirmation::ConfirmOptions;
+use crate::commands::operator::admin::Admin;
 use crate::failure::{Failure, FailureKind};
 use crate::output::note;
 
@@ -152,7 +152,7 @@ pub(super) fn seconds(millis: Option<u64>) -> String {
     })
 }
 
-impl Caller {
+impl Admin<'_> {
     pub(super) async fn members(&self) -> Result<(), Failure> {
         let view = self.view().await?;
         let reports = self.reports(&view).await;

@@ -12,7 +12,7 @@ use serde::Serialize;
 
 use super::name_of;
 use super::nodes::state_of;
-use crate::caller::Caller;
+use crate::commands::operator::admin::Admin;
 use crate::failure::{Failure, WithRemedy, chain};
 use crate::output::{Output, listed};
 
@@ -52,7 +52,7 @@ struct CheckDocument {
     unreachable: Vec<String>,
 }
 
-impl Caller {
+impl Admin<'_> {
     pub(super) async fn placement(&self, verb: &PlacementVerb) -> Result<(), Failure> {
         match verb {
             PlacementVerb::Explain { jurisdiction } => self.explain(*jurisdiction).await,

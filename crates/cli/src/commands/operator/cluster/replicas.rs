@@ -15,8 +15,8 @@ use serde::Serialize;
 use tokio::time::Instant;
 
 use super::{GroupChoice, group_name, group_of, name_of, node_of};
-use crate::caller::Caller;
 use crate::commands::confirmation::ConfirmOptions;
+use crate::commands::operator::admin::Admin;
 use crate::failure::{Failure, OrFail, chain};
 use crate::output::listed;
 
@@ -86,7 +86,7 @@ struct Group {
     members: Vec<NodeId>,
 }
 
-impl Caller {
+impl Admin<'_> {
     pub(super) async fn replicas(&self, verb: &ReplicasVerb) -> Result<(), Failure> {
         match verb {
             ReplicasVerb::Check {

@@ -13,11 +13,10 @@ use bailiwick_types::{Jurisdiction, Region};
 use clap::{Args, Subcommand};
 use serde::Serialize;
 
-use super::command_key;
-use crate::caller::Caller;
-use crate::commands::GlobalOptions;
+use super::admin::Admin;
 use crate::commands::confirmation::ConfirmOptions;
-use crate::commands::operator::read_new_policy;
+use crate::commands::options::GlobalOptions;
+use crate::commands::setup::{command_key, read_new_policy};
 use crate::failure::{Failure, OrFail};
 use deletion::RemainingData;
 
@@ -93,7 +92,7 @@ pub struct CreateOptions {
 /// # Errors
 /// [`Failure`] when an input is wrong, or the cluster refuses or does not answer.
 pub(super) fn run(verb: &JurisdictionVerb, global: &GlobalOptions) -> Result<(), Failure> {
-    global.with_caller(async |caller| caller.jurisdiction(verb).await)
+    global.with_caller(async |caller| Admin(caller).jurisdiction(verb).await)
 }
 
 /// A row of the table: a jurisdiction.
@@ -136,7 +135,7 @@ fn entry_of(view: &ClusterView, code: Jurisdiction) -> Result<&JurisdictionEntry
     })
 }
 
-impl Caller {
+impl Admin<'_> {
     async fn jurisdiction(&self, verb: &JurisdictionVerb) -> Result<(), Failure> {
         match verb {
             JurisdictionVerb::Create(options) => self.create(options).await,

@@ -21,7 +21,7 @@ use clap::{Args, Subcommand};
 use futures::future::LocalBoxFuture;
 use serde::Serialize;
 
-use crate::commands::GlobalOptions;
+use crate::commands::options::GlobalOptions;
 use crate::failure::{Failure, FailureKind, ForFile, OrFail, ToFailure, WithRemedy, chain};
 use crate::files::write_new;
 use crate::output::{Output, listed, note};

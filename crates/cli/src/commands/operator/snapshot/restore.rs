@@ -14,7 +14,7 @@ use serde::Serialize;
 
 use super::checkpoint_file_failure;
 use crate::commands::confirmation::ensure_yes;
-use crate::commands::operator::NodesFile;
+use crate::commands::setup::NodesFile;
 use crate::failure::{Failure, ForFile, WithRemedy, chain};
 use crate::output::{Output, note};
 

@@ -22,6 +22,7 @@ use serde::Serialize;
 
 use super::found;
 use crate::commands::correspondence::{account, number_or_address};
+use crate::commands::order_file::not_read;
 use crate::failure::{Failure, ForFile};
 use crate::files;
 use crate::output::{Output, print};
@@ -413,40 +414,6 @@ fn stated(set: &[String]) -> Result<Draft, Failure> {
             .map_err(|error| wrong(error.to_string()))?;
     }
     Ok(draft)
-}
-
-/// The failure of a file that is no order that can be read.
-pub(crate) fn not_read(file: &Path, error: &ReadError) -> Failure {
-    let what = format!("cannot read {} as an order", file.display());
-    match error {
-        ReadError::Own => Failure::usage(
-            format!("{} needs no conversion", file.display()),
-            error.to_string(),
-            "sign it with `bailiwick order sign`, or enter it",
-        ),
-        ReadError::Pdf => Failure::usage(
-            what,
-            error.to_string(),
-            "print a form with `bailiwick order template epoc`, fill it in, and convert the form \
-             with this file as its --attachment",
-        ),
-        ReadError::TooLong(_) | ReadError::Unreadable(_) => Failure::usage(
-            what,
-            error.to_string(),
-            "ask whoever sent it to send it again",
-        ),
-        ReadError::OtherKind { .. } => Failure::refused(
-            what,
-            error.to_string(),
-            "pass it on to the people who handle such messages; no data can be disclosed in \
-             response to it here",
-        ),
-        ReadError::Field { .. } => Failure::refused(
-            what,
-            error.to_string(),
-            "correct the form, or refuse the order with the code manifest_errors",
-        ),
-    }
 }
 
 /// Writes documents under names of our own: those in the file are the sender's.

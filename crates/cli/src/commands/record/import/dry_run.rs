@@ -13,7 +13,7 @@ use serde::Serialize;
 use super::source::{Line, Source};
 use super::times::ShownOrder;
 use super::transfer::{Places, Summary};
-use crate::connect::edge_failure;
+use crate::failed_calls::edge_failure;
 use crate::failure::Failure;
 
 /// Rows that are shown.

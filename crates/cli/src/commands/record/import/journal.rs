@@ -14,6 +14,7 @@ use bailiwick_types::Digest;
 use serde::{Deserialize, Serialize};
 
 use super::refused::beside;
+use crate::failure::Failure;
 
 /// How many refused rows a progress file can list; with more, all rows are sent again.
 const REFUSED_LINES: usize = 10_000;
@@ -183,6 +184,25 @@ impl Journal {
             _ => Ok(()),
         }
     }
+}
+
+/// Refuses a file beside which nothing can be written, before anything is sent.
+pub(crate) fn check_folder(file: &Path) -> Result<(), Failure> {
+    let folder = match file.parent() {
+        Some(folder) if !folder.as_os_str().is_empty() => folder,
+        _ => Path::new("."),
+    };
+    tempfile::tempfile_in(folder).map(drop).map_err(|error| {
+        Failure::usage(
+            format!("could not import {}: nothing was sent", file.display()),
+            format!(
+                "progress and refused rows are saved beside the file, but that folder is not \
+                 writable: {}",
+                error.kind()
+            ),
+            "copy the file to a folder that you can write to, and import it there",
+        )
+    })
 }
 
 #[cfg(test)]

@@ -5,9 +5,9 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use super::check_folder;
 use super::columns::Mapping;
 use super::fake_edge::{FakeEdge, import, import_as};
+use super::journal::check_folder;
 use super::transfer::Summary;
 use crate::failure::{Failure, FailureKind};
 

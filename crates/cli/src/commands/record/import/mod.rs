@@ -13,6 +13,7 @@
 pub(crate) mod cells;
 pub mod columns;
 pub mod dry_run;
+pub mod edge_sink;
 #[cfg(test)]
 mod fake_edge;
 pub mod fault;
@@ -39,7 +40,7 @@ mod written_value;
 pub mod zone;
 
 use std::iter::once;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -49,14 +50,15 @@ use clap::Args;
 use indicatif::{ProgressBar, ProgressStyle};
 use serde::Serialize;
 
-use super::EdgeSink;
-use crate::connect::{edge, edge_failure};
+use crate::connect::edge;
+use crate::failed_calls::edge_failure;
 use crate::failure::{Failure, FailureKind};
 use crate::output::{self, Output};
 use crate::profile::Profile;
 use columns::Mapping;
 use dry_run::{Checked, check};
-use journal::Journal;
+use edge_sink::EdgeSink;
+use journal::{Journal, check_folder};
 use refused::RefusedRows;
 use source::{Reading, Source};
 use survey::survey;
@@ -233,25 +235,6 @@ pub(super) async fn run(
         refused.path().display()
     );
     refused_rows(&summary, survey.rows, &remedy)
-}
-
-/// Refuses a file beside which nothing can be written, before anything is sent.
-fn check_folder(file: &Path) -> Result<(), Failure> {
-    let folder = match file.parent() {
-        Some(folder) if !folder.as_os_str().is_empty() => folder,
-        _ => Path::new("."),
-    };
-    tempfile::tempfile_in(folder).map(drop).map_err(|error| {
-        Failure::usage(
-            format!("could not import {}: nothing was sent", file.display()),
-            format!(
-                "progress and refused rows are saved beside the file, but that folder is not \
-                 writable: {}",
-                error.kind()
-            ),
-            "copy the file to a folder that you can write to, and import it there",
-        )
-    })
 }
 
 /// A failure before the first record is sent. The exit code of refusals would say that all but some rows are stored.

@@ -26,7 +26,7 @@ use super::refused::{RefusedLine, RefusedRows};
 use super::source::{Line, Source, Written};
 use super::times::time_of;
 use crate::failure::{Failure, FailureKind};
-use crate::output::note;
+use crate::terminal::note;
 
 /// How long a batch is repeated if the edge has never accepted a record.
 pub const FIRST_PATIENCE: Duration = Duration::from_secs(12);

@@ -1,0 +1,31 @@
+//! Reads an approver's last checkpoint for the restore of a vault. This is the only function that needs both services.
+
+use std::path::Path;
+
+use bailiwick_disclosure::LogFollower;
+use bailiwick_tlog::SignedCheckpoint;
+use bailiwick_types::Jurisdiction;
+
+use crate::approver::{KeystoreError, read_followed};
+use crate::backup::checkpoint::CheckpointsError;
+
+/// The last checkpoint that an approver folded, persisted and cosigned, as a signed note; read from
+/// its data folder, whether it runs or not.
+///
+/// # Errors
+/// [`CheckpointsError`] names the file.
+pub fn of_approver(data: &Path, of: Jurisdiction) -> Result<String, CheckpointsError> {
+    let folder = data.join(of.as_str());
+    let follower = read_followed(&folder).map_err(|error| match error {
+        KeystoreError::Io { path, source } => CheckpointsError::Read { path, source },
+        damaged => CheckpointsError::Form {
+            path: folder.clone(),
+            reason: damaged.to_string(),
+        },
+    })?;
+    follower
+        .as_ref()
+        .and_then(LogFollower::last_checkpoint)
+        .map(SignedCheckpoint::to_text)
+        .ok_or(CheckpointsError::Blank(of))
+}
