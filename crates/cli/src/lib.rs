@@ -1,33 +1,24 @@
-//! The command line `bailiwick`: arguments, output, progress, the development cluster and the
-//! demonstration.
+//! The program `bailiwick`: its arguments, the start of each service, and the commands for operators.
 //!
 //! It is a library so that tests run exactly this program ([`main_with`]) without a binary that was
-//! built earlier. What services do is in `bailiwick-node`, and what clients do in
-//! `bailiwick-client`; this crate has only what people see of it.
+//! built earlier. The other commands are in `bailiwick-commands`, and `bailiwick dev` is in `bailiwick-devcluster`.
+//! Their modules are re-exported here under the paths that earlier releases offered.
 
-pub mod caller;
 pub mod commands;
-pub mod connect;
-pub mod demo;
-pub mod dev;
 pub mod diagnosis;
-mod failed_calls;
-pub mod failure;
-pub mod files;
-pub mod keys;
-pub mod output;
-mod probe;
-pub mod profile;
-pub mod runtime;
-mod terminal;
 
 use std::ffi::OsString;
 use std::process::ExitCode;
 
+use bailiwick_service::failure::FailureKind;
 use clap::Parser;
 
 use commands::Arguments;
-use failure::FailureKind;
+
+pub use bailiwick_casework::{files, keys, profile};
+pub use bailiwick_commands::{caller, connect, output, runtime};
+pub use bailiwick_devcluster::{self as dev, demo};
+pub use bailiwick_service::failure;
 
 /// Runs the program with these arguments, the first of which is its name.
 pub fn main_with<I>(arguments: I) -> ExitCode

@@ -4,7 +4,7 @@ use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 
 use bailiwick_envelope::passkey::{Credential, PasskeyKey};
-use bailiwick_node::config::{ConfigError, LogSection, parse, refuse};
+use bailiwick_service::config::{ConfigError, LogSection, parse, refuse};
 use bailiwick_types::Name;
 use serde::{Deserialize, Serialize};
 

@@ -38,20 +38,11 @@ use std::time::{Duration, Instant};
 use anyhow::Context;
 use axum::Router;
 use axum::routing::{get, post};
-use bailiwick_node::{CancellationToken, files, hide_memory, telemetry};
+use bailiwick_service::{CancellationToken, files, hide_memory, telemetry};
 use bailiwick_types::Digest;
 use futures::future::BoxFuture;
 use tokio::net::TcpListener;
 use tokio::task::JoinSet;
-
-pub use ceremony::{Authenticator, PasskeyUse};
-pub use config::{BrowserTls, ConsoleConfig, Serves};
-pub use guard::is_from_own_page;
-pub use pages::assets::STYLE;
-pub use pages::second_look;
-pub use people::{EnrolledPasskey, EnrolledPerson, invite, write_people};
-pub use words::capitalised;
-pub use words::codes::refusal_of;
 
 use authorities::Authorities;
 use pages::enrol::Enrolment;
@@ -62,6 +53,15 @@ use session::Sessions;
 use site::Site;
 use tickets::Tickets;
 use upstream::Upstream;
+
+pub use ceremony::{Authenticator, PasskeyUse};
+pub use config::{BrowserTls, ConsoleConfig, Serves};
+pub use guard::is_from_own_page;
+pub use pages::assets::STYLE;
+pub use pages::second_look;
+pub use people::{EnrolledPasskey, EnrolledPerson, invite, write_people};
+pub use words::capitalised;
+pub use words::codes::refusal_of;
 
 /// How often orders are looked at that nobody enters any more.
 const FORGET: Duration = Duration::from_secs(10 * 60);

@@ -16,7 +16,7 @@ use anyhow::Context;
 use bailiwick_api::moment::Moment;
 use bailiwick_envelope::passkey::Credential;
 use bailiwick_envelope::sha256;
-use bailiwick_node::{clock, files};
+use bailiwick_service::{clock, files};
 use bailiwick_types::{Name, Timestamp};
 use serde::{Deserialize, Serialize};
 

@@ -6,8 +6,8 @@ use std::time::{Duration, SystemTime};
 
 use anyhow::Context;
 use axum::Router;
-use bailiwick_node::CancellationToken;
-use bailiwick_node::http::{accept_connections, serve_router};
+use bailiwick_service::CancellationToken;
+use bailiwick_service::http::{accept_connections, serve_router};
 use rustls::ServerConfig;
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};

@@ -7,7 +7,7 @@ use axum::body::Body;
 use axum::http::{HeaderMap, Request, StatusCode};
 use bailiwick_envelope::passkey::{Assertion, Credential};
 use bailiwick_envelope::{Canonical, Decoder};
-use bailiwick_node::config::LogSection;
+use bailiwick_service::config::LogSection;
 use bailiwick_types::{Digest, Name};
 use base64::prelude::{BASE64_URL_SAFE_NO_PAD, Engine as _};
 use http_body_util::BodyExt;

@@ -9,7 +9,7 @@ use axum::body::{Body, Bytes};
 use axum::http::header::{CONTENT_TYPE, HOST};
 use axum::http::{Method, Request, Response, StatusCode};
 use bailiwick_api::edge::ErrorBody;
-use bailiwick_node::local;
+use bailiwick_service::local;
 use bailiwick_types::Name;
 use http_body_util::{BodyExt, Limited};
 use hyper::body::Incoming;

@@ -2,12 +2,12 @@
 
 use std::path::Path;
 
+use bailiwick_approver::read_followed;
+use bailiwick_approver::wrapping::KeystoreError;
 use bailiwick_disclosure::LogFollower;
 use bailiwick_tlog::SignedCheckpoint;
 use bailiwick_types::Jurisdiction;
-
-use crate::approver::{KeystoreError, read_followed};
-use crate::backup::checkpoint::CheckpointsError;
+use bailiwick_vault::backup::checkpoint::CheckpointsError;
 
 /// The last checkpoint that an approver folded, persisted and cosigned, as a signed note; read from
 /// its data folder, whether it runs or not.

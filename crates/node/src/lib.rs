@@ -1,44 +1,43 @@
-//! The services: vault, approver, edge, intake desk and witness, with their configuration, health and metrics. Drivers
-//! only: what may be disclosed is decided in `bailiwick-disclosure`, what is stored in
-//! `bailiwick-shard`, how a record is sealed in `bailiwick-threshold`.
-//!
-//! ```text
-//! vault, approver, edge, desk, witness   a service each, with its own configuration
-//! config         what their configurations share
-//! service        what services do alike: how they begin and listen
-//! http           the HTTPS server, its routes and errors; the local socket of a console
-//! trust_in_use   the trust file that a service goes by, also when its file on disk is spoilt
-//! review         requests under review, as a desk and a member's console show them
-//! wrapping       an approver's private keys at rest
-//! backup         what is restored and recovered while a vault node is off
-//! data_folder    whether the data folder of a vault node is where its records may be
-//! host           clock, files, disk space and memory of the machine
-//! observability  health, metrics and log lines
-//! ```
+//! All services under one name. This crate re-exports `bailiwick-vault`, `bailiwick-approver`, `bailiwick-gateway` and the
+//! parts that they share, under the paths that earlier releases offered. New code should use those crates directly.
 
-pub mod approver;
 mod approver_checkpoint;
-pub mod backup;
-pub mod config;
-pub mod data_folder;
-pub mod desk;
-pub mod edge;
-mod host;
-pub mod http;
-mod observability;
-mod openapi;
-mod review;
-mod service;
-mod trust_in_use;
-pub mod vault;
-pub mod witness;
-pub mod wrapping;
 
-use host::hardening;
-pub use host::hardening::hide_memory;
-pub use host::{clock, data_lock, disk_space, files};
-pub use http::local;
-use observability::{exposition, process};
-pub use observability::{health, telemetry};
-pub use tokio_util::sync::CancellationToken;
-pub use wrapping::keys_at_rest;
+pub use bailiwick_approver as approver;
+pub use bailiwick_approver::wrapping::{self, keys_at_rest};
+pub use bailiwick_gateway::{edge, witness};
+pub use bailiwick_service::{
+    CancellationToken, clock, data_lock, disk_space, files, health, hide_memory, local, telemetry,
+};
+pub use bailiwick_vault::{self as vault, data_folder};
+
+/// Verifying, restoring and recovering backups.
+pub mod backup {
+    pub use bailiwick_vault::backup::*;
+
+    /// The last cosigned checkpoints that are known of a log.
+    pub mod checkpoint {
+        pub use bailiwick_vault::backup::checkpoint::*;
+
+        pub use crate::approver_checkpoint::of_approver;
+    }
+}
+
+/// The configurations of the services.
+pub mod config {
+    pub use bailiwick_approver::config::ApproverConfig;
+    pub use bailiwick_gateway::edge::config::EdgeConfig;
+    pub use bailiwick_service::config::*;
+}
+
+/// The intake desk, and the entry of orders.
+pub mod desk {
+    pub use bailiwick_casework::{entered_before, entry, found, order_summary, search};
+    pub use bailiwick_gateway::desk::*;
+}
+
+/// The HTTP servers and their OpenAPI documents.
+pub mod http {
+    pub use bailiwick_gateway::openapi::{Documented, openapi};
+    pub use bailiwick_service::http::*;
+}

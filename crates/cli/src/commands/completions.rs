@@ -1,11 +1,11 @@
 //! `bailiwick completions`: shell completions for every command.
 
+use bailiwick_commands::output::print;
+use bailiwick_service::failure::Failure;
 use clap::CommandFactory;
 use clap_complete::Shell;
 
 use super::Arguments;
-use crate::failure::Failure;
-use crate::output::print;
 
 /// Prints a shell's completions.
 pub(super) fn run(shell: Shell) -> Result<(), Failure> {

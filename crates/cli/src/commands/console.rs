@@ -2,15 +2,13 @@
 
 use std::path::PathBuf;
 
+use bailiwick_commands::options::GlobalOptions;
+use bailiwick_commands::output::Output;
+use bailiwick_commands::serving::{self, ServiceOptions};
 use bailiwick_console::ConsoleConfig;
+use bailiwick_service::failure::{Failure, WithRemedy};
 use bailiwick_types::Name;
 use clap::{Args, Subcommand};
-
-use super::options::GlobalOptions;
-use super::serving;
-use super::serving::ServiceOptions;
-use crate::failure::{Failure, WithRemedy};
-use crate::output::Output;
 
 /// `bailiwick console`.
 #[derive(Clone, Debug, Args)]
@@ -91,11 +89,11 @@ fn invite(
 
 #[cfg(test)]
 mod tests {
+    use bailiwick_commands::output::OutputForm;
     use clap::Parser;
 
     use super::super::{Arguments, Verb};
     use super::*;
-    use crate::output::OutputForm;
 
     fn parsed(line: &str) -> ConsoleOptions {
         let arguments = Arguments::try_parse_from(line.split(' ')).expect("a command");

@@ -1,74 +1,55 @@
-//! The commands of the program: a folder for each noun that people type, or a file where that is
-//! enough. Each holds the noun's options, its verbs and their code.
+//! The program's command line: every noun that people type, and [`run`], which hands a command to its noun.
 //!
-//! [`run`] hands a command to its noun. What the development cluster and the demonstration also
-//! need takes values and returns values; only the `run` functions print.
+//! The nouns that start a service or work on its machine have their code here. All others are in `bailiwick-commands`.
 
-pub mod authority;
 mod completions;
 pub mod config;
-pub mod confirmation;
 pub mod console;
-pub mod correspondence;
-pub mod disclose;
 #[cfg(test)]
 mod documented_options_tests;
-pub mod erase;
-pub mod hold;
-pub(crate) mod holds;
-pub mod key;
-pub(crate) mod letter;
-pub mod log;
-pub(crate) mod lookup;
 pub mod openapi;
 pub mod operator;
-pub(crate) mod options;
-pub mod order;
-pub(crate) mod order_file;
-pub mod panel;
-pub mod policy;
-pub mod proposals;
-pub mod receipt;
-pub mod record;
-pub mod report;
-pub mod request;
-pub mod review;
-pub mod roster;
 pub mod service;
-pub(crate) mod serving;
-pub(crate) mod setup;
-pub mod status;
 
+use bailiwick_commands::authority::AuthorityVerb;
+use bailiwick_commands::disclose::DiscloseVerb;
+use bailiwick_commands::erase::EraseVerb;
+use bailiwick_commands::hold::HoldVerb;
+use bailiwick_commands::key::KeyVerb;
+use bailiwick_commands::log::LogVerb;
+use bailiwick_commands::order::OrderVerb;
+use bailiwick_commands::panel::PanelVerb;
+use bailiwick_commands::policy::PolicyFileVerb;
+use bailiwick_commands::receipt::ReceiptVerb;
+use bailiwick_commands::record::RecordVerb;
+use bailiwick_commands::report::ReportVerb;
+use bailiwick_commands::request::RequestVerb;
+use bailiwick_commands::review::ReviewVerb;
+use bailiwick_commands::roster::RosterVerb;
+use bailiwick_commands::serving::ServiceOptions;
+use bailiwick_devcluster::demo::liar::LiarOptions;
+use bailiwick_devcluster::demo::{self, DemoOptions};
+use bailiwick_devcluster::run::DevOptions;
+use bailiwick_service::failure::{EXIT_CODES, Failure};
 use bailiwick_types::{Jurisdiction, Role};
 use clap::{Parser, Subcommand};
 
-use crate::demo::liar::LiarOptions;
-use crate::demo::{self, DemoOptions};
-use crate::dev;
-use crate::dev::run::DevOptions;
-use crate::failure::{EXIT_CODES, Failure};
-use authority::AuthorityVerb;
 use config::ConfigVerb;
 use console::ConsoleOptions;
-use disclose::DiscloseVerb;
-use erase::EraseVerb;
-use hold::HoldVerb;
-use key::KeyVerb;
-use log::LogVerb;
 use openapi::HttpService;
 use operator::OperatorVerb;
-use order::OrderVerb;
-use panel::PanelVerb;
-use policy::PolicyFileVerb;
-use receipt::ReceiptVerb;
-use record::RecordVerb;
-use report::ReportVerb;
-use request::RequestVerb;
-use review::ReviewVerb;
-use roster::RosterVerb;
-use serving::ServiceOptions;
 
-pub use crate::commands::options::GlobalOptions;
+pub use bailiwick_commands::options::GlobalOptions;
+pub use bailiwick_commands::{
+    authority, confirmation, disclose, erase, hold, key, log, order, panel, policy, proposals,
+    receipt, record, report, request, review, roster, status,
+};
+
+/// The details that letters and answers share.
+pub mod correspondence {
+    pub use bailiwick_casework::correspondence::*;
+    pub use bailiwick_import::account_list;
+}
 
 /// Keeps phone numbers and IP addresses encrypted, by jurisdiction, and discloses them only for a
 /// logged request that both committees have approved.
@@ -217,7 +198,7 @@ pub fn run(arguments: &Arguments) -> Result<(), Failure> {
         Verb::Erase(verb) => erase::run(verb, global),
         Verb::Roster(verb) => roster::run(verb, global),
         Verb::Completions { shell } => completions::run(*shell),
-        Verb::Dev(options) => dev::run::run(options),
+        Verb::Dev(options) => bailiwick_devcluster::run::run(options),
         Verb::Demo(options) => demo::run(options),
         Verb::DemoLiar(options) => demo::liar::run(options),
     }

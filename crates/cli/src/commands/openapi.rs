@@ -1,10 +1,9 @@
 //! `bailiwick openapi`: the OpenAPI document of a service's HTTP API.
 
-use bailiwick_node::http::{Documented, openapi};
+use bailiwick_commands::output::{Output, OutputForm};
+use bailiwick_gateway::openapi::{Documented, openapi};
+use bailiwick_service::failure::Failure;
 use clap::ValueEnum;
-
-use crate::failure::Failure;
-use crate::output::{Output, OutputForm};
 
 /// A service with an HTTP API.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]

@@ -1,17 +1,18 @@
 //! `bailiwick vault|approver|edge|desk|witness`: runs a service until it is told to stop.
 
+use bailiwick_approver::ApproverOptions;
+use bailiwick_approver::config::ApproverConfig;
+use bailiwick_commands::serving::{load, run};
+use bailiwick_gateway::desk::DeskConfig;
+use bailiwick_gateway::edge::config::EdgeConfig;
+use bailiwick_gateway::witness::WitnessConfig;
 use bailiwick_node as node;
-use bailiwick_node::approver::ApproverOptions;
-use bailiwick_node::config::{ApproverConfig, EdgeConfig, VaultConfig};
-use bailiwick_node::desk::DeskConfig;
-use bailiwick_node::vault::VaultOptions;
-use bailiwick_node::witness::WitnessConfig;
+use bailiwick_service::config::VaultConfig;
+use bailiwick_service::failure::Failure;
 use bailiwick_types::Role;
+use bailiwick_vault::VaultOptions;
 
-use super::serving::{load, run};
-use crate::failure::Failure;
-
-pub use crate::commands::serving::{ServiceOptions, check_exit};
+pub use bailiwick_commands::serving::{ServiceOptions, check_exit};
 
 /// Runs a vault node.
 ///

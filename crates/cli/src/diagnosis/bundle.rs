@@ -6,17 +6,17 @@ use std::io::{Read, Seek, SeekFrom};
 use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
 
+use bailiwick_casework::files::write_new;
 use bailiwick_client::Cluster;
 use bailiwick_client::operator::Operator;
+use bailiwick_service::failure::{Failure, ForFile};
+use bailiwick_service::probe::get;
 use futures::future::LocalBoxFuture;
 use serde::Serialize;
 
 use super::scrub::Scrubber;
 use super::service::ServiceFile;
 use super::{Finding, of_service};
-use crate::failure::{Failure, ForFile};
-use crate::files::write_new;
-use crate::probe::get;
 
 /// How many bytes of the end of a log are included.
 const LOG_BYTES: u64 = 1 << 20;

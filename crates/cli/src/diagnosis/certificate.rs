@@ -3,12 +3,12 @@
 
 use std::sync::Arc;
 
+use bailiwick_service::failure::chain;
 use bailiwick_transport::{RevocationList, TlsError, TlsIdentity};
 use bailiwick_types::Timestamp;
 
 use super::Finding;
 use super::service::ServiceFile;
-use crate::failure::chain;
 
 /// How many days before it expires a warning appears.
 const WARN_DAYS: u64 = 7;

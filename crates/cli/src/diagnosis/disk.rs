@@ -4,7 +4,7 @@ use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-use bailiwick_node::disk_space::disk_space;
+use bailiwick_service::disk_space::disk_space;
 
 use super::Finding;
 use super::service::ServiceFile;

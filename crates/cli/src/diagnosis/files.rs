@@ -5,14 +5,14 @@ use std::fs::Metadata;
 use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 
+use bailiwick_approver::trust_obstacles;
+use bailiwick_commands::trust_check::sealing_obstacles;
 use bailiwick_disclosure::TrustFile;
-use bailiwick_node::approver::trust_obstacles;
-use bailiwick_node::files::read_secret;
+use bailiwick_service::failure::chain;
+use bailiwick_service::files::read_secret;
 
 use super::Finding;
 use super::service::ServiceFile;
-use crate::commands::config::trust_check::sealing_obstacles;
-use crate::failure::chain;
 
 /// The permission bits of everybody else, and the group's write bit.
 const TOO_OPEN: u32 = 0o027;

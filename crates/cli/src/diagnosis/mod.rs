@@ -17,10 +17,10 @@ pub mod service;
 mod time;
 mod wal;
 
+use bailiwick_commands::output::Output;
 use futures::future::LocalBoxFuture;
 use serde::Serialize;
 
-use crate::output::Output;
 use service::ServiceFile;
 
 /// How bad a finding is.

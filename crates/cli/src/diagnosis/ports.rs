@@ -4,11 +4,11 @@
 use std::io::ErrorKind;
 use std::net::TcpListener;
 
-use bailiwick_node::health::HealthReport;
+use bailiwick_service::health::HealthReport;
+use bailiwick_service::probe::get;
 
 use super::Finding;
 use super::service::ServiceFile;
-use crate::probe::get;
 
 /// The service's own report, if it runs.
 pub(super) async fn running(service: &ServiceFile) -> Option<HealthReport> {

@@ -102,7 +102,7 @@ mod tests {
     #[test]
     fn what_an_engineer_needs_stays() {
         for text in [
-            "2026-11-24T12:30:45.123456Z INFO bailiwick_node::vault: up listen=127.0.0.1:7411",
+            "2026-11-24T12:30:45.123456Z INFO bailiwick_vault: up listen=127.0.0.1:7411",
             "{\"group\":3,\"term\":12,\"took_us\":15233}",
             "request 7f3a9c00112233445566778899aabbccddeeff00112233445566778899aabbcc",
             "spiffe://bailiwick.example/vault/eu/vault-1",

@@ -3,13 +3,14 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use bailiwick_node::config::{ApproverConfig, EdgeConfig, VaultConfig};
-use bailiwick_node::desk::DeskConfig;
-use bailiwick_node::health::ServiceKind;
+use bailiwick_approver::config::ApproverConfig;
+use bailiwick_gateway::desk::DeskConfig;
+use bailiwick_gateway::edge::config::EdgeConfig;
+use bailiwick_service::config::VaultConfig;
+use bailiwick_service::failure::chain;
+use bailiwick_service::health::ServiceKind;
 use bailiwick_transport::TlsFiles;
 use bailiwick_types::{Identity, Jurisdiction, Name, NodeId, PeerRole};
-
-use crate::failure::chain;
 
 /// The configuration of a service.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -8,7 +8,7 @@ use bailiwick_api::console::SeatDetail;
 use bailiwick_api::desk::QueueReply;
 use bailiwick_api::queue::{QueueEntry, Seat, Urgency};
 use bailiwick_envelope::request::Purpose;
-use bailiwick_node::clock;
+use bailiwick_service::clock;
 use bailiwick_types::{Role, Timestamp};
 use serde::Deserialize;
 

@@ -19,7 +19,7 @@ use bailiwick_answer::Language;
 use bailiwick_api::request::RequestView;
 use bailiwick_envelope::approval::{Approval, Decision};
 use bailiwick_envelope::second_look::LookAction;
-use bailiwick_node::clock;
+use bailiwick_service::clock;
 use bailiwick_types::{Jurisdiction, RequestState, Timestamp};
 use serde::Deserialize;
 use tokio::sync::{mpsc, oneshot};

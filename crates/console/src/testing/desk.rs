@@ -15,14 +15,14 @@ use bailiwick_api::desk::{
 };
 use bailiwick_api::edge::{ErrorBody, FieldError};
 use bailiwick_api::packages::{PackageLine, PackageList, ToOpen};
+use bailiwick_casework::entry::read_package;
+use bailiwick_casework::found::FoundFile;
+use bailiwick_casework::order_summary;
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::panel::PanelDecision;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_envelope::selection::Selection;
 use bailiwick_envelope::statement::CaseStatement;
-use bailiwick_node::desk::entry::read_package;
-use bailiwick_node::desk::found::FoundFile;
-use bailiwick_node::desk::order_summary;
 use bailiwick_policy::Policy;
 use bailiwick_types::{Jurisdiction, RequestId, RequestState, Role, Slot};
 

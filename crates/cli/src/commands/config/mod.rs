@@ -3,27 +3,28 @@
 //! A file is parsed with the types that use it, and the files that a service's configuration names
 //! are checked, too.
 
-pub(crate) mod trust_check;
-
 use std::path::{Path, PathBuf};
 
+use bailiwick_approver::config::ApproverConfig;
+use bailiwick_casework::profile::Profile;
+use bailiwick_commands::options::GlobalOptions;
+use bailiwick_commands::output::{Output, note};
+use bailiwick_commands::runtime;
+use bailiwick_commands::setup::{NodesFile, check_retention};
+use bailiwick_commands::trust_check;
 use bailiwick_console::ConsoleConfig;
+use bailiwick_devcluster::layout::Layout;
 use bailiwick_disclosure::TrustFile;
-use bailiwick_node::config::{ApproverConfig, EdgeConfig, VaultConfig};
-use bailiwick_node::desk::DeskConfig;
-use bailiwick_node::witness::WitnessConfig;
+use bailiwick_gateway::desk::DeskConfig;
+use bailiwick_gateway::edge::config::EdgeConfig;
+use bailiwick_gateway::witness::WitnessConfig;
 use bailiwick_policy::{Policy, Register};
+use bailiwick_service::config::VaultConfig;
+use bailiwick_service::failure::{Failure, ForFile, WithRemedy, chain};
 use clap::{Subcommand, ValueEnum};
 
 use super::operator::diagnose;
-use super::options::GlobalOptions;
-use super::setup::{NodesFile, check_retention};
-use crate::dev::layout::Layout;
 use crate::diagnosis::{self, Level};
-use crate::failure::{Failure, ForFile, WithRemedy, chain};
-use crate::output::{Output, note};
-use crate::profile::Profile;
-use crate::runtime;
 
 /// `bailiwick config`.
 #[derive(Debug, Subcommand)]

@@ -2,7 +2,7 @@
 
 use std::ops::Deref;
 
-use crate::caller::Caller;
+use bailiwick_commands::caller::Caller;
 
 /// A caller who administers the cluster.
 pub(super) struct Admin<'a>(pub(super) &'a Caller);

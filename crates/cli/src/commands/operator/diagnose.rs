@@ -3,15 +3,15 @@
 
 use std::path::{Path, PathBuf};
 
+use bailiwick_commands::options::GlobalOptions;
+use bailiwick_commands::output::Output;
+use bailiwick_commands::{connect, runtime};
+use bailiwick_service::failure::{Failure, WithRemedy};
 use clap::Args;
 
-use crate::commands::options::GlobalOptions;
 use crate::diagnosis::bundle::Bundle;
 use crate::diagnosis::service::ServiceFile;
 use crate::diagnosis::{Finding, Level, of_service, print, worst};
-use crate::failure::{Failure, WithRemedy};
-use crate::output::Output;
-use crate::{connect, runtime};
 
 /// `bailiwick operator diagnose`.
 #[derive(Clone, Debug, Args)]

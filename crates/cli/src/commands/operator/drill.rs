@@ -15,36 +15,34 @@ use std::time::Duration;
 
 use bailiwick_api::edge::{PhoneInput, RecordInput, RecordStatus};
 use bailiwick_api::request::{RequestState, RequestView};
+use bailiwick_casework::disclose::opened::disclosed;
+use bailiwick_casework::keys::{RecipientCard, draw};
+use bailiwick_casework::profile::Profile;
 use bailiwick_client::Cluster;
 use bailiwick_client::intake::{Intake, watch_request};
 use bailiwick_client::normalise::format_record_id;
 use bailiwick_client::receipt::{Receipt, ReceiptForm, make_receipt};
 use bailiwick_client::recipient::Disclosure;
+use bailiwick_commands::caller::Caller;
+use bailiwick_commands::connect::edge;
+use bailiwick_commands::log::monitor;
+use bailiwick_commands::lookup::read;
+use bailiwick_commands::order::submit_synthetic;
+use bailiwick_commands::output::{self, Output};
+use bailiwick_commands::receipt::{invalid_receipt, receipt_failure};
+use bailiwick_commands::{disclose, runtime};
 use bailiwick_envelope::approval::Decision;
 use bailiwick_envelope::order::attachments_digest;
 use bailiwick_envelope::ticket::DRILL;
-use bailiwick_node::files::read_signing_key;
 use bailiwick_policy::Policy;
+use bailiwick_service::failure::calls::{disclosure_failure, edge_failure, review_failure};
+use bailiwick_service::failure::{Failure, FailureKind, ForFile, OrFail, WithRemedy, chain};
+use bailiwick_service::files::read_signing_key;
 use bailiwick_types::{Jurisdiction, Name, RecordId, Timestamp};
 use clap::Args;
 use serde::Deserialize;
 use serde_json::json;
 use tokio::time::Instant;
-
-use crate::caller::Caller;
-use crate::commands::disclose;
-use crate::commands::disclose::opened::disclosed;
-use crate::commands::log::monitor;
-use crate::commands::lookup::read;
-use crate::commands::order::submit_synthetic;
-use crate::commands::receipt::{invalid_receipt, receipt_failure};
-use crate::connect::edge;
-use crate::failed_calls::{disclosure_failure, edge_failure, review_failure};
-use crate::failure::{Failure, FailureKind, ForFile, OrFail, WithRemedy, chain};
-use crate::keys::{RecipientCard, draw};
-use crate::output::{self, Output};
-use crate::profile::Profile;
-use crate::runtime;
 
 /// `bailiwick operator drill`.
 #[derive(Clone, Debug, Args)]
@@ -422,7 +420,7 @@ fn card(recipient: &Profile) -> Result<PathBuf, Failure> {
     let key = recipient
         .recipient_key
         .as_ref()
-        .ok_or_else(|| crate::profile::missing("recipient_key", "a recipient"))?;
+        .ok_or_else(|| bailiwick_casework::profile::missing("recipient_key", "a recipient"))?;
     Ok(RecipientCard::beside(key))
 }
 

@@ -3,16 +3,15 @@
 use std::path::PathBuf;
 
 use bailiwick_api::cluster::Enrolment;
+use bailiwick_commands::caller::Caller;
+use bailiwick_commands::options::GlobalOptions;
+use bailiwick_commands::setup::seat;
 use bailiwick_envelope::IdentityKey;
+use bailiwick_service::failure::{Failure, OrFail};
 use bailiwick_types::{Jurisdiction, Name, Slot};
 use clap::Subcommand;
 
-use crate::caller::Caller;
-use crate::commands::options::GlobalOptions;
-use crate::commands::setup::seat;
-use crate::failure::{Failure, OrFail};
-
-pub use crate::commands::setup::recipient;
+pub use bailiwick_commands::setup::recipient;
 
 /// `bailiwick operator enrol`.
 #[derive(Debug, Subcommand)]

@@ -1,12 +1,11 @@
 //! `bailiwick operator freeze|unfreeze`: stops everything in a jurisdiction except reading, and
 //! starts it again.
 
+use bailiwick_commands::confirmation::ensure_yes;
+use bailiwick_commands::options::GlobalOptions;
+use bailiwick_service::failure::{Failure, OrFail};
 use bailiwick_types::Jurisdiction;
 use clap::Args;
-
-use crate::commands::confirmation::ensure_yes;
-use crate::commands::options::GlobalOptions;
-use crate::failure::{Failure, OrFail};
 
 /// Which jurisdiction, and why.
 #[derive(Clone, Debug, Args)]

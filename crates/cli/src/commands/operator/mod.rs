@@ -14,10 +14,10 @@ pub mod snapshot;
 
 use std::path::{Path, PathBuf};
 
+use bailiwick_commands::options::GlobalOptions;
+use bailiwick_service::failure::{Failure, OrFail};
 use clap::Subcommand;
 
-use super::options::GlobalOptions;
-use crate::failure::{Failure, OrFail};
 use diagnose::{DebugOptions, DiagnoseOptions};
 use drill::DrillOptions;
 use enrol::EnrolVerb;
@@ -28,7 +28,7 @@ use recover::RecoverArguments;
 use revoke::RevokeVerb;
 use snapshot::SnapshotVerb;
 
-pub use crate::commands::setup::{NodesFile, command_key, read_new_policy};
+pub use bailiwick_commands::setup::{NodesFile, command_key, read_new_policy};
 
 /// `bailiwick operator`.
 #[derive(Debug, Subcommand)]

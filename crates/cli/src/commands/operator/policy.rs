@@ -2,12 +2,11 @@
 
 use std::path::PathBuf;
 
+use bailiwick_commands::options::GlobalOptions;
+use bailiwick_commands::setup::read_new_policy;
+use bailiwick_service::failure::{Failure, OrFail};
 use bailiwick_types::Jurisdiction;
 use clap::Subcommand;
-
-use crate::commands::options::GlobalOptions;
-use crate::commands::setup::read_new_policy;
-use crate::failure::{Failure, OrFail};
 
 /// `bailiwick operator policy`.
 #[derive(Debug, Subcommand)]

@@ -3,17 +3,17 @@
 
 use std::path::PathBuf;
 
-use bailiwick_node::backup::recover::NodeReport;
-use bailiwick_node::backup::{RecoverError, Recovery, RecoveryOptions, Verdict, plan_recovery};
-use bailiwick_node::config::VaultConfig;
+use bailiwick_casework::files;
+use bailiwick_commands::confirmation::ensure_yes;
+use bailiwick_commands::output::{Output, note};
+use bailiwick_service::config::VaultConfig;
+use bailiwick_service::failure::{Failure, ForFile, WithRemedy, chain};
 use bailiwick_types::{Jurisdiction, NodeId};
+use bailiwick_vault::backup::recover::NodeReport;
+use bailiwick_vault::backup::{RecoverError, Recovery, RecoveryOptions, Verdict, plan_recovery};
 use clap::Args;
 
 use super::snapshot::restore::{LogOptions, NewOrigin};
-use crate::commands::confirmation::ensure_yes;
-use crate::failure::{Failure, ForFile, WithRemedy, chain};
-use crate::files;
-use crate::output::{Output, note};
 
 /// `bailiwick operator recover`.
 #[derive(Debug, Args)]

@@ -1,12 +1,11 @@
 //! `bailiwick operator revoke`: ends an enrolment, after it has said what that means.
 
 use bailiwick_api::cluster::EnrolmentKind;
+use bailiwick_commands::confirmation::{ConfirmOptions, confirm_or_stop};
+use bailiwick_commands::options::GlobalOptions;
+use bailiwick_service::failure::{Failure, OrFail};
 use bailiwick_types::{Jurisdiction, Name};
 use clap::{Args, Subcommand};
-
-use crate::commands::confirmation::{ConfirmOptions, confirm_or_stop};
-use crate::commands::options::GlobalOptions;
-use crate::failure::{Failure, OrFail};
 
 /// `bailiwick operator revoke`: whose enrolment ends.
 #[derive(Debug, Subcommand)]

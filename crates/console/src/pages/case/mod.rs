@@ -12,7 +12,7 @@ use bailiwick_answer::Language;
 use bailiwick_api::console::CaseFile;
 use bailiwick_api::desk::OfRequest;
 use bailiwick_envelope::ticket::TicketPriority;
-use bailiwick_node::clock;
+use bailiwick_service::clock;
 
 use super::sign::logged;
 use super::{Shell, page};

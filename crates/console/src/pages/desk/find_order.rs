@@ -4,10 +4,10 @@
 use std::sync::Arc;
 
 use bailiwick_api::desk::OrderPackage;
+use bailiwick_casework::found::FoundFile;
 use bailiwick_envelope::order::attachments_digest;
 use bailiwick_envelope::sha256;
 use bailiwick_intake::{ReadError, Received};
-use bailiwick_node::desk::found::FoundFile;
 use bailiwick_policy::Order;
 use bailiwick_types::{Digest, Jurisdiction};
 use serde_json::{Map, Value};

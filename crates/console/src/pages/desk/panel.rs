@@ -7,7 +7,7 @@ use bailiwick_envelope::approval::{Decision, DecisionSignature, checklist_digest
 use bailiwick_envelope::panel::PanelDecision;
 use bailiwick_envelope::selection::Selection;
 use bailiwick_envelope::{Canonical, IdentityKey};
-use bailiwick_node::clock;
+use bailiwick_service::clock;
 use bailiwick_types::{RequestState, Slot};
 
 use super::request::incomplete;

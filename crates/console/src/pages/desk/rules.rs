@@ -4,8 +4,8 @@
 use bailiwick_answer::Language;
 use bailiwick_api::desk::PolicyText;
 use bailiwick_intake::{Objection, assess, assess_order};
-use bailiwick_node::clock;
 use bailiwick_policy::Policy;
+use bailiwick_service::clock;
 use bailiwick_types::Jurisdiction;
 
 use super::draft::{DraftStatus, OrderDraft, Source};

@@ -9,8 +9,8 @@ use bailiwick_envelope::case::{Awaited, Correction};
 use bailiwick_envelope::request::Purpose;
 use bailiwick_envelope::statement::{CaseStatement, Stated};
 use bailiwick_envelope::ticket::OrderValidation;
-use bailiwick_node::clock;
 use bailiwick_policy::register::typed_contact_digest;
+use bailiwick_service::clock;
 use bailiwick_types::RequestState;
 
 use super::upload::{Sent, receive};

@@ -11,7 +11,7 @@ use bailiwick_api::desk::{
     EnteredRequest, OfRequest, RequestDetail, SignerDetail, Task, TaskKind, TaskList,
 };
 use bailiwick_envelope::request::Purpose;
-use bailiwick_node::clock;
+use bailiwick_service::clock;
 use bailiwick_types::{Jurisdiction, RequestId, RequestState, Timestamp};
 use serde::Deserialize;
 

@@ -3,9 +3,9 @@
 use std::sync::Arc;
 
 use bailiwick_answer::Language;
+use bailiwick_casework::entry::sign_order;
 use bailiwick_envelope::SigningKey;
-use bailiwick_node::clock;
-use bailiwick_node::desk::entry::sign_order;
+use bailiwick_service::clock;
 use serde_json::json;
 
 use super::upload::DISCARDED;

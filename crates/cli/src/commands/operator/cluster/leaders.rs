@@ -1,6 +1,9 @@
 //! Leaders and voters of groups, and how the cluster judges the health of its nodes.
 
 use bailiwick_api::placement::{TransferGroup, Transferred};
+use bailiwick_commands::confirmation::ConfirmOptions;
+use bailiwick_commands::output::{listed, yes_or_no};
+use bailiwick_service::failure::{Failure, FailureKind, OrFail};
 use bailiwick_shard::directory::{Autopilot, ClusterView, DirectoryCommandBody};
 use bailiwick_transport::Operation;
 use bailiwick_types::{GroupId, Jurisdiction, NodeId, ShardId};
@@ -9,10 +12,7 @@ use serde::Serialize;
 
 use super::nodes::{node_rows, seconds};
 use super::{GroupChoice, group_name, group_of, name_of, node_of};
-use crate::commands::confirmation::ConfirmOptions;
 use crate::commands::operator::admin::Admin;
-use crate::failure::{Failure, FailureKind, OrFail};
-use crate::output::{listed, yes_or_no};
 
 /// How many times a leader is asked to step down.
 const TRANSFER_ATTEMPTS: usize = 3;

@@ -11,17 +11,17 @@ mod replicas;
 use std::collections::BTreeMap;
 
 use bailiwick_api::cluster::Accepted;
+use bailiwick_commands::confirmation::{ConfirmOptions, confirm_or_stop};
+use bailiwick_commands::options::GlobalOptions;
+use bailiwick_commands::setup::command_key;
 use bailiwick_consensus::GroupReport;
+use bailiwick_service::failure::{Failure, OrFail};
 use bailiwick_shard::directory::{ClusterView, DirectoryCommandBody};
 use bailiwick_transport::Operation;
 use bailiwick_types::{GroupId, Jurisdiction, NodeId, ShardId, VaultNode};
 use clap::{Args, Subcommand};
 
 use super::admin::Admin;
-use crate::commands::confirmation::{ConfirmOptions, confirm_or_stop};
-use crate::commands::options::GlobalOptions;
-use crate::commands::setup::command_key;
-use crate::failure::{Failure, OrFail};
 use leaders::{AutopilotVerb, RaftVerb};
 use nodes::{JoinOptions, ReplaceOptions};
 use placement::PlacementVerb;

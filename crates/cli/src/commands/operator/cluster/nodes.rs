@@ -5,7 +5,10 @@ use std::time::{Duration, Instant};
 use bailiwick_api::cluster::ClusterDescription;
 use bailiwick_api::placement::FolderReport;
 use bailiwick_client::CallFailure;
+use bailiwick_commands::confirmation::ConfirmOptions;
+use bailiwick_commands::output::note;
 use bailiwick_consensus::GroupReport;
+use bailiwick_service::failure::{Failure, FailureKind};
 use bailiwick_shard::directory::{ClusterView, DirectoryCommandBody};
 use bailiwick_transport::Operation;
 use bailiwick_types::{GroupId, Name, NodeId, Region, VaultNode};
@@ -13,10 +16,7 @@ use clap::Args;
 use serde::Serialize;
 
 use super::{group_name, node_of};
-use crate::commands::confirmation::ConfirmOptions;
 use crate::commands::operator::admin::Admin;
-use crate::failure::{Failure, FailureKind};
-use crate::output::note;
 
 /// `bailiwick operator join`.
 #[derive(Clone, Debug, Args)]

@@ -3,18 +3,18 @@
 use std::path::PathBuf;
 
 use bailiwick_api::placement::{FolderReport, Violation};
+use bailiwick_commands::output::{Output, listed};
 use bailiwick_consensus::GroupReport;
-use bailiwick_node::data_folder::check_folders as check_data_folders;
+use bailiwick_service::failure::{Failure, WithRemedy, chain};
 use bailiwick_shard::directory::{ClusterView, GroupEntry};
 use bailiwick_types::{Jurisdiction, NodeId};
+use bailiwick_vault::data_folder::check_folders as check_data_folders;
 use clap::Subcommand;
 use serde::Serialize;
 
 use super::name_of;
 use super::nodes::state_of;
 use crate::commands::operator::admin::Admin;
-use crate::failure::{Failure, WithRemedy, chain};
-use crate::output::{Output, listed};
 
 /// `bailiwick operator placement`.
 #[derive(Debug, Subcommand)]

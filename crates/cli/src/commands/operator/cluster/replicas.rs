@@ -5,7 +5,10 @@ use std::time::Duration;
 
 use bailiwick_api::cluster::Accepted;
 use bailiwick_api::placement::{Mend, MendReplica};
+use bailiwick_commands::confirmation::ConfirmOptions;
+use bailiwick_commands::output::listed;
 use bailiwick_consensus::{Agreement, ReplicaComparison};
+use bailiwick_service::failure::{Failure, OrFail, chain};
 use bailiwick_shard::directory::ClusterView;
 use bailiwick_transport::Operation;
 use bailiwick_transport::limits::DEADLINE_CEILING;
@@ -15,10 +18,7 @@ use serde::Serialize;
 use tokio::time::Instant;
 
 use super::{GroupChoice, group_name, group_of, name_of, node_of};
-use crate::commands::confirmation::ConfirmOptions;
 use crate::commands::operator::admin::Admin;
-use crate::failure::{Failure, OrFail, chain};
-use crate::output::listed;
 
 /// `bailiwick operator replicas`.
 #[derive(Debug, Subcommand)]
@@ -148,7 +148,9 @@ impl Admin<'_> {
             Ok(index) => Some(index),
             Err(error) => {
                 let (name, error) = (group_name(view, group.id), chain(&error));
-                crate::output::note(&format!("{name}: could not compare the contents: {error}"));
+                bailiwick_commands::output::note(&format!(
+                    "{name}: could not compare the contents: {error}"
+                ));
                 None
             }
         };

@@ -5,6 +5,10 @@ mod deletion;
 use std::path::PathBuf;
 
 use bailiwick_api::cluster::{Accepted, CreateJurisdiction, NodeStatus};
+use bailiwick_commands::confirmation::ConfirmOptions;
+use bailiwick_commands::options::GlobalOptions;
+use bailiwick_commands::setup::{command_key, read_new_policy};
+use bailiwick_service::failure::{Failure, OrFail};
 use bailiwick_shard::directory::{
     ChangeJurisdiction, ClusterView, DirectoryCommandBody, JurisdictionEntry, JurisdictionState,
 };
@@ -14,10 +18,6 @@ use clap::{Args, Subcommand};
 use serde::Serialize;
 
 use super::admin::Admin;
-use crate::commands::confirmation::ConfirmOptions;
-use crate::commands::options::GlobalOptions;
-use crate::commands::setup::{command_key, read_new_policy};
-use crate::failure::{Failure, OrFail};
 use deletion::RemainingData;
 
 /// `bailiwick operator jurisdiction`.

@@ -9,22 +9,25 @@ use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 
 use bailiwick_api::snapshot::SaveSnapshot;
+use bailiwick_approver::config::ApproverConfig;
+use bailiwick_casework::files::write_new;
 use bailiwick_client::Cluster;
 use bailiwick_client::snapshot::{SnapshotFailure, cosigned, receive};
-use bailiwick_node::backup::{
-    self, CheckpointsError, KnownCheckpoints, VerifiedSnapshot, VerifyError,
+use bailiwick_commands::options::GlobalOptions;
+use bailiwick_commands::output::{Output, listed, note};
+use bailiwick_node::backup::checkpoint::of_approver;
+use bailiwick_service::failure::{
+    Failure, FailureKind, ForFile, OrFail, ToFailure, WithRemedy, chain,
 };
-use bailiwick_node::config::ApproverConfig;
 use bailiwick_shard::audit::RowId;
 use bailiwick_types::{Jurisdiction, NodeId, RejectionCode, ShardId};
+use bailiwick_vault::backup::{
+    self, CheckpointsError, KnownCheckpoints, VerifiedSnapshot, VerifyError,
+};
 use clap::{Args, Subcommand};
 use futures::future::LocalBoxFuture;
 use serde::Serialize;
 
-use crate::commands::options::GlobalOptions;
-use crate::failure::{Failure, FailureKind, ForFile, OrFail, ToFailure, WithRemedy, chain};
-use crate::files::write_new;
-use crate::output::{Output, listed, note};
 use restore::RestoreArguments;
 
 /// `bailiwick operator snapshot`.
@@ -346,7 +349,7 @@ fn checkpoint(
     output: Output,
 ) -> Result<(), Failure> {
     let config = ApproverConfig::load(approver).for_file(approver)?;
-    let note = backup::checkpoint::of_approver(&config.data, code)
+    let note = of_approver(&config.data, code)
         .map_err(|error| checkpoint_file_failure("could not write a checkpoint", &error))?;
     write_new(out, note.as_bytes())?;
     let mut known = KnownCheckpoints::default();

@@ -3,20 +3,20 @@
 
 use std::path::PathBuf;
 
+use bailiwick_commands::confirmation::ensure_yes;
+use bailiwick_commands::output::{Output, note};
+use bailiwick_commands::setup::NodesFile;
 use bailiwick_envelope::continuation::Continuation;
-use bailiwick_node::backup::{
+use bailiwick_service::config::VaultConfig;
+use bailiwick_service::failure::{Failure, ForFile, WithRemedy, chain};
+use bailiwick_types::{Jurisdiction, NodeId};
+use bailiwick_vault::backup::{
     self, KnownCheckpoints, LogFault, RestoreError, RestoreOptions, RestorePlan,
 };
-use bailiwick_node::config::VaultConfig;
-use bailiwick_types::{Jurisdiction, NodeId};
 use clap::Args;
 use serde::Serialize;
 
 use super::checkpoint_file_failure;
-use crate::commands::confirmation::ensure_yes;
-use crate::commands::setup::NodesFile;
-use crate::failure::{Failure, ForFile, WithRemedy, chain};
-use crate::output::{Output, note};
 
 /// `bailiwick operator snapshot restore`.
 #[derive(Debug, Args)]
@@ -171,7 +171,7 @@ fn restore_options(arguments: &RestoreArguments, what: &str) -> Result<RestoreOp
 }
 
 fn report_of(config: &VaultConfig, plan: &RestorePlan) -> RestoreReport {
-    let group = |planned: &bailiwick_node::backup::restore::PlannedGroup| {
+    let group = |planned: &bailiwick_vault::backup::restore::PlannedGroup| {
         let header = &planned.snapshot.header;
         RestoredGroup {
             subject: header.subject(),

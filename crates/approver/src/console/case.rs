@@ -1,0 +1,288 @@
+//! A case on one page: the request as the vaults show it, the order as this member has opened it, and who else asked.
+
+use std::collections::BTreeMap;
+
+use anyhow::Context;
+use bailiwick_api::console::{
+    CaseFile, FoundDay, ObjectionDetail, OrderSheet, PolicySheet, RuleSheet,
+};
+use bailiwick_api::desk::{AskedElsewhere, OfRequest};
+use bailiwick_api::evidence::{Evidence, EvidenceRecord, PAGE_RECORDS, ReadEvidence};
+use bailiwick_api::order::CaseView;
+use bailiwick_api::partition::{PartPage, ReadPart};
+use bailiwick_api::request::RequestView;
+use bailiwick_casework::review::views;
+use bailiwick_client::CallFailure;
+use bailiwick_client::intake::read_request;
+use bailiwick_client::related::related_requests;
+use bailiwick_disclosure::{JurisdictionTrust, LogFollower, SubjectRefusal, SubjectsConfirmed};
+use bailiwick_envelope::approval::{Approval, Decision};
+use bailiwick_envelope::partition::partition_of;
+use bailiwick_envelope::request::Purpose;
+use bailiwick_service::http::{Call, Problem};
+use bailiwick_transport::Operation;
+use bailiwick_types::{Category, Minute, RequestId, ShardId};
+use futures::future::BoxFuture;
+use tokio::task::block_in_place;
+
+use super::second_look::{own_decision, reconsidered};
+use super::{Console, Custody};
+use crate::orders::own_copy::own_copy;
+use crate::orders::reading::Reader;
+use crate::{OrderRead, PolicyRead, RuleRead};
+
+/// Pages of labels that are read for one look at a case: 102,400 records.
+const LABEL_PAGES: u32 = 100;
+const MINUTES_PER_DAY: u32 = 24 * 60;
+
+pub(super) async fn read(console: Call<Console>, asked: OfRequest) -> Result<CaseFile, Problem> {
+    let (trust, custody) = console.custody(asked.jurisdiction)?;
+    let (order, about) = tokio::join!(
+        console.order(trust, custody, asked.request),
+        console.about(asked)
+    );
+    let (view, days, earlier) = about?;
+    let (order, order_fault) = match order {
+        Ok(read) => (Some(sheet(read)), None),
+        Err(error) => (None, Some(format!("{error:#}"))),
+    };
+    let secret_until = view.case.as_ref().and_then(CaseView::secret_until);
+    let log = console.log(asked.jurisdiction);
+    let (log, person) = (log.as_deref(), &console.caller.id);
+    let reconsidered = reconsidered(log, trust, asked.request);
+    Ok(CaseFile {
+        request: views::detail(&view),
+        order,
+        order_fault,
+        days,
+        objections: objections(&view, trust),
+        earlier,
+        secret_until: secret_until.map(Into::into),
+        now: console.possible(trust, &view, person, &reconsidered),
+        own: own_decision(&view, (trust, console.seat()), person, log),
+        taken_back: [true, false]
+            .into_iter()
+            .any(|approves| reconsidered.is_taken_back(person, approves)),
+    })
+}
+
+impl Console {
+    /// The order behind a request, with what the own rules find: what `bailiwick order read` shows, from the keys and the
+    /// log that the approver has in memory.
+    fn order<'a>(
+        &'a self,
+        trust: &'a JurisdictionTrust,
+        custody: &'a Custody,
+        request: RequestId,
+    ) -> BoxFuture<'a, anyhow::Result<OrderRead>> {
+        Box::pin(async move {
+            let (approver, code) = (&self.approver, trust.jurisdiction());
+            let found = own_copy(&self.cluster, code, request)
+                .await?
+                .context("no vault has this member's copy of the order for this request")?;
+            let pseudonyms = approver
+                .pseudonyms
+                .get(&code)
+                .with_context(|| format!("`pseudonym_keys` has no entry for {code}"))?;
+            let (asked, sealed) = (&found.request, &found.sealed);
+            let keys = approver.keys.lock().await;
+            let opened = SubjectsConfirmed::verify(&keys, trust, pseudonyms, asked, sealed);
+            drop(keys);
+            let opened = match opened {
+                Err(SubjectRefusal::Sealed(error)) => {
+                    let advice = "this member's keys cannot open the order now; if the approver \
+                                  has only just started, try again in a minute";
+                    return Err(error).context(advice);
+                }
+                opened => opened,
+            };
+            let log = self
+                .log(code)
+                .context("this approver does not follow the log yet; try again in a minute")?;
+            let reader = Reader {
+                config: &approver.config,
+                trust,
+                policies: &custody.policies,
+                follower: &log,
+                earlier: &custody.earlier,
+                cluster: &self.cluster,
+            };
+            let opened = match opened {
+                Err(SubjectRefusal::NotFound) => {
+                    let files = reader.files(asked.id()).await?;
+                    let own = (trust, pseudonyms, &custody.policies, &*log);
+                    block_in_place(|| approver.confirm_found(&found, &files, own))?
+                }
+                opened => opened,
+            };
+            let subjects = opened.context("the order and the request do not belong together")?;
+            let opened = (subjects.seat(), subjects.document());
+            reader.read(opened, Some(&subjects), asked).await
+        })
+    }
+
+    /// The request, on which days its records are, and who else asked about the same.
+    async fn about(
+        &self,
+        asked: OfRequest,
+    ) -> Result<(RequestView, Vec<FoundDay>, Vec<AskedElsewhere>), Problem> {
+        let view = read_request(&self.cluster, asked.jurisdiction, asked.request).await?;
+        let (days, related) = tokio::join!(
+            self.found_days(&view),
+            related_requests(&self.cluster, &view)
+        );
+        let earlier = related
+            .unwrap_or_default()
+            .requests
+            .into_iter()
+            .map(views::elsewhere)
+            .collect();
+        Ok((view, days, earlier))
+    }
+
+    /// On which days the records of a selection are; none where somebody does not show them all, or they are too many for a
+    /// page.
+    async fn found_days(&self, view: &RequestView) -> Vec<FoundDay> {
+        // A search selects sessions, and says nothing of their records.
+        if view.request.purpose == Purpose::Search {
+            return Vec::new();
+        }
+        let (log, count) = (self.log(view.request.jurisdiction), view.selection.count);
+        let (mut days, mut found, mut pages) = (BTreeMap::new(), 0, 0);
+        for (partition, size) in touched(view, log.as_deref()) {
+            let mut from = 0;
+            while found < count && pages < LABEL_PAGES {
+                pages += 1;
+                let Ok(records) = self.labels(view, (partition, size), from).await else {
+                    return Vec::new();
+                };
+                if records.is_empty() {
+                    break;
+                }
+                let read = records.len() as u32;
+                (from, found) = (from + read, found + read);
+                for record in records {
+                    note_day(&mut days, record.label.minute, record.label.category);
+                }
+            }
+        }
+        match found == count {
+            true => days.into_values().collect(),
+            false => Vec::new(),
+        }
+    }
+
+    /// A page of the records that a partition has of a selection, by labels alone.
+    async fn labels(
+        &self,
+        view: &RequestView,
+        (partition, size): (u16, u64),
+        from: u32,
+    ) -> Result<Vec<EvidenceRecord>, CallFailure> {
+        let (request, limit) = (view.id, PAGE_RECORDS);
+        let shard = ShardId {
+            jurisdiction: view.request.jurisdiction,
+            partition,
+        };
+        if partition == 0 {
+            let read = ReadEvidence {
+                shard,
+                request,
+                from,
+                limit,
+            };
+            let page: Evidence = self
+                .cluster
+                .call(Some(shard), Operation::ReadEvidence, &read)
+                .await?;
+            return Ok(page.records);
+        }
+        let read = ReadPart {
+            shard,
+            request,
+            from,
+            limit,
+            size,
+        };
+        let page: PartPage = self
+            .cluster
+            .call(Some(shard), Operation::ReadPart, &read)
+            .await?;
+        Ok(page.evidence.records)
+    }
+}
+
+/// The partitions that a request's subjects are in, each with how far its log is committed to.
+fn touched(view: &RequestView, log: Option<&LogFollower>) -> BTreeMap<u16, u64> {
+    let count = log.map_or(1, |log| log.partitions().count());
+    let size = |partition: u16| {
+        log.and_then(|log| log.partitions().root_at(partition, log.size()))
+            .map_or(0, |root| root.size)
+    };
+    view.request
+        .scope
+        .iter()
+        .map(|line| partition_of(&line.subject, count))
+        .map(|partition| (partition, size(partition)))
+        .collect()
+}
+
+fn note_day(days: &mut BTreeMap<u32, FoundDay>, at: Minute, category: Category) {
+    let begin = at.0 - at.0 % MINUTES_PER_DAY;
+    let day = days.entry(begin).or_insert_with(|| FoundDay {
+        day: Minute(begin).start().into(),
+        addresses: 0,
+        phones: 0,
+    });
+    match category {
+        Category::Ip => day.addresses += 1,
+        Category::Phone => day.phones += 1,
+    }
+}
+
+fn objections(view: &RequestView, trust: &JurisdictionTrust) -> Vec<ObjectionDetail> {
+    let objection = |approval: &Approval| {
+        let statement = &approval.statement;
+        let (role, slot) = (statement.role, statement.slot);
+        let Decision::Refuse(code) = statement.decision else {
+            return None;
+        };
+        let person = trust
+            .roster()
+            .reviewer(role, slot, &approval.reviewer)
+            .cloned();
+        Some(ObjectionDetail {
+            role,
+            slot,
+            person,
+            code: code.as_str().to_owned(),
+            at: statement.decided_at.into(),
+        })
+    };
+    view.decisions.iter().filter_map(objection).collect()
+}
+
+fn sheet(read: OrderRead) -> OrderSheet {
+    OrderSheet {
+        accounts: read.accounts,
+        files: read.files,
+        text: read.text,
+        refusal: read.refusal,
+        policies: read.policies.into_iter().map(policy).collect(),
+    }
+}
+
+fn policy(read: PolicyRead) -> PolicySheet {
+    let rule = |read: RuleRead| RuleSheet {
+        rule: read.rule.to_owned(),
+        demand: read.demand.to_owned(),
+        outcome: read.outcome.to_owned(),
+        reason: read.reason,
+        evidence: read.evidence,
+    };
+    PolicySheet {
+        jurisdiction: read.jurisdiction,
+        follows: read.follows,
+        rules: read.rules.into_iter().map(rule).collect(),
+    }
+}

@@ -1,0 +1,116 @@
+//! Decisions: what a reviewer's passkey has to sign, and the way to the vaults for what it signed.
+
+use axum::http::StatusCode;
+use bailiwick_api::console::{Prepared, ToPrepare};
+use bailiwick_api::desk::{OfRequest, RequestDetail, SignedObject};
+use bailiwick_api::request::{Decide, RequestView};
+use bailiwick_casework::review::views;
+use bailiwick_client::intake::read_request;
+use bailiwick_client::reviewer::statement_of;
+use bailiwick_disclosure::{JurisdictionTrust, Seat};
+use bailiwick_envelope::approval::{Approval, Decision};
+use bailiwick_envelope::{Canonical, IdentityKey};
+use bailiwick_service::clock;
+use bailiwick_service::http::{Call, Problem, check_signature, signed};
+use bailiwick_transport::Operation;
+use bailiwick_types::{Name, Role, ShardId, Slot};
+
+use super::Console;
+use super::second_look::reconsidered;
+
+pub(super) async fn prepare(
+    console: Call<Console>,
+    asked: OfRequest,
+    body: ToPrepare,
+) -> Result<Prepared, Problem> {
+    let (trust, _) = console.custody(asked.jurisdiction)?;
+    let decision = decision(&body.decision)?;
+    let view = read_request(&console.cluster, asked.jurisdiction, asked.request).await?;
+    let log = console.log(asked.jurisdiction);
+    let reconsidered = reconsidered(log.as_deref(), trust, asked.request);
+    let now = console.possible(trust, &view, &console.caller.id, &reconsidered);
+    let is_possible = match decision {
+        Decision::Approve => now.approve,
+        Decision::Refuse(_) => now.refuse,
+    };
+    if !is_possible {
+        let code = now.obstacle.as_deref().unwrap_or("not-in-review");
+        let reason = "this person cannot decide so about the request now";
+        return Err(Problem::new(StatusCode::CONFLICT, "decision", code, reason));
+    }
+    let Seat { role, slot } = console.seat();
+    let (request, at) = (asked.request, clock::now());
+    let statement = statement_of(request, &view, (role, slot), decision, body.checklist, at)
+        .map_err(|error| {
+            let (status, reason) = (StatusCode::BAD_GATEWAY, error.to_string());
+            Problem::new(status, "service", "other_request", &reason)
+        })?;
+    Ok(Prepared {
+        statement: hex::encode(statement.to_bytes()),
+        challenge: statement.challenge(),
+    })
+}
+
+/// `approve`, or the code of a refusal.
+fn decision(word: &str) -> Result<Decision, Problem> {
+    Decision::from_word(word).ok_or_else(|| {
+        let reason = "neither approve nor the code of a refusal";
+        Problem::input("decision", "unknown", reason)
+    })
+}
+
+pub(super) async fn hand_in(
+    console: Call<Console>,
+    asked: OfRequest,
+    body: SignedObject,
+) -> Result<RequestDetail, Problem> {
+    let (trust, _) = console.custody(asked.jurisdiction)?;
+    let approval: Approval = signed(&body)?;
+    let view = read_request(&console.cluster, asked.jurisdiction, asked.request).await?;
+    let own = (trust, console.seat());
+    check(&approval, &view, own, &console.caller.id)?;
+    let shard = ShardId::home(asked.jurisdiction);
+    let message = Decide { shard, approval };
+    let decided = console
+        .cluster
+        .call(Some(shard), Operation::Decide, &message)
+        .await?;
+    Ok(views::detail(&decided))
+}
+
+/// Passes what the person who has signed in decided for this member. Vaults and every member check it again.
+pub(super) fn check(
+    approval: &Approval,
+    view: &RequestView,
+    (trust, seat): (&JurisdictionTrust, Seat),
+    person: &Name,
+) -> Result<(), Problem> {
+    let statement = &approval.statement;
+    let at = (statement.role, statement.slot);
+    check_author(at, &approval.reviewer, (trust, seat), person)?;
+    if view.request.entered_by == *person {
+        let reason = "who entered a request does not decide on it";
+        return Err(Problem::input("signed.reviewer", "own_request", reason));
+    }
+    let verified = approval.verify_in(trust.origin());
+    check_signature(statement.request == view.id, "signed.request", verified)
+}
+
+/// Passes what is for this member's seat, by a key of the person who has signed in.
+pub(super) fn check_author(
+    at: (Role, Slot),
+    key: &IdentityKey,
+    (trust, seat): (&JurisdictionTrust, Seat),
+    person: &Name,
+) -> Result<(), Problem> {
+    if at != (seat.role, seat.slot) {
+        let reason = "another member decides on this";
+        return Err(Problem::input("signed.slot", "other_seat", reason));
+    }
+    if trust.roster().reviewer(seat.role, seat.slot, key) != Some(person) {
+        let reason =
+            "this member's trust file does not have the key for the person who has signed in";
+        return Err(Problem::input("signed.reviewer", "other_key", reason));
+    }
+    Ok(())
+}

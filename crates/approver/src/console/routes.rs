@@ -1,0 +1,119 @@
+//! The console's calls: one table, from which their router is made.
+
+use std::sync::Arc;
+
+use bailiwick_api::console::{AuthorityTitles, SeatDetail, SeatReviewer};
+use bailiwick_api::desk::{Nothing, QueuePart, QueueReply};
+use bailiwick_casework::review::queue::{categorise, queue_page};
+use bailiwick_casework::review::views;
+use bailiwick_service::http::{Call, Problem, Route, get, post};
+use bailiwick_types::Digest;
+
+use super::{Console, case, decisions, second_look};
+use crate::read_register;
+
+/// All calls.
+pub(super) fn routes() -> Vec<Route<Arc<Console>>> {
+    vec![
+        get(
+            "/v1/seat",
+            "readSeat",
+            "Say which member this is, and who decides for it.",
+            seat,
+        ),
+        get(
+            "/v1/authorities",
+            "listAuthorities",
+            "Say what this member calls authorities.",
+            authorities,
+        ),
+        get(
+            "/v1/queue",
+            "readQueue",
+            "What waits for people, the most urgent first.",
+            queue,
+        ),
+        get(
+            "/v1/cases/{jurisdiction}/{request}",
+            "readCase",
+            "Read a request with its order, as this member opened it.",
+            case::read,
+        ),
+        post(
+            "/v1/cases/{jurisdiction}/{request}/prepared",
+            "prepareDecision",
+            "Say what a passkey has to sign for a decision.",
+            decisions::prepare,
+        ),
+        post(
+            "/v1/cases/{jurisdiction}/{request}/decisions",
+            "handInDecision",
+            "Hand in a decision that one of this member's reviewers signed.",
+            decisions::hand_in,
+        ),
+        get(
+            "/v1/cases/{jurisdiction}/{request}/second-look",
+            "prepareSecondLook",
+            "Say what a passkey has to sign to take the own decision back.",
+            second_look::prepare,
+        ),
+        post(
+            "/v1/cases/{jurisdiction}/{request}/second-look",
+            "handInSecondLook",
+            "Take a decision back that one of this member's reviewers signed.",
+            second_look::hand_in,
+        ),
+    ]
+}
+
+async fn seat(console: Call<Console>, _asked: Nothing) -> Result<SeatDetail, Problem> {
+    let (config, seat) = (&console.approver.config, console.seat());
+    let mut reviewers = Vec::new();
+    for jurisdiction in &config.jurisdictions {
+        let (trust, _) = console.custody(*jurisdiction)?;
+        let own = trust.roster().committee(seat.role).member(seat.slot);
+        for reviewer in own.into_iter().flat_map(|own| &own.reviewers) {
+            reviewers.push(SeatReviewer {
+                jurisdiction: *jurisdiction,
+                person: reviewer.person.clone(),
+                key: Digest(reviewer.key.0),
+            });
+        }
+    }
+    Ok(SeatDetail {
+        name: config.name.clone(),
+        organisation: config.organisation.clone(),
+        role: seat.role,
+        slot: seat.slot,
+        jurisdictions: config.jurisdictions.clone(),
+        reviewers,
+    })
+}
+
+async fn authorities(console: Call<Console>, _asked: Nothing) -> Result<AuthorityTitles, Problem> {
+    let config = &console.approver.config;
+    let mut authorities = Vec::new();
+    for jurisdiction in &config.jurisdictions {
+        let (trust, _) = console.custody(*jurisdiction)?;
+        // Without a register that can be read, pages show ids.
+        let register = read_register(config, trust).unwrap_or_default();
+        authorities.extend(views::titles(&register));
+    }
+    Ok(AuthorityTitles { authorities })
+}
+
+async fn queue(console: Call<Console>, part: QueuePart) -> Result<QueueReply, Problem> {
+    if let Some(code) = part.jurisdiction {
+        console.custody(code)?;
+    }
+    let served = &console.approver.config.jurisdictions;
+    let mut queue = queue_page(&console.cluster, part, served).await?;
+    for entry in &mut queue.requests {
+        let forum = console
+            .custodies
+            .get(&entry.jurisdiction)
+            .and_then(|custody| custody.policies.of(entry.forum));
+        categorise(entry, forum);
+    }
+    Ok(queue)
+}

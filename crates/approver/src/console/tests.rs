@@ -1,0 +1,177 @@
+//! What is offered to reviewers, and which decisions of theirs are handed on.
+
+use std::time::Duration;
+
+use bailiwick_api::order::Awaited;
+use bailiwick_api::request::{RequestState, RequestView};
+use bailiwick_disclosure::{JurisdictionTrust, Reconsidered, Seat, TrustFile};
+use bailiwick_envelope::approval::{Approval, ApprovalStatement, Decision, RefusalCode};
+use bailiwick_envelope::passkey::{Assertion, Credential, PasskeyKey};
+use bailiwick_envelope::{IdentityKey, Signature, SigningKey};
+use bailiwick_service::clock;
+use bailiwick_testkit::requests::{in_review, request};
+use bailiwick_types::{Digest, Name, Role, Slot, Timestamp};
+
+use super::decisions::check;
+use super::possible::{Passkey, possible};
+use super::second_look::own_decision;
+
+/// The key of anna, who decides for workflow 1, in `config/trust.toml`.
+const ANNA: &str = "c76a5db075d32f1306622ff93d5e2377e14d1e83801af79a396c75e3ae17fd6c";
+
+fn key() -> SigningKey {
+    SigningKey::from_bytes(&[1; 32])
+}
+
+/// Her passkey.
+fn passkey() -> Credential {
+    let key = IdentityKey::of(&SigningKey::from_bytes(&[2; 32]));
+    let origin = "https://decide.example.org";
+    Credential::new("decide.example.org", origin, PasskeyKey::EdDsa(key.0)).expect("a passkey")
+}
+
+/// The shipped trust file, in which anna has [`key`] and [`passkey`].
+fn trust() -> JurisdictionTrust {
+    let text = include_str!("../../../../config/trust.toml");
+    let passkey = toml::to_string(&passkey()).expect("a table");
+    let entries = format!(
+        "{}\" }}, {{ person = \"anna\", passkey = {{ {} }}",
+        IdentityKey::of(&key()),
+        passkey.trim().replace('\n', ", ")
+    );
+    let text = text.replacen(&format!("{ANNA}\""), &entries, 1);
+    let trust = TrustFile::parse(&text).expect("a trust file");
+    trust
+        .jurisdiction("FR".parse().expect("a state"))
+        .expect("it has France")
+        .clone()
+}
+
+fn seat(slot: u8) -> Seat {
+    Seat {
+        role: Role::Workflow,
+        slot: Slot::new(slot).expect("a slot"),
+    }
+}
+
+fn name(text: &str) -> Name {
+    text.parse().expect("a name")
+}
+
+fn view(decisions: Vec<Approval>) -> RequestView {
+    let awaited = Awaited::Approvals(Role::Workflow, 2);
+    RequestView {
+        decisions,
+        ..in_review(request("FR"), awaited)
+    }
+}
+
+fn decided(slot: u8, decision: Decision, key: &SigningKey) -> Approval {
+    let (view, seat) = (view(Vec::new()), seat(slot));
+    let statement = ApprovalStatement {
+        request: view.id,
+        selection: view.selection.id(),
+        role: seat.role,
+        slot: seat.slot,
+        rosters: Vec::new(),
+        decision,
+        checklist: Digest([0; 32]),
+        decided_at: Timestamp(0),
+    };
+    Approval::sign(statement, key)
+}
+
+#[test]
+fn only_what_the_own_reviewer_signed_is_handed_on() {
+    let (trust, asked, anna) = (trust(), view(Vec::new()), name("anna"));
+    let passes = |approval: &Approval, view: &RequestView, person: &Name| {
+        check(approval, view, (&trust, seat(1)), person)
+    };
+    let own = decided(1, Decision::Approve, &key());
+    assert!(passes(&own, &asked, &anna).is_ok());
+
+    let refused = |approval: &Approval, view: &RequestView, person: &Name, code: &str| {
+        let problem = passes(approval, view, person).expect_err(code);
+        let words = format!("{problem:?}");
+        assert!(words.contains(code), "{words}");
+    };
+    let elsewhere = decided(2, Decision::Approve, &key());
+    refused(&elsewhere, &asked, &anna, "other_seat");
+    let stranger = SigningKey::from_bytes(&[3; 32]);
+    let unknown = decided(1, Decision::Approve, &stranger);
+    refused(&unknown, &asked, &anna, "other_key");
+    refused(&own, &asked, &name("ben"), "other_key");
+
+    let mut entered = asked.clone();
+    entered.request.entered_by = anna.clone();
+    refused(&own, &entered, &anna, "own_request");
+    let mut other = asked.clone();
+    other.id.0[0] ^= 1;
+    refused(&own, &other, &anna, "signed.request");
+    let mut changed = own;
+    changed.statement.decision = Decision::Refuse(RefusalCode::Overbroad);
+    refused(&changed, &asked, &anna, "authenticity");
+}
+
+#[test]
+fn a_page_offers_what_can_be_decided() {
+    let (trust, anna) = (trust(), name("anna"));
+    let looks = Reconsidered::default();
+    let now =
+        |view: &RequestView, passkey| possible(view, (&trust, seat(1)), (&anna, passkey), &looks);
+    let mut view = view(Vec::new());
+    let open = now(&view, Passkey::Enrolled);
+    assert!(open.approve && open.refuse && !open.panel);
+    assert_eq!((open.needed, open.left, open.obstacle), (2, 2, None));
+
+    let obstacle = |view: &RequestView, passkey, expected: &str| {
+        let found = now(view, passkey);
+        assert!(!found.approve && !found.refuse, "{expected}");
+        assert_eq!(found.obstacle.as_deref(), Some(expected));
+    };
+    obstacle(&view, Passkey::Missing, "no-key");
+    obstacle(&view, Passkey::TooNew, "key-too-new");
+    view.request.entered_by = anna.clone();
+    obstacle(&view, Passkey::Enrolled, "own-request");
+    view.request.entered_by = name("clerk-1");
+    view.state = RequestState::Refused;
+    obstacle(&view, Passkey::Enrolled, "not-in-review");
+
+    // A quorum has approved: this member releases once its own reviewer has, too.
+    view.state = RequestState::Approved;
+    let late = now(&view, Passkey::Enrolled);
+    assert!(late.approve && !late.refuse);
+
+    let ben = decided(2, Decision::Refuse(RefusalCode::Overbroad), &key());
+    view.state = RequestState::InReview;
+    view.decisions = vec![ben];
+    assert_eq!(now(&view, Passkey::Enrolled).left, 1);
+    view.decisions.push(decided(1, Decision::Approve, &key()));
+    obstacle(&view, Passkey::Enrolled, "decided");
+}
+
+/// A page says from when on an approval counts, and offers to take it back as long as that helps.
+#[test]
+fn what_a_passkey_decided_can_be_taken_back() {
+    let (trust, now) = (trust(), clock::now());
+    let read = decided(1, Decision::Approve, &key());
+    let mut statement = read.statement.clone();
+    statement.decided_at = now;
+    let assertion =
+        Assertion::new(passkey(), vec![0; 37], Vec::new(), Signature([0; 64])).expect("its parts");
+    let approval = Approval::by_passkey(statement, assertion);
+    let mut view = view(vec![approval]);
+    let own = |view: &RequestView, person: &str| {
+        own_decision(view, (&trust, seat(1)), &name(person), None)
+    };
+    let found = own(&view, "anna").expect("it is hers");
+    let until = now.plus(Duration::from_secs(600));
+    assert_eq!(found.decision, "approve");
+    assert_eq!(found.counts_from, Some(until.into()));
+    assert_eq!(own(&view, "ben"), None);
+    view.state = RequestState::Disclosed;
+    assert_eq!(own(&view, "anna"), None);
+    view.state = RequestState::InReview;
+    view.decisions = vec![read];
+    assert_eq!(own(&view, "anna"), None, "a key file's is final");
+}

@@ -1,0 +1,461 @@
+//! What is found of a followed log after any interruption: the state that was persisted last, or that the disk is at
+//! fault. Never an earlier state, by which a fork could be cosigned.
+
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicU64, Ordering};
+
+use bailiwick_disclosure::{
+    CaseHistory, ForkEvidence, KeyLifecycle, LeafPlace, LogFacts, LogFollower, LoggedCapsules,
+    OrderHistory, PartitionFacts,
+};
+use bailiwick_envelope::closing::PeriodClosed;
+use bailiwick_envelope::erasure::EraseIntent;
+use bailiwick_envelope::hold::CapsuleStatement;
+use bailiwick_envelope::index::PeriodIndex;
+use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
+use bailiwick_envelope::schedule::DAY;
+use bailiwick_envelope::second_look::{LookAction, SecondLook, SecondLookStatement};
+use bailiwick_envelope::{IdentityKey, SigningKey, sha256};
+use bailiwick_tlog::{Checkpoint, Hash, MerkleTree, SignedCheckpoint, leaf_hash, sign_checkpoint};
+use bailiwick_types::{
+    Category, Digest, HoldId, KeyId, Minute, Name, RequestId, Role, Slot, Timestamp, codec,
+};
+use tempfile::TempDir;
+
+use super::log_store::{decode_former, read_followed};
+use crate::keys::keystore::{Keystore, KeystoreError};
+use crate::keys::keystore_tests::france;
+
+pub(crate) const ORIGIN: &str = "bailiwick.example/FR";
+const SECTOR_BYTES: usize = 512;
+
+/// The first leaves of a log: recalls, each with a reason, the end of a key period, and a second look.
+pub(crate) fn leaves(count: u32, reason: &str) -> Vec<OpenedLeaf> {
+    let content = |number: u32| match number {
+        0 => LeafContent::Genesis {
+            origin: ORIGIN.to_owned(),
+        },
+        5 => LeafContent::PeriodClosed(PeriodClosed {
+            kid: KeyId([5; 32]),
+            holds: Vec::new(),
+            others: 1,
+        }),
+        7 => LeafContent::PeriodIndex(PeriodIndex {
+            kid: KeyId([7; 32]),
+            category: Category::Ip,
+            from: Minute(1),
+            to: Minute(2),
+            until: Timestamp(9),
+            records: 3,
+            depth: 0,
+            root: Digest([7; 32]),
+        }),
+        9 => {
+            let look = SecondLookStatement {
+                request: RequestId([9; 32]),
+                role: Role::Workflow,
+                slot: Slot::new(1).expect("a slot"),
+                decision: Digest([9; 32]),
+                action: LookAction::TakeBack,
+                at: Timestamp(9),
+            };
+            let look = SecondLook::sign(look, &SigningKey::from_bytes(&[9; 32]));
+            LeafContent::SecondLook(Box::new(look))
+        }
+        _ => LeafContent::Recall {
+            request: RequestId(sha256(&number.to_be_bytes()).0),
+            reason: reason.to_owned(),
+            by: "clerk".parse().expect("a name"),
+        },
+    };
+    let leaf = |number| {
+        let at = Timestamp(u64::from(number));
+        OpenedLeaf::new(at, content(number), &[7; 32], number)
+    };
+    (0..count).map(leaf).collect()
+}
+
+fn signed(leaves: &[OpenedLeaf]) -> SignedCheckpoint {
+    let tree: MerkleTree = leaves.iter().map(|leaf| leaf_hash(&leaf.data())).collect();
+    let checkpoint = Checkpoint::new(ORIGIN, tree.len(), tree.root()).expect("a checkpoint");
+    let voter =
+        sign_checkpoint("vault-1", &SigningKey::from_bytes(&[7; 32]), &checkpoint).expect("signed");
+    SignedCheckpoint::new(checkpoint, voter).expect("a note")
+}
+
+/// Follows a log to its first `end` leaves, and persists that, as a follower does.
+pub(crate) fn step(
+    store: &Keystore,
+    follower: &LogFollower,
+    log: &[OpenedLeaf],
+    end: usize,
+) -> LogFollower {
+    let fresh = &log[follower.size() as usize..end];
+    let next = follower
+        .clone()
+        .replay(fresh, &signed(&log[..end]), bailiwick_service::clock::now())
+        .expect("it follows");
+    store
+        .persist_step(france(), &next, fresh)
+        .expect("persisted");
+    next
+}
+
+/// A member's disk, in memory.
+struct Member(TempDir);
+
+impl Member {
+    fn new() -> Self {
+        Self(tempfile::tempdir_in("/dev/shm").expect("a folder"))
+    }
+
+    /// As a start does.
+    fn start(&self) -> Keystore {
+        Keystore::open(self.0.path(), None).expect("opens")
+    }
+
+    fn whole(&self) -> PathBuf {
+        self.0.path().join("FR/log")
+    }
+
+    fn steps(&self) -> PathBuf {
+        self.0.path().join("FR/log.steps")
+    }
+
+    /// What anybody finds there.
+    fn found(&self) -> Result<LogFollower, KeystoreError> {
+        read_followed(&self.0.path().join("FR")).map(|found| found.expect("a followed log"))
+    }
+
+    fn is_damaged(&self) -> bool {
+        matches!(self.found(), Err(KeystoreError::Damaged { .. }))
+    }
+}
+
+fn read(path: &Path) -> Vec<u8> {
+    std::fs::read(path).expect("read")
+}
+
+fn write(path: &Path, bytes: &[u8]) {
+    std::fs::write(path, bytes).expect("written");
+}
+
+/// Every step is found as it was persisted, and the whole state is written once in a megabyte of steps.
+#[test]
+fn steps_go_on_from_a_whole_state() {
+    let member = Member::new();
+    let log = leaves(1501, &"r".repeat(1000));
+    let (store, mut follower) = (member.start(), LogFollower::new(ORIGIN));
+    let mut replaced = 0;
+    for end in (1..=log.len()).step_by(100) {
+        follower = step(&store, &follower, &log, end);
+        assert_eq!(member.found().expect("whole"), follower);
+        replaced += usize::from(read(&member.steps()).is_empty());
+    }
+    assert_eq!(replaced, 2, "by the first step, and in between");
+    // A checkpoint of the same leaves is a step too.
+    follower = step(&store, &follower, &log, log.len());
+    assert_eq!(member.found().expect("whole"), follower);
+    let again = member.start().follower(france(), ORIGIN).expect("loaded");
+    assert_eq!(again, follower);
+}
+
+/// A member's disk after four steps; the state before the last one, and where that one begins in the file of steps.
+fn four_steps(log: &[OpenedLeaf]) -> (Member, LogFollower, usize) {
+    let member = Member::new();
+    let store = member.start();
+    let mut before = LogFollower::new(ORIGIN);
+    for end in [2, 4, 6] {
+        before = step(&store, &before, log, end);
+    }
+    let begin = read(&member.steps()).len();
+    step(&store, &before, log, 8);
+    (member, before, begin)
+}
+
+/// A power cut has torn the last step, which was not cosigned: it was never made, and is made again.
+#[test]
+fn a_torn_step_was_never_made() {
+    let log = leaves(8, "");
+    let (member, before, begin) = four_steps(&log);
+    let (whole, steps) = (read(&member.whole()), read(&member.steps()));
+    let last = member.found().expect("whole");
+    assert_eq!((before.size(), last.size()), (6, 8));
+    for length in begin..steps.len() {
+        write(&member.whole(), &whole);
+        write(&member.steps(), &steps[..length]);
+        let store = member.start();
+        let found = store.follower(france(), ORIGIN).expect("whole steps");
+        assert_eq!(found, before, "{length} bytes");
+        assert_eq!(step(&store, &found, &log, 8), last);
+        assert_eq!(member.found().expect("whole"), last, "{length} bytes");
+    }
+    // A sector that was not written reads as zeros, whatever lies behind it.
+    write(&member.whole(), &whole);
+    for sector in (0..steps.len()).step_by(SECTOR_BYTES) {
+        let end = steps.len().min(sector + SECTOR_BYTES);
+        if end > begin {
+            let mut torn = steps.clone();
+            torn[sector.max(begin)..end].fill(0);
+            write(&member.steps(), &torn);
+            assert_eq!(member.found().expect("whole steps"), before, "{sector}");
+        }
+    }
+}
+
+/// Bit rot is no torn step, wherever it is: the approver would forget what it cosigned.
+#[test]
+fn a_flipped_bit_is_damage() {
+    let (member, ..) = four_steps(&leaves(8, ""));
+    let steps = read(&member.steps());
+    for at in 0..steps.len() {
+        let mut rotten = steps.clone();
+        rotten[at] ^= 1 << (at % 8);
+        write(&member.steps(), &rotten);
+        assert!(member.is_damaged(), "byte {at}");
+    }
+}
+
+/// Zeros with a whole step behind them are no torn step either: what was there had been cosigned. Nor is a log blank of
+/// which only the steps are left.
+#[test]
+fn a_hole_before_a_whole_step_is_damage() {
+    let (member, _, last) = four_steps(&leaves(8, &"r".repeat(600)));
+    let steps = read(&member.steps());
+    assert!(last > 4 * SECTOR_BYTES);
+    for sector in (0..last).step_by(SECTOR_BYTES) {
+        let mut rotten = steps.clone();
+        rotten[sector..last.min(sector + SECTOR_BYTES)].fill(0);
+        write(&member.steps(), &rotten);
+        assert!(member.is_damaged(), "{sector}");
+    }
+    write(&member.steps(), &steps);
+    assert!(!member.is_damaged());
+    std::fs::remove_file(member.whole()).expect("removed");
+    assert!(member.is_damaged());
+}
+
+/// A process that has ended between both files leaves steps that the whole state has, in whole or in part. Steps that
+/// begin behind the whole state are damage.
+#[test]
+fn steps_that_the_whole_state_has_are_passed_over() {
+    let log = leaves(12, "");
+    let (member, before, _) = four_steps(&log);
+    let (first, steps) = (read(&member.whole()), read(&member.steps()));
+    let last = member.found().expect("whole");
+
+    let store = member.start();
+    let next = step(&store, &last, &log, 10);
+    assert!(read(&member.steps()).is_empty(), "a process begins anew");
+    write(&member.steps(), &steps);
+    assert_eq!(member.found().expect("whole"), next);
+    let store = member.start();
+    let found = store.follower(france(), ORIGIN).expect("whole");
+    let next = step(&store, &found, &log, 11);
+    let next = step(&store, &next, &log, 12);
+    assert_eq!(member.found().expect("whole"), next);
+    assert!(!next.second_looks().is_empty());
+
+    let later = read(&member.steps());
+    write(&member.whole(), &first);
+    assert!(!later.is_empty() && member.is_damaged());
+
+    // The last step failed and stayed, and a shorter one was made in its place.
+    step(&member.start(), &before, &log, 7);
+    write(&member.steps(), &steps);
+    let found = member.found().expect("whole");
+    assert_eq!((found.size(), found.root()), (8, last.root()));
+
+    // The log that goes on from this one has begun.
+    let anew = LogFollower::new("bailiwick.example/FR/2");
+    member.start().persist(france(), &anew).expect("persisted");
+    write(&member.steps(), &steps);
+    assert_eq!(member.found().expect("whole"), anew);
+}
+
+/// Whoever reads beside a running approver finds what was persisted when it began to read, or more.
+#[test]
+fn a_reader_is_right_at_any_moment() {
+    let (member, log) = (Member::new(), leaves(200, ""));
+    let store = member.start();
+    let first = step(&store, &LogFollower::new(ORIGIN), &log, 1);
+    let persisted = AtomicU64::new(1);
+    let follow = || {
+        let mut follower = first;
+        for end in 2..=log.len() {
+            if end % 5 == 0 {
+                store.persist(france(), &follower).expect("persisted");
+            }
+            follower = step(&store, &follower, &log, end);
+            persisted.store(follower.size(), Ordering::SeqCst);
+        }
+    };
+    std::thread::scope(|scope| {
+        let approver = scope.spawn(follow);
+        while !approver.is_finished() {
+            let least = persisted.load(Ordering::SeqCst);
+            let found = member.found().expect("whole");
+            assert!(found.size() >= least, "{} of {least}", found.size());
+        }
+    });
+}
+
+/// A member recognises its own word in a step that is read back: a key that it destroyed does not come back.
+#[test]
+fn the_own_word_is_recognised_in_steps() {
+    let (member, kid) = (Member::new(), KeyId([2; 32]));
+    let (key, slot) = (
+        SigningKey::from_bytes(&[1; 32]),
+        Slot::new(1).expect("a slot"),
+    );
+    let intent = EraseIntent::sign(kid, Role::Workflow, slot, Timestamp(0), &key);
+    let mut log = leaves(2, "");
+    let intent = LeafContent::EraseIntent(intent);
+    log.push(OpenedLeaf::new(Timestamp(2), intent, &[7; 32], 2));
+    let (store, blank) = (member.start(), LogFollower::new(ORIGIN));
+    let follower = step(&store, &blank.of_member(IdentityKey::of(&key)), &log, 2);
+    step(&store, &follower, &log, 3);
+    assert!(!read(&member.steps()).is_empty());
+    let found = member.found().expect("whole");
+    assert!(found.key_lifecycle().has_announced(kid));
+}
+
+/// After a fork the log is folded from its first leaf on, and must lead to what both committees have cosigned: that is
+/// found again wherever it was persisted, and steps of before are passed over if the process ends between both files.
+#[test]
+fn a_forked_log_is_folded_anew() {
+    let (member, log) = (Member::new(), leaves(8, ""));
+    let store = member.start();
+    let two = step(&store, &LogFollower::new(ORIGIN), &log, 2);
+    let agreed = Some((2, two.root()));
+    let four = step(&store, &two.with_agreed(agreed), &log, 4);
+    assert_eq!(member.found().expect("whole"), four);
+    let steps = read(&member.steps());
+    assert!(!steps.is_empty());
+
+    let evidence = ForkEvidence {
+        offered: signed(&log[..3]),
+        folded: None,
+        others: Vec::new(),
+    };
+    store.keep_fork(france(), &evidence).expect("kept");
+    assert!(member.start().has_forked(france()));
+    let anew = four.restarted();
+    store.persist_anew(france(), &anew).expect("persisted");
+    assert!(!store.has_forked(france()));
+    for left in [&[][..], &steps[..]] {
+        write(&member.steps(), left);
+        let found = member.found().expect("whole");
+        assert_eq!((found.agreed(), &found), (agreed, &anew));
+    }
+    let found = member.start().follower(france(), ORIGIN).expect("loaded");
+    let six = step(&member.start(), &found, &log, 6);
+    assert_eq!(member.found().expect("whole"), six);
+}
+
+/// A value by its serialised form: only a log makes one.
+fn formed<T: serde::de::DeserializeOwned>(form: &impl serde::Serialize) -> T {
+    let bytes = codec::encode(form).expect("encoded");
+    codec::decode(&bytes).expect("its form")
+}
+
+/// Every form of a whole state that earlier builds wrote is read. They refuse this build's, without whose steps they
+/// would be behind what was cosigned.
+#[test]
+fn earlier_forms_are_read_and_earlier_builds_refuse_this_one() {
+    let (member, log) = (Member::new(), leaves(8, ""));
+    let plain = step(&member.start(), &LogFollower::new(ORIGIN), &log, 2);
+
+    let none: BTreeMap<u16, u16> = BTreeMap::new();
+    let partitions: PartitionFacts = formed(&(Some((2_u16, 1_u64)), &none, &none));
+    let cases: BTreeMap<RequestId, CaseHistory> = BTreeMap::new();
+    let paris: Name = "tribunal-paris".parse().expect("a name");
+    let order_history: OrderHistory = formed(&(cases, BTreeMap::from([(paris, Digest([3; 32]))])));
+    let mut life = KeyLifecycle::of(IdentityKey::of(&SigningKey::from_bytes(&[1; 32])));
+    life.fold(&log[5]);
+    let stated: BTreeMap<KeyId, Vec<CapsuleStatement>> = BTreeMap::new();
+    let own = BTreeSet::from([(KeyId([5; 32]), HoldId([2; 32]))]);
+    let capsules: LoggedCapsules = formed(&(stated, own));
+
+    let of_partitions = plain.clone().with_partitions(partitions.clone());
+    let of_orders = of_partitions
+        .clone()
+        .with_order_history(order_history.clone());
+    let of_keys = of_orders.clone().with_key_lifecycle(life.clone());
+    let with_capsules = life.clone().with_capsules(capsules.clone());
+    let of_capsules = of_orders.clone().with_key_lifecycle(with_capsules);
+    let forms = [
+        codec::encode_file(&plain),
+        codec::encode_file(&(&plain, &partitions)),
+        codec::encode_file(&(&plain, &partitions, &order_history)),
+        codec::encode_file(&(&plain, &partitions, &order_history, &life)),
+        codec::encode_file(&(&plain, &partitions, &order_history, &life, &capsules)),
+    ];
+    let followers = [plain, of_partitions, of_orders, of_keys, of_capsules];
+    for (form, follower) in forms.into_iter().zip(followers) {
+        write(&member.whole(), &form.expect("encoded"));
+        let store = member.start();
+        let found = store.follower(france(), ORIGIN).expect("loaded");
+        assert_eq!(found, follower);
+        let next = step(&store, &found, &log, 4);
+        assert_eq!(member.found().expect("whole"), next);
+        assert!(decode_former(&read(&member.whole())).is_none());
+    }
+}
+
+/// What a whole state has of a follower itself, field by field.
+type Fields = (
+    String,
+    u64,
+    Vec<Hash>,
+    Timestamp,
+    LogFacts,
+    VecDeque<(u64, Hash)>,
+    Option<SignedCheckpoint>,
+);
+
+/// Earlier releases forgot no request, and counted what was logged of it long after its end. Their state opens as that of a
+/// member that has followed the same log with this one. They refuse a state in which anything was forgotten.
+#[test]
+fn a_state_that_forgot_nothing_opens_as_one_that_did() {
+    let (member, request) = (Member::new(), RequestId([1; 32]));
+    let origin = ORIGIN.to_owned();
+    let contents = [
+        (0, LeafContent::Genesis { origin }),
+        (0, LeafContent::Request { request }),
+        (900, LeafContent::Delivery { request, count: 1 }),
+    ];
+    let leaf = |(number, (day, content)): (u32, (u32, LeafContent))| {
+        OpenedLeaf::new(Timestamp(0).plus(DAY * day), content, &[7; 32], number)
+    };
+    let log: Vec<OpenedLeaf> = (0..).zip(contents).map(leaf).collect();
+    let follower = step(&member.start(), &LogFollower::new(ORIGIN), &log, log.len());
+    assert!(follower.ended().has(request) && follower.facts().request(request).is_none());
+    assert!(read(&member.whole()).starts_with(b"bailiwick log 3\n"));
+    assert_eq!(member.found().expect("whole"), follower);
+
+    let place = |at: usize| LeafPlace {
+        index: at as u64,
+        logged_at: log[at].logged_at,
+    };
+    let (none, nothing) = (Vec::<u8>::new(), None::<u8>);
+    let history = (
+        Some(place(1)),
+        (&none, &none, &none),
+        (nothing, nothing),
+        Some((1_u32, place(2))),
+    );
+    let requests = BTreeMap::from([(request, history)]);
+    let mut fields: Fields = formed(&follower);
+    fields.4 = formed(&(requests, &none, nothing));
+    let earlier: LogFollower = formed(&fields);
+    assert!(earlier.facts().request(request).is_some());
+    let life = follower.key_lifecycle();
+    let others = (follower.partitions(), follower.order_history());
+    let state = (&earlier, others, life, life.capsules());
+    let form = codec::encode_file(&(state, follower.agreed())).expect("encoded");
+    let form = [&b"bailiwick log 2\n"[..], &form].concat();
+    write(&member.whole(), &form);
+    assert_eq!(member.found().expect("whole"), follower);
+}

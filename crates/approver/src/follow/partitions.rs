@@ -1,0 +1,189 @@
+//! Further partitions of a jurisdiction, as an approver serves them (docs/decisions/0008-partitions.md):
+//! for sessions to answer, and to read their parts of a selection. How many there are, the home log
+//! says; which certificates are valid, the home group's follower.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use bailiwick_api::Refusal;
+use bailiwick_api::approver::{Attend, Event};
+use bailiwick_api::partition::{PartPage, ReadPart};
+use bailiwick_disclosure::{JurisdictionTrust, Seat};
+use bailiwick_envelope::certificate::VerifiedCertificate;
+use bailiwick_envelope::header::SessionHeader;
+use bailiwick_transport::{Operation, StreamError, StreamReceiver};
+use bailiwick_types::{CertificateId, ShardId, codec};
+use tokio::sync::watch;
+
+use super::connections::{Link, LinkError, link_error};
+use super::jurisdiction_follower::{FollowerError, RETRY, RETRY_CEILING, WAITING_SESSIONS};
+use crate::Approver;
+use crate::keys::sessions::acknowledge;
+
+/// How long a partition's leader may take to be found and to answer: the home group's follower does
+/// nothing else meanwhile.
+const READ_PATIENCE: Duration = Duration::from_secs(2);
+/// Wait before a leader that was named is asked.
+const REDIRECT: Duration = Duration::from_millis(10);
+
+/// The certificates that the home group's follower has verified and found in the log.
+pub(crate) type KnownCertificates = Arc<BTreeMap<CertificateId, VerifiedCertificate>>;
+
+/// Answers the sessions of one further partition.
+pub(crate) struct PartitionResponder {
+    pub(crate) approver: Arc<Approver>,
+    pub(crate) shard: ShardId,
+    pub(crate) seat: Seat,
+    pub(crate) trust: JurisdictionTrust,
+    pub(crate) certificates: watch::Receiver<KnownCertificates>,
+}
+
+impl PartitionResponder {
+    /// Answers until the home group's follower is gone.
+    pub(crate) async fn run(mut self) {
+        let (mut retry, mut hint) = (RETRY, None);
+        while self.certificates.has_changed().is_ok() {
+            let named = hint.is_some();
+            let ended = self.respond_to_leader(&mut hint).await;
+            if let Err(error) = ended {
+                tracing::debug!(shard = %self.shard, %error, "no leader to answer; trying again");
+            }
+            // A follower has said who leads: hardly any need to wait before asking there.
+            let pause = if hint.is_some() && !named {
+                REDIRECT
+            } else {
+                retry
+            };
+            tokio::time::sleep(pause).await;
+            retry = (retry * 2).min(RETRY_CEILING);
+        }
+    }
+
+    async fn respond_to_leader(&mut self, hint: &mut Option<String>) -> Result<(), FollowerError> {
+        let attend = Attend {
+            shard: self.shard,
+            role: self.seat.role,
+            slot: self.seat.slot,
+            log_size: 0,
+        };
+        let approver = self.approver.clone();
+        let (link, _sender, receiver) = approver.vaults.open_stream(attend, hint.take()).await?;
+        let ended = self.serve(&link, receiver).await;
+        if let Err(FollowerError::Link(LinkError::Refused(Refusal::NotLeader {
+            leader: Some((_, address)),
+        }))) = &ended
+        {
+            *hint = Some(address.clone());
+        }
+        ended
+    }
+
+    async fn serve(
+        &mut self,
+        link: &Link,
+        mut receiver: StreamReceiver,
+    ) -> Result<(), FollowerError> {
+        let mut waiting: Vec<SessionHeader> = Vec::new();
+        loop {
+            self.answer(link, &mut waiting).await?;
+            let bytes = tokio::select! {
+                received = receiver.recv() => match received {
+                    Ok(Some(bytes)) => bytes,
+                    Err(StreamError::Refused(call)) => return Err(link_error(call).into()),
+                    Ok(None) | Err(_) => return Err(FollowerError::Ended),
+                },
+                changed = self.certificates.changed() => match changed {
+                    Ok(()) => continue,
+                    Err(_) => return Ok(()),
+                },
+            };
+            let event: Event = codec::decode(&bytes).map_err(|_| LinkError::Malformed)?;
+            // Requests, drafts and checkpoints are the home group's: if they come from here, they are
+            // not trusted.
+            if let Event::Sessions(headers) = event {
+                let of_here = |header: &SessionHeader| header.body.shard == self.shard;
+                waiting.extend(headers.into_iter().filter(of_here));
+                waiting.truncate(WAITING_SESSIONS);
+            }
+        }
+    }
+
+    /// Answers the sessions whose certificate is known; the others wait for it.
+    async fn answer(
+        &mut self,
+        link: &Link,
+        waiting: &mut Vec<SessionHeader>,
+    ) -> Result<(), FollowerError> {
+        let certificates = self.certificates.borrow_and_update().clone();
+        for header in std::mem::take(waiting) {
+            let kid = header.body.kid;
+            let known = certificates
+                .values()
+                .find(|certificate| certificate.period_of(&kid).is_some());
+            match known {
+                Some(certificate) => {
+                    let (approver, trust) = (&self.approver, &self.trust);
+                    acknowledge(approver, trust, self.shard, link, header, certificate).await?;
+                }
+                None => waiting.push(header),
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Connections to the leaders of further partitions, to read from.
+#[derive(Default)]
+pub(crate) struct PartitionLinks {
+    links: BTreeMap<ShardId, Link>,
+}
+
+impl PartitionLinks {
+    /// Reads a page of a part from whoever leads its partition.
+    ///
+    /// # Errors
+    /// [`LinkError`] when nobody does, or it refuses.
+    pub(crate) async fn read(
+        &mut self,
+        approver: &Approver,
+        message: &ReadPart,
+    ) -> Result<PartPage, LinkError> {
+        match tokio::time::timeout(READ_PATIENCE, self.read_patiently(approver, message)).await {
+            Ok(page) => page,
+            Err(_) => {
+                self.links.remove(&message.shard);
+                Err(LinkError::NoLeader(message.shard))
+            }
+        }
+    }
+
+    async fn read_patiently(
+        &mut self,
+        approver: &Approver,
+        message: &ReadPart,
+    ) -> Result<PartPage, LinkError> {
+        let (shard, mut hint) = (message.shard, None);
+        loop {
+            let link = match self.links.remove(&shard) {
+                Some(link) => link,
+                None => approver.vaults.to_leader(shard, hint.take()).await?,
+            };
+            match link.call(Operation::ReadPart, message).await {
+                Ok(page) => {
+                    self.links.insert(shard, link);
+                    return Ok(page);
+                }
+                Err(LinkError::Refused(Refusal::NotLeader { leader })) => {
+                    hint = leader.map(|(_, address)| address);
+                }
+                Err(LinkError::Refused(refusal)) if !refusal.is_transient() => {
+                    return Err(LinkError::Refused(refusal));
+                }
+                Err(LinkError::Malformed) => return Err(LinkError::Malformed),
+                Err(error) => tracing::debug!(%shard, %error, "no answer from a partition"),
+            }
+            tokio::time::sleep(REDIRECT).await;
+        }
+    }
+}

@@ -1,0 +1,322 @@
+//! A jurisdiction's certificates as a member has them: it offers keys for drafts and signs what all offers
+//! determined, learns what became valid, and takes its own keys into use.
+
+use std::time::Duration;
+
+use bailiwick_api::cluster::Accepted;
+use bailiwick_api::session::{CertificateDraft, OfferKeys, SignCertificate};
+use bailiwick_disclosure::{DraftKeys, ErasureError};
+use bailiwick_envelope::certificate::{KeyCertificate, VerifiedCertificate};
+use bailiwick_envelope::schedule::{DAY, check_begin};
+use bailiwick_service::clock;
+use bailiwick_service::exposition::JurisdictionGauge;
+use bailiwick_transport::Operation;
+use bailiwick_types::limits::CERTIFICATE_PERIODS;
+use bailiwick_types::{CertificateId, Digest, KeyId, ShardId, Timestamp};
+
+use super::keystore::{KeystoreError, Offered};
+use crate::Approver;
+use crate::follow::connections::{Link, LinkError};
+use crate::follow::jurisdiction_follower::{
+    FollowerError, JurisdictionFollower, in_background, tolerate_refusal,
+};
+
+/// Most drafts kept of a jurisdiction that became no certificate: 2 MB of keys.
+const UNFINISHED_DRAFTS: usize = 64;
+/// A vault forgets a draft after a week: what is older becomes no certificate any more.
+const DRAFT_LIFETIME: Duration = Duration::from_secs(8 * 24 * 3600);
+
+impl JurisdictionFollower {
+    /// The certificate of a key period, verified against the own trust file and found in the log as
+    /// it was folded; `None` while either is missing.
+    pub(crate) async fn certificate_of(
+        &mut self,
+        link: &Link,
+        kid: &KeyId,
+    ) -> Result<Option<VerifiedCertificate>, FollowerError> {
+        let known = |follower: &Self| {
+            follower
+                .certificates
+                .values()
+                .find(|certificate| certificate.period_of(kid).is_some())
+                .cloned()
+        };
+        if let Some(certificate) = known(self) {
+            return Ok(Some(certificate));
+        }
+        self.fetch_certificates(link).await?;
+        Ok(known(self))
+    }
+
+    /// Fetches the certificates that the log names, and that were not asked for yet.
+    pub(crate) async fn fetch_logged_certificates(
+        &mut self,
+        link: &Link,
+    ) -> Result<(), FollowerError> {
+        let logged = self.log.follower().facts().certificates().collect();
+        self.fetch_unknown(link, logged).await
+    }
+
+    /// The same for those of `ids` alone.
+    pub(crate) async fn fetch_unknown(
+        &mut self,
+        link: &Link,
+        mut ids: Vec<CertificateId>,
+    ) -> Result<(), FollowerError> {
+        let (known, asked) = (&self.certificates, &self.certificates_asked);
+        ids.retain(|id| !known.contains_key(id) && !asked.contains(id));
+        if !ids.is_empty() {
+            self.fetch_certificates(link).await?;
+            self.certificates_asked.extend(ids);
+        }
+        Ok(())
+    }
+
+    /// Notes whether this member has the private key that sessions are sealed to now. One with a blank data folder, or
+    /// an old copy of its own, follows the log and cosigns, and opens no session and no record.
+    pub(crate) async fn check_own_keys(&mut self, link: &Link) -> Result<(), FollowerError> {
+        if self.resting.is_some() {
+            return Ok(());
+        }
+        self.fetch_logged_certificates(link).await?;
+        let (jurisdiction, kid) = (self.shard.jurisdiction, self.sealed_to(clock::now()));
+        // A look while they are in use waits for the next one.
+        let Ok(keys) = self.approver.keys.try_lock() else {
+            return Ok(());
+        };
+        let held = kid.is_none_or(|kid| keys.holds(jurisdiction, kid));
+        drop(keys);
+        let before = self.keys_held.replace(held);
+        if before == Some(held) {
+            return Ok(());
+        }
+        self.approver.metrics.keyless.set(jurisdiction, !held);
+        match (held, kid) {
+            (false, Some(period)) => {
+                tracing::error!(
+                    shard = %self.shard,
+                    %period,
+                    "alarm: this member's private keys are missing, so it cannot open sessions or \
+                     records: restore its data folder, or run `bailiwick key certify \
+                     {jurisdiction}`"
+                );
+            }
+            _ if before.is_some() => {
+                tracing::info!(shard = %self.shard, "this member has its private keys again");
+            }
+            _ => {}
+        }
+        Ok(())
+    }
+
+    /// The key period that edges seal in: of the newest certificate of the present members. `None` while none covers
+    /// `now`.
+    fn sealed_to(&self, now: Timestamp) -> Option<KeyId> {
+        let facts = self.log.follower().facts();
+        self.certificates
+            .values()
+            .filter(|one| one.is_current())
+            .filter_map(|certificate| {
+                let place = facts.certificate(certificate.id())?;
+                Some((place.index, certificate.kid(certificate.period_at(now)?)?))
+            })
+            .max()
+            .map(|(_, kid)| kid)
+    }
+
+    /// Fetches the jurisdiction's certificates that were not read yet, page by page, and keeps those that verify and
+    /// are logged.
+    pub(crate) async fn fetch_certificates(&mut self, link: &Link) -> Result<(), FollowerError> {
+        let mut after = self.certificates_read;
+        loop {
+            let page = link.certificates(self.shard, after).await?;
+            let mut is_folded = true;
+            for found in page.valid {
+                is_folded &= self.add_certificate(found.certificate).await?;
+            }
+            // Behind one that is not folded yet the next look begins again.
+            if is_folded && self.certificates_read == after {
+                self.certificates_read = page.last;
+            }
+            if !page.more || page.last <= after {
+                return Ok(());
+            }
+            after = page.last;
+        }
+    }
+
+    /// Keeps a certificate that verifies; `false` while the log that says it is valid is not folded.
+    async fn add_certificate(&mut self, shown: KeyCertificate) -> Result<bool, FollowerError> {
+        let id = shown.body.id();
+        let logged = self.log.follower().facts().certificate(id).is_some();
+        if !logged || self.certificates.contains_key(&id) {
+            return Ok(logged);
+        }
+        match self.trust.verify_certificate(shown) {
+            Ok(certificate) => {
+                // Who took over a slot has no keys of what was certified before.
+                if self.has_seat_in(&certificate).await {
+                    self.adopt(&certificate).await?;
+                }
+                self.certificates.insert(id, certificate);
+                self.report_thresholds();
+            }
+            Err(error) => {
+                tracing::error!(
+                    shard = %self.shard,
+                    %error,
+                    "alarm: refusing a key certificate that this member's trust file does not \
+                     accept"
+                );
+            }
+        }
+        Ok(true)
+    }
+
+    /// Takes the keys that were offered for this certificate into use.
+    pub(crate) async fn adopt(
+        &self,
+        certificate: &VerifiedCertificate,
+    ) -> Result<(), FollowerError> {
+        let (jurisdiction, id) = (self.shard.jurisdiction, certificate.id());
+        let keystore = &self.approver.keystore;
+        if keystore.has_certificate(jurisdiction, id) {
+            return Ok(());
+        }
+        let own = certificate
+            .body()
+            .committee(self.seat.role)
+            .member(self.seat.slot);
+        let is_own = |keys: &DraftKeys| own.is_some_and(|own| keys.are_of(own));
+        let mut draft = keystore.draft_of(jurisdiction, id)?;
+        if draft.is_none() {
+            draft = keystore.draft(jurisdiction, Offered::BySuccessor(id))?;
+        }
+        if draft.is_none() {
+            draft = keystore.unnamed_draft(jurisdiction, id, is_own)?;
+        }
+        let Some(draft) = draft else {
+            tracing::error!(shard = %self.shard, certificate = %id, "this member has no keys for a certificate");
+            return Ok(());
+        };
+        keystore.keep_certificate(certificate.certificate(), &draft)?;
+        let life = self.log.follower().key_lifecycle();
+        // A successor's keys stand in the roster's update, which may not be in force yet.
+        let seated = life.seated_at(certificate.clone(), Timestamp(u64::MAX));
+        let mut keys = self.approver.keys.lock().await;
+        if let Err(error) = keys.adopt(&seated, &self.trust, draft) {
+            tracing::error!(shard = %self.shard, %error, "the keys for a certificate do not belong to this member");
+        }
+        self.approver
+            .erase_again(&mut keys, certificate, (life, &self.attested_erasures))?;
+        Ok(())
+    }
+
+    /// Where too many drafts became no certificate, wipes the keys of those that a vault has forgotten: else whoever
+    /// leads could end all certification by inventing drafts.
+    async fn make_room_for_drafts(&mut self, link: &Link) -> Result<(), FollowerError> {
+        let (approver, of) = (self.approver.clone(), self.shard.jurisdiction);
+        if approver.keystore.unfinished_drafts(of)?.len() < UNFINISHED_DRAFTS {
+            return Ok(());
+        }
+        // A backup may have lost which of them became certificates.
+        self.fetch_certificates(link).await?;
+        let until = clock::now().minus(DRAFT_LIFETIME);
+        in_background(move || approver.keystore.forget_drafts(of, until)).await??;
+        Ok(())
+    }
+
+    /// Offers keys for a draft, or signs the body that all offers determined.
+    pub(crate) async fn answer_draft(
+        &mut self,
+        link: &Link,
+        draft: CertificateDraft,
+    ) -> Result<(), FollowerError> {
+        self.make_room_for_drafts(link).await?;
+        let (shard, digest, periods) = (self.shard, draft.draft, draft.call.periods.len());
+        // All jurisdictions are called for keys at once: their files are synced side by side, and hold up nothing else.
+        let approver = self.approver.clone();
+        let kept = in_background(move || approver.draft_keys(shard, digest, periods)).await??;
+        let Some(kept) = kept else {
+            return Ok(());
+        };
+        let keys = self.approver.keys.lock().await;
+        let posted: Result<Accepted, LinkError> = match &draft.body {
+            None => {
+                let offered = keys.offer(digest, &self.trust, &kept);
+                drop(keys);
+                let Ok(offer) = offered else { return Ok(()) };
+                let message = OfferKeys {
+                    shard: self.shard,
+                    offer,
+                };
+                link.call(Operation::OfferKeys, &message).await
+            }
+            Some(body) => {
+                let begins = check_begin(body, clock::now()).map_err(ErasureError::from);
+                let signed = match begins.and_then(|()| self.retention()) {
+                    Ok(Some(retention)) => {
+                        keys.sign_certificate_within(body, &self.trust, &kept, &retention)
+                    }
+                    Ok(None) => {
+                        let config = &self.approver.config;
+                        let [least, most] = [config.least_days, config.most_days];
+                        let lasting = DAY * u32::from(least)..=DAY * u32::from(most);
+                        keys.sign_certificate_lasting(body, &self.trust, &kept, &lasting)
+                    }
+                    Err(error) => Err(error),
+                };
+                drop(keys);
+                let signature = match signed {
+                    Ok(signature) => signature,
+                    Err(error) => {
+                        tracing::error!(shard = %self.shard, %error, "refusing to sign a key certificate");
+                        return Ok(());
+                    }
+                };
+                let (approver, certificate) = (self.approver.clone(), body.id());
+                in_background(move || {
+                    let keystore = &approver.keystore;
+                    keystore.name_draft(shard.jurisdiction, digest, certificate)
+                })
+                .await??;
+                let message = SignCertificate {
+                    shard: self.shard,
+                    certificate,
+                    signature,
+                };
+                link.call(Operation::SignCertificate, &message).await
+            }
+        };
+        tolerate_refusal(self.shard, "a key offer or signature", posted.map(|_| ()))
+    }
+}
+
+impl Approver {
+    /// The keys for a draft: drawn and kept the first time, the same ones from then on. `None` when it has become a
+    /// certificate, or no keys are offered for it.
+    fn draft_keys(
+        &self,
+        shard: ShardId,
+        digest: Digest,
+        periods: usize,
+    ) -> Result<Option<DraftKeys>, KeystoreError> {
+        let (keystore, jurisdiction) = (&self.keystore, shard.jurisdiction);
+        if keystore.is_spent(jurisdiction, digest)? {
+            return Ok(None);
+        }
+        if let Some(kept) = keystore.draft(jurisdiction, digest)? {
+            return Ok(Some(kept));
+        }
+        // A vault calls for the keys, and vaults are not trusted: neither its periods nor its drafts may
+        // fill this disk.
+        let kept = keystore.unfinished_drafts(jurisdiction)?.len();
+        if !(1..=CERTIFICATE_PERIODS).contains(&periods) || kept >= UNFINISHED_DRAFTS {
+            tracing::warn!(%shard, %digest, periods, kept, "refusing to offer keys: too many periods, or too many unfinished drafts");
+            return Ok(None);
+        }
+        let fresh = DraftKeys::generate(&mut rand::rng(), periods);
+        keystore.keep_draft(jurisdiction, digest, &fresh)?;
+        Ok(Some(fresh))
+    }
+}

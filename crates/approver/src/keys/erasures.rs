@@ -1,0 +1,528 @@
+//! The end of an approver's keys (docs/cryptography.md section 11). Keys that come from the disk serve
+//! nothing until the log, folded up to a checkpoint that others cosigned minutes ago, has been compared
+//! with them: a restored backup does not bring back what was destroyed. When the log says that a period's
+//! keys are due, and another voter has closed the period alike, the member has its intent logged, destroys
+//! them, and attests it.
+//!
+//! Every step follows from the log and from what is on the disk. One that was interrupted is simply due again.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use bailiwick_api::cluster::Accepted;
+use bailiwick_api::erasure::{ConfirmClosing, ErasurePage, ReadErasures, RecordErasure};
+use bailiwick_disclosure::checks::{ClosingRefusal, CommitteesCheckpoint, ConfirmedClosing};
+use bailiwick_disclosure::{
+    Destroyed, ErasureAction, ErasureError, KeyLifecycle, MemberKeys, OwnErasures, UnverifiedKeys,
+};
+use bailiwick_envelope::IdentityKey;
+use bailiwick_envelope::certificate::VerifiedCertificate;
+use bailiwick_envelope::closing::PeriodClosed;
+use bailiwick_envelope::erasure::{EraseDecision, ErasureAttestation, ErasureStep};
+use bailiwick_envelope::schedule::{DAY, Retention};
+use bailiwick_service::exposition::JurisdictionGauge;
+use bailiwick_transport::Operation;
+use bailiwick_types::limits::CERTIFICATE_PERIODS;
+use bailiwick_types::{CertificateId, HoldId, Jurisdiction, KeyId, Timestamp};
+use tokio::time::Instant;
+
+use super::holds::CAPSULES_AGAIN;
+use super::keystore::KeystoreError;
+use crate::Approver;
+use crate::follow::connections::{Link, LinkError};
+use crate::follow::jurisdiction_follower::{
+    FollowerError, JurisdictionFollower, in_background, tolerate_refusal,
+};
+use crate::release::checks::StepError;
+
+/// Keys whose end another voter did not confirm are asked about again after this long.
+pub(crate) const CONFIRM_AGAIN: Duration = Duration::from_secs(5);
+/// How long a member that could make one more copy of held records may try to, once its keys could be destroyed.
+const KEEP_WAIT: Duration = Duration::from_secs(15 * 60);
+/// Periods of which the own key store has no certificate are looked for again after this long.
+const LOOK_AGAIN: Duration = Duration::from_secs(600);
+
+/// What was found out about the ends of periods, and is not to be found out or said again.
+#[derive(Default)]
+pub(crate) struct ErasureProgress {
+    /// Certificates whose keys this member has, or had.
+    own: BTreeMap<CertificateId, VerifiedCertificate>,
+    /// Periods of no such certificate, and when they were looked for.
+    foreign: BTreeMap<KeyId, Instant>,
+    /// Why each period's keys are still held.
+    reported: BTreeMap<KeyId, EraseDecision>,
+    /// When capsules were made last, or could not be.
+    capsules: BTreeMap<(HoldId, KeyId), Instant>,
+    /// Since when keys could be destroyed, but for one more member's capsules.
+    thin: BTreeMap<KeyId, Instant>,
+    /// When another voter did not confirm what the log says.
+    unconfirmed: Option<Instant>,
+    /// The log's time at which the keys to old orders are looked at again.
+    documents: Timestamp,
+}
+
+impl ErasureProgress {
+    /// Whether keys wait for another voter's word.
+    pub(crate) fn are_unconfirmed(&self) -> bool {
+        self.unconfirmed.is_some()
+    }
+
+    /// Whether capsules of a hold's records of a period were made, or refused, a short time ago.
+    pub(super) fn has_tried(&self, place: (HoldId, KeyId)) -> bool {
+        self.capsules
+            .get(&place)
+            .is_some_and(|last| last.elapsed() < CAPSULES_AGAIN)
+    }
+
+    /// Whether keys that could be destroyed may wait for capsules of this member's: they may never come to be.
+    fn may_wait(&mut self, kid: KeyId) -> bool {
+        self.thin.entry(kid).or_insert_with(Instant::now).elapsed() < KEEP_WAIT
+    }
+
+    /// Notes that they were now.
+    pub(super) fn note_try(&mut self, place: (HoldId, KeyId)) {
+        self.capsules.insert(place, Instant::now());
+    }
+}
+
+impl Approver {
+    /// A jurisdiction's keys as they rest on the disk.
+    ///
+    /// # Errors
+    /// [`KeystoreError`] when they cannot be read or unwrapped.
+    pub(crate) async fn resting_keys(
+        &self,
+        of: Jurisdiction,
+    ) -> Result<UnverifiedKeys, KeystoreError> {
+        let mut keys = self.keys.lock().await.without_keys();
+        self.keystore.load(of, &mut keys)?;
+        Ok(UnverifiedKeys::new(keys))
+    }
+
+    /// Destroys a period's key on the disk, and then in memory.
+    fn destroy(
+        &self,
+        keys: &mut MemberKeys,
+        of: Jurisdiction,
+        kid: KeyId,
+    ) -> Result<(), KeystoreError> {
+        self.keystore.destroy(of, kid)?;
+        if keys.erase(of, kid) {
+            self.metrics.keys_erased.inc();
+        }
+        Ok(())
+    }
+
+    /// Destroys again what came with a certificate from an old copy of its draft.
+    pub(super) fn erase_again(
+        &self,
+        keys: &mut MemberKeys,
+        certificate: &VerifiedCertificate,
+        (life, attested): (&KeyLifecycle, &OwnErasures),
+    ) -> Result<(), KeystoreError> {
+        let is_erased = |kid: &KeyId| life.erased(*kid).is_some() || attested.contains(kid);
+        let erased = (0..certificate.body().periods.len())
+            .filter_map(|period| certificate.kid(period))
+            .filter(is_erased);
+        for kid in erased {
+            self.destroy(keys, certificate.body().jurisdiction, kid)?;
+        }
+        Ok(())
+    }
+}
+
+impl JurisdictionFollower {
+    /// How long keys may live by the member's own copy of the policy; `None` where it does not say.
+    pub(super) fn retention(&self) -> Result<Option<Retention>, ErasureError> {
+        Ok(self
+            .policies
+            .of(self.shard.jurisdiction)
+            .and_then(|policy| policy.statement().terms.retention)
+            .map(|terms| Retention::of_terms(&terms))
+            .transpose()?)
+    }
+
+    /// Lets the keys serve that are not on the log's erase list; the others are destroyed again. Waits for
+    /// a checkpoint that is cosigned, fresh and folded.
+    pub(crate) async fn activate_keys(&mut self, link: &Link) -> Result<(), FollowerError> {
+        let jurisdiction = self.shard.jurisdiction;
+        let Some(member) = self.resting.as_ref().map(UnverifiedKeys::identity) else {
+            return Ok(());
+        };
+        let Some(checkpoint) = self.fresh_checkpoint(link)? else {
+            return Ok(());
+        };
+        self.attested_erasures = self.read_attestations(link, &member).await?;
+        let Some(resting) = self.resting.take() else {
+            return Ok(());
+        };
+        let keystore = &self.approver.keystore;
+        let life = self.log.follower().key_lifecycle();
+        let served = resting.serve(&checkpoint, life, &self.attested_erasures, |kid| {
+            keystore
+                .destroy(jurisdiction, kid)
+                .map_err(FollowerError::Disk)
+        });
+        let (served, again) = match served {
+            Ok(served) => served,
+            Err(error) => {
+                self.resting = Some(self.approver.resting_keys(jurisdiction).await?);
+                return Err(error);
+            }
+        };
+        self.approver.keys.lock().await.resume(served);
+        if !again.is_empty() {
+            self.approver.metrics.keys_erased.inc_by(again.len() as u64);
+            tracing::warn!(
+                shard = %self.shard,
+                periods = again.len(),
+                "keys of erased periods were there again, probably from a backup; they were \
+                 destroyed again"
+            );
+        }
+        self.acknowledge_waiting(link).await?;
+        self.serve_partitions(link).await?;
+        self.start_resupply(link).await?;
+        self.assess_orders(link).await
+    }
+
+    /// What this member has attested of every period there ever was, as the vaults have kept it: the log that is
+    /// followed may go on from the one that had it, and names no period again of which nothing is owed.
+    async fn read_attestations(
+        &self,
+        link: &Link,
+        member: &IdentityKey,
+    ) -> Result<OwnErasures, FollowerError> {
+        let (mut own, mut after) = (OwnErasures::default(), 0);
+        // The log names each certificate; one more may be valid since.
+        let certificates = self.log.follower().facts().certificates().count() + 1;
+        let mut periods = certificates * CERTIFICATE_PERIODS;
+        loop {
+            let read = ReadErasures {
+                shard: self.shard,
+                after,
+            };
+            let page: Result<ErasurePage, LinkError> =
+                link.call(Operation::ReadErasures, &read).await;
+            let page = match page {
+                Err(LinkError::NotServed) => return Ok(own),
+                page => page?,
+            };
+            // A leader could show pages without end, and the keys would wait for ever.
+            periods = periods
+                .checked_sub(page.periods.len().max(1))
+                .ok_or(LinkError::Malformed)?;
+            let shown: Vec<ErasureAttestation> = page
+                .periods
+                .into_iter()
+                .flat_map(|period| period.attested)
+                .collect();
+            own.append(OwnErasures::of(member, &shown));
+            match page.next {
+                Some(next) if next > after => after = next,
+                _ => return Ok(own),
+            }
+        }
+    }
+
+    /// The latest checkpoint that others cosigned minutes ago, if there is one.
+    pub(crate) fn fresh_checkpoint(
+        &self,
+        link: &Link,
+    ) -> Result<Option<CommitteesCheckpoint>, FollowerError> {
+        let Some(signed) = &self.cosigned else {
+            return Ok(None);
+        };
+        match self.committees_checkpoint(link, signed) {
+            Ok(checkpoint) => Ok(Some(checkpoint)),
+            Err(StepError::Follower(error)) => Err(error),
+            Err(_) => Ok(None),
+        }
+    }
+
+    /// Takes every period whose keys are due one step further, under a checkpoint that others cosigned; none
+    /// while the jurisdiction is frozen.
+    pub(crate) async fn advance_erasures(&mut self, link: &Link) -> Result<(), FollowerError> {
+        if self.resting.is_some() {
+            return Ok(());
+        }
+        // What ends by time alone protects nothing any more.
+        self.report_thresholds();
+        let follower = self.log.follower();
+        let frozen = follower.facts().freeze().is_some();
+        let due: Vec<PeriodClosed> = follower.key_lifecycle().due().cloned().collect();
+        if !frozen {
+            self.erase_document_keys().await?;
+        }
+        let rests = |at: Instant| at.elapsed() < CONFIRM_AGAIN;
+        let rests = self.erasure_progress.unconfirmed.is_some_and(rests);
+        let capsules = self.approver.keystore.held(self.shard.jurisdiction)?;
+        let has_work = !due.is_empty() || !capsules.is_empty();
+        if has_work
+            && !frozen
+            && !rests
+            && let Some(checkpoint) = self.fresh_checkpoint(link)?
+        {
+            self.erasure_progress.unconfirmed = None;
+            for closed in &due {
+                if let Some(certificate) = self.own_certificate(link, closed.kid).await? {
+                    let due = (&certificate, closed);
+                    self.advance_erasure(link, &checkpoint, due).await?;
+                }
+            }
+            self.destroy_ended(link, &checkpoint, &capsules).await?;
+        }
+        let keys = self.approver.keys.lock().await;
+        let held = due
+            .iter()
+            .filter(|closed| keys.holds(self.shard.jurisdiction, closed.kid))
+            .count();
+        drop(keys);
+        let keys_due = &self.approver.metrics.keys_due;
+        keys_due.set(self.shard.jurisdiction, held);
+        Ok(())
+    }
+
+    /// Destroys the keys to orders that nobody can release any more: what accounts they name would be readable with
+    /// this member's disk alone.
+    async fn erase_document_keys(&mut self) -> Result<(), FollowerError> {
+        let now = self.log.follower().log_time();
+        if now < self.erasure_progress.documents {
+            return Ok(());
+        }
+        let (approver, shard) = (self.approver.clone(), self.shard);
+        self.erasure_progress.documents = in_background(move || {
+            let of = shard.jurisdiction;
+            approver.keystore.destroy_settled_documents(of, now, |certificate| {
+                let mut keys = approver.keys.blocking_lock();
+                if keys.erase_documents(of, certificate) {
+                    tracing::info!(%shard, %certificate, "destroyed the key that opens this certificate's orders");
+                }
+            })
+        })
+        .await??;
+        Ok(())
+    }
+
+    /// The certificate of a period, if this member has its keys in its own key store, or had: who came back
+    /// without them attests nothing. What a vault shows of certificates decides nothing here.
+    async fn own_certificate(
+        &mut self,
+        link: &Link,
+        kid: KeyId,
+    ) -> Result<Option<VerifiedCertificate>, FollowerError> {
+        let mut own = self.erasure_progress.own.values();
+        if let Some(known) = own.find(|certificate| certificate.period_of(&kid).is_some()) {
+            return Ok(Some(known.clone()));
+        }
+        let rests = |at: &Instant| at.elapsed() < LOOK_AGAIN;
+        if self.erasure_progress.foreign.get(&kid).is_some_and(rests) {
+            return Ok(None);
+        }
+        let approver = self.approver.clone();
+        let (keystore, jurisdiction) = (&approver.keystore, self.shard.jurisdiction);
+        let mut kept = keystore.certificate_of(jurisdiction, kid)?;
+        // A backup may have its keys as a draft still: they are adopted with the certificate.
+        if kept.is_none() && self.certificate_of(link, &kid).await?.is_some() {
+            kept = keystore.certificate_of(jurisdiction, kid)?;
+        }
+        let checked = kept.map(|kept| self.trust.verify_certificate(kept));
+        let verified = checked.transpose().unwrap_or_else(|error| {
+            tracing::error!(
+                shard = %self.shard,
+                period = %kid,
+                %error,
+                "alarm: keys are due for destruction, but the trust file does not accept their \
+                 certificate"
+            );
+            None
+        });
+        match &verified {
+            Some(own) => drop(self.erasure_progress.own.insert(own.id(), own.clone())),
+            None => drop(self.erasure_progress.foreign.insert(kid, Instant::now())),
+        }
+        Ok(verified)
+    }
+
+    /// How many members' keys protect what is weakest of all that was sealed and can still be read.
+    pub(super) fn report_thresholds(&self) {
+        let now = self.log.follower().log_time();
+        // Keys that were destroyed early are no danger any more. A look while they are in use waits for the next one.
+        let Ok(keys) = self.approver.keys.try_lock() else {
+            return;
+        };
+        let jurisdiction = self.shard.jurisdiction;
+        let readable = self.certificates.values().filter(|certificate| {
+            certificate
+                .body()
+                .periods
+                .iter()
+                .enumerate()
+                .any(|(number, period)| {
+                    now < period.erase_by
+                        && certificate
+                            .kid(number)
+                            .is_some_and(|kid| keys.holds(jurisdiction, kid))
+                })
+        });
+        let mut lowest = BTreeMap::new();
+        for standing in readable.map(|certificate| self.trust.standing(certificate)) {
+            for of_role in standing.roles {
+                let effective = lowest.entry(of_role.role).or_insert(of_role.effective);
+                *effective = of_role.effective.min(*effective);
+            }
+        }
+        let metrics = &self.approver.metrics;
+        for (role, effective) in lowest {
+            metrics.effective(self.shard.jurisdiction, role, effective);
+        }
+    }
+
+    /// Whether this member has ever sat in its slot of a certificate, and may hold keys of it.
+    pub(super) async fn has_seat_in(&self, certificate: &VerifiedCertificate) -> bool {
+        let identity = self.approver.keys.lock().await.identity();
+        let seat = (self.seat.role, self.seat.slot);
+        self.log
+            .follower()
+            .key_lifecycle()
+            .has_sat(certificate, seat, &identity)
+    }
+
+    async fn advance_erasure(
+        &mut self,
+        link: &Link,
+        checkpoint: &CommitteesCheckpoint,
+        (certificate, closed): (&VerifiedCertificate, &PeriodClosed),
+    ) -> Result<(), FollowerError> {
+        let (jurisdiction, kid) = (self.shard.jurisdiction, closed.kid);
+        let approver = self.approver.clone();
+        let follower = self.log.follower();
+        let grace = DAY * u32::from(approver.config.grace_days);
+        let (life, when) = (follower.key_lifecycle(), (grace, follower.log_time()));
+        let decision = life.decide(certificate, closed, when);
+        let (is_begun, due) = (life.erased(kid).is_some(), (certificate, closed));
+        if let Some(decision) = decision.filter(|decision| !decision.erases() && !is_begun) {
+            if self.erasure_progress.reported.insert(kid, decision) != Some(decision) {
+                tracing::warn!(
+                    shard = %self.shard,
+                    period = %kid,
+                    ?decision,
+                    "alarm: keys are due for destruction, but a hold or an open request still \
+                     needs them"
+                );
+            }
+            return self.keep_capsules(link, checkpoint, due).await;
+        }
+        if !is_begun && self.lacks_capsules(closed) {
+            if let Some(decision) = decision
+                && self.erasure_progress.reported.insert(kid, decision) != Some(decision)
+            {
+                tracing::warn!(
+                    shard = %self.shard,
+                    period = %kid,
+                    "capsules that this member stated to keep are missing from its disk: its keys \
+                     are kept until the capsules are made again"
+                );
+            }
+            return self.keep_capsules(link, checkpoint, due).await;
+        }
+        // The grace time is over, and as many as must act keep capsules. Who still can make one more does first.
+        let thin = matches!(decision, Some(EraseDecision::EraseWithAlarm(_)));
+        if thin && !is_begun && self.erasure_progress.may_wait(kid) && self.could_keep(closed) {
+            return self.keep_capsules(link, checkpoint, due).await;
+        }
+        let Some(confirmed) = self.confirm_closing(link, checkpoint, kid).await else {
+            return Ok(());
+        };
+        loop {
+            let mut keys = approver.keys.lock().await;
+            let life = self.log.follower().key_lifecycle();
+            match keys.next_erasure(certificate, &confirmed, life, &self.trust, when)? {
+                ErasureAction::Destroy => {
+                    self.drop_opened_parts(Destroyed::Period(kid));
+                    approver.destroy(&mut keys, jurisdiction, kid)?;
+                    tracing::info!(shard = %self.shard, period = %kid, "destroyed the period's private key");
+                    if thin {
+                        approver.metrics.capsules_thin.inc();
+                        tracing::warn!(
+                            shard = %self.shard,
+                            period = %kid,
+                            ?decision,
+                            "alarm: only just enough members keep capsules of the period's held \
+                             records: if one more is lost, they cannot be opened"
+                        );
+                    }
+                }
+                ErasureAction::Announce(intent) => {
+                    drop(keys);
+                    return self
+                        .post_erasure_step(link, ErasureStep::Intent(intent))
+                        .await;
+                }
+                ErasureAction::Attest(attestation) => {
+                    // A key whose destruction was interrupted is not loaded again, and may be there in part.
+                    approver.destroy(&mut keys, jurisdiction, kid)?;
+                    drop(keys);
+                    return self
+                        .post_erasure_step(link, ErasureStep::Erased(attestation))
+                        .await;
+                }
+                ErasureAction::Wait(_) => return Ok(()),
+            }
+        }
+    }
+
+    /// Asks another voter whether it has closed the period as the leader's log says. `None` keeps the keys.
+    pub(super) async fn confirm_closing(
+        &mut self,
+        link: &Link,
+        checkpoint: &CommitteesCheckpoint,
+        kid: KeyId,
+    ) -> Option<ConfirmedClosing> {
+        if self.erasure_progress.unconfirmed.is_some() {
+            return None;
+        }
+        let (approver, leader) = (self.approver.clone(), link.node());
+        let asked = ConfirmClosing {
+            shard: self.shard,
+            kid,
+            size: self.log.follower().size(),
+        };
+        let words = self
+            .voters
+            .ask_closing(&approver, &self.trust, leader, asked)
+            .await;
+        let life = self.log.follower().key_lifecycle();
+        let about = (kid, self.seat);
+        match ConfirmedClosing::verify(checkpoint, life, about, &words, leader, &self.trust) {
+            Ok(confirmed) => Some(confirmed),
+            // The next cosigned checkpoint has it.
+            Err(ClosingRefusal::NotLogged(_)) => None,
+            Err(refusal) => {
+                tracing::warn!(
+                    shard = %self.shard,
+                    period = %kid,
+                    %refusal,
+                    "keys are due for destruction, but are kept: no other voter confirms that \
+                     nothing needs them"
+                );
+                self.erasure_progress.unconfirmed = Some(Instant::now());
+                None
+            }
+        }
+    }
+
+    pub(crate) async fn post_erasure_step(
+        &self,
+        link: &Link,
+        step: ErasureStep,
+    ) -> Result<(), FollowerError> {
+        let message = RecordErasure {
+            shard: self.shard,
+            step,
+        };
+        let posted: Result<Accepted, LinkError> =
+            link.call(Operation::RecordErasure, &message).await;
+        tolerate_refusal(self.shard, "a step of an erasure", posted.map(|_| ()))
+    }
+}

@@ -1,0 +1,286 @@
+//! Capsules of held records (docs/cryptography.md section 11). While the keys of a closed period wait for
+//! them, the member verifies each hold's records, as it would for a release, and keeps its values of them
+//! under a key of its own; then has the log say so. They are destroyed when the log closes the period
+//! without the hold.
+
+use std::time::Duration;
+
+use bailiwick_api::evidence::{Evidence, PAGE_RECORDS, ReadHeld};
+use bailiwick_disclosure::checks::{CommitteesCheckpoint, CosignedCheckpoint, VerifiedLabels};
+use bailiwick_disclosure::{
+    Destroyed, EvidencePage, HeldRecords, HeldRefusal, KeptCapsules, KeysError, LoggedHold,
+};
+use bailiwick_envelope::certificate::VerifiedCertificate;
+use bailiwick_envelope::closing::{HeldInPeriod, PeriodClosed};
+use bailiwick_envelope::erasure::ErasureStep;
+use bailiwick_envelope::hold::{CapsuleStatement, HoldQuorum};
+use bailiwick_service::clock;
+use bailiwick_transport::Operation;
+use bailiwick_types::{Digest, HoldId, KeyId, Timestamp};
+
+use super::keystore::KeystoreError;
+use crate::follow::connections::{Link, LinkError};
+use crate::follow::jurisdiction_follower::{FollowerError, JurisdictionFollower};
+use crate::release::checks::StepError;
+use crate::release::evidence::evidence_page;
+
+/// Capsules that were made or refused are looked at again after this long, if the log does not have them.
+pub(super) const CAPSULES_AGAIN: Duration = Duration::from_secs(60);
+
+/// Why a member keeps no capsules of a hold's records. The period's keys wait for them.
+#[derive(Debug, thiserror::Error)]
+enum CapsulesError {
+    /// The hold or its records do not verify.
+    #[error(transparent)]
+    Refused(#[from] HeldRefusal),
+    /// The own policy says nothing of holds.
+    #[error("this member's copy of the policy has no preservation terms")]
+    NoTerms,
+    /// The own disk failed.
+    #[error(transparent)]
+    Disk(#[from] KeystoreError),
+    /// The program is stopping.
+    #[error("interrupted")]
+    Interrupted,
+}
+
+impl JurisdictionFollower {
+    /// Keeps capsules of everything that a closed period was named for and that is not kept yet, under a
+    /// checkpoint that would do for a release. Another voter must have closed the period alike: a leader alone could have
+    /// whole capsules replaced by some of fewer records.
+    pub(crate) async fn keep_capsules(
+        &mut self,
+        link: &Link,
+        committees: &CommitteesCheckpoint,
+        (certificate, closed): (&VerifiedCertificate, &PeriodClosed),
+    ) -> Result<(), FollowerError> {
+        let Some(signed) = &self.cosigned else {
+            return Ok(());
+        };
+        let checkpoint = match self.cosigned_checkpoint(link, signed) {
+            Ok(checkpoint) => checkpoint,
+            Err(StepError::Follower(error)) => return Err(error),
+            Err(_) => return Ok(()),
+        };
+        let (kid, mut is_confirmed) = (closed.kid, false);
+        for held in &closed.holds {
+            let (life, place) = (self.log.follower().key_lifecycle(), (held.hold, kid));
+            // An open request has no capsules, nor what a home group cannot list.
+            let is_listed = life.hold(held.hold).is_some() && held.root != Digest::default();
+            if !is_listed || self.erasure_progress.has_tried(place) || self.has_capsules(kid, held)
+            {
+                continue;
+            }
+            if !is_confirmed {
+                let confirmed = self.confirm_closing(link, committees, kid).await;
+                if confirmed.is_none_or(|confirmed| confirmed.closed() != closed) {
+                    return Ok(());
+                }
+                is_confirmed = true;
+            }
+            // Noted before: what cannot be read must not end every stream anew.
+            self.erasure_progress.note_try(place);
+            let Some(pages) = self.held_evidence(link, kid, held).await? else {
+                continue;
+            };
+            let made = self
+                .capsules(&checkpoint, certificate, (kid, *held), &pages)
+                .await;
+            match made {
+                Ok(statement) => {
+                    self.post_erasure_step(link, ErasureStep::Kept(statement))
+                        .await?
+                }
+                Err(error) => {
+                    tracing::warn!(shard = %self.shard, hold = %held.hold, period = %kid, %error, "cannot keep capsules of held records");
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Whether the log has this member's word that it keeps capsules of these records, and its disk has them: one that
+    /// came back from a copy of before has only said so.
+    fn has_capsules(&self, kid: KeyId, held: &HeldInPeriod) -> bool {
+        let (life, keystore) = (self.log.follower().key_lifecycle(), &self.approver.keystore);
+        let place = (held.hold, kid);
+        life.keeps(kid, held) && keystore.has_capsules(self.shard.jurisdiction, place)
+    }
+
+    /// Whether the disk lacks capsules that this member has said to keep for a hold that stands, while its keys could
+    /// still make them.
+    pub(super) fn lacks_capsules(&self, closed: &PeriodClosed) -> bool {
+        let life = self.log.follower().key_lifecycle();
+        self.standing(closed)
+            .any(|held| life.keeps(closed.kid, held) && !self.has_capsules(closed.kid, held))
+    }
+
+    /// The holds that a period was closed with and that stand.
+    fn standing<'a>(&self, closed: &'a PeriodClosed) -> impl Iterator<Item = &'a HeldInPeriod> {
+        let follower = self.log.follower();
+        let (life, now) = (follower.key_lifecycle(), follower.log_time());
+        let stands = move |held: &&HeldInPeriod| life.stands(held.hold, now);
+        closed.holds.iter().filter(stands)
+    }
+
+    /// Whether this member keeps no capsules for a hold that stands, and has not tried of late to make them.
+    pub(super) fn could_keep(&self, closed: &PeriodClosed) -> bool {
+        self.standing(closed)
+            .filter(|held| held.root != Digest::default())
+            .any(|held| {
+                let place = (held.hold, closed.kid);
+                !self.has_capsules(closed.kid, held) && !self.erasure_progress.has_tried(place)
+            })
+    }
+
+    /// What the leader shows of a hold's records; `None` when it shows nothing.
+    async fn held_evidence(
+        &self,
+        link: &Link,
+        kid: KeyId,
+        held: &HeldInPeriod,
+    ) -> Result<Option<Vec<EvidencePage>>, FollowerError> {
+        let (mut pages, mut from) = (Vec::new(), 0);
+        while from < held.count {
+            let read = ReadHeld {
+                shard: self.shard,
+                hold: held.hold,
+                kid,
+                from,
+                limit: PAGE_RECORDS,
+            };
+            let page: Result<Evidence, LinkError> = link.call(Operation::ReadHeld, &read).await;
+            let refused = match &page {
+                Err(LinkError::Refused(refusal)) => !refusal.is_transient(),
+                Err(error) => matches!(error, LinkError::NotServed),
+                Ok(_) => false,
+            };
+            let page = match page {
+                Err(error) if refused => {
+                    tracing::warn!(shard = %self.shard, hold = %held.hold, %error, "the leader refuses to show held records");
+                    return Ok(None);
+                }
+                page => page?,
+            };
+            // Fewer than the log names are found out when they are verified.
+            let shown = page.records.len() as u32;
+            if shown == 0 {
+                break;
+            }
+            from = from.saturating_add(shown);
+            pages.push(evidence_page(page));
+        }
+        Ok(Some(pages))
+    }
+
+    /// Verifies hold and records, and keeps the capsules; the statement is signed when they are durable.
+    async fn capsules(
+        &self,
+        checkpoint: &CosignedCheckpoint,
+        certificate: &VerifiedCertificate,
+        (kid, held): (KeyId, HeldInPeriod),
+        pages: &[EvidencePage],
+    ) -> Result<CapsuleStatement, CapsulesError> {
+        let (shard, now) = (self.shard, clock::now());
+        let jurisdiction = shard.jurisdiction;
+        let quorum = self
+            .policies
+            .of(jurisdiction)
+            .and_then(|policy| policy.statement().terms.preservation)
+            .and_then(|terms| HoldQuorum::persons(terms.quorum))
+            .ok_or(CapsulesError::NoTerms)?;
+        let (life, trust) = (self.log.follower().key_lifecycle(), &self.trust);
+        // People decide about a hold's scope, and not about its records.
+        let decided = (held.hold, Digest::default());
+        let logged = LoggedHold::verify(checkpoint, life, trust, quorum, decided, now)?;
+        let certificates = std::slice::from_ref(certificate);
+        let records = HeldRecords::verify(&logged, trust, certificates, (kid, &held), pages)?;
+        let (approver, trust) = (self.approver.clone(), self.trust.clone());
+        tokio::task::spawn_blocking(move || {
+            let keystore = &approver.keystore;
+            let hold_key = keystore.new_hold_key(jurisdiction, held.hold)?;
+            let supplied = keystore.supplied(shard, kid, &records.sessions())?;
+            let keys = approver.keys.blocking_lock();
+            let made = keys
+                .make_capsules(&logged, &records, &trust, &hold_key, &supplied, now)?
+                .into_iter()
+                .find(|made| made.kid == kid)
+                .ok_or(HeldRefusal::Keys(KeysError::NoKey(kid)))?;
+            let place = (held.hold, kid);
+            let kept = made.kept(&keys, |capsules| {
+                keystore.keep_capsules(jurisdiction, place, capsules)
+            });
+            Ok::<_, CapsulesError>(kept?)
+        })
+        .await
+        .map_err(|_| CapsulesError::Interrupted)?
+    }
+
+    /// Destroys the capsules of holds that have ended: the log has closed their period without them, and
+    /// another voter too. Those that a restored backup brings back go again.
+    pub(super) async fn destroy_ended(
+        &mut self,
+        link: &Link,
+        checkpoint: &CommitteesCheckpoint,
+        held: &[(HoldId, KeyId)],
+    ) -> Result<(), FollowerError> {
+        for (hold, kid) in held.iter().copied() {
+            let life = self.log.follower().key_lifecycle();
+            let needs = |closed: &PeriodClosed| closed.needs(hold);
+            if life.is_orphan(kid, hold) {
+                self.destroy_capsules((hold, kid))?;
+                continue;
+            }
+            if life.closing(kid).is_none_or(|(_, closed)| needs(closed)) {
+                continue;
+            }
+            if let Some(confirmed) = self.confirm_closing(link, checkpoint, kid).await
+                && !needs(confirmed.closed())
+            {
+                self.destroy_capsules((hold, kid))?;
+                tracing::info!(shard = %self.shard, %hold, period = %kid, "a hold has ended; its capsules were destroyed");
+            }
+        }
+        Ok(())
+    }
+
+    /// On the disk, and in memory: a release that waits for its leaf has them, with the hold's key, and one that
+    /// was carried out their values.
+    fn destroy_capsules(&mut self, place: (HoldId, KeyId)) -> Result<(), KeystoreError> {
+        self.drop_opened_parts(Destroyed::Capsules(place));
+        self.approver
+            .keystore
+            .destroy_capsules(self.shard.jurisdiction, place)
+    }
+
+    /// The capsules with which a release goes on where the period's keys are destroyed: those of holds that
+    /// stand.
+    pub(crate) async fn capsules_for(
+        &self,
+        labels: &VerifiedLabels,
+        now: Timestamp,
+    ) -> Result<KeptCapsules, FollowerError> {
+        let (jurisdiction, keystore) = (self.shard.jurisdiction, &self.approver.keystore);
+        let life = self.log.follower().key_lifecycle();
+        let mut kids = labels.periods();
+        let keys = self.approver.keys.lock().await;
+        kids.retain(|kid| !keys.holds(jurisdiction, *kid));
+        drop(keys);
+        let mut kept = KeptCapsules::default();
+        for kid in kids {
+            let standing = life
+                .closing(kid)
+                .into_iter()
+                .flat_map(|(_, closed)| &closed.holds)
+                .filter(|held| life.stands(held.hold, now));
+            for held in standing {
+                let capsules = keystore.capsules(jurisdiction, (held.hold, kid))?;
+                let key = keystore.hold_key(jurisdiction, held.hold)?;
+                if let (Some(key), Some(capsules)) = (key, capsules) {
+                    kept.add(held.hold, key, capsules);
+                }
+            }
+        }
+        Ok(kept)
+    }
+}

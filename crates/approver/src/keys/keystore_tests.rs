@@ -1,0 +1,365 @@
+//! What an approver's data folder gives to whoever reads it, before and after an erasure.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+
+use bailiwick_disclosure::{DraftKeys, MemberKeys, SeenUpdates};
+use bailiwick_envelope::certificate::{CertificateBody, Committee, KeyCertificate, Period, kid};
+use bailiwick_envelope::hold::{Capsule, CapsulePlace};
+use bailiwick_envelope::{SUITE, SigningKey};
+use bailiwick_service::files;
+use bailiwick_threshold::{DecapsulationKey, hpke};
+use bailiwick_types::{
+    CertificateId, Digest, HoldId, Jurisdiction, KeyId, Role, Slot, Threshold, Timestamp, codec,
+};
+
+use super::keystore::{Keystore, KeystoreError};
+use crate::wrapping::keys_at_rest::{self, KeyState};
+use crate::wrapping::{KeyFolder, MasterSource, Wrapping};
+
+const DRAFT: Digest = Digest([6; 32]);
+
+pub(crate) fn france() -> Jurisdiction {
+    "FR".parse().expect("a jurisdiction")
+}
+
+/// A certificate of two periods; the key store does not look at its members.
+pub(crate) fn certificate() -> KeyCertificate {
+    let period = |day: u64| Period {
+        not_before: Timestamp(day),
+        not_after: Timestamp(day + 1),
+        erase_by: Timestamp(day + 2),
+    };
+    let committee = || Committee {
+        threshold: Threshold::new(2, 3).expect("2 of 3"),
+        members: Vec::new(),
+    };
+    KeyCertificate {
+        body: CertificateBody {
+            suite: SUITE,
+            jurisdiction: france(),
+            not_before: Timestamp(0),
+            not_after: Timestamp(2),
+            periods: vec![period(0), period(1)],
+            workflow: committee(),
+            legal_review: committee(),
+        },
+        signatures: Vec::new(),
+    }
+}
+
+/// After a restart the member still opens what was sealed to it under the certificate.
+pub(crate) fn opens_documents(store: &Keystore, seeds: &[u8]) -> bool {
+    let identity = SigningKey::from_bytes(&[1; 32]);
+    let mut keys = MemberKeys::new("w1".parse().expect("a name"), identity);
+    store.load(france(), &mut keys).expect("loaded");
+    let first = seeds.first_chunk::<32>().expect("the documents key's seed");
+    let public = DecapsulationKey::from_bytes(first).encapsulation_key();
+    let sealed = hpke::seal(&mut rand::rng(), &public, b"info", b"order").expect("sealed");
+    let id = certificate().body.id();
+    keys.open_document(france(), id, b"info", &sealed)
+        .is_ok_and(|opened| *opened == b"order")
+}
+
+pub(crate) fn held(store: &Keystore) -> Result<Vec<usize>, KeystoreError> {
+    let identity = SigningKey::from_bytes(&[1; 32]);
+    let mut keys = MemberKeys::new("w1".parse().expect("a name"), identity);
+    store.load(france(), &mut keys)?;
+    let id = certificate().body.id();
+    let holds = |period: &usize| keys.holds(france(), kid(&id, *period as u16));
+    Ok((0..2).filter(holds).collect())
+}
+
+/// Offers, signs and adopts, as the follower does.
+fn adopt(store: &Keystore) -> (DraftKeys, CertificateId) {
+    let keys = DraftKeys::generate(&mut rand::rng(), 2);
+    store.keep_draft(france(), DRAFT, &keys).expect("kept");
+    let certificate = certificate();
+    let id = certificate.body.id();
+    store.name_draft(france(), DRAFT, id).expect("named");
+    let again = store.draft_of(france(), id).expect("read").expect("there");
+    assert_eq!(*again.to_bytes(), *keys.to_bytes());
+    store.keep_certificate(&certificate, &keys).expect("kept");
+    (keys, id)
+}
+
+/// Whether any file under a folder holds one of the seeds in clear.
+fn in_clear(folder: &Path, keys: &DraftKeys) -> bool {
+    let seeds = keys.to_bytes();
+    let (seeds, _) = seeds.as_chunks::<32>();
+    std::fs::read_dir(folder)
+        .expect("read")
+        .flatten()
+        .any(|entry| {
+            let path = entry.path();
+            if path.is_dir() {
+                return in_clear(&path, keys);
+            }
+            let bytes = std::fs::read(path).expect("read");
+            seeds
+                .iter()
+                .any(|seed| bytes.windows(32).any(|part| part == seed))
+        })
+}
+
+/// With a master no seed rests in clear, at no moment of its life; a destroyed period is not loaded
+/// again; and without the master the approver does not start as if it had no keys.
+#[test]
+fn keys_rest_wrapped_from_draft_to_erasure() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let master = folder.path().join("master.key");
+    files::write_secret(&master, &[2; 32]).expect("written");
+    let source = MasterSource::KeyFile(master);
+    let data = folder.path().join("data");
+    let open = |source: Option<&MasterSource>| Keystore::open(&data, source).expect("opens");
+    let store = open(Some(&source));
+    let keys = DraftKeys::generate(&mut rand::rng(), 2);
+    store
+        .keep_draft(france(), Digest([7; 32]), &keys)
+        .expect("kept");
+    assert!(!in_clear(&data, &keys), "a draft's seeds");
+    let (keys, id) = adopt(&store);
+    assert!(!in_clear(&data, &keys), "a certificate's seeds");
+    assert!(opens_documents(&open(Some(&source)), &keys.to_bytes()));
+    assert!(
+        store.draft(france(), DRAFT).expect("read").is_none(),
+        "no second copy"
+    );
+    assert!(store.is_spent(france(), DRAFT).expect("looked at"));
+    assert!(
+        !store
+            .is_spent(france(), Digest([7; 32]))
+            .expect("looked at")
+    );
+    let unfinished = store.unfinished_drafts(france()).expect("listed");
+    assert_eq!(unfinished, [Digest([7; 32])]);
+    assert_eq!(held(&open(Some(&source))).expect("loads"), [0, 1]);
+    let without = held(&open(None));
+    assert!(
+        matches!(without, Err(KeystoreError::Damaged { .. })),
+        "{without:?}"
+    );
+    let wrapped = KeyFolder::new(&data, france());
+    let first = Digest(kid(&id, 0).0);
+    assert!(wrapped.destroy(first).expect("destroyed"));
+    assert_eq!(wrapped.state(first), KeyState::Absent);
+    assert_eq!(held(&open(Some(&source))).expect("loads"), [1]);
+}
+
+/// Without a master keys rest as before, and a draft leaves no second copy either.
+#[test]
+fn plain_keys_are_kept_once() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let store = Keystore::open(folder.path(), None).expect("opens");
+    let (keys, _) = adopt(&store);
+    assert!(in_clear(folder.path(), &keys), "what this choice means");
+    assert!(opens_documents(&store, &keys.to_bytes()));
+    assert!(store.draft(france(), DRAFT).expect("read").is_none());
+    assert_eq!(held(&store).expect("loads"), [0, 1]);
+}
+
+/// Capsules stay as long as their hold, and its key rests wrapped as soon as there is a master. With the last
+/// capsules the key goes.
+#[test]
+fn capsules_go_with_their_hold() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let master = folder.path().join("master.key");
+    files::write_secret(&master, &[2; 32]).expect("written");
+    let data = folder.path().join("data");
+    let hold = HoldId([1; 32]);
+    let places = [2, 3].map(|period| (hold, KeyId([period; 32])));
+    let store = Keystore::open(&data, None).expect("opens");
+    assert!(store.held(france()).expect("listed").is_empty());
+    let key = *store
+        .new_hold_key(france(), hold)
+        .expect("drawn")
+        .to_bytes();
+    for place in places {
+        let capsule = Capsule {
+            place: CapsulePlace {
+                hold,
+                kid: place.1,
+                role: Role::Workflow,
+                slot: Slot::new(1).expect("a slot"),
+                x: Digest([4; 32]),
+            },
+            sealed: vec![5; 40],
+        };
+        let capsules = [capsule];
+        store
+            .keep_capsules(france(), place, &capsules)
+            .expect("kept");
+        let read = store.capsules(france(), place).expect("read");
+        assert_eq!(read.as_deref(), Some(&capsules[..]));
+    }
+    assert_eq!(store.held(france()).expect("listed").len(), places.len());
+
+    let plain = data.join(format!("FR/holds/{}.key", Digest(hold.0)));
+    assert!(plain.exists());
+    let source = MasterSource::KeyFile(master);
+    let store = Keystore::open(&data, Some(&source)).expect("opens");
+    store.wrap_hold_keys(france()).expect("wrapped");
+    assert!(!plain.exists());
+    let known = || store.hold_key(france(), hold).expect("read");
+    assert_eq!(known().map(|known| *known.to_bytes()), Some(key));
+    let blind = Keystore::open(&data, None).expect("opens");
+    assert!(blind.new_hold_key(france(), hold).is_err(), "no second key");
+
+    let destroy = |place| store.destroy_capsules(france(), place).expect("destroyed");
+    destroy(places[0]);
+    assert_eq!(store.held(france()).expect("listed"), [places[1]]);
+    assert!(known().is_some(), "the other period needs it");
+    destroy(places[1]);
+    assert!(store.held(france()).expect("listed").is_empty());
+    assert!(known().is_none());
+}
+
+/// Wrapping an approver's folder after the fact: nothing rests in clear any more, everything is loaded
+/// as before, and the audit says how each period rests, and what is overdue.
+#[test]
+fn a_plain_folder_is_wrapped_and_audited() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let master = folder.path().join("master.key");
+    files::write_secret(&master, &[2; 32]).expect("written");
+    let source = MasterSource::KeyFile(master);
+    let data = folder.path().join("data");
+    let (keys, id) = adopt(&Keystore::open(&data, None).expect("opens"));
+    let states = |now: u64| {
+        let audit = keys_at_rest::audit(&data, Timestamp(now)).expect("looked at");
+        assert!(audit.drafts.is_empty());
+        let state = |rest: &keys_at_rest::PeriodRest| (rest.state, rest.overdue);
+        audit.periods.iter().map(state).collect::<Vec<_>>()
+    };
+    assert_eq!(states(1), [(KeyState::Plain, false); 2]);
+    let plain = keys_at_rest::plain_files(&data).expect("found");
+    let [file] = &plain[..] else {
+        panic!("{plain:?}");
+    };
+    let mut rng = rand::rng();
+    let wrapping = Wrapping::open(&data, &source, &mut rng).expect("opens");
+    assert_eq!(
+        keys_at_rest::wrap(&data, file, &wrapping, &mut rng).expect("wrapped"),
+        3
+    );
+    assert!(!in_clear(&data, &keys));
+    assert_eq!(keys_at_rest::plain_files(&data).expect("found"), []);
+    let store = Keystore::open(&data, Some(&source)).expect("opens");
+    assert_eq!(held(&store).expect("loads"), [0, 1]);
+    assert_eq!(
+        states(2),
+        [(KeyState::Wrapped, true), (KeyState::Wrapped, false)]
+    );
+    KeyFolder::new(&data, france())
+        .destroy(Digest(kid(&id, 0).0))
+        .expect("destroyed");
+    assert_eq!(
+        states(9),
+        [(KeyState::Absent, false), (KeyState::Wrapped, true)]
+    );
+}
+
+/// An operator destroys one key early: it is gone from every copy in the folder, and no other key is.
+#[test]
+fn one_key_is_destroyed_in_all_its_copies() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let store = Keystore::open(folder.path(), None).expect("opens");
+    let (keys, id) = adopt(&store);
+    let file = |name: &str| folder.path().join("FR").join(name);
+    for kind in ["certificate", "keys"] {
+        let copy = file(&format!("copy.{kind}"));
+        std::fs::copy(file(&format!("{id}.{kind}")), copy).expect("copied");
+    }
+    let audit = keys_at_rest::audit(folder.path(), Timestamp(1)).expect("looked at");
+    let first = audit.periods.iter().find(|rest| rest.kid == kid(&id, 0));
+    keys_at_rest::destroy(folder.path(), first.expect("listed")).expect("destroyed");
+    let mut left = keys.to_bytes().to_vec();
+    // The documents key's seed comes first.
+    left[32..64].fill(0);
+    for name in [format!("{id}.keys"), "copy.keys".to_owned()] {
+        let seeds = std::fs::read(file(&name)).expect("read");
+        assert!(seeds == left, "{name}");
+    }
+    assert_eq!(held(&store).expect("loads"), [1]);
+}
+
+/// Attack by time: a backup was made between a member's offer and its signature. It has the keys, and
+/// nothing says of which certificate they are; they are found by what they are, so that they die with their
+/// periods. A blank disk has nothing that could be attested.
+#[test]
+fn keys_of_an_unnamed_draft_are_found() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let store = Keystore::open(folder.path(), None).expect("opens");
+    let (certificate, own) = (certificate(), DraftKeys::generate(&mut rand::rng(), 2));
+    let id = certificate.body.id();
+    let other = DraftKeys::generate(&mut rand::rng(), 2);
+    for (draft, keys) in [(Digest([5; 32]), &other), (DRAFT, &own)] {
+        store.keep_draft(france(), draft, keys).expect("kept");
+    }
+    assert!(store.draft_of(france(), id).expect("read").is_none());
+    let period = kid(&id, 1);
+    let blank = store.certificate_of(france(), period).expect("read");
+    assert!(blank.is_none());
+    let seeds = own.to_bytes();
+    let is_own = |keys: &DraftKeys| *keys.to_bytes() == *seeds;
+    let found = store
+        .unnamed_draft(france(), id, is_own)
+        .expect("read")
+        .expect("the own keys");
+    store.keep_certificate(&certificate, &found).expect("kept");
+    assert!(store.is_spent(france(), DRAFT).expect("looked at"));
+    let kept = store.certificate_of(france(), period).expect("read");
+    assert_eq!(kept, Some(certificate));
+    store.destroy(france(), period).expect("destroyed");
+    assert_eq!(held(&store).expect("loads"), [0]);
+    let strange = store
+        .certificate_of(france(), KeyId([1; 32]))
+        .expect("read");
+    assert!(strange.is_none());
+}
+
+/// Attack: a leader calls for keys that become no certificate, until a member offers none any more. The keys of drafts
+/// that a vault has forgotten go; those that may be a certificate's stay.
+#[test]
+fn old_drafts_make_room() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let store = Keystore::open(folder.path(), None).expect("opens");
+    adopt(&store);
+    let [invented, signed, young] = [3, 4, 5].map(|draft| Digest([draft; 32]));
+    for draft in [invented, signed, young] {
+        let keys = DraftKeys::generate(&mut rand::rng(), 1);
+        store.keep_draft(france(), draft, &keys).expect("kept");
+    }
+    let certificate = CertificateId([1; 32]);
+    store
+        .name_draft(france(), signed, certificate)
+        .expect("named");
+    for draft in [invented, signed] {
+        let path = folder.path().join(format!("FR/draft-{draft}.keys"));
+        std::fs::File::options()
+            .write(true)
+            .open(path)
+            .and_then(|file| file.set_modified(std::time::UNIX_EPOCH))
+            .expect("an old file");
+    }
+    store
+        .forget_drafts(france(), Timestamp::from_seconds(1))
+        .expect("wiped");
+    let there = |draft| store.draft(france(), draft).expect("read").is_some();
+    assert_eq!([invented, signed, young].map(there), [false, true, true]);
+    let unfinished = store.unfinished_drafts(france()).expect("listed");
+    assert_eq!(unfinished, [young]);
+    assert_eq!(held(&store).expect("loads"), [0, 1]);
+}
+
+/// A process that begins anew does not count an update's day from its own start.
+#[test]
+fn when_an_update_was_seen_outlives_the_process() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let open = || Keystore::open(folder.path(), None).expect("opens");
+    let none = open().seen_updates(france()).expect("read");
+    assert_eq!(none, SeenUpdates::default());
+    let form = codec::encode(&BTreeMap::from([(DRAFT, Timestamp(7))])).expect("encoded");
+    let seen: SeenUpdates = codec::decode(&form).expect("one update");
+    open().keep_seen_updates(france(), &seen).expect("kept");
+    assert_eq!(open().seen_updates(france()).expect("read"), seen);
+}

@@ -1,0 +1,230 @@
+//! An approver's data folder over three years, a day at a time: certificates of daily keys, holds whose records outlive
+//! these keys, answered requests, and the log. What has ended leaves nothing that opens anything, and each day leaves as
+//! much behind for ever as the one before.
+//!
+//! Not here: who decides that a key is due (`crates/shard/tests/shard/lapse.rs`).
+
+use std::path::Path;
+
+use bailiwick_disclosure::{DraftKeys, LogFollower, MemberKeys, Seat};
+use bailiwick_envelope::SigningKey;
+use bailiwick_envelope::certificate::{Period, kid};
+use bailiwick_envelope::hold::{Capsule, CapsulePlace};
+use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
+use bailiwick_envelope::schedule::DAY;
+use bailiwick_service::files;
+use bailiwick_types::limits::REQUEST_LIFETIME;
+use bailiwick_types::{Digest, HoldId, KeyId, RequestId, Role, Slot, Timestamp};
+use tempfile::TempDir;
+
+use super::keystore::Keystore;
+use super::keystore_tests::{certificate, france};
+use crate::follow::log_store_tests::{ORIGIN, step};
+use crate::release::ledger::LedgerFile;
+
+const YEAR: u32 = 365;
+/// Days of one certificate.
+const CERTIFIED: u32 = 28;
+/// A day's key is due after so many days.
+const KEPT: u32 = 80;
+/// Records of every such day are held, for so many days longer.
+const HELD_EVERY: u32 = 10;
+const HELD: u32 = 30;
+/// Bytes of a private key.
+const SEED: usize = 32;
+/// What a day may leave: an entry of the ledger, a request of the log, and a part of a certificate.
+const DAY_BYTES: u64 = 2048;
+/// A request is forgotten so many days after the log has named it last.
+const REMEMBERED: usize = 801;
+
+struct Member {
+    folder: TempDir,
+    store: Keystore,
+    ledger: LedgerFile,
+    keys: MemberKeys,
+    log: Vec<OpenedLeaf>,
+    follower: LogFollower,
+    /// The key periods, by day.
+    kids: Vec<KeyId>,
+    /// When each certificate ends.
+    ends: Vec<Timestamp>,
+}
+
+fn day(number: u32) -> Timestamp {
+    Timestamp(0).plus(DAY * number)
+}
+
+/// An id of a day's own.
+fn of_day(number: u32) -> [u8; 32] {
+    let mut id = [7; 32];
+    id[..4].copy_from_slice(&number.to_be_bytes());
+    id
+}
+
+fn seat() -> Seat {
+    Seat {
+        role: Role::Workflow,
+        slot: Slot::new(1).expect("a slot"),
+    }
+}
+
+impl Member {
+    fn new() -> Self {
+        let folder = tempfile::tempdir_in("/dev/shm").expect("a folder");
+        let genesis = LeafContent::Genesis {
+            origin: ORIGIN.to_owned(),
+        };
+        Self {
+            store: Keystore::open(folder.path(), None).expect("opens"),
+            ledger: LedgerFile::open(folder.path(), france(), ORIGIN, seat()).expect("opens"),
+            keys: MemberKeys::new(
+                "workflow-1".parse().expect("a name"),
+                SigningKey::from_bytes(&[7; 32]),
+            ),
+            log: vec![OpenedLeaf::new(day(0), genesis, &[7; 32], 0)],
+            follower: LogFollower::new(ORIGIN),
+            kids: Vec::new(),
+            ends: Vec::new(),
+            folder,
+        }
+    }
+
+    /// Offers keys for the next days, signs, and takes them into use.
+    fn certify(&mut self, today: u32) {
+        let period = |number: u32| Period {
+            not_before: day(number),
+            not_after: day(number + 1),
+            erase_by: day(number + 1 + KEPT),
+        };
+        let mut certificate = certificate();
+        let body = &mut certificate.body;
+        body.periods = (today..today + CERTIFIED).map(period).collect();
+        (body.not_before, body.not_after) = (day(today), day(today + CERTIFIED));
+        self.ends.push(body.not_after);
+        let (id, draft) = (certificate.body.id(), Digest(of_day(today)));
+        let seeds = vec![9_u8; SEED * (1 + CERTIFIED as usize)];
+        let keys = DraftKeys::from_bytes(&seeds).expect("keys");
+        let store = &self.store;
+        store.keep_draft(france(), draft, &keys).expect("kept");
+        store.name_draft(france(), draft, id).expect("named");
+        store.keep_certificate(&certificate, &keys).expect("kept");
+        self.kids
+            .extend((0..CERTIFIED as u16).map(|number| kid(&id, number)));
+    }
+
+    /// The key of `KEPT` days ago is due, and so are the capsules of records that were held until now.
+    fn destroy(&self, today: u32) {
+        let store = &self.store;
+        let past = |days: u32| {
+            let number = today.checked_sub(days)?;
+            Some((number, HoldId(of_day(number)), self.kids[number as usize]))
+        };
+        if let Some((number, hold, kid)) = past(KEPT) {
+            if number.is_multiple_of(HELD_EVERY) {
+                let place = CapsulePlace {
+                    hold,
+                    kid,
+                    role: seat().role,
+                    slot: seat().slot,
+                    x: Digest([1; 32]),
+                };
+                let sealed = vec![1; 1000];
+                store.new_hold_key(france(), hold).expect("a key");
+                store
+                    .keep_capsules(france(), (hold, kid), &[Capsule { place, sealed }])
+                    .expect("kept");
+            }
+            store.destroy(france(), kid).expect("destroyed");
+        }
+        if let Some((number, hold, kid)) = past(KEPT + HELD)
+            && number.is_multiple_of(HELD_EVERY)
+        {
+            store
+                .destroy_capsules(france(), (hold, kid))
+                .expect("destroyed");
+        }
+        store
+            .destroy_documents(france(), day(today), |_| {})
+            .expect("destroyed");
+    }
+
+    /// A request is answered.
+    fn answer(&mut self, today: u32) {
+        let request = RequestId(of_day(today));
+        self.ledger.enter(request, 5, &self.keys).expect("entered");
+        let number = self.log.len() as u32;
+        let content = LeafContent::Request { request };
+        self.log
+            .push(OpenedLeaf::new(day(today), content, &[7; 32], number));
+        self.follower = step(&self.store, &self.follower, &self.log, self.log.len());
+    }
+
+    /// Private keys that lie in the folder, of periods and of orders.
+    fn private_keys(&self) -> usize {
+        files::entries(&self.folder.path().join("FR"))
+            .expect("listed")
+            .iter()
+            .filter(|path| path.extension().is_some_and(|end| end == "keys"))
+            .map(|path| {
+                let seeds = std::fs::read(path).expect("read");
+                let (seeds, _) = seeds.as_chunks::<SEED>();
+                seeds.iter().filter(|seed| **seed != [0; SEED]).count()
+            })
+            .sum()
+    }
+
+    /// Fails where a key that is due stays, or another one goes; where capsules or their keys outlive a hold.
+    fn check(&self, today: u32) {
+        let periods = self.kids.len() - (today + 1).saturating_sub(KEPT) as usize;
+        let are_open = |end: &&Timestamp| day(today) < end.plus(REQUEST_LIFETIME);
+        let orders = self.ends.iter().filter(are_open).count();
+        assert_eq!(self.private_keys(), periods + orders, "on day {today}");
+        // Of each hold one file with capsules, and one with their key.
+        let holds = files::entries(&self.folder.path().join("FR/holds")).expect("listed");
+        assert_eq!(holds.len() as u32, 2 * HELD / HELD_EVERY, "on day {today}");
+    }
+
+    /// Bytes of the folder, with the followed log as a whole state.
+    fn bytes(&self) -> u64 {
+        self.store
+            .persist(france(), &self.follower)
+            .expect("persisted");
+        bytes_of(self.folder.path())
+    }
+}
+
+fn bytes_of(folder: &Path) -> u64 {
+    files::entries(folder)
+        .expect("listed")
+        .iter()
+        .map(|path| match path.is_dir() {
+            true => bytes_of(path),
+            false => std::fs::metadata(path).expect("a file").len(),
+        })
+        .sum()
+}
+
+#[test]
+fn three_years_leave_no_key_and_a_little_a_day() {
+    let mut member = Member::new();
+    let mut years = Vec::new();
+    for today in 0..3 * YEAR {
+        if today.is_multiple_of(CERTIFIED) {
+            member.certify(today);
+        }
+        member.destroy(today);
+        member.answer(today);
+        if (today + 1).is_multiple_of(YEAR) {
+            member.check(today);
+            years.push(member.bytes());
+        }
+    }
+    let grown: Vec<u64> = years.windows(2).map(|pair| pair[1] - pair[0]).collect();
+    // Fails where something is written again and again for all that ever was, or stays that nobody reads any more.
+    let most = u64::from(YEAR) * DAY_BYTES;
+    assert!(grown.iter().all(|bytes| *bytes <= most), "{grown:?}");
+    assert!(grown[1] <= grown[0] + grown[0] / 20, "{grown:?}");
+    // Fails where the followed log keeps what ended long ago.
+    let requests = member.follower.facts().requests().count();
+    assert!(requests <= REMEMBERED, "{requests} are remembered");
+}

@@ -1,0 +1,503 @@
+//! SIGKILL at every step of an approver's disk work for an erasure, a hold, a re-supply and a followed log.
+//!
+//! A step is a system call that opens or changes a file. A process of its own does the work, and strace kills it
+//! instead of its n-th call of a kind, for every kind and for n = 1, 2, .. until the process finishes by itself. So the
+//! state before and after each change is seen as a restart finds it. It must be a whole one, and the work done again
+//! must leave what it leaves when nothing disturbs it.
+//!
+//! Not here: a power cut, which also loses what was not synced.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::os::unix::process::ExitStatusExt;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use bailiwick_disclosure::{DraftKeys, LogFollower};
+use bailiwick_envelope::certificate::kid;
+use bailiwick_envelope::header::SealedPart;
+use bailiwick_envelope::hold::{Capsule, CapsulePlace};
+use bailiwick_envelope::schedule::DAY;
+use bailiwick_service::files;
+use bailiwick_threshold::HoldKey;
+use bailiwick_types::limits::REQUEST_LIFETIME;
+use bailiwick_types::{Digest, HoldId, KeyId, Role, SessionId, ShardId, Slot, Timestamp};
+use tempfile::TempDir;
+
+use super::follow::log_store_tests::{ORIGIN, leaves, step};
+use super::keys::keystore::Keystore;
+use super::keys::keystore_tests::{certificate, france, held, opens_documents};
+use super::succession::parts::SuppliedPart;
+use crate::wrapping::MasterSource;
+
+/// Names the folder to the process that is to be killed.
+const FOLDER: &str = "BAILIWICK_KILLED_IN";
+/// Calls of the kinds that the test program's other threads make too. The work's thread makes as many first, so that
+/// a later one is its own: strace counts for each thread, and for each kind of call.
+const MARKS: u32 = 64;
+/// Every kind of step, as strace names it, with how many calls of it are no step. Machines differ in `rename` and
+/// `renameat`, and so on.
+const CALLS: [(&str, u32); 8] = [
+    ("openat", MARKS),
+    ("write", MARKS),
+    ("ftruncate", 0),
+    ("fsync", 0),
+    ("fdatasync", 0),
+    ("/^rename", 0),
+    ("/^mkdir", 0),
+    ("/^unlink", 0),
+];
+/// More steps of one kind than any work has.
+const MOST_STEPS: u32 = 200;
+const SIGKILL: i32 = 9;
+
+/// One piece of work.
+struct Story {
+    /// The test's name: the process to be killed runs the same test.
+    test: &'static str,
+    /// Whether the keys rest wrapped; each is told.
+    wrapped: &'static [bool],
+    prepare: fn(&Keystore),
+    /// What is interrupted, and done again after it.
+    work: fn(&Keystore),
+    /// How many parts of the work are done for who starts anew. It panics at any state between.
+    progress: fn(&Keystore) -> usize,
+    /// How many there are.
+    parts: usize,
+}
+
+impl Story {
+    fn tell(&self) {
+        if let Some(folder) = std::env::var_os(FOLDER) {
+            for _ in 0..MARKS {
+                std::fs::write("/dev/null", [0]).expect("a mark");
+            }
+            (self.work)(&open(Path::new(&folder)));
+            return;
+        }
+        for is_wrapped in self.wrapped {
+            let undisturbed = self.prepared(*is_wrapped);
+            (self.work)(&open(undisturbed.path()));
+            assert_eq!((self.progress)(&open(undisturbed.path())), self.parts);
+            let left = lengths(undisturbed.path());
+            let mut seen = BTreeSet::new();
+            for call in CALLS {
+                let mut steps = 1..MOST_STEPS;
+                let interrupted = |step| self.interrupted(*is_wrapped, (call, step), &left);
+                seen.extend(steps.by_ref().map_while(interrupted));
+                assert!(!steps.is_empty(), "the work never finishes: {call:?}");
+            }
+            let all: BTreeSet<usize> = (0..=self.parts).collect();
+            assert_eq!(seen, all, "states after kills, wrapped: {is_wrapped}");
+        }
+    }
+
+    /// In memory: what a killed process wrote is there without a disk.
+    fn prepared(&self, is_wrapped: bool) -> TempDir {
+        let folder = tempfile::tempdir_in("/dev/shm").expect("a folder");
+        if is_wrapped {
+            files::write_secret(&master(folder.path()), &[2; 32]).expect("written");
+        }
+        (self.prepare)(&open(folder.path()));
+        folder
+    }
+
+    /// Kills the work at a step, restarts, and does it again. The progress that the restart found; none when the work
+    /// has fewer steps.
+    fn interrupted(
+        &self,
+        is_wrapped: bool,
+        at: ((&str, u32), u32),
+        left: &BTreeMap<PathBuf, u64>,
+    ) -> Option<usize> {
+        let folder = self.prepared(is_wrapped);
+        let killed = is_killed(self.test, folder.path(), at);
+        let found = (self.progress)(&open(folder.path()));
+        if killed {
+            (self.work)(&open(folder.path()));
+        }
+        let again = (self.progress)(&open(folder.path()));
+        assert_eq!(again, self.parts, "{at:?}, wrapped: {is_wrapped}");
+        let files = lengths(folder.path());
+        assert_eq!(files, *left, "{at:?}, wrapped: {is_wrapped}");
+        killed.then_some(found)
+    }
+}
+
+fn master(folder: &Path) -> PathBuf {
+    folder.join("master.key")
+}
+
+/// As a start does.
+fn open(folder: &Path) -> Keystore {
+    let master = master(folder);
+    let source = master.exists().then_some(MasterSource::KeyFile(master));
+    Keystore::open(&folder.join("data"), source.as_ref()).expect("opens")
+}
+
+/// Runs a test in a process of its own; whether it was killed instead of that call.
+fn is_killed(test: &str, folder: &Path, ((call, marks), step): ((&str, u32), u32)) -> bool {
+    let trace = format!("trace={call}");
+    let kill = format!("inject={call}:signal=SIGKILL:when={}", marks + step);
+    let output = Command::new("strace")
+        .args(["-f", "-qq", "-o", "/dev/null", "-e", &trace, "-e", &kill])
+        .arg(std::env::current_exe().expect("this program"))
+        .args(["--exact", &format!("kill_tests::{test}")])
+        .env(FOLDER, folder)
+        .output()
+        .expect("apt-get install strace");
+    // strace ends as what it runs does.
+    if output.status.signal() == Some(SIGKILL) {
+        return true;
+    }
+    let said = [&output.stdout[..], &output.stderr[..]].concat();
+    let said = String::from_utf8_lossy(&said);
+    assert!(said.contains("1 passed"), "{said}");
+    false
+}
+
+/// Every file under a folder, with its length.
+fn lengths(folder: &Path) -> BTreeMap<PathBuf, u64> {
+    let (mut found, mut folders) = (BTreeMap::new(), vec![folder.to_owned()]);
+    while let Some(next) = folders.pop() {
+        for entry in std::fs::read_dir(next).expect("a folder") {
+            let entry = entry.expect("an entry");
+            let (path, metadata) = (entry.path(), entry.metadata().expect("a file"));
+            if metadata.is_dir() {
+                folders.push(path);
+            } else {
+                let name = path.strip_prefix(folder).expect("it is below");
+                found.insert(name.to_owned(), metadata.len());
+            }
+        }
+    }
+    found
+}
+
+const SEED: [u8; 32] = [7; 32];
+const PERIOD: KeyId = KeyId([2; 32]);
+const OTHER_PERIOD: KeyId = KeyId([3; 32]);
+const HOLD: HoldId = HoldId([1; 32]);
+/// Two pages of re-supplied sessions.
+const PAGES: [[u32; 2]; 2] = [[1, 2], [3, 4]];
+
+/// A session's re-supplied part, as long as a true one.
+pub(super) fn supplied(number: u32) -> SuppliedPart {
+    let sealed = SealedPart {
+        role: Role::Workflow,
+        slot: Slot::new(1).expect("a slot"),
+        sealed: vec![number as u8; 1200],
+    };
+    SuppliedPart {
+        number,
+        sid: SessionId([number as u8; 32]),
+        part: Some(sealed),
+    }
+}
+
+/// Goes on behind what is there, as a successor does.
+fn resupply(store: &Keystore, period: KeyId) {
+    let place = (ShardId::home(france()), period);
+    let mut file = store.open_parts(place.0, period).expect("opens");
+    for page in PAGES {
+        if file.last() < page[0] {
+            store
+                .append_parts(place, &mut file, &page.map(supplied))
+                .expect("kept");
+        }
+    }
+}
+
+/// How many whole pages are there, and nothing else.
+fn pages(store: &Keystore, period: KeyId) -> usize {
+    let (shard, all) = (ShardId::home(france()), PAGES.as_flattened());
+    let sessions: Vec<SessionId> = all.iter().map(|number| supplied(*number).sid).collect();
+    let found = store.supplied(shard, period, &sessions).expect("read");
+    let last = store.open_parts(shard, period).expect("opens").last();
+    let whole: BTreeMap<_, _> = all
+        .iter()
+        .filter(|number| **number <= last)
+        .map(|number| supplied(*number))
+        .map(|part| (part.sid, part.part))
+        .collect();
+    assert_eq!(found, whole);
+    assert_eq!(found.len() % 2, 0, "half a page");
+    found.len() / 2
+}
+
+/// The first period's key is there with its bytes, or gone; the certificate's other keys stay as they are.
+#[test]
+fn a_key_is_there_or_destroyed() {
+    fn period() -> KeyId {
+        kid(&certificate().body.id(), 0)
+    }
+    let story = Story {
+        test: "a_key_is_there_or_destroyed",
+        wrapped: &[false, true],
+        prepare: |store| {
+            let keys = DraftKeys::from_bytes(&[SEED; 3].concat()).expect("three keys");
+            store.keep_certificate(&certificate(), &keys).expect("kept");
+            resupply(store, period());
+        },
+        work: |store| {
+            store.destroy(france(), period()).expect("destroyed");
+            let mut parts = std::fs::read_dir(store.data.join("FR/parts")).expect("a folder");
+            assert!(parts.next().is_none(), "parts go with their key");
+        },
+        progress: |store| {
+            let gone = match held(store).expect("loads").as_slice() {
+                [0, 1] => false,
+                [1] => true,
+                other => panic!("keys of periods {other:?}"),
+            };
+            let files = lengths(&store.data);
+            let mut ends = files.keys().filter_map(|path| path.extension());
+            assert!(!ends.any(|end| end == "gone"), "a wrapping key is left");
+            if store.wrapping.is_none() {
+                let name = format!("FR/{}.keys", certificate().body.id());
+                let seeds = std::fs::read(store.data.join(name)).expect("read");
+                let first = if gone { [0; 32] } else { SEED };
+                assert_eq!(seeds, [SEED, first, SEED].concat());
+            }
+            usize::from(gone)
+        },
+        parts: 1,
+    };
+    story.tell();
+}
+
+/// Once no order can be released that is sealed to it; the periods' keys stay as they are.
+#[test]
+fn a_key_to_orders_is_there_or_destroyed() {
+    let story = Story {
+        test: "a_key_to_orders_is_there_or_destroyed",
+        wrapped: &[false, true],
+        prepare: |store| {
+            let keys = DraftKeys::from_bytes(&[SEED; 3].concat()).expect("three keys");
+            store.keep_certificate(&certificate(), &keys).expect("kept");
+            let until = certificate().body.not_after.plus(REQUEST_LIFETIME);
+            store
+                .destroy_documents(france(), Timestamp(until.0 - 1), |_| {
+                    panic!("an order may be open");
+                })
+                .expect("looked at");
+        },
+        work: |store| {
+            let until = certificate().body.not_after.plus(REQUEST_LIFETIME);
+            let mut gone = Vec::new();
+            store
+                .destroy_documents(france(), until, |id| gone.push(id))
+                .expect("destroyed");
+            // Also when the disk has it no more: a process that went on after a failure has it in memory.
+            assert_eq!(gone, [certificate().body.id()]);
+        },
+        progress: |store| {
+            assert_eq!(held(store).expect("loads"), [0, 1]);
+            usize::from(!opens_documents(store, &SEED))
+        },
+        parts: 1,
+    };
+    story.tell();
+}
+
+/// Also not by a member that starts again meanwhile. One that does so all the time still destroys it in the end.
+#[test]
+fn a_jump_of_the_clocks_destroys_no_key_to_orders_for_a_day() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let started = || Keystore::open(folder.path(), None).expect("opens");
+    let keys = DraftKeys::from_bytes(&[SEED; 3].concat()).expect("three keys");
+    started()
+        .keep_certificate(&certificate(), &keys)
+        .expect("kept");
+    let is_kept_at = |log_time| {
+        let store = started();
+        store
+            .destroy_settled_documents(france(), log_time, |_| {})
+            .expect("looked at");
+        opens_documents(&store, &SEED)
+    };
+    let before = certificate().body.not_after;
+    let jumped = before.plus(DAY * 500);
+    for log_time in [before, jumped, jumped, jumped.plus(DAY / 2)] {
+        assert!(is_kept_at(log_time), "{log_time}");
+    }
+
+    // A damaged note of the time costs a day, and stops nothing.
+    let note = folder.path().join("FR/orders.time");
+    assert!(note.exists());
+    std::fs::write(note, b"x").expect("damaged");
+    assert!(is_kept_at(jumped.plus(DAY)));
+    assert!(!is_kept_at(jumped.plus(DAY * 2)));
+}
+
+/// Long enough that wiping them takes several writes. They name the key that they are made under.
+fn capsules(period: KeyId, key: &HoldKey) -> Vec<Capsule> {
+    let capsule = |record: u8| Capsule {
+        place: CapsulePlace {
+            hold: HOLD,
+            kid: period,
+            role: Role::Workflow,
+            slot: Slot::new(1).expect("a slot"),
+            x: Digest([record; 32]),
+        },
+        sealed: key.to_bytes().repeat(200),
+    };
+    (0..3).map(capsule).collect()
+}
+
+fn keep(store: &Keystore, period: KeyId) {
+    let key = store.new_hold_key(france(), HOLD).expect("a key");
+    store
+        .keep_capsules(france(), (HOLD, period), &capsules(period, &key))
+        .expect("kept");
+}
+
+/// Destroys what a restart finds of a period's capsules.
+fn end(store: &Keystore, period: KeyId) {
+    for place in store.held(france()).expect("listed") {
+        if place == (HOLD, period) {
+            store.destroy_capsules(france(), place).expect("destroyed");
+        }
+    }
+}
+
+/// Whether a release could use a period's capsules: all of them, under the key that they were made with.
+fn is_kept(store: &Keystore, period: KeyId) -> bool {
+    held(store).expect("loads");
+    let key = store.hold_key(france(), HOLD).expect("a whole key or none");
+    let kept = store
+        .capsules(france(), (HOLD, period))
+        .expect("whole capsules or none");
+    let (Some(key), Some(kept)) = (key, kept) else {
+        return false;
+    };
+    assert_eq!(kept, capsules(period, &key));
+    true
+}
+
+#[test]
+fn capsules_are_kept_or_absent() {
+    let story = Story {
+        test: "capsules_are_kept_or_absent",
+        wrapped: &[false, true],
+        prepare: |_| {},
+        work: |store| keep(store, PERIOD),
+        progress: |store| usize::from(is_kept(store, PERIOD)),
+        parts: 1,
+    };
+    story.tell();
+}
+
+/// The hold's key goes with its last capsules.
+#[test]
+fn a_hold_stands_or_is_destroyed() {
+    let story = Story {
+        test: "a_hold_stands_or_is_destroyed",
+        wrapped: &[false, true],
+        prepare: |store| keep(store, PERIOD),
+        work: |store| end(store, PERIOD),
+        progress: |store| usize::from(!is_kept(store, PERIOD)),
+        parts: 1,
+    };
+    story.tell();
+}
+
+/// The hold's key stays for its other period. How it rests makes no difference here.
+#[test]
+fn capsules_of_one_period_are_there_or_destroyed() {
+    let story = Story {
+        test: "capsules_of_one_period_are_there_or_destroyed",
+        wrapped: &[false],
+        prepare: |store| {
+            keep(store, PERIOD);
+            keep(store, OTHER_PERIOD);
+        },
+        work: |store| end(store, PERIOD),
+        progress: |store| {
+            assert!(is_kept(store, OTHER_PERIOD));
+            usize::from(!is_kept(store, PERIOD))
+        },
+        parts: 1,
+    };
+    story.tell();
+}
+
+/// A hold may end while its capsules are written: what is not in place yet is found, and goes with the key.
+#[test]
+fn capsules_that_were_never_in_place_are_destroyed() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let store = open(folder.path());
+    keep(&store, PERIOD);
+    let name = format!("FR/holds/{}.{}", Digest(HOLD.0), Digest(PERIOD.0));
+    let path = store.data.join(name);
+    std::fs::rename(&path, path.with_added_extension("new")).expect("not in place");
+    assert!(!is_kept(&store, PERIOD));
+    end(&store, PERIOD);
+    assert_eq!(lengths(folder.path()), BTreeMap::new());
+}
+
+#[test]
+fn parts_are_there_by_whole_pages() {
+    let story = Story {
+        test: "parts_are_there_by_whole_pages",
+        wrapped: &[false],
+        prepare: |_| {},
+        work: |store| resupply(store, PERIOD),
+        progress: |store| pages(store, PERIOD),
+        parts: 2,
+    };
+    story.tell();
+}
+
+/// The same where a power cut has torn the first page before: the torn end is cut off in a step of its own.
+#[test]
+fn parts_go_on_behind_a_torn_end() {
+    let story = Story {
+        test: "parts_go_on_behind_a_torn_end",
+        wrapped: &[false],
+        prepare: |store| {
+            let folder = store.data.join("FR/parts");
+            std::fs::create_dir_all(&folder).expect("a folder");
+            let torn = folder.join(format!("{PERIOD}-0"));
+            std::fs::write(torn, [0, 0, 4]).expect("written");
+        },
+        work: |store| resupply(store, PERIOD),
+        progress: |store| pages(store, PERIOD),
+        parts: 2,
+    };
+    story.tell();
+}
+
+/// Leaves of a followed log where its steps end.
+const ENDS: [usize; 3] = [2, 4, 6];
+
+fn followed(store: &Keystore) -> LogFollower {
+    store
+        .follower(france(), ORIGIN)
+        .expect("a whole state, and whole steps")
+}
+
+/// A log is followed up to its last step or an earlier one. The first step and the last write are of the whole state.
+#[test]
+fn a_followed_log_is_at_the_end_of_a_step() {
+    let story = Story {
+        test: "a_followed_log_is_at_the_end_of_a_step",
+        wrapped: &[false],
+        prepare: |_| {},
+        work: |store| {
+            let (log, mut follower) = (leaves(6, ""), followed(store));
+            for end in ENDS {
+                if follower.size() < end as u64 {
+                    follower = step(store, &follower, &log, end);
+                }
+            }
+            store.persist(france(), &follower).expect("persisted");
+        },
+        progress: |store| {
+            let size = followed(store).size() as usize;
+            assert!(size == 0 || ENDS.contains(&size), "{size} leaves");
+            ENDS.iter().filter(|end| **end <= size).count()
+        },
+        parts: 3,
+    };
+    story.tell();
+}

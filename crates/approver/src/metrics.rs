@@ -1,0 +1,229 @@
+//! What an approver counts. Users rely on the names: tests/metrics.txt lists them.
+
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+use std::sync::Mutex;
+
+use bailiwick_service::exposition::{JurisdictionGauge, OfJurisdiction, WordLabel, registered};
+use bailiwick_types::{Jurisdiction, Role};
+use prometheus_client::metrics::counter::Counter;
+use prometheus_client::metrics::family::Family;
+use prometheus_client::metrics::gauge::Gauge;
+use prometheus_client::registry::Registry;
+
+/// All metrics of an approver.
+pub(super) struct ApproverMetrics {
+    /// Whether a jurisdiction's leader is attended.
+    pub(super) attending: Family<OfJurisdiction, Gauge>,
+    /// How long a followed log is.
+    pub(super) followed: Family<OfJurisdiction, Gauge>,
+    forked: Family<OfJurisdiction, Gauge>,
+    /// Where the evidence of forks lies.
+    evidence: Mutex<BTreeMap<Jurisdiction, PathBuf>>,
+    /// Checkpoints cosigned.
+    pub(super) cosigned: Counter,
+    /// Checkpoints refused: a fork or a bad checkpoint. Any is an alarm.
+    pub(super) not_cosigned: Counter,
+    /// Voters that have other records, or another log, than the followed one. Any is an alarm.
+    pub(super) contradicted: Counter,
+    /// Sessions whose part opened.
+    pub(super) acknowledged: Counter,
+    /// Sessions complained of.
+    pub(super) complaints: Counter,
+    /// Records whose values were released.
+    pub(super) released_records: Counter,
+    /// Releases refused by a check.
+    pub(super) refused: Counter,
+    /// Private keys of periods destroyed.
+    pub(super) keys_erased: Counter,
+    /// Private keys destroyed while as many members as must act keep capsules of held records, and no more.
+    pub(super) capsules_thin: Counter,
+    /// Sessions from before this member joined, of which it has received its part.
+    pub(super) resupplied: Counter,
+    /// How many keys are held past their time.
+    pub(super) keys_due: Family<OfJurisdiction, Gauge>,
+    /// Whether the private key that sessions are sealed to is missing.
+    pub(super) keyless: Family<OfJurisdiction, Gauge>,
+    /// How many releases wait until others have re-supplied old sessions.
+    pub(super) unsupplied: Family<OfJurisdiction, Gauge>,
+    /// How many releases this day's budget has no room for.
+    pub(super) over_budget: Family<OfJurisdiction, Gauge>,
+    effective: Family<(OfJurisdiction, WordLabel), Gauge>,
+    /// Orders assessed, by what was found.
+    assessed: Family<WordLabel, Counter>,
+}
+
+/// What an order can be assessed to: the words of `AssessedDisposition::as_str`.
+const ASSESSED: [&str; 5] = [
+    "review",
+    "escalate",
+    "hold-for-authority",
+    "incomplete",
+    "refuse",
+];
+
+impl ApproverMetrics {
+    /// Registers all metrics; none of the jurisdictions is attended yet.
+    pub(super) fn register(registry: &mut Registry, jurisdictions: &[Jurisdiction]) -> Self {
+        let own = registry.sub_registry_with_prefix("bailiwick_approver");
+        let metrics = Self {
+            evidence: Mutex::default(),
+            attending: registered(
+                own,
+                "attending",
+                "1 while the stream to the jurisdiction's leader is open",
+            ),
+            forked: registered(
+                own,
+                "forked",
+                "1 from when a fork of the jurisdiction's log is seen until an operator acts",
+            ),
+            assessed: registered(own, "orders_assessed", "Orders assessed"),
+            effective: registered(
+                own,
+                "effective_threshold",
+                "How many more members' keys open a committee's part of what was sealed, besides \
+                 those of members removed for cause",
+            ),
+            keys_due: registered(
+                own,
+                "keys_due",
+                "Private keys that are due for destruction but still there, because of a hold or \
+                 because the destruction is under way",
+            ),
+            keyless: registered(
+                own,
+                "keys_missing",
+                "1 while this member lacks the private key that sessions are sealed to",
+            ),
+            unsupplied: registered(
+                own,
+                "releases_unsupplied",
+                "Approved requests that wait for sessions from before this member joined",
+            ),
+            over_budget: registered(
+                own,
+                "releases_over_budget",
+                "Approved requests that exceed today's budget",
+            ),
+            followed: registered(
+                own,
+                "followed_leaves",
+                "Leaves of the log that were verified and saved",
+            ),
+            keys_erased: registered(own, "keys_erased", "Private keys of periods destroyed"),
+            capsules_thin: registered(
+                own,
+                "capsules_thin",
+                "Private keys destroyed while only just enough members keep capsules of held \
+                 records",
+            ),
+            resupplied: registered(
+                own,
+                "sessions_resupplied",
+                "Sessions from before this member joined, of which it has received its part",
+            ),
+            cosigned: registered(own, "cosigned", "Checkpoints cosigned"),
+            not_cosigned: registered(
+                own,
+                "checkpoints_refused",
+                "Checkpoints that were refused because of a fork or an invalid checkpoint",
+            ),
+            contradicted: registered(
+                own,
+                "voters_contradicted",
+                "How often a voter's records or log differed from the leader's",
+            ),
+            acknowledged: registered(own, "sessions_acknowledged", "Sessions whose part opened"),
+            complaints: registered(
+                own,
+                "sessions_complained",
+                "Sessions whose part did not open",
+            ),
+            released_records: registered(
+                own,
+                "records_released",
+                "Records whose values were released",
+            ),
+            refused: registered(
+                own,
+                "releases_refused",
+                "Releases that this member's checks refused",
+            ),
+        };
+        // A family without members is not scraped.
+        for state in ASSESSED {
+            metrics
+                .assessed
+                .get_or_create(&[("state", state)])
+                .inc_by(0);
+        }
+        for jurisdiction in jurisdictions.iter().copied() {
+            metrics.attending.set(jurisdiction, false);
+            metrics.forked(jurisdiction, None);
+            metrics.keys_due.set(jurisdiction, 0);
+            metrics.keyless.set(jurisdiction, false);
+            metrics.unsupplied.set(jurisdiction, 0);
+            metrics.over_budget.set(jurisdiction, 0);
+        }
+        metrics
+    }
+
+    /// Notes the lowest threshold that departures leave of a committee's.
+    pub(super) fn effective(&self, jurisdiction: Jurisdiction, role: Role, threshold: u8) {
+        let labels = (jurisdiction.into(), [("role", role.as_str())]);
+        self.effective
+            .get_or_create(&labels)
+            .set(i64::from(threshold));
+    }
+
+    /// Counts an assessment.
+    pub(super) fn assessed(&self, disposition: &'static str) {
+        self.assessed.get_or_create(&[("state", disposition)]).inc();
+    }
+
+    /// Notes that a log is forked and where the evidence lies, or that an operator has acted.
+    pub(super) fn forked(&self, jurisdiction: Jurisdiction, evidence: Option<PathBuf>) {
+        self.forked.set(jurisdiction, evidence.is_some());
+        let mut paths = self
+            .evidence
+            .lock()
+            .expect("nothing panics while it holds the paths");
+        match evidence {
+            Some(path) => paths.insert(jurisdiction, path),
+            None => paths.remove(&jurisdiction),
+        };
+    }
+
+    /// What keeps this member from its work, one line for each jurisdiction: no leader is attended, its log is forked,
+    /// or the private keys are missing.
+    pub(super) fn missing(&self, all: &[Jurisdiction]) -> Vec<String> {
+        let evidence = self
+            .evidence
+            .lock()
+            .expect("nothing panics while it holds the paths");
+        let is_set = |family: &Family<OfJurisdiction, Gauge>, jurisdiction: Jurisdiction| {
+            let labels = OfJurisdiction::from(jurisdiction);
+            family.get_or_create(&labels).get() == 1
+        };
+        let missing = all.iter().copied().filter_map(|jurisdiction| {
+            if !is_set(&self.attending, jurisdiction) {
+                return Some(match evidence.get(&jurisdiction) {
+                    Some(path) => format!(
+                        "{jurisdiction}: its log is forked; nothing is released until an operator \
+                         has examined {} and moved it away",
+                        path.display()
+                    ),
+                    None => format!("{jurisdiction}: not connected to a leader"),
+                });
+            }
+            is_set(&self.keyless, jurisdiction).then(|| {
+                format!(
+                    "{jurisdiction}: this member's private keys are missing; restore its data \
+                     folder, or run `bailiwick key certify {jurisdiction}`"
+                )
+            })
+        });
+        missing.collect()
+    }
+}

@@ -1,0 +1,190 @@
+//! The member's own copy of an order, opened on the member's own machine beside the approver or without it. Nothing is changed
+//! there.
+
+use std::sync::Mutex;
+use std::time::Duration;
+
+use anyhow::{Context, ensure};
+use bailiwick_api::Refusal;
+use bailiwick_api::order::{OrderForMember, ReadOrder};
+use bailiwick_client::named::{RequestName, find_request};
+use bailiwick_client::{CallFailure, Cluster, ClusterOptions};
+use bailiwick_disclosure::{
+    JurisdictionTrust, MemberKeys, OpenedOrder, SubjectRefusal, SubjectsConfirmed, TrustFile,
+};
+use bailiwick_service::files;
+use bailiwick_service::hardening::hide_memory;
+use bailiwick_transport::{Operation, TlsIdentity};
+use bailiwick_types::{Jurisdiction, RequestId, ShardId};
+use futures::future::BoxFuture;
+
+use super::order_read::OrderRead;
+use super::reading::Reader;
+use crate::config::ApproverConfig;
+use crate::keys::keystore::Keystore;
+use crate::{own_trust, policy_copies};
+
+/// Longest that one call may take in all.
+pub(crate) const DEADLINE: Duration = Duration::from_secs(10);
+
+/// Finds the request that a member's person names, in one or all of the jurisdictions.
+///
+/// # Errors
+/// When a file of the member cannot be read, or the name means no request, or several.
+pub fn find_order<'a>(
+    config: &'a ApproverConfig,
+    name: &'a RequestName,
+    of: Option<Jurisdiction>,
+) -> BoxFuture<'a, anyhow::Result<RequestId>> {
+    Box::pin(async move {
+        let (_, request) = find_request(&cluster(config)?, name, of, None).await?;
+        Ok(request)
+    })
+}
+
+/// The member's way to the vaults.
+fn cluster(config: &ApproverConfig) -> anyhow::Result<Cluster> {
+    let tls = TlsIdentity::load(config.tls.clone(), config.trust_domain.clone())
+        .context("cannot load the TLS identity")?;
+    Ok(Cluster::new(ClusterOptions {
+        seeds: config.seeds.clone(),
+        tls,
+        deadline: DEADLINE,
+    }))
+}
+
+/// Opens a member's own copy of the order behind a request, and evaluates its policies over it. Without `of`
+/// the request is looked for in every jurisdiction that the member serves.
+///
+/// # Errors
+/// When a file of the member cannot be read, no vault shows the order, or the request asks for others than the
+/// order names.
+pub fn read_order(
+    config: &ApproverConfig,
+    request: RequestId,
+    of: Option<Jurisdiction>,
+) -> BoxFuture<'_, anyhow::Result<OrderRead>> {
+    Box::pin(async move {
+        hide_memory().context("cannot keep secrets out of core dumps")?;
+        let (files, cluster) = (MemberFiles::open(config)?, cluster(config)?);
+        let asked = config
+            .jurisdictions
+            .iter()
+            .copied()
+            .filter(|code| of.is_none_or(|of| of == *code));
+        for code in asked {
+            if let Some(found) = own_copy(&cluster, code, request).await? {
+                return files.read(&cluster, code, &found).await;
+            }
+        }
+        anyhow::bail!(
+            "no vault has a copy of request {request}'s order for {}",
+            config.name
+        )
+    })
+}
+
+/// Asks the vaults of a jurisdiction for the member's own copy of the order behind a request; `None` where they have
+/// none.
+///
+/// # Errors
+/// When they do not show it, or show another one.
+pub(crate) async fn own_copy(
+    cluster: &Cluster,
+    code: Jurisdiction,
+    request: RequestId,
+) -> anyhow::Result<Option<OrderForMember>> {
+    let shard = ShardId::home(code);
+    let read = ReadOrder { shard, request };
+    let asked = cluster.call(Some(shard), Operation::ReadOrder, &read);
+    let found: OrderForMember = match asked.await {
+        Err(CallFailure::Refused(Refusal::NotFound(_) | Refusal::NoSuchShard(_))) => {
+            return Ok(None);
+        }
+        asked => asked.with_context(|| format!("cannot ask the vaults of {code} for the order"))?,
+    };
+    ensure!(
+        found.request.id() == request,
+        "a vault of {code} showed another request: raise an alarm"
+    );
+    Ok(Some(found))
+}
+
+/// What is read of the member's own machine beside its approver, or without it.
+struct MemberFiles<'a> {
+    config: &'a ApproverConfig,
+    trust: TrustFile,
+    keystore: Keystore,
+}
+
+impl<'a> MemberFiles<'a> {
+    fn open(config: &'a ApproverConfig) -> anyhow::Result<Self> {
+        let data = &config.data;
+        ensure!(
+            data.is_dir(),
+            "{} is not an approver's data folder",
+            data.display()
+        );
+        // A folder whose keys were never wrapped is left as it is.
+        let wrapping = config
+            .wrapping
+            .as_ref()
+            .filter(|_| data.join("wrapping").exists());
+        Ok(Self {
+            config,
+            trust: own_trust::on_disk(config)?,
+            keystore: Keystore::open(data, wrapping).context("cannot open the key store")?,
+        })
+    }
+
+    async fn read(
+        &self,
+        cluster: &Cluster,
+        code: Jurisdiction,
+        found: &OrderForMember,
+    ) -> anyhow::Result<OrderRead> {
+        let trust = self
+            .trust
+            .jurisdiction(code)
+            .with_context(|| format!("the trust file has no jurisdiction {code}"))?;
+        let (opened, subjects) = self.open_copy(trust, found)?;
+        let reader = Reader {
+            config: self.config,
+            trust,
+            policies: &policy_copies(self.config, trust)?,
+            follower: &self.keystore.follower(code, trust.origin())?,
+            earlier: &Mutex::default(),
+            cluster,
+        };
+        let opened = (opened.seat(), opened.document());
+        reader.read(opened, subjects.as_ref(), &found.request).await
+    }
+
+    /// Opens the sealed copy and recomputes whom the request asks for; nobody knows here whom a number or an address means.
+    fn open_copy<'order>(
+        &self,
+        trust: &JurisdictionTrust,
+        found: &'order OrderForMember,
+    ) -> anyhow::Result<(OpenedOrder<'order>, Option<SubjectsConfirmed>)> {
+        let (config, code) = (self.config, trust.jurisdiction());
+        let identity = files::read_signing_key(&config.identity_key)?;
+        let mut keys = MemberKeys::new(config.name.clone(), identity);
+        self.keystore
+            .load_documents(code, &mut keys)
+            .context("cannot load the keys that orders are sealed to")?;
+        let pseudonyms = config
+            .pseudonym_keys
+            .get(&code)
+            .with_context(|| format!("`pseudonym_keys` has no entry for {code}"))?;
+        let pseudonyms = files::read_pseudonym_key(pseudonyms)?;
+        let (request, sealed) = (&found.request, &found.sealed);
+        let apart = "the order and the request do not belong together";
+        let opened = OpenedOrder::open(&keys, trust, &pseudonyms, request, sealed);
+        let subjects = SubjectsConfirmed::verify(&keys, trust, &pseudonyms, request, sealed);
+        let subjects = match subjects {
+            Err(SubjectRefusal::NotFound) => None,
+            subjects => Some(subjects.context(apart)?),
+        };
+        Ok((opened.context(apart)?, subjects))
+    }
+}

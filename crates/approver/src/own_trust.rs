@@ -1,0 +1,113 @@
+//! The approver's own trust file, and why it could not work by one: what it keeps for itself (its certificates) is
+//! compared with it before the file is taken over (`bailiwick_service::trust_in_use`).
+
+use std::path::PathBuf;
+
+use anyhow::Context;
+use bailiwick_disclosure::TrustFile;
+use bailiwick_envelope::departed_members::{members_without_reviewers, unknown_members};
+use bailiwick_service::clock;
+use bailiwick_service::trust_in_use::{TrustInUse, keep_policies};
+use bailiwick_types::{Digest, Jurisdiction, Timestamp};
+
+use super::keys::keystore::Keystore;
+use super::{beside_trust, policy_copies};
+use crate::config::ApproverConfig;
+
+/// The trust file as it is on disk now, for what runs beside the approver.
+///
+/// # Errors
+/// When it cannot be read.
+pub(super) fn on_disk(config: &ApproverConfig) -> anyhow::Result<TrustFile> {
+    let text = std::fs::read_to_string(&config.trust)
+        .with_context(|| format!("cannot read {}", config.trust.display()))?;
+    TrustFile::parse(&text).context("cannot parse the trust file")
+}
+
+/// Reads the trust file when the approver starts.
+///
+/// # Errors
+/// When it cannot be used, and there is no earlier one.
+pub(super) fn read(
+    config: &ApproverConfig,
+    keystore: &Keystore,
+) -> anyhow::Result<TrustInUse<TrustFile>> {
+    let read = TrustInUse::read(
+        &config.trust,
+        &config.data,
+        |text| Ok(TrustFile::parse(text)?),
+        |trust| obstacles(config, Some(keystore), trust, clock::now()),
+    )?;
+    if read.fault.is_none() {
+        let policies: Vec<(PathBuf, Digest)> = read
+            .trust
+            .jurisdictions()
+            .flat_map(|one| one.policies())
+            .map(|policy| (beside_trust(config, &policy.path), policy.digest))
+            .collect();
+        keep_policies(&config.data, &policies)?;
+    }
+    Ok(read)
+}
+
+/// Why an approver could not do its work by a trust file: a line for each reason.
+///
+/// # Errors
+/// When its data folder cannot be read.
+pub fn trust_obstacles(config: &ApproverConfig, trust: &TrustFile) -> anyhow::Result<Vec<String>> {
+    // Nothing is made here: whoever asks may be another user than the one that runs the approver.
+    let keystore = config
+        .data
+        .is_dir()
+        .then(|| Keystore::open(&config.data, None))
+        .transpose()
+        .context("cannot open the key store")?;
+    Ok(obstacles(config, keystore.as_ref(), trust, clock::now()))
+}
+
+fn obstacles(
+    config: &ApproverConfig,
+    keystore: Option<&Keystore>,
+    trust: &TrustFile,
+    now: Timestamp,
+) -> Vec<String> {
+    let certificates = |code: Jurisdiction| {
+        let has_some = config.data.join(code.as_str()).is_dir();
+        // One that is damaged is named when the keys are loaded.
+        keystore
+            .filter(|_| has_some)
+            .map(|keystore| keystore.certificates(code))
+            .and_then(Result::ok)
+            .unwrap_or_default()
+    };
+    let mut found = Vec::new();
+    for code in &config.jurisdictions {
+        let Some(own) = trust.jurisdiction(*code) else {
+            found.push(format!(
+                "it does not list {code}, which this approver serves"
+            ));
+            continue;
+        };
+        let (roster, former) = (own.roster(), own.former());
+        found.extend(
+            members_without_reviewers(roster, former)
+                .into_iter()
+                .map(|line| format!("{code}: {line}")),
+        );
+        if let Err(error) = policy_copies(config, own) {
+            found.push(format!("{code}: {error:#}"));
+        }
+        for (_, certificate) in certificates(*code) {
+            let body = &certificate.body;
+            let opens_until = body.periods.iter().map(|period| period.erase_by).max();
+            let unknown = unknown_members(body, roster, former)
+                .into_iter()
+                .filter(|_| opens_until.is_some_and(|until| now < until));
+            found.extend(unknown.map(|stranger| format!("{code}: {stranger}")));
+        }
+    }
+    // Several certificates lack the same people.
+    found.sort();
+    found.dedup();
+    found
+}

@@ -1,0 +1,342 @@
+//! The checks that come before a release's intent (docs/cryptography.md section 8, steps 1 to 8). They are
+//! `bailiwick-disclosure`'s; here is only what must be fetched for them, and in which order.
+
+use bailiwick_api::Refusal;
+use bailiwick_api::evidence::{Evidence, PAGE_RECORDS, ReadEvidence};
+use bailiwick_api::partition::{PartPage, ReadPart};
+use bailiwick_disclosure::checks::{
+    CheckpointRefusal, CommitteesCheckpoint, CosignedCheckpoint, LabelVerifier, LoggedRequest,
+    NotFrozen, OwnReviewerApproved, PolicyPassed, QuorumCertificate, TouchedPartitions,
+    VerifiedLabels, VerifiedSelection,
+};
+use bailiwick_disclosure::{
+    Checks, ForkEvidence, LogSizes, ReleaseEvent, ReleaseRefusal, VouchedCheckpoint,
+};
+use bailiwick_envelope::Canonical;
+use bailiwick_envelope::approval::RosterReference;
+use bailiwick_envelope::certificate::VerifiedCertificate;
+use bailiwick_service::clock;
+use bailiwick_tlog::SignedCheckpoint;
+use bailiwick_transport::Operation;
+use bailiwick_types::RequestId;
+
+use super::basis::ReleaseBasis;
+use super::evidence::{evidence_page, partition_page};
+use super::inputs::first_page;
+use super::releases::{Due, Release};
+use crate::follow::connections::{Link, LinkError};
+use crate::follow::jurisdiction_follower::{FollowerError, JurisdictionFollower, in_place};
+use crate::follow::voters::has_room;
+use crate::register_digest;
+
+/// Why a step failed.
+pub(crate) enum StepError {
+    /// A check failed: data, not an error.
+    Refused(ReleaseRefusal),
+    /// The leader or the disk.
+    Follower(FollowerError),
+    /// A further partition does not answer, or a voter still shows its list: no release fails because of
+    /// that.
+    Behind,
+}
+
+impl From<FollowerError> for StepError {
+    fn from(error: FollowerError) -> Self {
+        Self::Follower(error)
+    }
+}
+
+impl From<LinkError> for StepError {
+    fn from(error: LinkError) -> Self {
+        Self::Follower(error.into())
+    }
+}
+
+/// The step of a check that failed.
+pub(crate) fn refused(refusal: impl Into<ReleaseRefusal>) -> StepError {
+    StepError::Refused(refusal.into())
+}
+
+impl JurisdictionFollower {
+    /// Checks a release under the tree that has its approvals, once all that has to be known is at hand.
+    pub(super) async fn check(
+        &mut self,
+        link: &Link,
+        request: RequestId,
+        due: &mut Due,
+    ) -> Result<ReleaseEvent, FollowerError> {
+        let is_awaited = match &due.fetched.comparison {
+            Some(comparison) => !comparison.is_finished(),
+            None => due.is_disputed() && !has_room(&self.releases),
+        };
+        if is_awaited {
+            return Ok(ReleaseEvent::Unanswered);
+        }
+        // The answers wake this member: until then it cosigns.
+        if due.fetched.inputs.are_awaited() {
+            return Ok(ReleaseEvent::NotYet);
+        }
+        let basis = match self.basis(link, request, due) {
+            Ok(Some(basis)) => basis,
+            Ok(None) => return Ok(ReleaseEvent::NotYet),
+            Err(error) => return self.event_of(request, error),
+        };
+        let is_cosigned = basis.is_cosigned;
+        match self.check_under(link, request, due, basis).await {
+            Ok(event) => Ok(event),
+            Err(StepError::Refused(refusal)) if !is_cosigned => {
+                tracing::debug!(shard = %self.shard, %request, %refusal, "not before it is cosigned");
+                Ok(ReleaseEvent::RefusedAhead)
+            }
+            Err(error) => self.event_of(request, error),
+        }
+    }
+
+    /// What a step that failed means for its release.
+    ///
+    /// # Errors
+    /// What ends the stream, and not this release alone.
+    pub(super) fn event_of(
+        &self,
+        request: RequestId,
+        error: StepError,
+    ) -> Result<ReleaseEvent, FollowerError> {
+        match error {
+            StepError::Refused(refusal) => {
+                tracing::debug!(shard = %self.shard, %request, %refusal, "a check failed");
+                Ok(ReleaseEvent::Refused {
+                    refusal,
+                    sizes: self.log_sizes(),
+                    is_released: self.ledger.has(request),
+                })
+            }
+            StepError::Behind => Ok(ReleaseEvent::Unanswered),
+            // One request that this leader does not have, or cannot show, ends neither the stream nor the other requests.
+            StepError::Follower(FollowerError::Link(LinkError::Refused(refusal)))
+                if !refusal.is_transient() =>
+            {
+                tracing::warn!(shard = %self.shard, %request, %refusal, "not shown");
+                let is_unknown = matches!(refusal, Refusal::NotFound(_));
+                Ok(ReleaseEvent::Unreadable { is_unknown })
+            }
+            StepError::Follower(error) => Err(error),
+        }
+    }
+
+    /// The checks are made under a tree that others have cosigned, and read what was folded since, too.
+    pub(super) fn log_sizes(&self) -> LogSizes {
+        LogSizes {
+            folded: self.log.follower().size(),
+            cosigned: self
+                .cosigned
+                .as_ref()
+                .map_or(0, |signed| signed.checkpoint().size),
+        }
+    }
+
+    /// Checks 1 to 7 of section 8, then the intent.
+    async fn check_under(
+        &mut self,
+        link: &Link,
+        request: RequestId,
+        due: &mut Due,
+        basis: ReleaseBasis,
+    ) -> Result<ReleaseEvent, StepError> {
+        let (checkpoint, (selection, rosters)) = (basis.checkpoint, basis.approved);
+        let inputs = self.inputs(link, request, due).await?;
+        if inputs.order.request.id() != request {
+            return Err(LinkError::Malformed.into());
+        }
+        let known = |roster: &RosterReference| self.certificates.contains_key(&roster.certificate);
+        if !rosters.iter().all(known) {
+            self.fetch_certificates(link).await?;
+        }
+        // Once it has lapsed it is not asked for again.
+        self.earlier.note(&inputs.order.request);
+        let now = clock::now();
+        let follower = self.log.follower();
+        let bytes = inputs.order.request.to_bytes();
+        let logged = LoggedRequest::verify(&bytes, &checkpoint, follower, &self.trust, now)
+            .map_err(refused)?;
+        let certificates: Vec<VerifiedCertificate> = rosters
+            .iter()
+            .filter_map(|roster| self.certificates.get(&roster.certificate).cloned())
+            .collect();
+        let quorum = QuorumCertificate::verify(
+            &checkpoint,
+            follower,
+            &logged,
+            selection,
+            &certificates,
+            &self.trust,
+            now,
+        )
+        .map_err(refused)?;
+        let not_frozen = NotFrozen::verify(&checkpoint, follower).map_err(refused)?;
+        let own_reviewer = OwnReviewerApproved::verify(&quorum, self.seat).map_err(refused)?;
+        // Before the case is looked up in it: whoever changes it meanwhile has all of this done again.
+        let register = register_digest(&self.approver.config, &self.trust);
+        let (subjects, case) = self.known_case(link, &inputs.order, selection).await?;
+        let follower = self.log.follower();
+        let policy = PolicyPassed::verify(
+            &self.policies,
+            &self.trust,
+            follower,
+            &logged,
+            &quorum,
+            &case,
+            now,
+        )
+        .map_err(refused)?;
+        // Others of this pass: their leaves are posted, and no budget counts them yet.
+        let posted = self.releases.values().filter_map(Release::approvable);
+        policy
+            .check_beside(posted, (&self.trust, follower), &quorum, now)
+            .map_err(refused)?;
+        due.note_room();
+        let touched = TouchedPartitions::verify(&checkpoint, follower, &logged).map_err(refused)?;
+        let labels = self
+            .labels(link, &logged, &quorum, &touched, &inputs.evidence)
+            .await?;
+        let confirmed = self
+            .confirmed(link, &inputs.words, (&logged, &labels), due)
+            .await?;
+        let indexed = self
+            .indexed(link, &checkpoint, (&logged, &labels), due)
+            .await?;
+        let follower = self.log.follower();
+        let compared = (&confirmed, &indexed);
+        let selection =
+            VerifiedSelection::verify(&checkpoint, follower, &logged, &labels, compared)
+                .map_err(refused)?;
+        let checks = Checks {
+            selection,
+            request: logged,
+            checkpoint,
+            quorum,
+            not_frozen,
+            own_reviewer,
+            subjects,
+            policy,
+            labels,
+        };
+        let capsules = self.capsules_for(&checks.labels, now).await?;
+        let approver = self.approver.clone();
+        let Some(approvable) = in_place(|| approver.approvable(checks, capsules))?? else {
+            return Ok(ReleaseEvent::Unsupplied);
+        };
+        Ok(ReleaseEvent::Passed {
+            approvable: Box::new(approvable),
+            register,
+        })
+    }
+
+    /// The checkpoint that enough members cosigned. One that its voter signed and that does not follow
+    /// is a fork, whoever cosigned it.
+    pub(crate) fn cosigned_checkpoint(
+        &self,
+        link: &Link,
+        signed: &SignedCheckpoint,
+    ) -> Result<CosignedCheckpoint, StepError> {
+        let follower = self.log.follower();
+        let verified = CosignedCheckpoint::verify(signed, &self.trust, follower, clock::now());
+        self.or_fork(link, signed, verified)
+    }
+
+    /// The same, whatever outside witnesses say: enough to wake keys.
+    pub(crate) fn committees_checkpoint(
+        &self,
+        link: &Link,
+        signed: &SignedCheckpoint,
+    ) -> Result<CommitteesCheckpoint, StepError> {
+        let follower = self.log.follower();
+        let verified = CommitteesCheckpoint::verify(signed, &self.trust, follower, clock::now());
+        self.or_fork(link, signed, verified)
+    }
+
+    fn or_fork<Checkpoint>(
+        &self,
+        link: &Link,
+        signed: &SignedCheckpoint,
+        verified: Result<Checkpoint, CheckpointRefusal>,
+    ) -> Result<Checkpoint, StepError> {
+        let follower = self.log.follower();
+        let vouched = || VouchedCheckpoint::verify(signed.clone(), &self.trust, link.node());
+        match verified {
+            Err(CheckpointRefusal::Fork { .. }) if vouched().is_ok() => Err(StepError::Follower(
+                FollowerError::Fork(Box::new(ForkEvidence {
+                    offered: signed.clone(),
+                    folded: follower.last_checkpoint().cloned(),
+                    others: Vec::new(),
+                })),
+            )),
+            other => other.map_err(refused),
+        }
+    }
+
+    /// Every label of the selection, partition by partition, page by page.
+    async fn labels(
+        &mut self,
+        link: &Link,
+        request: &LoggedRequest,
+        quorum: &QuorumCertificate,
+        touched: &TouchedPartitions,
+        first: &Evidence,
+    ) -> Result<VerifiedLabels, StepError> {
+        let trust = self.trust.clone();
+        let now = clock::now();
+        let dated = (now, self.log.follower().key_lifecycle().kept(now));
+        let mut verifier =
+            LabelVerifier::new(request, quorum, touched, &trust, dated).map_err(refused)?;
+        for partition in touched.partitions() {
+            while !verifier.is_complete(partition) {
+                let from = verifier.next_index(partition);
+                if partition > 0 {
+                    let page = self.part(request.id(), partition, from, touched).await?;
+                    let evidence = partition_page(page.evidence, page.blocks);
+                    verifier
+                        .part_page(partition, &page.part, &evidence)
+                        .map_err(refused)?;
+                    continue;
+                }
+                // A home group's part may be empty, and is then begun by an empty page.
+                let page: Evidence = match from {
+                    0 => first.clone(),
+                    from => {
+                        let first = first_page(self.shard, request.id());
+                        let read = ReadEvidence { from, ..first };
+                        link.call(Operation::ReadEvidence, &read).await?
+                    }
+                };
+                verifier.page(&evidence_page(page)).map_err(refused)?;
+            }
+        }
+        verifier.finish().map_err(refused)
+    }
+
+    /// A page of a further partition's part, from whoever leads it.
+    async fn part(
+        &mut self,
+        request: RequestId,
+        partition: u16,
+        from: u32,
+        touched: &TouchedPartitions,
+    ) -> Result<PartPage, StepError> {
+        let shard = self.shard_of(partition);
+        let read = ReadPart {
+            shard,
+            request,
+            from,
+            limit: PAGE_RECORDS,
+            size: touched.size_of(partition),
+        };
+        let approver = self.approver.clone();
+        self.partitions
+            .read(&approver, &read)
+            .await
+            .map_err(|error| {
+                tracing::warn!(%shard, %request, %error, "cannot read a part of the selection yet");
+                StepError::Behind
+            })
+    }
+}

@@ -1,0 +1,336 @@
+//! What vaults show of an approved request. It is asked for as soon as the log brings the last approval, or the leader
+//! says that there is one, while that log is still being written down and cosigned. It is checked as often as the
+//! log moves: all of it stands under the request's own digest, the log, or a signature.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::future::poll_fn;
+use std::pin::Pin;
+use std::sync::Arc;
+use std::task::Poll;
+
+use bailiwick_api::evidence::{CompareReplica, Evidence, OwnReplica, PAGE_RECORDS, ReadEvidence};
+use bailiwick_api::order::{OrderForMember, ReadOrder};
+use bailiwick_disclosure::LogFollower;
+use bailiwick_disclosure::checks::VoterAnswer;
+use bailiwick_envelope::approval::{Decision, RosterReference};
+use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
+use bailiwick_transport::Operation;
+use bailiwick_types::{Name, RequestId, Role, SelectionId, ShardId};
+use tokio::task::JoinError;
+use tokio_util::task::AbortOnDropHandle;
+
+use super::releases::{Due, Fetched, Release};
+use crate::follow::connections::{Link, LinkError};
+use crate::follow::jurisdiction_follower::{FollowerError, JurisdictionFollower};
+
+/// Most requests whose inputs are kept, or asked for, at once.
+const KEPT_INPUTS: usize = 64;
+
+/// What the leader and the other voters showed of a request.
+pub(crate) struct ReleaseInputs {
+    /// The request, and the own copy of what was sealed with it.
+    pub(super) order: OrderForMember,
+    /// The first page of the home group's part.
+    pub(super) evidence: Evidence,
+    /// What other voters froze.
+    pub(super) words: Vec<VoterAnswer>,
+}
+
+/// The same as it comes, with what each voter says of its own replica.
+type Answers = (OrderForMember, Evidence, Vec<(Name, OwnReplica)>);
+
+/// What became of the questions about a request.
+type Answered = (RequestId, Result<Result<Answers, LinkError>, JoinError>);
+
+/// The inputs of one release, as far as they are known.
+#[derive(Default)]
+pub(crate) enum Inputs {
+    /// Nobody was asked.
+    #[default]
+    Unasked,
+    /// The leader and the voters were asked.
+    Asked(AbortOnDropHandle<Result<Answers, LinkError>>),
+    /// They have answered.
+    Here(Arc<ReleaseInputs>),
+}
+
+impl Inputs {
+    /// Whether answers are still to come.
+    pub(super) fn are_awaited(&self) -> bool {
+        matches!(self, Self::Asked(asked) if !asked.is_finished())
+    }
+}
+
+/// The next answers to come in; none where nobody was asked. The caller must take them out of the release before it
+/// polls again.
+pub(crate) async fn next_inputs(releases: &mut BTreeMap<RequestId, Release>) -> Answered {
+    poll_fn(|context| {
+        for (request, release) in releases.iter_mut() {
+            if let Some(Fetched {
+                inputs: Inputs::Asked(asked),
+                ..
+            }) = release.fetched_mut()
+                && let Poll::Ready(answers) = Pin::new(asked).poll(context)
+            {
+                return Poll::Ready((*request, answers));
+            }
+        }
+        Poll::Pending
+    })
+    .await
+}
+
+pub(crate) fn first_page(shard: ShardId, request: RequestId) -> ReadEvidence {
+    ReadEvidence {
+        shard,
+        request,
+        from: 0,
+        limit: PAGE_RECORDS,
+    }
+}
+
+impl JurisdictionFollower {
+    /// Asks for what the releases that are due will need, and waits for nothing.
+    pub(crate) fn request_due_inputs(&mut self, link: &Link) {
+        let due = self
+            .releases
+            .iter()
+            .filter(|(_, release)| matches!(release, Release::Due(_)))
+            .map(|(request, _)| *request)
+            .collect();
+        self.request_inputs(link, due);
+    }
+
+    /// The same of these requests. The log says where a request's list was frozen, and there the voters' logs are
+    /// compared: nobody is asked before that is folded.
+    pub(crate) fn request_inputs(&mut self, link: &Link, requests: Vec<RequestId>) {
+        let facts = self.log.follower().facts();
+        let is_listed = |request: &RequestId| {
+            facts
+                .request(*request)
+                .is_some_and(|history| !history.selections().is_empty())
+        };
+        let is_unasked = |request: &RequestId| match self.releases.get(request) {
+            Some(release) => release
+                .fetched()
+                .is_some_and(|fetched| matches!(fetched.inputs, Inputs::Unasked)),
+            None => true,
+        };
+        let unasked: Vec<RequestId> = requests
+            .into_iter()
+            .filter(|request| is_unasked(request) && is_listed(request))
+            .take(KEPT_INPUTS.saturating_sub(self.kept_inputs()))
+            .collect();
+        for request in unasked {
+            let inputs = Inputs::Asked(self.ask(link, request));
+            let foreseen = || Release::Foreseen(Fetched::default());
+            let release = self.releases.entry(request).or_insert_with(foreseen);
+            if let Some(fetched) = release.fetched_mut() {
+                fetched.inputs = inputs;
+            }
+        }
+    }
+
+    /// How many releases have inputs, or wait for them.
+    fn kept_inputs(&self) -> usize {
+        self.releases
+            .values()
+            .filter_map(Release::fetched)
+            .filter(|fetched| !matches!(fetched.inputs, Inputs::Unasked))
+            .count()
+    }
+
+    /// Asks the leader and the other voters, all side by side.
+    fn ask(
+        &self,
+        link: &Link,
+        request: RequestId,
+    ) -> AbortOnDropHandle<Result<Answers, LinkError>> {
+        let (shard, link) = (self.shard, link.another());
+        let (approver, voters) = (self.approver.clone(), self.voters.clone());
+        let trust = self.trust.clone();
+        let compared = CompareReplica {
+            shard,
+            request: Some(request),
+            size: self.comparable_size(request),
+        };
+        AbortOnDropHandle::new(tokio::spawn(async move {
+            let (order, page) = (ReadOrder { shard, request }, first_page(shard, request));
+            let replicas = voters.ask_replicas((&approver, &trust), link.node(), &compared);
+            tokio::try_join!(
+                link.call(Operation::ReadOrder, &order),
+                link.call(Operation::ReadEvidence, &page),
+                async { Ok(replicas.await) },
+            )
+        }))
+    }
+
+    /// What was shown of a request.
+    ///
+    /// # Errors
+    /// [`LinkError`] when the leader does not show it.
+    pub(super) async fn inputs(
+        &self,
+        link: &Link,
+        request: RequestId,
+        due: &mut Due,
+    ) -> Result<Arc<ReleaseInputs>, LinkError> {
+        let asked = match std::mem::take(&mut due.fetched.inputs) {
+            Inputs::Here(inputs) => {
+                due.fetched.inputs = Inputs::Here(inputs.clone());
+                return Ok(inputs);
+            }
+            Inputs::Asked(asked) => asked,
+            Inputs::Unasked => self.ask(link, request),
+        };
+        let answers = asked
+            .await
+            .map_err(|error| LinkError::Connection(error.to_string()))?;
+        let inputs = self.read_answers(answers?);
+        if self.kept_inputs() < KEPT_INPUTS {
+            due.fetched.inputs = Inputs::Here(inputs.clone());
+        }
+        Ok(inputs)
+    }
+
+    /// Takes what was shown of a request, and goes on with its release.
+    pub(crate) async fn answered(
+        &mut self,
+        link: &Link,
+        (request, answers): Answered,
+    ) -> Result<(), FollowerError> {
+        let inputs = match answers {
+            Ok(Ok(answers)) => Inputs::Here(self.read_answers(answers)),
+            _ => {
+                // Nothing on the log's stream says when to ask again.
+                self.behind = true;
+                Inputs::Unasked
+            }
+        };
+        let Some(release) = self.releases.get_mut(&request) else {
+            return Ok(());
+        };
+        if let Some(fetched) = release.fetched_mut() {
+            fetched.inputs = inputs;
+        }
+        let is_due = matches!(release, Release::Due(_));
+        match self.resting {
+            None if is_due => self.advance_release(link, request).await,
+            _ => Ok(()),
+        }
+    }
+
+    fn read_answers(&self, (order, evidence, replicas): Answers) -> Arc<ReleaseInputs> {
+        Arc::new(ReleaseInputs {
+            order,
+            evidence,
+            words: self.frozen_by(replicas, 0),
+        })
+    }
+
+    /// Requests that these leaves, the last that `follower` has folded, leave approved for this member to release. The
+    /// leader says so a moment later.
+    pub(crate) fn approved_by(
+        &self,
+        follower: &LogFollower,
+        leaves: &[OpenedLeaf],
+    ) -> Vec<RequestId> {
+        let decided: BTreeSet<RequestId> = leaves
+            .iter()
+            .filter_map(|leaf| match &leaf.content {
+                LeafContent::Decision(decision) => Some(decision.statement.request),
+                _ => None,
+            })
+            .collect();
+        let is_due = |request: &RequestId| {
+            // Who comes back after a while folds many that are over.
+            let is_new = follower
+                .facts()
+                .request(*request)
+                .is_some_and(|history| history.releases().is_empty());
+            let size = follower.size();
+            is_new && self.own_approval(follower, *request, size).is_some()
+        };
+        decided.into_iter().filter(is_due).collect()
+    }
+
+    /// The selection and the rosters that a reviewer of the own slot approved, by the own copy of the log; `None` until
+    /// that has it, and as many decisions of both committees under the first `size` leaves as the certificates need. Whether
+    /// they count is checked with the quorum.
+    pub(super) fn own_approval(
+        &self,
+        follower: &LogFollower,
+        request: RequestId,
+        size: u64,
+    ) -> Option<(SelectionId, Vec<RosterReference>)> {
+        let history = follower.facts().request(request)?;
+        let looks = follower.second_looks();
+        let approvals: Vec<_> = history
+            .decisions()
+            .iter()
+            .filter(|decision| {
+                decision.place.index < size && !looks.is_taken_back(&decision.approval)
+            })
+            .map(|decision| &decision.approval.statement)
+            .filter(|statement| statement.decision == Decision::Approve)
+            .collect();
+        let seat = (self.seat.role, self.seat.slot);
+        let own = approvals
+            .iter()
+            .find(|approval| (approval.role, approval.slot) == seat)?;
+        // Old certificates may need fewer members than the trust file asks for now.
+        let needed = |role: Role| {
+            own.rosters
+                .iter()
+                .filter_map(|one| self.certificates.get(&one.certificate))
+                .map(|one| one.body().committee(role).threshold.needed())
+                .max()
+                .unwrap_or(0)
+                .max(2)
+        };
+        let has_quorum = |role: Role| {
+            let slots: BTreeSet<_> = approvals
+                .iter()
+                .filter(|approval| approval.role == role)
+                .map(|approval| approval.slot)
+                .collect();
+            slots.len() >= usize::from(needed(role))
+        };
+        let is_approved = Role::ALL.into_iter().all(has_quorum);
+        is_approved.then(|| (own.selection, own.rosters.clone()))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::time::Duration;
+
+    use super::*;
+
+    /// One voter that is silent holds up the request that it was asked about, and no other.
+    #[tokio::test]
+    async fn answers_are_taken_as_they_come() {
+        let ask = |patience| {
+            let asked = tokio::spawn(async move {
+                tokio::time::sleep(patience).await;
+                Err(LinkError::Malformed)
+            });
+            Release::Foreseen(Fetched {
+                inputs: Inputs::Asked(AbortOnDropHandle::new(asked)),
+                ..Fetched::default()
+            })
+        };
+        let [silent, quick] = [1, 2].map(|number| RequestId([number; 32]));
+        let mut releases = BTreeMap::from([
+            (silent, ask(Duration::from_secs(600))),
+            (quick, ask(Duration::ZERO)),
+        ]);
+        let (request, answers) = next_inputs(&mut releases).await;
+        assert_eq!(request, quick);
+        assert!(matches!(answers, Ok(Err(LinkError::Malformed))));
+        releases.remove(&quick);
+        let moment = Duration::from_millis(10);
+        let later = tokio::time::timeout(moment, next_inputs(&mut releases)).await;
+        assert!(later.is_err(), "nobody else has answered");
+    }
+}

@@ -1,0 +1,315 @@
+//! What others re-supplied to this member of old sessions, each part sealed to its own key of the period: it dies
+//! with that key, and its file is removed with it.
+//!
+//! ```text
+//! <data>/<jurisdiction>/parts/<kid>-<partition>   entry ...
+//! entry = length u32 | E(session number, sid, [part]) | first 8 bytes of its SHA-256
+//! ```
+//! Appended a page at a time, and synced. The last number is where the work goes on after any interruption: a torn
+//! end is cut off when the file is opened. A session without a part is one that nobody could re-supply, by a leader's
+//! word: a process that begins asks for it, and for all behind it, once more.
+
+use std::collections::BTreeMap;
+use std::fs::{File, OpenOptions};
+use std::io::{self, BufReader, Read, Seek, SeekFrom, Write};
+use std::os::unix::fs::FileExt;
+use std::path::{Path, PathBuf};
+use std::sync::{Mutex, MutexGuard};
+
+use bailiwick_envelope::header::SealedPart;
+use bailiwick_envelope::{Canonical, canonical_fields, sha256};
+use bailiwick_service::files;
+use bailiwick_types::{KeyId, SessionId};
+
+/// Bytes of an entry's check.
+const CHECK: usize = 8;
+/// Most bytes of an entry: a part has at most 20 keys of 41 bytes, and an encapsulated key of 1,120 bytes.
+const ENTRY_BYTES: u64 = 4096;
+
+/// One session.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct SuppliedPart {
+    /// Its number in its shard.
+    pub number: u32,
+    /// Its id.
+    pub sid: SessionId,
+    /// The own part; none when nobody could re-supply it.
+    pub part: Option<SealedPart>,
+}
+
+canonical_fields!(SuppliedPart as "supplied": number, sid, part);
+
+/// The files of parts, with what was read of each: a file of 100,000 sessions is read once, not for each of them.
+#[derive(Debug, Default)]
+pub struct PartsFolder {
+    indexes: Mutex<BTreeMap<PathBuf, Index>>,
+}
+
+/// Where the entries of a file lie.
+#[derive(Debug, Default)]
+struct Index {
+    /// The last session's number; 0 when there is none.
+    last: u32,
+    /// Where the last whole entry ends.
+    end: u64,
+    /// Where the first session without a part begins.
+    lost: Option<u64>,
+    /// Whether this process has asked for those once more. A release that looks for its parts does not.
+    is_asked_again: bool,
+    places: BTreeMap<SessionId, (u64, usize)>,
+}
+
+/// A file of parts, open to go on.
+#[derive(Debug)]
+pub struct PartsFile {
+    file: File,
+    last: u32,
+}
+
+impl PartsFolder {
+    fn indexes(&self) -> MutexGuard<'_, BTreeMap<PathBuf, Index>> {
+        self.indexes
+            .lock()
+            .expect("nothing panics while it holds the indexes")
+    }
+
+    /// Opens a file to go on, made when it is not there, and cuts off what was not written whole.
+    ///
+    /// # Errors
+    /// The disk's.
+    pub fn open(&self, path: &Path) -> io::Result<PartsFile> {
+        if let Some(folder) = path.parent() {
+            files::create_private_folder(folder)?;
+        }
+        let file = OpenOptions::new()
+            .read(true)
+            .append(true)
+            .create(true)
+            .open(path)?;
+        let mut indexes = self.indexes();
+        let index = indexes.entry(path.to_owned()).or_default();
+        index.catch_up(&file)?;
+        if let Some(lost) = index.lost.filter(|_| !index.is_asked_again) {
+            file.set_len(lost)?;
+            file.sync_all()?;
+            index.catch_up(&file)?;
+        }
+        index.is_asked_again = true;
+        if index.end < file.metadata()?.len() {
+            file.set_len(index.end)?;
+            file.sync_all()?;
+        }
+        let last = index.last;
+        Ok(PartsFile { file, last })
+    }
+
+    /// What there is of these sessions. Those that are not in the answer were not asked for yet.
+    ///
+    /// # Errors
+    /// The disk's.
+    pub fn find(
+        &self,
+        path: &Path,
+        sessions: &[SessionId],
+    ) -> io::Result<BTreeMap<SessionId, Option<SealedPart>>> {
+        let mut indexes = self.indexes();
+        let Some(file) = files::optional(File::open(path))? else {
+            indexes.remove(path);
+            return Ok(BTreeMap::new());
+        };
+        let index = indexes.entry(path.to_owned()).or_default();
+        index.catch_up(&file)?;
+        let mut found = BTreeMap::new();
+        for sid in sessions {
+            let Some((at, length)) = index.places.get(sid) else {
+                continue;
+            };
+            let mut bytes = vec![0; *length];
+            file.read_exact_at(&mut bytes, *at)?;
+            let (entry, _) = next(&mut bytes.as_slice())?
+                .ok_or_else(|| io::Error::from(io::ErrorKind::InvalidData))?;
+            found.insert(*sid, entry.part);
+        }
+        Ok(found)
+    }
+}
+
+impl Index {
+    /// Reads what was appended since.
+    fn catch_up(&mut self, file: &File) -> io::Result<()> {
+        let length = file.metadata()?.len();
+        if length < self.end {
+            // Another file of the same name.
+            *self = Self::default();
+        }
+        if length == self.end {
+            return Ok(());
+        }
+        let mut reader = BufReader::new(file);
+        reader.seek(SeekFrom::Start(self.end))?;
+        while let Some((entry, length)) = next(&mut reader)? {
+            if entry.part.is_none() {
+                self.lost.get_or_insert(self.end);
+            }
+            self.places.insert(entry.sid, (self.end, length));
+            self.last = entry.number;
+            self.end += length as u64;
+        }
+        Ok(())
+    }
+}
+
+impl PartsFile {
+    /// The number of the last session in it; 0 when there is none.
+    pub fn last(&self) -> u32 {
+        self.last
+    }
+
+    /// Appends sessions, ascending. When it returns they are there after a power cut. After an error the file must
+    /// be opened again.
+    ///
+    /// # Errors
+    /// The disk's.
+    pub fn append(&mut self, parts: &[SuppliedPart]) -> io::Result<()> {
+        let Some(last) = parts.last() else {
+            return Ok(());
+        };
+        let mut bytes = Vec::new();
+        for part in parts {
+            let entry = part.to_bytes();
+            let length = u32::try_from(entry.len()).map_err(io::Error::other)?;
+            bytes.extend_from_slice(&length.to_be_bytes());
+            bytes.extend_from_slice(&entry);
+            bytes.extend_from_slice(&sha256(&entry).0[..CHECK]);
+        }
+        self.file.write_all(&bytes)?;
+        self.file.sync_data()?;
+        self.last = last.number;
+        Ok(())
+    }
+}
+
+/// Removes what was re-supplied of a period, in a jurisdiction's folder: its key is destroyed, and opens it no more.
+///
+/// # Errors
+/// The disk's.
+pub(crate) fn forget_parts(jurisdiction: &Path, kid: KeyId) -> io::Result<()> {
+    let folder = jurisdiction.join("parts");
+    let Some(entries) = files::optional(std::fs::read_dir(&folder))? else {
+        return Ok(());
+    };
+    let prefix = format!("{kid}-");
+    for entry in entries {
+        let entry = entry?;
+        if entry.file_name().to_string_lossy().starts_with(&prefix) {
+            std::fs::remove_file(entry.path())?;
+        }
+    }
+    files::sync_folder(&folder)
+}
+
+/// The next entry, if it is whole, and how many bytes it takes.
+fn next(reader: &mut impl Read) -> io::Result<Option<(SuppliedPart, usize)>> {
+    let mut bytes = Vec::new();
+    reader.by_ref().take(4).read_to_end(&mut bytes)?;
+    let Ok(length) = <[u8; 4]>::try_from(bytes.as_slice()) else {
+        return Ok(None);
+    };
+    let length = u64::from(u32::from_be_bytes(length));
+    if length > ENTRY_BYTES {
+        return Ok(None);
+    }
+    bytes.clear();
+    let wanted = length + CHECK as u64;
+    reader.by_ref().take(wanted).read_to_end(&mut bytes)?;
+    if (bytes.len() as u64) < wanted {
+        return Ok(None);
+    }
+    let (entry, check) = bytes.split_at(bytes.len() - CHECK);
+    if sha256(entry).0[..CHECK] != *check {
+        return Ok(None);
+    }
+    Ok(SuppliedPart::from_bytes(entry)
+        .ok()
+        .map(|part| (part, 4 + bytes.len())))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::kill_tests::supplied;
+
+    /// The session that nobody could re-supply.
+    const LOST: u32 = 9;
+
+    fn part(number: u32) -> SuppliedPart {
+        let SuppliedPart { number, sid, part } = supplied(number);
+        let part = part.filter(|_| number != LOST);
+        SuppliedPart { number, sid, part }
+    }
+
+    /// A process that has just begun, and knows of no file.
+    fn open(path: &Path) -> PartsFile {
+        PartsFolder::default().open(path).expect("a file")
+    }
+
+    /// A power cut within the second page leaves the first one, and the work goes on behind the last whole session.
+    #[test]
+    fn a_torn_end_is_cut_off() {
+        let folder = tempfile::tempdir().expect("a folder");
+        let path = folder.path().join("parts/kid-0");
+        let mut file = open(&path);
+        assert_eq!(file.last(), 0);
+        file.append(&[part(1), part(2)]).expect("the first page");
+        let first_page = std::fs::metadata(&path).expect("a file").len();
+        file.append(&[part(5)]).expect("the second page");
+        let whole = std::fs::read(&path).expect("a file");
+        for length in (first_page..whole.len() as u64).step_by(97) {
+            std::fs::write(&path, &whole[..length as usize]).expect("a cut");
+            let mut torn = open(&path);
+            assert_eq!(torn.last(), 2, "{length}");
+            torn.append(&[part(5)]).expect("once more");
+            assert_eq!(std::fs::read(&path).expect("a file"), whole);
+        }
+        // What a file system left as zeros is no entry either.
+        let zeros = [&whole[..], &[0; 64]].concat();
+        std::fs::write(&path, zeros).expect("a cut");
+        assert_eq!(open(&path).last(), 5);
+    }
+
+    /// Only a leader's word says that nobody could re-supply a session.
+    #[test]
+    fn what_nobody_could_give_is_asked_for_again_by_the_next_process() {
+        let folder = tempfile::tempdir().expect("a folder");
+        let path = folder.path().join("parts/kid-0");
+        let files = PartsFolder::default();
+        let mut file = files.open(&path).expect("a file");
+        file.append(&[part(1), part(LOST), part(10)])
+            .expect("a page");
+        assert_eq!(files.open(&path).expect("a file").last(), 10);
+        let next = PartsFolder::default();
+        let found = next.find(&path, &[part(LOST).sid]).expect("a file");
+        assert_eq!(found.len(), 1, "a release looks first");
+        assert_eq!(next.open(&path).expect("a file").last(), 1);
+    }
+
+    /// A reader finds what was appended since it looked last, and nothing of a file that is gone.
+    #[test]
+    fn parts_are_found_while_the_file_grows() {
+        let folder = tempfile::tempdir().expect("a folder");
+        let path = folder.path().join("parts/kid-0");
+        let files = PartsFolder::default();
+        let sessions = [1, 2, 5].map(|number| SessionId([number; 32]));
+        assert!(files.find(&path, &sessions).expect("no file").is_empty());
+        let mut file = files.open(&path).expect("a file");
+        for page in [&[part(1), part(2)][..], &[part(5)]] {
+            file.append(page).expect("a page");
+            let found = files.find(&path, &sessions).expect("a file");
+            for part in page {
+                assert_eq!(found.get(&part.sid), Some(&part.part));
+            }
+        }
+        std::fs::remove_file(&path).expect("it is there");
+        assert!(files.find(&path, &sessions).expect("no file").is_empty());
+    }
+}

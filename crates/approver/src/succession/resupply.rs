@@ -1,0 +1,442 @@
+//! Re-supply, a task of its own beside the follower of each shard: whoever holds old sessions gives a successor what
+//! it is asked for, and a successor collects what was sealed before it came, page by page.
+//!
+//! What is done stands on the disk (`super::parts`), so that an interrupted work goes on where it ended. The
+//! follower says which rosters have changed; what the leader says is believed by neither side.
+
+use std::cmp::Reverse;
+use std::iter;
+use std::sync::Arc;
+use std::time::Duration;
+
+use bailiwick_api::Refusal;
+use bailiwick_api::resupply::{
+    Resupplied, ResupplyCall, ResupplyStep, ResupplyTask, SessionPage, Wanted,
+};
+use bailiwick_disclosure::resupply::Collected;
+use bailiwick_disclosure::{JurisdictionTrust, Seat, SeenUpdates};
+use bailiwick_envelope::header::SessionHeader;
+use bailiwick_envelope::resupply::Resupply;
+use bailiwick_envelope::roster::{Roster, UpdateInForce};
+use bailiwick_service::clock;
+use bailiwick_transport::Operation;
+use bailiwick_types::{Digest, KeyId, ShardId, Slot, Timestamp};
+use tokio::sync::{Notify, watch};
+
+use super::pages::{CollectedSession, collect_page, give_page};
+use super::parts::{PartsFile, SuppliedPart};
+use crate::Approver;
+use crate::follow::connections::{Link, LinkError};
+use crate::follow::jurisdiction_follower::{FollowerError, in_background};
+use crate::keys::keystore::KeystoreError;
+
+/// Wait after a leader that did not answer, and before holders that are away are asked again.
+const RETRY: Duration = Duration::from_secs(2);
+/// How often a successor looks whether there are more old sessions: an edge that has not heard of the change deals to
+/// who has left for a while. And how often it is looked whether the day of an update is over by the own clock.
+const LOOK_AGAIN: Duration = Duration::from_secs(60);
+/// Sessions after which a successor says how far it has come.
+const TOLD_EVERY: u64 = 10_000;
+
+/// Rosters that have changed and whose periods still open something, as the log says.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct ChangedRosters {
+    pub(crate) rosters: Vec<Roster>,
+    /// The log's time.
+    pub(crate) now: Timestamp,
+    /// When this member saw their updates.
+    pub(crate) seen: SeenUpdates,
+}
+
+impl ChangedRosters {
+    /// The proof that this update's successor may be re-supplied.
+    fn update(&self, id: &Digest) -> Option<UpdateInForce<'_>> {
+        self.rosters
+            .iter()
+            .find_map(|roster| roster.in_force(id, self.now).ok())
+            .filter(|update| self.is_due(update))
+    }
+
+    /// Whether an update that is in force by the log's time is so by the own clock, too.
+    fn is_due(&self, update: &UpdateInForce<'_>) -> bool {
+        self.seen.has_waited(update, clock::now())
+    }
+
+    fn successors(&self) -> impl Iterator<Item = UpdateInForce<'_>> {
+        let (rosters, now) = (self.rosters.iter(), self.now);
+        rosters.flat_map(move |roster| roster.successors_at(now))
+    }
+}
+
+/// Re-supply in one shard.
+pub(super) struct Resupplier {
+    pub(crate) approver: Arc<Approver>,
+    pub(crate) shard: ShardId,
+    pub(crate) seat: Seat,
+    pub(crate) trust: JurisdictionTrust,
+    pub(crate) changed: watch::Receiver<Arc<ChangedRosters>>,
+    /// Told when a period is done: releases may wait for it.
+    pub(crate) done: Arc<Notify>,
+}
+
+/// What a successor is about to take a page for.
+struct PageContext {
+    known: Arc<ChangedRosters>,
+    update: Digest,
+    kid: KeyId,
+    /// Whether everybody has answered who could.
+    everybody: bool,
+}
+
+impl Resupplier {
+    /// Gives and collects until the follower is gone.
+    pub(crate) async fn run(self) {
+        let this = Arc::new(self);
+        tokio::select! {
+            () = this.give() => {}
+            () = this.collect() => {}
+        }
+    }
+
+    async fn call(
+        &self,
+        link: &mut Option<Link>,
+        step: ResupplyStep,
+    ) -> Result<Resupplied, LinkError> {
+        let call = ResupplyCall {
+            shard: self.shard,
+            role: self.seat.role,
+            slot: self.seat.slot,
+            step,
+        };
+        let vaults = &self.approver.vaults;
+        let known = match link.take() {
+            Some(known) => known,
+            None => vaults.to_leader(self.shard, None).await?,
+        };
+        match known.call(Operation::Resupply, &call).await {
+            Err(LinkError::Refused(Refusal::NotLeader {
+                leader: Some((_, address)),
+            })) => {
+                let leader = vaults.to_leader(self.shard, Some(address)).await?;
+                let answer = leader.call(Operation::Resupply, &call).await?;
+                *link = Some(leader);
+                Ok(answer)
+            }
+            answer => {
+                let answer = answer?;
+                *link = Some(known);
+                Ok(answer)
+            }
+        }
+    }
+
+    /// Answers what successors of other slots ask for.
+    async fn give(self: &Arc<Self>) {
+        let (mut changed, mut link) = (self.changed.clone(), None);
+        let own = self.approver.keys.lock().await.identity();
+        loop {
+            let known = changed.borrow_and_update().clone();
+            let is_other =
+                |one: &UpdateInForce<'_>| one.role() == self.seat.role && !one.is_for(&own);
+            let has_others = known.successors().any(|one| is_other(&one));
+            let is_due = |one: UpdateInForce<'_>| is_other(&one) && known.is_due(&one);
+            if !known.successors().any(is_due) {
+                let news = changed.changed();
+                let news = match has_others {
+                    true => tokio::time::timeout(LOOK_AGAIN, news)
+                        .await
+                        .unwrap_or(Ok(())),
+                    false => news.await,
+                };
+                if news.is_err() {
+                    return;
+                }
+                continue;
+            }
+            match self.give_once(&mut link, known).await {
+                Ok(true) => {}
+                Ok(false) => tokio::time::sleep(RETRY).await,
+                Err(error) => {
+                    tracing::debug!(shard = %self.shard, %error, "no leader to ask for sessions to re-supply; trying again");
+                    tokio::time::sleep(RETRY).await;
+                }
+            }
+            if changed.has_changed().is_err() {
+                return;
+            }
+        }
+    }
+
+    /// Waits for a task and does it; false when this member cannot yet.
+    async fn give_once(
+        self: &Arc<Self>,
+        link: &mut Option<Link>,
+        known: Arc<ChangedRosters>,
+    ) -> Result<bool, FollowerError> {
+        let Resupplied::Task(task) = self.call(link, ResupplyStep::Asked).await? else {
+            return Err(LinkError::Malformed.into());
+        };
+        let Some(task) = task else {
+            return Ok(true);
+        };
+        let (this, number) = (self.clone(), task.task);
+        let Some(messages) = in_background(move || this.messages(&known, task)).await?? else {
+            return Ok(false);
+        };
+        let step = ResupplyStep::Give {
+            task: number,
+            messages,
+        };
+        self.call(link, step).await?;
+        Ok(true)
+    }
+
+    /// A message for each session of a task that this member holds something of; none while its own log does not
+    /// say that the update is in force: an empty answer would pass for having nothing.
+    fn messages(
+        &self,
+        known: &ChangedRosters,
+        task: ResupplyTask,
+    ) -> Result<Option<Vec<Resupply>>, KeystoreError> {
+        let Some(update) = known.update(&task.update) else {
+            tracing::warn!(shard = %self.shard, update = %task.update, "ignoring a call to re-supply sessions: the roster update is not in force");
+            return Ok(None);
+        };
+        let Some(kid) = task.sessions.first().map(|header| header.body.kid) else {
+            return Ok(Some(Vec::new()));
+        };
+        let sessions: Vec<_> = task.sessions.iter().map(SessionHeader::id).collect();
+        let supplied = self
+            .approver
+            .keystore
+            .supplied(self.shard, kid, &sessions)?;
+        let keys = self.approver.keys.blocking_lock();
+        let given = give_page((&*keys, &self.trust), update, task.sessions, &supplied);
+        drop(keys);
+        let asked = given.len();
+        let mut messages = Vec::with_capacity(asked);
+        let mut refused = None;
+        for message in given {
+            match message {
+                Ok(message) => messages.push(message),
+                Err(error) => refused = Some(error),
+            }
+        }
+        if let Some(error) = refused {
+            let given = messages.len();
+            tracing::warn!(shard = %self.shard, asked, given, %error, "old sessions are not re-supplied");
+        }
+        Ok(Some(messages))
+    }
+
+    /// Collects the parts of every session that was sealed before this member came.
+    async fn collect(self: &Arc<Self>) {
+        let (mut changed, mut link) = (self.changed.clone(), None);
+        let own = self.approver.keys.lock().await.identity();
+        loop {
+            let known = changed.borrow_and_update().clone();
+            let updates: Vec<UpdateInForce<'_>> =
+                known.successors().filter(|one| one.is_for(&own)).collect();
+            // Whoever follows nobody has nothing to look for.
+            let follows = !updates.is_empty();
+            let mut pause = LOOK_AGAIN;
+            for update in updates.into_iter().filter(|one| known.is_due(one)) {
+                match self.collect_of(&mut link, &known, &update).await {
+                    Ok(true) => {}
+                    Ok(false) => pause = RETRY,
+                    Err(FollowerError::Disk(error)) => {
+                        tracing::error!(
+                            shard = %self.shard,
+                            %error,
+                            "alarm: this member's disk failed; its parts of older sessions cannot \
+                             be saved"
+                        );
+                        pause = RETRY;
+                    }
+                    Err(error) => {
+                        tracing::debug!(shard = %self.shard, %error, "cannot collect this member's parts of older sessions yet");
+                        pause = RETRY;
+                    }
+                }
+            }
+            let news = if follows {
+                tokio::time::timeout(pause, changed.changed())
+                    .await
+                    .unwrap_or(Ok(()))
+            } else {
+                changed.changed().await
+            };
+            if news.is_err() {
+                return;
+            }
+        }
+    }
+
+    /// Every period of a certificate; false when holders are away without whom something is missing.
+    async fn collect_of(
+        self: &Arc<Self>,
+        link: &mut Option<Link>,
+        known: &Arc<ChangedRosters>,
+        update: &UpdateInForce<'_>,
+    ) -> Result<bool, FollowerError> {
+        let certificate = update.certificate();
+        let periods: Vec<KeyId> = (0..certificate.body().periods.len())
+            .filter_map(|at| certificate.kid(at))
+            .collect();
+        let mut whole = true;
+        for kid in periods {
+            whole &= self.collect_period(link, known, update, kid).await?;
+        }
+        Ok(whole)
+    }
+
+    /// First t holders are asked; the others too when those do not do.
+    async fn collect_period(
+        self: &Arc<Self>,
+        link: &mut Option<Link>,
+        known: &Arc<ChangedRosters>,
+        update: &UpdateInForce<'_>,
+        kid: KeyId,
+    ) -> Result<bool, FollowerError> {
+        let jurisdiction = self.shard.jurisdiction;
+        if !self.approver.keys.lock().await.holds(jurisdiction, kid) {
+            return Ok(true);
+        }
+        let this = self.clone();
+        let mut file =
+            in_background(move || this.approver.keystore.open_parts(this.shard, kid)).await??;
+        let threshold = update
+            .certificate()
+            .body()
+            .committee(update.role())
+            .threshold;
+        let mut holders: Vec<Slot> = threshold
+            .slots()
+            .filter(|slot| *slot != update.slot())
+            .filter(|slot| update.holder(*slot).is_some())
+            .collect();
+        let few = usize::from(threshold.needed()).min(holders.len());
+        let (mut asked, begun) = (few, file.last());
+        loop {
+            let wanted = Wanted {
+                update: update.id(),
+                kid,
+                after: file.last(),
+                holders: holders[..asked].to_vec(),
+            };
+            let Resupplied::Page(page) = self.call(link, ResupplyStep::Want(wanted)).await? else {
+                return Err(LinkError::Malformed.into());
+            };
+            if page.sessions.is_empty() {
+                break;
+            }
+            let taking = PageContext {
+                known: known.clone(),
+                update: update.id(),
+                kid,
+                everybody: holders.iter().all(|holder| page.answered.contains(holder)),
+            };
+            // Who gave most is asked first from now on: one that is away costs its whole patience each time.
+            holders.sort_by_cached_key(|holder| {
+                let given = page
+                    .messages
+                    .iter()
+                    .filter(|one| one.place.holder == *holder);
+                Reverse(given.count())
+            });
+            let this = self.clone();
+            let (kept, whole) = in_background(move || {
+                let whole = this.take(&taking, &mut file, page)?;
+                Ok::<_, KeystoreError>((file, whole))
+            })
+            .await??;
+            file = kept;
+            if whole {
+                asked = few;
+            } else if asked < holders.len() {
+                asked = holders.len();
+            } else {
+                return Ok(false);
+            }
+        }
+        if file.last() > begun {
+            tracing::info!(shard = %self.shard, period = %kid, "received this member's parts of the period's older sessions");
+            self.done.notify_one();
+        }
+        Ok(true)
+    }
+
+    /// Keeps the parts of a page's sessions, up to the first that needs more holders; whether that were all.
+    fn take(
+        &self,
+        taking: &PageContext,
+        file: &mut PartsFile,
+        page: SessionPage,
+    ) -> Result<bool, KeystoreError> {
+        let Some(update) = taking.known.update(&taking.update) else {
+            return Ok(false);
+        };
+        // A leader that repeats itself, or goes back, would keep this work from ending.
+        let numbers = page.sessions.iter().map(|(number, _)| *number);
+        let goes_on = iter::once(file.last())
+            .chain(numbers)
+            .is_sorted_by(|a, b| a < b);
+        let is_asked = |(_, header): &(u32, SessionHeader)| {
+            (header.body.kid, header.body.shard) == (taking.kid, self.shard)
+        };
+        if !goes_on || !page.sessions.iter().all(is_asked) {
+            tracing::error!(shard = %self.shard, "alarm: a leader shows different sessions than it was asked for");
+            return Ok(false);
+        }
+        let keys = self.approver.keys.blocking_lock();
+        let context = (&*keys, &self.trust);
+        let collected = collect_page(context, update, page.sessions, &page.messages);
+        drop(keys);
+        let asked = collected.len();
+        let parts: Vec<SuppliedPart> = collected
+            .into_iter()
+            .map_while(|session| self.kept(session, taking.everybody))
+            .collect();
+        let approver = &self.approver;
+        let place = (self.shard, taking.kid);
+        approver.keystore.append_parts(place, file, &parts)?;
+        let (before, given) = (approver.metrics.resupplied.get(), parts.len() as u64);
+        approver.metrics.resupplied.inc_by(given);
+        if before / TOLD_EVERY != (before + given) / TOLD_EVERY {
+            tracing::info!(shard = %self.shard, period = %taking.kid, sessions = before + given, "receiving this member's parts of older sessions");
+        }
+        Ok(parts.len() == asked)
+    }
+
+    /// What is kept of a session; nothing while somebody has not answered who may have what is missing.
+    fn kept(&self, session: CollectedSession, everybody: bool) -> Option<SuppliedPart> {
+        let (shard, sid, number) = (self.shard, session.sid, session.number);
+        let part = match session.collected {
+            Ok(Collected { part, refused }) => {
+                if let Some(refusal) = refused.first() {
+                    tracing::error!(%shard, %sid, %refusal, "alarm: refusing the keys that another member sent for a session");
+                }
+                match part {
+                    Ok(part) => Some(part),
+                    Err(_) if !everybody => return None,
+                    Err(missing) => {
+                        tracing::error!(
+                            %shard,
+                            %sid,
+                            sets = missing.len(),
+                            "no member can supply this member's part of a session; it will be \
+                             left out"
+                        );
+                        None
+                    }
+                }
+            }
+            Err(error) => {
+                tracing::error!(%shard, %sid, %error, "leaving out an older session");
+                None
+            }
+        };
+        Some(SuppliedPart { number, sid, part })
+    }
+}

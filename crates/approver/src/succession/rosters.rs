@@ -1,0 +1,216 @@
+//! A member's machine or its people change: what an operator does on an approver's machine (`bailiwick roster
+//! offer|sign`), and how the successor takes its seat in certificates of before.
+//!
+//! ```text
+//! offer   successor's machine: fresh keys for every certificate that still opens something, kept, then offered
+//! sign    every other member's machine: against its own trust file and its own copy of the log
+//! leaf    the successor finds its keys named, and takes them into use
+//! a day   the update is in force, and seen for as long: old sessions are re-supplied (`super::resupply`)
+//! ```
+
+use std::sync::Arc;
+
+use anyhow::Context;
+use bailiwick_disclosure::{
+    Approvable, Checks, DraftKeys, KeptCapsules, MemberKeys, StoredMaterial, TrustFile,
+};
+use bailiwick_envelope::certificate::{KeyCertificate, VerifiedCertificate};
+use bailiwick_envelope::offer::{KeyOffer, ProposedUpdate};
+use bailiwick_service::data_lock::DataLock;
+use bailiwick_service::{clock, files};
+use bailiwick_types::{CertificateId, Digest};
+
+use super::resupply::{ChangedRosters, Resupplier};
+use crate::config::ApproverConfig;
+use crate::follow::connections::Link;
+use crate::follow::jurisdiction_follower::{FollowerError, JurisdictionFollower};
+use crate::keys::keystore::{Keystore, Offered};
+use crate::release::checks::{StepError, refused};
+use crate::{Approver, own_trust};
+
+/// The approver's own trust file and identity.
+fn own(config: &ApproverConfig) -> anyhow::Result<(TrustFile, MemberKeys)> {
+    let trust = own_trust::on_disk(config)?;
+    let identity = files::read_signing_key(&config.identity_key)?;
+    Ok((trust, MemberKeys::new(config.name.clone(), identity)))
+}
+
+/// Makes keys for each of these certificates of which the approver is no member, keeps them, and offers their
+/// public halves. Asked again, it offers the same. The approver must be off.
+///
+/// # Errors
+/// When its configuration, trust file, keys or disk do not allow it; what was offered before stays.
+pub fn offer_keys(
+    config: &ApproverConfig,
+    certificates: &[VerifiedCertificate],
+) -> anyhow::Result<Vec<KeyOffer>> {
+    let (trust, keys) = own(config)?;
+    files::create_private_folder(&config.data).context("cannot make the data folder")?;
+    let _lock =
+        DataLock::take(&config.data).context("cannot lock the data folder: stop the approver")?;
+    let keystore = Keystore::open(&config.data, config.wrapping.as_ref())
+        .context("cannot open the key store")?;
+    let mut offers = Vec::new();
+    for certificate in certificates {
+        let (body, id) = (certificate.body(), certificate.id());
+        let of = body.jurisdiction;
+        let is_member = body
+            .members()
+            .any(|(_, member)| member.identity == keys.identity());
+        if is_member || keystore.has_certificate(of, id) {
+            continue;
+        }
+        let trust = trust
+            .jurisdiction(of)
+            .with_context(|| format!("the trust file has no jurisdiction {of}"))?;
+        let kept = match keystore.draft(of, Offered::BySuccessor(id))? {
+            Some(kept) => kept,
+            None => {
+                let fresh = DraftKeys::generate(&mut rand::rng(), body.periods.len());
+                keystore.keep_draft(of, Offered::BySuccessor(id), &fresh)?;
+                fresh
+            }
+        };
+        offers.push(keys.offer(Digest(id.0), trust, &kept)?);
+    }
+    Ok(offers)
+}
+
+/// Adds this member's signature to an update of a roster, if its own trust file and its own copy of the log say
+/// the same. The approver may run.
+///
+/// # Errors
+/// Why this member does not sign.
+pub fn sign_update(config: &ApproverConfig, proposed: &mut ProposedUpdate) -> anyhow::Result<()> {
+    let (trust, keys) = own(config)?;
+    let keystore = Keystore::open(&config.data, None).context("cannot open the key store")?;
+    let id = proposed.signed.update.certificate;
+    let certificate = find_certificate(config, &keystore, id)?;
+    let of = certificate.body.jurisdiction;
+    let trust = trust
+        .jurisdiction(of)
+        .with_context(|| format!("the trust file has no jurisdiction {of}"))?;
+    let certificate = trust.verify_certificate(certificate)?;
+    let follower = keystore.follower(of, trust.origin())?;
+    let (roster, _) = follower.key_lifecycle().roster(&certificate);
+    let signature = keys.sign_update(&roster, proposed, trust)?;
+    let place = (signature.role, signature.slot);
+    let signatures = &mut proposed.signed.signatures;
+    signatures.retain(|known| (known.role, known.slot) != place);
+    signatures.push(signature);
+    signatures.sort_by_key(|known| (known.role, known.slot));
+    Ok(())
+}
+
+fn find_certificate(
+    config: &ApproverConfig,
+    keystore: &Keystore,
+    id: CertificateId,
+) -> anyhow::Result<KeyCertificate> {
+    for of in &config.jurisdictions {
+        if let Some(certificate) = keystore.certificate(*of, id)? {
+            return Ok(certificate);
+        }
+    }
+    anyhow::bail!("this member holds no keys of certificate {id}: another member must sign")
+}
+
+impl JurisdictionFollower {
+    /// Takes the keys into use that this member offered for slots of others' certificates, once their rosters
+    /// name it.
+    pub(crate) async fn adopt_seats(&mut self, link: &Link) -> Result<(), FollowerError> {
+        let identity = self.approver.keys.lock().await.identity();
+        let life = self.log.follower().key_lifecycle();
+        let unseen = |id: &CertificateId| !self.adopted_seats.contains(id);
+        let named: Vec<CertificateId> = life.successions(&identity).filter(unseen).collect();
+        for id in named {
+            if !self.certificates.contains_key(&id) {
+                self.fetch_certificates(link).await?;
+            }
+            if let Some(certificate) = self.certificates.get(&id).cloned() {
+                self.adopt(&certificate).await?;
+            }
+            self.adopted_seats.insert(id);
+        }
+        Ok(())
+    }
+
+    /// Says which rosters have changed, and has old sessions re-supplied in every partition from then on.
+    pub(crate) async fn start_resupply(&mut self, link: &Link) -> Result<(), FollowerError> {
+        let changed = self.log.follower().key_lifecycle().changed().collect();
+        self.fetch_unknown(link, changed).await?;
+        let follower = self.log.follower();
+        let (life, now) = (follower.key_lifecycle(), follower.log_time());
+        let mark = Some((life.updates_at(now), self.certificates.len()));
+        if self.resting.is_some() || life.changed().next().is_none() || self.announced == mark {
+            return Ok(());
+        }
+        // A voter alone could show an update that no quorum has committed.
+        let size = follower.size();
+        let cosigned = self.fresh_checkpoint(link)?;
+        if cosigned.is_none_or(|cosigned| cosigned.size() != size) {
+            return Ok(());
+        }
+        let mut seen = self.seen.clone();
+        if seen.note(life, clock::now()) {
+            let keystore = &self.approver.keystore;
+            keystore.keep_seen_updates(self.shard.jurisdiction, &seen)?;
+            self.seen = seen.clone();
+        }
+        let rosters = life
+            .changed()
+            .filter_map(|id| self.certificates.get(&id))
+            .filter(|certificate| {
+                certificate
+                    .body()
+                    .periods
+                    .iter()
+                    .any(|period| now < period.erase_by)
+            })
+            .map(|certificate| life.roster(certificate).0)
+            .collect();
+        let changed = ChangedRosters { rosters, now, seen };
+        self.changed.send_replace(Arc::new(changed));
+        let count = follower.partitions().count();
+        for partition in self.resupplied_partitions..count {
+            let resupplier = Resupplier {
+                approver: self.approver.clone(),
+                shard: self.shard_of(partition),
+                seat: self.seat,
+                trust: self.trust.clone(),
+                changed: self.changed.subscribe(),
+                done: self.resupply_done.clone(),
+            };
+            tokio::spawn(resupplier.run());
+        }
+        (self.announced, self.resupplied_partitions) = (mark, count);
+        Ok(())
+    }
+}
+
+impl Approver {
+    /// Opens the own part of every session before a release is logged. Those that were dealt to who sat in the own
+    /// slot before are opened from what others re-supplied; `None` while that is not complete.
+    pub(crate) fn approvable(
+        &self,
+        checks: Checks,
+        capsules: KeptCapsules,
+    ) -> Result<Option<Approvable>, StepError> {
+        let dealt = checks.dealt_to_another(&self.keys.blocking_lock());
+        let sessions = dealt
+            .iter()
+            .map(|session| (session.shard, session.kid, session.sid));
+        let parts = self
+            .keystore
+            .supplied_parts(sessions)
+            .map_err(FollowerError::from)?;
+        // That nobody could re-supply a session is a leader's word: this member waits, and refuses nothing by it.
+        if parts.len() < dealt.len() {
+            return Ok(None);
+        }
+        let keys = self.keys.blocking_lock();
+        let kept = StoredMaterial { parts, capsules };
+        let approvable = Approvable::with(checks, kept, &keys).map_err(refused)?;
+        Ok(Some(approvable))
+    }
+}

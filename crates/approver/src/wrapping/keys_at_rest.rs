@@ -1,0 +1,222 @@
+//! What an operator does with an approver's keys at rest while the approver is off: look at how each
+//! period's keys rest, wrap what rests in clear, and destroy one early (`bailiwick key audit|wrap|destroy`).
+//!
+//! Looking needs no master and opens nothing.
+
+use std::path::{Path, PathBuf};
+
+use bailiwick_envelope::Canonical;
+use bailiwick_envelope::certificate::{KeyCertificate, kid};
+use bailiwick_types::{CertificateId, Digest, Jurisdiction, KeyId, Timestamp};
+use rand_core::CryptoRng;
+use serde::Serialize;
+use zeroize::Zeroizing;
+
+use crate::Keystore;
+use crate::wrapping::{
+    KeyFolder, KeystoreError, SEED, Wrapping, damaged, io_at, is_erased, key_ids, wipe,
+};
+
+bailiwick_types::worded_enum! {
+    /// How a private key rests.
+    #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+    #[serde(rename_all = "kebab-case")]
+    pub enum KeyState {
+        /// In a file that only the approver's user reads.
+        Plain => "plain",
+        /// Wrapped by a key of its own.
+        Wrapped => "wrapped",
+        /// Its wrapping key is destroyed; what is left opens no more.
+        Erased => "erased",
+        /// Nothing is there.
+        Absent => "absent",
+    }
+}
+
+/// One period's private key on this disk.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct PeriodRest {
+    /// The jurisdiction.
+    pub jurisdiction: Jurisdiction,
+    /// The certificate.
+    pub certificate: CertificateId,
+    /// The period's key id.
+    pub kid: KeyId,
+    /// First instant at which the period seals.
+    pub not_before: Timestamp,
+    /// When the key is to be destroyed.
+    pub erase_by: Timestamp,
+    /// How it rests.
+    pub state: KeyState,
+    /// Whether it is still here although it was to be destroyed.
+    pub overdue: bool,
+}
+
+/// What an approver's data folder holds.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+pub struct KeyAudit {
+    /// Every period of every certificate, by jurisdiction and time.
+    pub periods: Vec<PeriodRest>,
+    /// Files of seeds of drafts that became no certificate yet.
+    pub drafts: Vec<PathBuf>,
+}
+
+/// Looks at an approver's data folder.
+///
+/// # Errors
+/// [`KeystoreError`] names the file that cannot be read.
+pub fn audit(data: &Path, now: Timestamp) -> Result<KeyAudit, KeystoreError> {
+    let mut found = KeyAudit::default();
+    for (jurisdiction, folder) in jurisdictions(data)? {
+        for path in entries(&folder)? {
+            let file = path
+                .file_name()
+                .map(|name| name.to_string_lossy())
+                .unwrap_or_default();
+            if file.starts_with("draft-") && file.ends_with(".keys") {
+                // An empty one is of a draft that became a certificate.
+                if std::fs::metadata(&path).is_ok_and(|seeds| seeds.len() > 0) {
+                    found.drafts.push(path);
+                }
+            } else if file.ends_with(".certificate") {
+                let certificate = read_certificate(&path)?;
+                found
+                    .periods
+                    .extend(rests(data, jurisdiction, &certificate, &path, now));
+            }
+        }
+    }
+    let order = |rest: &PeriodRest| (rest.jurisdiction, rest.not_before, rest.kid);
+    found.periods.sort_by_key(order);
+    found.drafts.sort();
+    Ok(found)
+}
+
+fn rests(
+    data: &Path,
+    jurisdiction: Jurisdiction,
+    certificate: &KeyCertificate,
+    path: &Path,
+    now: Timestamp,
+) -> Vec<PeriodRest> {
+    let id = certificate.body.id();
+    // Looked at for what is erased, and not kept.
+    let seeds = std::fs::read(path.with_extension("keys")).map(Zeroizing::new);
+    let plain = |at: u16| {
+        let (seeds, _) = seeds.as_ref().ok()?.as_chunks::<SEED>();
+        let seed = seeds.get(1 + usize::from(at))?;
+        Some(match is_erased(seed) {
+            true => KeyState::Erased,
+            false => KeyState::Plain,
+        })
+    };
+    let folder = KeyFolder::new(data, jurisdiction);
+    let periods = (0u16..).zip(&certificate.body.periods);
+    let rest = |(at, period): (u16, &bailiwick_envelope::certificate::Period)| {
+        let kid = kid(&id, at);
+        let state = plain(at).unwrap_or_else(|| folder.state(Digest(kid.0)));
+        let there = matches!(state, KeyState::Plain | KeyState::Wrapped);
+        PeriodRest {
+            jurisdiction,
+            certificate: id,
+            kid,
+            not_before: period.not_before,
+            erase_by: period.erase_by,
+            state,
+            overdue: there && period.erase_by <= now,
+        }
+    };
+    periods.map(rest).collect()
+}
+
+/// A file of seeds that rests in clear.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct PlainFile {
+    /// The jurisdiction.
+    pub jurisdiction: Jurisdiction,
+    /// The certificate whose seeds it holds.
+    pub certificate: CertificateId,
+    /// The file.
+    pub path: PathBuf,
+}
+
+/// The files of certified seeds that rest in clear: what [`wrap`] would wrap.
+///
+/// # Errors
+/// [`KeystoreError`] names the file that cannot be read.
+pub fn plain_files(data: &Path) -> Result<Vec<PlainFile>, KeystoreError> {
+    let mut found = Vec::new();
+    for (jurisdiction, folder) in jurisdictions(data)? {
+        for path in entries(&folder)? {
+            let seeds = path.with_extension("keys");
+            let certified = path.extension().is_some_and(|kind| kind == "certificate");
+            if certified && seeds.exists() {
+                found.push(PlainFile {
+                    jurisdiction,
+                    certificate: read_certificate(&path)?.body.id(),
+                    path: seeds,
+                });
+            }
+        }
+    }
+    found.sort_by(|a, b| a.path.cmp(&b.path));
+    Ok(found)
+}
+
+/// Wraps the seeds of a file, reads every one back, and only then wipes the file. After a crash the
+/// same call goes on; nothing is lost.
+///
+/// # Errors
+/// [`KeystoreError`]; the file is then still there.
+pub fn wrap(
+    data: &Path,
+    file: &PlainFile,
+    wrapping: &Wrapping,
+    rng: &mut impl CryptoRng,
+) -> Result<usize, KeystoreError> {
+    let path = &file.path;
+    let bytes = Zeroizing::new(std::fs::read(path).map_err(io_at(path))?);
+    let (seeds, []) = bytes.as_chunks::<SEED>() else {
+        return Err(damaged(path, "it does not contain a list of seeds"));
+    };
+    let folder = KeyFolder::new(data, file.jurisdiction);
+    folder.keep_all(wrapping, &file.certificate, &bytes, rng)?;
+    let there = |(_, seed): &(Digest, &[u8; SEED])| !is_erased(seed);
+    for (id, seed) in key_ids(&file.certificate).zip(seeds).filter(there) {
+        let read = folder.read(wrapping, id)?;
+        if read.as_deref() != Some(seed) {
+            return Err(damaged(path, "the wrapped key cannot be read back"));
+        }
+    }
+    wipe(path).map_err(io_at(path))?;
+    Ok(seeds.len())
+}
+
+/// Destroys a period's private key, however it rests. When it returns, nothing in this folder gives the key back;
+/// when it was interrupted, the same call goes on.
+///
+/// # Errors
+/// [`KeystoreError`]; the key must then be taken to be there.
+pub fn destroy(data: &Path, rest: &PeriodRest) -> Result<(), KeystoreError> {
+    Keystore::open(data, None)?.destroy(rest.jurisdiction, rest.kid)
+}
+
+fn jurisdictions(data: &Path) -> Result<Vec<(Jurisdiction, PathBuf)>, KeystoreError> {
+    let folder = |path: PathBuf| {
+        let name = path.file_name()?.to_str()?.parse().ok()?;
+        path.is_dir().then_some((name, path))
+    };
+    Ok(entries(data)?.into_iter().filter_map(folder).collect())
+}
+
+fn entries(folder: &Path) -> Result<Vec<PathBuf>, KeystoreError> {
+    std::fs::read_dir(folder)
+        .and_then(|entries| entries.map(|entry| Ok(entry?.path())).collect())
+        .map_err(io_at(folder))
+}
+
+/// A certificate whose keys are, or were, in its folder.
+pub(crate) fn read_certificate(path: &Path) -> Result<KeyCertificate, KeystoreError> {
+    let bytes = std::fs::read(path).map_err(io_at(path))?;
+    KeyCertificate::from_bytes(&bytes).map_err(|_| damaged(path, "no certificate"))
+}

@@ -1,0 +1,63 @@
+//! How secrets leave the disk: they are overwritten in place before anything is unlinked.
+
+use std::fs::OpenOptions;
+use std::io::{self, Seek, SeekFrom, Write};
+use std::path::Path;
+
+use bailiwick_service::files::{optional, sync_parent};
+
+use super::SEED;
+
+/// Whether a plain file of seeds has only this left of an erased one. No seed is drawn that is all zeros.
+pub(crate) fn is_erased(seed: &[u8; SEED]) -> bool {
+    *seed == [0; SEED]
+}
+
+/// Overwrites one seed of a plain file of seeds with zeros, in place, and syncs it. Where the file is not
+/// there, or shorter, there is nothing to do.
+///
+/// # Errors
+/// The disk's error.
+pub(crate) fn wipe_seed(path: &Path, number: usize) -> io::Result<()> {
+    let Some(mut file) = optional(OpenOptions::new().write(true).open(path))? else {
+        return Ok(());
+    };
+    let at = (number * SEED) as u64;
+    if file.metadata()?.len() < at + SEED as u64 {
+        return Ok(());
+    }
+    file.seek(SeekFrom::Start(at))?;
+    file.write_all(&[0; SEED])?;
+    file.sync_all()
+}
+
+/// Overwrites a file, syncs it, unlinks it and syncs its folder.
+///
+/// # Errors
+/// The disk's error.
+pub(crate) fn wipe(path: &Path) -> io::Result<bool> {
+    if !empty(path)? {
+        return Ok(false);
+    }
+    std::fs::remove_file(path)?;
+    sync_parent(path)?;
+    Ok(true)
+}
+
+/// Overwrites a file, syncs it, and leaves it empty. Says whether there was one.
+///
+/// # Errors
+/// The disk's error.
+pub(crate) fn empty(path: &Path) -> io::Result<bool> {
+    let Some(mut file) = optional(OpenOptions::new().write(true).open(path))? else {
+        return Ok(false);
+    };
+    let length = file.metadata()?.len();
+    file.seek(SeekFrom::Start(0))?;
+    io::copy(&mut io::Read::take(io::repeat(0), length), &mut file)?;
+    file.flush()?;
+    file.sync_all()?;
+    file.set_len(0)?;
+    file.sync_all()?;
+    Ok(true)
+}

@@ -1,0 +1,259 @@
+//! Which account each pseudonym of a request is. Intake can say so, because it has the pseudonym
+//! key, the order and the service's accounts; the recipient needs it to tell whose record is whose.
+//!
+//! ```text
+//! {"format": "bailiwick-accounts-1", "request": its id,
+//!  "sealed": HPKE(recipient; info = E("documents", "accounts", request); {pseudonym: account, ..})}
+//! ```
+//! If anybody was found by a phone number or an IP address, the format is `bailiwick-accounts-2`, and each pseudonym has a
+//! [`Person`].
+//!
+//! Only the key that the request names opens it. Nobody signs it: it is handed over as the order is.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::Path;
+
+use bailiwick_api::request::RequestView;
+use bailiwick_envelope::HpkeTag;
+use bailiwick_service::failure::{Failure, ForFile};
+use bailiwick_threshold::{DecapsulationKey, Identifier, hpke};
+use bailiwick_types::{RequestId, SubjectPseudonym};
+use serde::{Deserialize, Serialize};
+
+use crate::files;
+
+/// The form of accounts that the order names. Earlier releases read no other.
+const FORMAT: &str = "bailiwick-accounts-1";
+/// The form that also says by what people were found.
+const FOUND_FORMAT: &str = "bailiwick-accounts-2";
+
+/// Accounts by their pseudonyms.
+pub type Accounts = BTreeMap<SubjectPseudonym, String>;
+
+/// Everybody whom a request is about, by pseudonym.
+pub type People = BTreeMap<SubjectPseudonym, Person>;
+
+/// Somebody whom a request is about, as far as that is known.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Person {
+    /// The account.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub account: Option<String>,
+    /// By which of the order's phone numbers and IP addresses the person was found.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub found_by: Option<String>,
+}
+
+impl Person {
+    /// The person whom an order names by this text. A number or an address is no account, and is never shown as one.
+    pub fn named(text: String) -> Self {
+        let text = Some(text);
+        match text.as_deref().and_then(Identifier::named) {
+            Some(_) => Self {
+                account: None,
+                found_by: text,
+            },
+            None => Self {
+                account: text,
+                found_by: None,
+            },
+        }
+    }
+}
+
+#[derive(Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+struct AccountsFile {
+    format: String,
+    request: RequestId,
+    sealed: String,
+}
+
+/// What a person is called as long as nobody says which account it is: `subject`, and as many digits
+/// of the pseudonym as nobody shares. `request show` has the first eight.
+pub fn unnamed(subject: &SubjectPseudonym) -> String {
+    format!("subject {}", &subject.to_string()[..16])
+}
+
+/// Whom a request is about.
+pub fn subjects(view: &RequestView) -> BTreeSet<SubjectPseudonym> {
+    view.request.scope.iter().map(|line| line.subject).collect()
+}
+
+/// Finds out who is behind a request. `found` says by which number or address a search has found somebody.
+///
+/// # Errors
+/// [`Failure`] (usage) when nothing is known of one of them.
+pub fn match_people(
+    view: &RequestView,
+    accounts: &Accounts,
+    found: &Accounts,
+) -> Result<People, Failure> {
+    let asked = subjects(view);
+    let known: People = asked
+        .iter()
+        .map(|one| {
+            let person = Person {
+                account: accounts.get(one).cloned(),
+                found_by: found.get(one).cloned(),
+            };
+            (*one, person)
+        })
+        .filter(|(_, person)| *person != Person::default())
+        .collect();
+    match known.len() == asked.len() {
+        true => Ok(known),
+        false => Err(Failure::usage(
+            "cannot tell which accounts the request is about",
+            format!(
+                "the order names only {} of its {} accounts",
+                known.len(),
+                asked.len()
+            ),
+            "give the same order file, and the same --found, that you gave to `order enter`",
+        )),
+    }
+}
+
+/// What the message is for: it opens for this request only.
+fn info(request: RequestId) -> Vec<u8> {
+    HpkeTag::Documents.info(|e| {
+        e.text("accounts").bytes(request.as_bytes());
+    })
+}
+
+/// What is sealed, and the name of its form.
+fn written(people: &People) -> (&'static str, serde_json::Result<Vec<u8>>) {
+    if people.values().any(|person| person.found_by.is_some()) {
+        return (FOUND_FORMAT, serde_json::to_vec(people));
+    }
+    let accounts: Accounts = people
+        .iter()
+        .filter_map(|(subject, person)| Some((*subject, person.account.clone()?)))
+        .collect();
+    (FORMAT, serde_json::to_vec(&accounts))
+}
+
+/// Seals who is behind a request to the recipient that the request names.
+///
+/// # Errors
+/// [`Failure`] (refused) when the request names no usable key.
+pub fn seal(view: &RequestView, people: &People) -> Result<String, Failure> {
+    let what = "could not seal the accounts to the recipient";
+    let wrong = |error: &dyn std::error::Error| {
+        let remedy = "enter the order again with a new recipient card";
+        Failure::refused(what, error.to_string(), remedy)
+    };
+    let (format, plaintext) = written(people);
+    let plaintext = plaintext.map_err(|error| wrong(&error))?;
+    let (recipient, info) = (&view.request.recipient.key, info(view.id));
+    let sealed = hpke::seal(&mut rand::rng(), recipient, &info, &plaintext);
+    let file = AccountsFile {
+        format: format.to_owned(),
+        request: view.id,
+        sealed: hex::encode(sealed.map_err(|error| wrong(&error))?),
+    };
+    let text = serde_json::to_string(&file).map_err(|error| wrong(&error))?;
+    Ok(text + "\n")
+}
+
+/// Opens who is behind a request with its recipient's key.
+///
+/// # Errors
+/// [`Failure`] (usage) when the file is of another request, or sealed to another key.
+pub fn open(file: &Path, request: RequestId, key: &DecapsulationKey) -> Result<People, Failure> {
+    let read: AccountsFile = files::parse(file, |text| serde_json::from_str(text))?;
+    let wrong = |why: &str| {
+        let what = format!("cannot read the accounts in {}", file.display());
+        let remedy =
+            "ask intake for this request's accounts file; `bailiwick request accounts` writes it";
+        Failure::usage(what, why, remedy)
+    };
+    if ![FORMAT, FOUND_FORMAT].contains(&read.format.as_str()) {
+        return Err(wrong("another version of bailiwick wrote the file"));
+    }
+    if read.request != request {
+        return Err(wrong("the file belongs to another request"));
+    }
+    let sealed = hex::decode(&read.sealed).for_file(file)?;
+    let opened = hpke::open(key, &info(request), &sealed)
+        .map_err(|_| wrong("the file is sealed to another recipient's key"))?;
+    if read.format == FOUND_FORMAT {
+        return serde_json::from_slice(&opened).for_file(file);
+    }
+    let accounts: Accounts = serde_json::from_slice(&opened).for_file(file)?;
+    let named = |(subject, account)| (subject, Person::named(account));
+    Ok(accounts.into_iter().map(named).collect())
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
+    use bailiwick_testkit::views::{recipient, view_about};
+    use bailiwick_threshold::{PseudonymKey, pseudonym};
+
+    use super::*;
+
+    #[test]
+    fn accounts_open_for_the_recipient_of_their_request_only() {
+        let key = PseudonymKey::new(1, [1; 32]);
+        let view = view_about(&["alice", "zoe"].map(|one| pseudonym(&key, one)));
+        let accounts = |named: &[&str]| -> Accounts {
+            named
+                .iter()
+                .map(|one| (pseudonym(&key, one), (*one).to_owned()))
+                .collect()
+        };
+        let (order, nobody) = (
+            accounts(&["zoe", "alice", "somebody-else"]),
+            Accounts::new(),
+        );
+        let known = match_people(&view, &order, &nobody).unwrap();
+        let named: BTreeSet<&str> = known
+            .values()
+            .filter_map(|one| one.account.as_deref())
+            .collect();
+        assert_eq!(named, BTreeSet::from(["alice", "zoe"]));
+        let lacking = match_people(&view, &accounts(&["alice"]), &nobody).unwrap_err();
+        assert!(
+            lacking.why.contains("names only 1 of its 2 accounts"),
+            "{lacking}"
+        );
+
+        let file = tempfile::NamedTempFile::new().unwrap();
+        let text = seal(&view, &known).unwrap();
+        // Recipients may still have an earlier release.
+        assert!(text.contains(FORMAT) && !text.contains("alice"));
+        std::fs::write(file.path(), text).unwrap();
+        assert_eq!(open(file.path(), view.id, &recipient()).unwrap(), known);
+        let other = DecapsulationKey::from_bytes(&[9; 32]);
+        let refused = open(file.path(), view.id, &other).unwrap_err();
+        assert!(refused.why.contains("another recipient"), "{refused}");
+        let refused = open(file.path(), RequestId([0; 32]), &recipient()).unwrap_err();
+        assert!(refused.why.contains("another request"), "{refused}");
+    }
+
+    /// The number led to the person, and says nothing of the account.
+    #[test]
+    fn whoever_was_found_has_an_account_or_none() {
+        let key = PseudonymKey::new(1, [1; 32]);
+        let subjects = ["alice", "zoe"].map(|one| pseudonym(&key, one));
+        let number = "+33612345678".to_owned();
+        let found: Accounts = subjects.map(|one| (one, number.clone())).into();
+        let accounts = Accounts::from([(subjects[0], "alice".to_owned())]);
+        let view = view_about(&subjects);
+        let people = match_people(&view, &accounts, &found).unwrap();
+        let unknown = Person::named(number.clone());
+        assert_eq!(
+            (&unknown.account, &unknown.found_by),
+            (&None, &Some(number))
+        );
+        assert_eq!(people[&subjects[1]], unknown);
+        assert_eq!(people[&subjects[0]].account.as_deref(), Some("alice"));
+
+        let file = tempfile::NamedTempFile::new().unwrap();
+        std::fs::write(file.path(), seal(&view, &people).unwrap()).unwrap();
+        assert_eq!(open(file.path(), view.id, &recipient()).unwrap(), people);
+    }
+}

@@ -1,0 +1,118 @@
+//! What a search has found, as it is read from its file and told to people. Not here: whom an order means by it
+//! (`crate::found`).
+
+use std::path::Path;
+
+use bailiwick_service::failure::{Failure, ForFile};
+use bailiwick_types::Category;
+
+use super::accounts::unnamed;
+use crate::found::{FoundError, FoundPerson, Searched};
+
+pub use crate::found::FoundFile;
+
+/// Reads the file.
+///
+/// # Errors
+/// [`Failure`] (usage) when it is not one.
+pub fn load(path: &Path) -> Result<FoundFile, Failure> {
+    let text = std::fs::read_to_string(path).for_file(path)?;
+    FoundFile::parse(&text).map_err(|error| match error {
+        FoundError::Damaged(_) => Failure::file(path, &error),
+        other => not_entered(path, other),
+    })
+}
+
+/// Why no order is entered with this file.
+pub fn not_entered(path: &Path, error: FoundError) -> Failure {
+    let what = "nothing was entered";
+    match error {
+        FoundError::Damaged(why) => Failure::usage(
+            "the file with the search results is damaged",
+            why,
+            "ask the recipient to run `bailiwick disclose search` again",
+        ),
+        FoundError::Version => Failure::usage(
+            format!("cannot read the search results in {}", path.display()),
+            error.to_string(),
+            "use the same version of bailiwick as the recipient who searched",
+        ),
+        FoundError::OtherOrder => Failure::usage(
+            what,
+            format!("{} was written for another order", path.display()),
+            "give the file that `bailiwick disclose search` wrote for this order",
+        ),
+        FoundError::Choice(searched) => Failure::refused(
+            what,
+            in_words(&searched),
+            "find out whom the authority means, for example from the exact time; then choose that \
+             person with --person and the digits after `subject`",
+        ),
+        FoundError::TooMany(_) => Failure::refused(
+            what,
+            error.to_string(),
+            "enter it in parts, each for some of its phone numbers and IP addresses (--subject)",
+        ),
+    }
+}
+
+/// What was found by a number or an address, in plain words.
+pub fn in_words(searched: &Searched) -> String {
+    let did = match searched.kind {
+        Category::Phone => "had this number",
+        Category::Ip => "used this address",
+    };
+    match searched.people.as_slice() {
+        [] => format!("nobody {did}"),
+        [one] => format!("one account {did}: {}", person(one)),
+        several => {
+            let people: Vec<String> = several.iter().map(person).collect();
+            let (count, people) = (several.len(), people.join("; "));
+            format!("{count} accounts {did}, and only one may be meant: {people}")
+        }
+    }
+}
+
+fn person(found: &FoundPerson) -> String {
+    let (subject, first, last) = (unnamed(&found.subject), &found.first, &found.last);
+    match first == last {
+        true => format!("{subject}, at {first}"),
+        false => format!("{subject}, {} times from {first} to {last}", found.records),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The digits of each person are what is typed next.
+    #[test]
+    fn whoever_has_to_choose_is_told_between_whom() {
+        let person = |digit: &str, last: &str| {
+            let subject = digit.repeat(32);
+            let first = "2026-12-01T08:00:00Z";
+            format!(
+                r#"{{"subject": "{subject}", "records": 2, "first": "{first}", "last": "{last}", "proofs": []}}"#
+            )
+        };
+        let people = [
+            person("1", "2026-12-01T08:00:00Z"),
+            person("2", "2026-12-01T09:00:00Z"),
+        ]
+        .join(", ");
+        let (request, identifier) = ("0".repeat(64), "9".repeat(32));
+        let text = format!(
+            r#"{{"format": "bailiwick-found-1", "request": "{request}", "jurisdiction": "DE",
+                "searched": [{{"identifier": "{identifier}", "kind": "ip", "people": [{people}]}}]}}"#
+        );
+        let found = FoundFile::parse(&text).expect("a file");
+        let several = FoundError::Choice(found.searched[0].clone());
+        let refused = not_entered(Path::new("found.json"), several);
+        assert_eq!(
+            refused.why,
+            "2 accounts used this address, and only one may be meant: \
+             subject 1111111111111111, at 2026-12-01T08:00:00Z; \
+             subject 2222222222222222, 2 times from 2026-12-01T08:00:00Z to 2026-12-01T09:00:00Z"
+        );
+    }
+}

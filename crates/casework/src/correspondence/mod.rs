@@ -1,0 +1,281 @@
+//! What letters and answers to authorities have in common: what an order says of itself, in
+//! whichever form it came, and the head that follows from it and from the case.
+
+pub mod accounts;
+pub mod found;
+
+use std::path::Path;
+
+use bailiwick_answer::heading::BLANK;
+use bailiwick_answer::{Heading, Language};
+use bailiwick_api::request::RequestView;
+use bailiwick_intake::{Authority, Identifier, ReadError, Received};
+use bailiwick_policy::{Order, is_same_reference};
+use bailiwick_service::failure::{Failure, ForFile};
+use bailiwick_types::account::named;
+use bailiwick_types::{Name, Timestamp};
+use serde_json::Value;
+
+use super::order_file::{load, not_read};
+use crate::profile::Profile;
+
+/// What an order says of itself. Whatever it does not say is absent.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct OrderSaid {
+    /// Who issued it.
+    pub authority: Option<String>,
+    /// The authority's postal address.
+    pub address: Option<String>,
+    /// The authority's file number.
+    pub reference: Option<String>,
+    /// In which language the authority is answered.
+    pub language: Option<Language>,
+    /// The instrument, as policies name it.
+    pub instrument: Option<Name>,
+    /// When it was issued.
+    pub issued_at: Option<Timestamp>,
+    /// Who validated it.
+    pub validated_by: Option<String>,
+    /// The enforcing authority, where it was notified.
+    pub enforcing_authority: Option<String>,
+    /// The accounts that it names. None where not everybody is named here or by `identifiers`.
+    pub accounts: Vec<String>,
+    /// The phone numbers and IP addresses that it names, likewise.
+    pub identifiers: Vec<String>,
+}
+
+impl OrderSaid {
+    /// Reads an order: as the authority sent it, as a clerk typed it, or in our own form. One in our
+    /// own form may be refused for what it says, and is answered all the same.
+    ///
+    /// # Errors
+    /// [`Failure`] when the file cannot be read, or is no order.
+    pub fn read(file: &Path) -> Result<Self, Failure> {
+        let bytes = std::fs::read(file).for_file(file)?;
+        match bailiwick_intake::read(&bytes) {
+            Ok(received) => Ok(Self::of_received(&received)),
+            Err(ReadError::Own) => {
+                let text = load(file)?.order;
+                let order = serde_json::from_str(&text).for_file(file)?;
+                Ok(Self {
+                    identifiers: numbers_and_addresses(&text),
+                    ..Self::of_own(&order)
+                })
+            }
+            Err(error) => Err(not_read(file, &error)),
+        }
+    }
+
+    fn of_received(order: &Received) -> Self {
+        let issuing = &order.issuing;
+        let spoken = issuing.contacts.iter().flat_map(|one| &one.languages);
+        let name = |authority: Option<&Authority>| authority?.name.clone();
+        let people = || order.parts.iter().flat_map(|part| &part.identifiers);
+        let accounts: Option<Vec<_>> = people().map(account).collect();
+        let identifiers: Option<Vec<_>> = people().map(number_or_address).collect();
+        Self {
+            authority: issuing.name.clone(),
+            address: issuing.contacts.iter().find_map(|one| one.address.clone()),
+            reference: order.reference.clone(),
+            language: spoken
+                .map(String::as_str)
+                .find_map(Language::spoken)
+                .or(order.forum.map(Language::of_state)),
+            instrument: order.instrument.clone(),
+            issued_at: order.issued_at,
+            validated_by: name(order.validating.as_ref()),
+            enforcing_authority: name(order.enforcing.as_ref()),
+            accounts: distinct(accounts.unwrap_or_default()),
+            identifiers: distinct(identifiers.unwrap_or_default()),
+        }
+    }
+
+    fn of_own(order: &Value) -> Self {
+        let text = |value: &Value| value.as_str().map(str::to_owned);
+        let subjects = order["scope"]["subjects"]
+            .as_array()
+            .into_iter()
+            .flatten()
+            .filter_map(Value::as_str);
+        let forum = order["forum"].as_str().and_then(|code| code.parse().ok());
+        let issued_at = order["issued_at"].as_str();
+        Self {
+            authority: text(&order["authority"]),
+            address: None,
+            reference: text(&order["reference"]),
+            language: forum.map(Language::of_state),
+            instrument: order["instrument"]
+                .as_str()
+                .and_then(|name| name.parse().ok()),
+            issued_at: issued_at.and_then(|at| Timestamp::parse_rfc3339(at).ok()),
+            validated_by: text(&order["validator"]["authority"]),
+            enforcing_authority: None,
+            accounts: distinct(
+                subjects
+                    .filter_map(|one| named(one).ok())
+                    .flatten()
+                    .collect(),
+            ),
+            identifiers: Vec::new(),
+        }
+    }
+
+    /// Checks that a request was entered for this order, as far as both have a file number.
+    ///
+    /// # Errors
+    /// [`Failure`] (usage) with both numbers.
+    pub fn check_is_of(&self, view: &RequestView) -> Result<(), Failure> {
+        let entered = &view.request.reference;
+        match &self.reference {
+            Some(said) if !is_same_reference(said, entered) => Err(Failure::usage(
+                "the order and the request do not belong together",
+                format!("the order's file number is {said}, and the request's {entered}"),
+                "give the order that the request was entered for",
+            )),
+            _ => Ok(()),
+        }
+    }
+
+    /// The language of a letter: the one that was chosen, else the authority's, else English.
+    pub fn language(&self, chosen: Option<Language>, view: Option<&RequestView>) -> Language {
+        let forum = view.map(|view| Language::of_state(view.request.forum));
+        chosen
+            .or(self.language)
+            .or(forum)
+            .unwrap_or(Language::English)
+    }
+
+    /// The head of a letter. What neither the order nor the case says is left to be filled in.
+    ///
+    /// # Errors
+    /// [`Failure`] (usage) when the profile's register of authorities cannot be read.
+    pub fn heading(
+        &self,
+        profile: &Profile,
+        view: Option<&RequestView>,
+    ) -> Result<Heading, Failure> {
+        let request = view.map(|view| &view.request);
+        let entered_authority = request.map(|request| request.authority.to_string());
+        let entered_reference = request.map(|request| request.reference.clone());
+        let said = |text: Option<String>| text.unwrap_or_else(|| BLANK.to_owned());
+        let authority = self.authority.clone().or(entered_authority);
+        let now = bailiwick_client::now();
+        Ok(Heading {
+            sender: profile.letterhead.clone(),
+            authority: said(authority.map(|one| profile.authority(one)).transpose()?),
+            reference: said(self.reference.clone().or(entered_reference)),
+            case: said(view.map(|view| view.id.to_string()[..8].to_owned())),
+            received_at: view.map_or(now, |view| view.logged_at),
+            written_at: now,
+        })
+    }
+}
+
+/// The account that an order names, if it names one.
+pub fn account(identifier: &Identifier) -> Option<String> {
+    match identifier {
+        Identifier::Account(account) => Some(account.clone()),
+        _ => None,
+    }
+}
+
+/// The numbers and addresses of an order in our own form, each in its one spelling.
+fn numbers_and_addresses(order: &str) -> Vec<String> {
+    let others = Order::parse(order)
+        .map_or(Vec::new(), |order| order.scope.subjects)
+        .into_iter()
+        .filter(|one| named(one).is_err())
+        .collect();
+    distinct(others)
+}
+
+/// The phone number or the IP address that an order names, likewise.
+pub fn number_or_address(identifier: &Identifier) -> Option<String> {
+    match identifier {
+        Identifier::Phone(number) => Some(number.clone()),
+        Identifier::Address(seen) => Some(seen.address.to_string()),
+        Identifier::Account(_) | Identifier::Other { .. } => None,
+    }
+}
+
+fn distinct(mut accounts: Vec<String>) -> Vec<String> {
+    accounts.sort();
+    accounts.dedup();
+    accounts
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
+    use super::*;
+
+    const CERTIFICATE: &str = r#"
+form = "epoc"
+authority = { state = "BE", issuing = "Tribunal de Liège", issuing_file = "2026/4711" }
+identifiers = { users = ["zoe", "alice"], from = 2026-12-01, to = 2026-12-02 }
+data = { subscriber = true }
+issuing = { kind = "court", date = 2026-12-21, address = "Rue Exemple 1, Liège", languages = ["nl", "fr"] }
+"#;
+
+    fn read(text: &str) -> OrderSaid {
+        let file = tempfile::NamedTempFile::new().unwrap();
+        std::fs::write(file.path(), text).unwrap();
+        OrderSaid::read(file.path()).unwrap()
+    }
+
+    #[test]
+    fn a_letter_takes_over_what_the_authority_wrote() {
+        let said = read(CERTIFICATE);
+        assert_eq!(said.authority.as_deref(), Some("Tribunal de Liège"));
+        assert_eq!(said.address.as_deref(), Some("Rue Exemple 1, Liège"));
+        assert_eq!(said.reference.as_deref(), Some("2026/4711"));
+        assert_eq!(said.accounts, ["alice", "zoe"]);
+        assert_eq!(said.language(None, None), Language::French);
+        let chosen = Some(Language::German);
+        assert_eq!(said.language(chosen, None), Language::German);
+        let users = r#"users = ["zoe", "alice"]"#;
+        let number = r#"users = ["zoe"], phone_numbers = ["+49 30 1234567"]"#;
+        let numbered = read(&CERTIFICATE.replace(users, number));
+        assert!(
+            numbered.accounts.is_empty() && numbered.identifiers.is_empty(),
+            "not everybody is named by an account, nor by a number"
+        );
+        let numbered = read(&CERTIFICATE.replace(users, r#"phone_numbers = ["+49 30 1234567"]"#));
+        assert_eq!(numbered.identifiers, ["+49301234567"]);
+    }
+
+    /// An order in our own form has only the id by which its authority is enrolled.
+    #[test]
+    fn a_letter_is_addressed_to_the_authority_by_its_name() {
+        let folder = tempfile::tempdir().unwrap();
+        let register = include_str!("../../../../config/register.toml");
+        std::fs::write(folder.path().join("register.toml"), register).unwrap();
+        let text = "name = \"desk-1\"\ntrust_domain = \"bailiwick.example\"\nregister = \"register.toml\"\n\
+            [tls]\ncertificate = \"a\"\nkey = \"b\"\nauthorities = \"c\"\n";
+        let profile = Profile::parse(text, folder.path()).unwrap();
+        for (said, written) in [
+            ("tribunal-paris", "Tribunal judiciaire de Paris"),
+            ("amtsgericht-hamburg", "amtsgericht-hamburg"),
+            ("Tribunal de Liège", "Tribunal de Liège"),
+        ] {
+            let order = OrderSaid {
+                authority: Some(said.to_owned()),
+                ..OrderSaid::default()
+            };
+            assert_eq!(order.heading(&profile, None).unwrap().authority, written);
+        }
+    }
+
+    /// A court whose order says nothing of its offence must still get a letter about that.
+    #[test]
+    fn an_order_that_is_refused_is_read_for_its_letter() {
+        let order = include_str!("../../../../config/order.json");
+        let faulty = order.replace("\"maximum_years\": 5", "\"maximum_years\": \"five\"");
+        assert_ne!(faulty, order);
+        let said = read(&faulty);
+        assert_eq!(said.authority.as_deref(), Some("amtsgericht-berlin"));
+        assert_eq!(said.language, Some(Language::German));
+        assert_eq!(said.accounts, ["account-4711"]);
+        assert_eq!(read(order), said);
+    }
+}

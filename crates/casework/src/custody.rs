@@ -1,0 +1,212 @@
+//! In which jurisdictions something is entered about accounts: those that were named, or else all that have records of
+//! them.
+//!
+//! Nothing is opened, and the log of each jurisdiction says who looked, and for which case.
+
+use std::collections::BTreeMap;
+
+use bailiwick_client::Cluster;
+use bailiwick_client::holdings::{AskedAccounts, Holdings, look_for_records};
+use bailiwick_client::normalise::may_be_phone;
+use bailiwick_policy::Policy;
+use bailiwick_service::failure::{Failure, OrFail};
+use bailiwick_threshold::PseudonymKey;
+use bailiwick_types::{Category, Jurisdiction};
+use futures::future::LocalBoxFuture;
+
+use crate::profile::{Profile, policies, pseudonym_key};
+
+/// Where something is entered.
+pub struct Custodies {
+    /// The jurisdictions, ascending.
+    pub codes: Vec<Jurisdiction>,
+    /// Where the accounts have records, if somebody looked.
+    pub holdings: Option<Holdings>,
+}
+
+impl Custodies {
+    /// The chosen jurisdictions, and those that nobody could look into, since they may have records, too. `can_act`: whether
+    /// the caller could do anything there.
+    pub fn all(self, can_act: impl Fn(Jurisdiction) -> bool) -> Vec<Jurisdiction> {
+        let unknown = self.holdings.unwrap_or_default().unknown;
+        let mut codes = self.codes;
+        codes.extend(unknown.into_keys().filter(|code| can_act(*code)));
+        codes.sort();
+        codes.dedup();
+        codes
+    }
+}
+
+/// Chooses the jurisdictions: `named`, or all that have records, and the profile's where none has or nobody could look into it.
+/// `as_written`: an account that looks like a phone number is one all the same.
+///
+/// # Errors
+/// [`Failure`] when an account without records looks like a phone number, or the cluster does not answer.
+pub fn custodies<'a>(
+    profile: &'a Profile,
+    cluster: &'a Cluster,
+    named: &'a [Jurisdiction],
+    asked: AskedAccounts<'a>,
+    as_written: bool,
+) -> LocalBoxFuture<'a, Result<Custodies, Failure>> {
+    Box::pin(async move {
+        let mut codes = named.to_vec();
+        codes.sort();
+        codes.dedup();
+        let numbers: Vec<usize> = asked
+            .accounts
+            .iter()
+            .enumerate()
+            .filter(|(_, account)| !as_written && may_be_phone(account))
+            .map(|(place, _)| place)
+            .collect();
+        if !codes.is_empty() && numbers.is_empty() {
+            return Ok(Custodies {
+                codes,
+                holdings: None,
+            });
+        }
+        let holdings = look(profile, cluster, asked).await?;
+        let looked = !holdings.looked.is_empty();
+        if looked && numbers.iter().any(|place| !holdings.has_records(*place)) {
+            let policies = policies(profile);
+            let may_search = |policy: &Policy| policy.allows_search(Category::Phone);
+            return Err(looks_like_a_number(
+                &holdings,
+                policies.iter().any(may_search),
+            ));
+        }
+        if codes.is_empty() {
+            let home = profile.jurisdiction_or(None)?;
+            codes = holdings.found();
+            if codes.is_empty() || holdings.unknown.contains_key(&home) {
+                codes.push(home);
+            }
+        }
+        let holdings = Some(holdings);
+        Ok(Custodies { codes, holdings })
+    })
+}
+
+/// Looks into every jurisdiction of the cluster whose pseudonym key the profile has.
+///
+/// # Errors
+/// [`Failure`] when the cluster does not answer.
+pub async fn look(
+    profile: &Profile,
+    cluster: &Cluster,
+    asked: AskedAccounts<'_>,
+) -> Result<Holdings, Failure> {
+    let own_keys: BTreeMap<Jurisdiction, PseudonymKey> = profile
+        .keyed_jurisdictions()
+        .filter_map(|code| Some((code, pseudonym_key(profile, code).ok()?)))
+        .collect();
+    let keys = own_keys.iter().map(|(code, key)| (*code, key)).collect();
+    look_for_records(cluster, &keys, asked)
+        .await
+        .or_fail("could not find out which jurisdictions have records")
+}
+
+/// `may_search`: whether a policy lets somebody be found by a phone number. The authority is not refused then.
+fn looks_like_a_number(holdings: &Holdings, may_search: bool) -> Failure {
+    let looked: Vec<Jurisdiction> = holdings.looked.keys().copied().collect();
+    let otherwise = match may_search {
+        true => {
+            "ask the authority for the number with its plus and country code, and then use \
+             `bailiwick request search`"
+        }
+        false => "refuse the order with the code service_not_covered",
+    };
+    Failure::refused(
+        "nothing was entered",
+        format!(
+            "one of the accounts looks like a phone number, and has no records in {}",
+            list(&looked)
+        ),
+        format!(
+            "look up the account behind the number in your own directory, or {otherwise}; if it \
+             really is an account id, run this again with --accounts-as-written"
+        ),
+    )
+}
+
+/// Where there are records and where not, for people.
+pub fn fields(holdings: &Holdings) -> Vec<(&'static str, String)> {
+    let mut fields = Vec::new();
+    for (name, codes) in [
+        ("records in", holdings.found()),
+        ("no records in", holdings.empty()),
+    ] {
+        if !codes.is_empty() {
+            fields.push((name, list(&codes)));
+        }
+    }
+    let unknown = holdings.unknown.iter();
+    fields.extend(unknown.map(|(code, why)| ("not looked in", format!("{code}: {why}"))));
+    fields
+}
+
+/// Several jurisdictions in words.
+pub fn list(codes: &[Jurisdiction]) -> String {
+    let codes: Vec<&str> = codes.iter().map(Jurisdiction::as_str).collect();
+    codes.join(", ")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// A subject who is told that all is erased must not find some of it later, nor an authority that it was not kept.
+    #[test]
+    fn where_nobody_could_look_there_may_be_records() {
+        let [de, fr, us]: [Jurisdiction; 3] =
+            ["DE", "FR", "US"].map(|code| code.parse().expect("a state"));
+        let why = || "it did not answer".to_owned();
+        let holdings = Holdings {
+            looked: [(fr, [0].into())].into(),
+            unknown: [(de, why()), (us, why())].into(),
+        };
+        let found = Custodies {
+            codes: vec![fr],
+            holdings: Some(holdings),
+        };
+        assert_eq!(found.all(|code| code != us), [de, fr]);
+        let named = Custodies {
+            codes: vec![us],
+            holdings: None,
+        };
+        assert_eq!(named.all(|_| true), [us]);
+    }
+
+    #[test]
+    fn no_authority_is_refused_whose_number_can_be_searched_for() {
+        let holdings = Holdings::default();
+        for (may_search, remedy) in [(true, "request search"), (false, "service_not_covered")] {
+            let refused = looks_like_a_number(&holdings, may_search);
+            assert!(refused.remedy.contains(remedy), "{refused}");
+        }
+    }
+
+    /// "No data" is true only of where somebody has looked.
+    #[test]
+    fn people_are_told_where_nobody_looked() {
+        let [de, fr, us]: [Jurisdiction; 3] =
+            ["DE", "FR", "US"].map(|code| code.parse().expect("a state"));
+        let holdings = Holdings {
+            looked: [(de, [0].into()), (fr, [].into())].into(),
+            unknown: [(us, "it did not answer".to_owned())].into(),
+        };
+        let fields = fields(&holdings);
+        let expected = [
+            ("records in", "DE"),
+            ("no records in", "FR"),
+            ("not looked in", "US: it did not answer"),
+        ];
+        assert!(
+            fields
+                .iter()
+                .map(|(name, value)| (*name, value.as_str()))
+                .eq(expected)
+        );
+    }
+}

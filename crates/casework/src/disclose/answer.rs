@@ -1,0 +1,503 @@
+//! The package that answers an authority: records by account, as CSV, JSON and PDF, with a manifest.
+//! It is made of records as they are kept, so that it can be made again.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+
+use bailiwick_answer::package::{AnswerRecord, File, MANIFEST, NOT_KNOWN, package};
+use bailiwick_answer::{Heading, Language};
+use bailiwick_api::Refusal;
+use bailiwick_api::request::RequestView;
+use bailiwick_client::recipient::log_answer;
+use bailiwick_client::{CallFailure, Cluster};
+use bailiwick_envelope::{HashTag, hash, sha256};
+use bailiwick_service::failure::{Failure, ForFile, OrFail};
+use bailiwick_service::files::create_private_folder;
+use bailiwick_types::{Digest, RequestId};
+use clap::Args;
+
+use super::encryption::AuthorityCertificate;
+use crate::correspondence::OrderSaid;
+use crate::correspondence::accounts::{self, People, Person, subjects, unnamed};
+use crate::files::write_new;
+use crate::keys::draw;
+use crate::profile::{Profile, recipient_key};
+
+/// What an answer says beside its records.
+#[derive(Clone, Debug, Default, Args)]
+pub struct AnswerOptions {
+    /// The order as the authority sent it, or as it was typed in: the authority's name, file number
+    /// and language are taken from it, and the account if there is only one.
+    #[arg(long, value_name = "FILE")]
+    pub order: Option<PathBuf>,
+    /// Which account each subject is: the file that intake made with `request accounts`.
+    #[arg(long, value_name = "FILE")]
+    pub accounts: Option<PathBuf>,
+    /// The language of the package: en, fr or de. Defaults to the authority's.
+    #[arg(long)]
+    pub language: Option<Language>,
+    /// Encrypt each file of the package to this certificate of the authority (PEM or DER). Only the
+    /// authority can open them then.
+    ///
+    /// It does so with its program for encrypted e-mail, or with `openssl cms -decrypt -binary -inform DER -in answer.pdf.p7m
+    /// -inkey KEY -out answer.pdf`.
+    #[arg(long, value_name = "CERTIFICATE")]
+    pub encrypt_to: Option<PathBuf>,
+}
+
+/// What stands in the place of an account that nobody names: earlier versions kept records without
+/// saying whose they are.
+const NOT_STATED: &str = "account not stated";
+
+/// The answer to one request, but for its records.
+pub struct Answer {
+    request: String,
+    heading: Heading,
+    language: Language,
+    /// Hides the records behind the hash of the manifest, which vaults see.
+    salt: Digest,
+    /// Everybody whom the request is about, by what they are called without their account.
+    people: BTreeMap<String, Person>,
+    /// Whether people were found by phone numbers or IP addresses: the order names no accounts.
+    is_found: bool,
+    /// Who alone can open its files, where the authority gave a certificate.
+    only_for: Option<AuthorityCertificate>,
+}
+
+impl Answer {
+    /// Reads all that an answer needs. Nothing has to be opened for that yet.
+    ///
+    /// # Errors
+    /// [`Failure`] when a file cannot be read, or belongs to another request.
+    pub fn prepare(
+        profile: &Profile,
+        view: &RequestView,
+        options: &AnswerOptions,
+    ) -> Result<Self, Failure> {
+        let order = options
+            .order
+            .as_deref()
+            .map(OrderSaid::read)
+            .transpose()?
+            .unwrap_or_default();
+        order.check_is_of(view)?;
+        let sealed = match &options.accounts {
+            Some(file) => accounts::open(file, view.id, &recipient_key(profile)?)?,
+            None => People::new(),
+        };
+        let subjects = subjects(view);
+        let only = match (subjects.len(), &order.accounts[..], &order.identifiers[..]) {
+            (1, [one], []) | (1, [], [one]) => Person::named(one.clone()),
+            _ => Person::default(),
+        };
+        let is_named = order.identifiers.is_empty() || !order.accounts.is_empty();
+        let is_found = !is_named || sealed.values().any(|person| person.found_by.is_some());
+        let people = subjects.iter().map(|subject| {
+            let person = sealed.get(subject).unwrap_or(&only);
+            (unnamed(subject), person.clone())
+        });
+        let certificate = options.encrypt_to.as_deref();
+        let now = bailiwick_client::now();
+        Ok(Self {
+            only_for: certificate
+                .map(|file| AuthorityCertificate::load(file, now))
+                .transpose()?,
+            request: view.id.to_string(),
+            salt: salt(profile, view.id)?,
+            people: people.collect(),
+            is_found,
+            language: order.language(options.language, Some(view)),
+            heading: order.heading(profile, Some(view))?,
+        })
+    }
+
+    /// Whose a record is: the account, else what it was called.
+    pub fn account(&self, called: &str) -> String {
+        match self.person(called) {
+            Some((pseudonym, person)) => person.account.as_ref().unwrap_or(pseudonym).clone(),
+            None if called.is_empty() => NOT_STATED.to_owned(),
+            None => called.to_owned(),
+        }
+    }
+
+    /// Who is called so, or has this account.
+    fn person(&self, called: &str) -> Option<(&String, &Person)> {
+        if called.is_empty() {
+            return self
+                .people
+                .first_key_value()
+                .filter(|_| self.people.len() == 1);
+        }
+        let has_account = |person: &Person| person.account.as_deref() == Some(called);
+        self.people
+            .get_key_value(called)
+            .or_else(|| self.people.iter().find(|(_, one)| has_account(one)))
+    }
+
+    /// Says whose a record is, and by what the person was found.
+    fn name(&self, record: &mut AnswerRecord) {
+        // An earlier package says that nobody knew it. Somebody may know it now.
+        let called = record
+            .account
+            .strip_prefix(NOT_KNOWN)
+            .and_then(|called| called.strip_prefix(" (")?.strip_suffix(')'))
+            .unwrap_or(&record.account);
+        let account = self.account(called);
+        let person = self.person(called).map(|(_, person)| person);
+        let is_known = person.is_some_and(|person| person.account.is_some());
+        if let Some(found_by) = person.and_then(|person| person.found_by.as_ref()) {
+            record.found_by = Some(found_by.clone());
+        }
+        let is_found = self.is_found || record.found_by.is_some();
+        record.account = match is_found && !is_known {
+            true => format!("{NOT_KNOWN} ({account})"),
+            false => account,
+        };
+    }
+
+    /// How to learn whose each record is, where that is not known and matters: among several people, and in what the authority
+    /// gets.
+    pub fn lacking_accounts(&self, is_package: bool) -> Option<String> {
+        let is_unnamed = self.people.values().any(|one| one.account.is_none());
+        let matters = is_package || self.is_found || self.people.len() > 1;
+        let (intake, search) = match self.is_found {
+            true => ("looks for it", " --found FOUND --among LIST"),
+            false => ("names it", ""),
+        };
+        let request = &self.request[..8];
+        (is_unnamed && matters).then(|| {
+            format!(
+                "nobody has said whose account it is: intake {intake} with `bailiwick request accounts {request} --order \
+                 ORDER{search} --out FILE`, and with --accounts and that file `bailiwick disclose package` writes the answer \
+                 again"
+            )
+        })
+    }
+
+    /// The certificate to which its files are encrypted.
+    pub fn only_for(&self) -> Option<&AuthorityCertificate> {
+        self.only_for.as_ref()
+    }
+
+    /// Makes the package. `kept` is the text of `disclose open --out`, or the `records.json` of an
+    /// earlier package.
+    ///
+    /// # Errors
+    /// [`Failure`] (usage) when `kept` has no records.
+    pub fn make(&self, kept: &Kept<'_>) -> Result<Package<'_>, Failure> {
+        let mut records = kept.records()?;
+        for record in &mut records {
+            self.name(record);
+        }
+        let count = records.len();
+        let (heading, language) = (&self.heading, self.language);
+        let files = package(heading, language, &self.request, &self.salt, records);
+        Ok(Package {
+            records: count,
+            files: files.for_file(kept.file)?,
+            only_for: self.only_for(),
+        })
+    }
+
+    /// Makes the package, records its manifest in the log, and then writes it into a folder.
+    ///
+    /// # Errors
+    /// [`Failure`] when the package cannot be made, logged or written.
+    pub async fn write_logged(
+        &self,
+        cluster: &Cluster,
+        view: &RequestView,
+        kept: &Kept<'_>,
+        folder: &Path,
+    ) -> Result<Written, Failure> {
+        let package = self.make(kept)?;
+        let code = view.request.jurisdiction;
+        let is_logged = match log_answer(cluster, code, view.id, package.manifest()).await {
+            Err(CallFailure::Refused(Refusal::NotFound(_))) => false,
+            logged => logged.map(|()| true).or_fail("could not log the answer")?,
+        };
+        package.write(folder)?;
+        Ok(Written {
+            records: package.records,
+            is_logged,
+        })
+    }
+}
+
+/// The result of writing a package.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Written {
+    /// How many records the package contains.
+    pub records: usize,
+    /// Whether the log names the package. Vault nodes of an earlier release cannot log it.
+    pub is_logged: bool,
+}
+
+/// The salt of a request's answers: the same when one is made again. It follows from the recipient's key.
+fn salt(profile: &Profile, request: RequestId) -> Result<Digest, Failure> {
+    if profile.recipient_key.is_none() {
+        return Ok(Digest(draw()?));
+    }
+    let key = recipient_key(profile)?.to_bytes();
+    Ok(hash(HashTag::Salt, |e| {
+        e.bytes(key.as_slice()).text("answer").bytes(&request.0);
+    }))
+}
+
+/// A package before it is written.
+pub struct Package<'a> {
+    /// How many records are in it.
+    pub records: usize,
+    files: Vec<File>,
+    only_for: Option<&'a AuthorityCertificate>,
+}
+
+impl Package<'_> {
+    /// SHA-256 of the manifest, which lists the other files.
+    pub fn manifest(&self) -> Digest {
+        let manifest = self.files.iter().find(|file| file.name == MANIFEST);
+        sha256(&manifest.expect("every package has one").bytes)
+    }
+
+    /// Writes the files into a folder, which is made if it is not there. Encrypted ones end in `.p7m`.
+    ///
+    /// # Errors
+    /// [`Failure`] (usage) when the folder has such files already.
+    pub fn write(&self, folder: &Path) -> Result<(), Failure> {
+        create_private_folder(folder).for_file(folder)?;
+        for file in &self.files {
+            match self.only_for {
+                None => write_new(&folder.join(file.name), &file.bytes)?,
+                Some(certificate) => {
+                    let path = folder.join(format!("{}.p7m", file.name));
+                    write_new(&path, &certificate.encrypt(&file.bytes).for_file(&path)?)?;
+                }
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Records as they were kept, and where.
+pub struct Kept<'a> {
+    /// The file, for messages.
+    pub file: &'a Path,
+    /// What is in it.
+    pub text: &'a str,
+}
+
+impl Kept<'_> {
+    fn records(&self) -> Result<Vec<AnswerRecord>, Failure> {
+        let read: Result<Vec<AnswerRecord>, _> = match self.text.trim_start().starts_with('[') {
+            true => serde_json::from_str(self.text),
+            false => self.text.lines().map(serde_json::from_str).collect(),
+        };
+        read.for_file(self.file)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
+    use bailiwick_testkit::views::{recipient, view_about};
+    use bailiwick_types::SubjectPseudonym;
+
+    use super::*;
+
+    /// Kept by this version, which says whose it is, and by an earlier one, which does not.
+    const RECORD: &str = r#"{"index":0,"record":"0b1c","kind":"ip","value":"192.0.2.7","port":4001,"transport":"tcp","event":"login","accuracy_ms":0,"at":"2026-12-01T08:00:00Z""#;
+
+    fn line(subject: Option<&SubjectPseudonym>) -> String {
+        match subject {
+            Some(subject) => format!("{RECORD},\"account\":\"{}\"}}\n", unnamed(subject)),
+            None => format!("{RECORD}}}\n"),
+        }
+    }
+
+    fn profile(folder: &Path) -> Profile {
+        let text = "name = \"desk-1\"\ntrust_domain = \"bailiwick.example\"\n\
+            recipient_key = \"desk-1.key\"\n\
+            [tls]\ncertificate = \"a\"\nkey = \"b\"\nauthorities = \"c\"\n";
+        let key = folder.join("desk-1.key");
+        bailiwick_service::files::write_secret(&key, &recipient().to_bytes()).unwrap();
+        Profile::parse(text, folder).unwrap()
+    }
+
+    fn accounts_in(folder: &Path, name: &str) -> Vec<String> {
+        let text = std::fs::read_to_string(folder.join(name).join("records.json")).unwrap();
+        serde_json::from_str::<Vec<AnswerRecord>>(&text)
+            .unwrap()
+            .into_iter()
+            .map(|record| record.account)
+            .collect()
+    }
+
+    #[test]
+    fn a_package_names_accounts_and_is_made_again_of_itself() {
+        let folder = tempfile::tempdir().unwrap();
+        let (folder, people) = (folder.path(), [1, 2].map(|one| SubjectPseudonym([one; 16])));
+        let (profile, view) = (profile(folder), view_about(&people));
+        let text = people.iter().map(|one| line(Some(one))).collect::<String>();
+        let kept = |text| Kept { file: folder, text };
+
+        let nameless = Answer::prepare(&profile, &view, &AnswerOptions::default()).unwrap();
+        let package = nameless.make(&kept(&text)).unwrap();
+        assert_eq!(package.records, 2);
+        package.write(&folder.join("first")).unwrap();
+        let called = people.each_ref().map(unnamed);
+        assert_eq!(accounts_in(folder, "first"), called);
+        let again = package.write(&folder.join("first"));
+        assert!(
+            again.unwrap_err().what.contains("records.csv"),
+            "nothing is overwritten"
+        );
+
+        let known: People = people
+            .into_iter()
+            .zip(["zoe", "alice"].map(|one| Person::named(one.to_owned())))
+            .collect();
+        let sealed = folder.join("accounts");
+        std::fs::write(&sealed, accounts::seal(&view, &known).unwrap()).unwrap();
+        let options = AnswerOptions {
+            accounts: Some(sealed),
+            ..AnswerOptions::default()
+        };
+        let named = Answer::prepare(&profile, &view, &options).unwrap();
+        let records = std::fs::read_to_string(folder.join("first/records.json")).unwrap();
+        let package = named.make(&kept(&records)).unwrap();
+        package.write(&folder.join("second")).unwrap();
+        assert_eq!(accounts_in(folder, "second"), ["alice", "zoe"]);
+    }
+
+    #[test]
+    fn an_encrypted_package_has_nothing_in_clear() {
+        let folder = tempfile::tempdir().unwrap();
+        let (profile, folder) = (profile(folder.path()), folder.path());
+        let key = rcgen::KeyPair::generate().unwrap();
+        let certificate = rcgen::CertificateParams::default()
+            .self_signed(&key)
+            .unwrap();
+        let file = folder.join("authority.pem");
+        std::fs::write(&file, certificate.pem()).unwrap();
+        let options = AnswerOptions {
+            encrypt_to: Some(file),
+            ..AnswerOptions::default()
+        };
+        let person = SubjectPseudonym([1; 16]);
+        let answer = Answer::prepare(&profile, &view_about(&[person]), &options).unwrap();
+        let text = line(None);
+        let kept = Kept {
+            file: folder,
+            text: &text,
+        };
+        let package = answer.make(&kept).unwrap();
+        package.write(&folder.join("answer")).unwrap();
+        let mut names = Vec::new();
+        for entry in std::fs::read_dir(folder.join("answer")).unwrap() {
+            let path = entry.unwrap().path();
+            let bytes = std::fs::read(&path).unwrap();
+            assert!(
+                !bytes.windows(9).any(|part| part == b"192.0.2.7"),
+                "{path:?}"
+            );
+            names.push(path.file_name().unwrap().to_owned());
+        }
+        names.sort();
+        let expected = ["answer.pdf", "manifest.json", "records.csv", "records.json"];
+        assert_eq!(
+            names,
+            expected.map(|name| std::ffi::OsString::from(format!("{name}.p7m")))
+        );
+    }
+
+    #[test]
+    fn records_of_earlier_versions_are_the_only_persons_or_nobodys() {
+        let folder = tempfile::tempdir().unwrap();
+        let (profile, folder) = (profile(folder.path()), folder.path());
+        let order = folder.join("order.json");
+        let text = include_str!("../../../../config/order.json");
+        std::fs::write(&order, text).unwrap();
+        let options = AnswerOptions {
+            order: Some(order),
+            ..AnswerOptions::default()
+        };
+        let people = [1, 2].map(|one| SubjectPseudonym([one; 16]));
+        for (people, expected) in [(&people[..1], "account-4711"), (&people[..], NOT_STATED)] {
+            let answer = Answer::prepare(&profile, &view_about(people), &options).unwrap();
+            let text = line(None);
+            let kept = Kept {
+                file: folder,
+                text: &text,
+            };
+            let package = answer.make(&kept).unwrap();
+            package.write(&folder.join(expected)).unwrap();
+            assert_eq!(accounts_in(folder, expected), [expected]);
+        }
+    }
+
+    /// Only one of the order's accounts was entered. The authority would get a pseudonym, which it cannot read.
+    #[test]
+    fn whoever_answers_is_told_how_to_name_an_account() {
+        let folder = tempfile::tempdir().unwrap();
+        let (profile, folder) = (profile(folder.path()), folder.path());
+        let order = folder.join("order.json");
+        let text = include_str!("../../../../config/order.json");
+        let view = view_about(&[SubjectPseudonym([1; 16])]);
+        let lacking = |accounts: &str, is_package| {
+            std::fs::write(&order, text.replace("\"account-4711\"", accounts)).unwrap();
+            let options = AnswerOptions {
+                order: Some(order.clone()),
+                ..AnswerOptions::default()
+            };
+            let answer = Answer::prepare(&profile, &view, &options).unwrap();
+            answer.lacking_accounts(is_package)
+        };
+        assert_eq!(lacking("\"alice\"", true), None);
+        assert_eq!(lacking("\"alice\", \"zoe\"", false), None);
+        let told = lacking("\"alice\", \"zoe\"", true).unwrap();
+        let request = &view.id.to_string()[..8];
+        let command = format!("`bailiwick request accounts {request} --order ORDER --out FILE`");
+        assert!(told.contains(&command), "{told}");
+    }
+
+    /// The authority had the number already, and asks whose it is.
+    #[test]
+    fn a_number_is_never_shown_as_the_account() {
+        let folder = tempfile::tempdir().unwrap();
+        let (profile, folder) = (profile(folder.path()), folder.path());
+        let (order, number) = (folder.join("order.json"), "+33612345678");
+        let text = include_str!("../../../../config/order.json");
+        std::fs::write(&order, text.replace("account-4711", number)).unwrap();
+        let person = SubjectPseudonym([1; 16]);
+        let view = view_about(&[person]);
+        let mut options = AnswerOptions {
+            order: Some(order),
+            ..AnswerOptions::default()
+        };
+        let answer = Answer::prepare(&profile, &view, &options).unwrap();
+        assert_eq!(answer.account(&unnamed(&person)), unnamed(&person));
+        let text = line(Some(&person));
+        let kept = |text| Kept { file: folder, text };
+        let package = answer.make(&kept(&text)).unwrap();
+        package.write(&folder.join("unknown")).unwrap();
+        let unknown = format!("not known ({})", unnamed(&person));
+        assert_eq!(accounts_in(folder, "unknown"), [unknown]);
+
+        // Intake has found the account since.
+        let known = Person {
+            account: Some("alice".to_owned()),
+            found_by: Some(number.to_owned()),
+        };
+        let sealed = folder.join("accounts");
+        let people = People::from([(person, known)]);
+        std::fs::write(&sealed, accounts::seal(&view, &people).unwrap()).unwrap();
+        options.accounts = Some(sealed);
+        let answer = Answer::prepare(&profile, &view, &options).unwrap();
+        let text = std::fs::read_to_string(folder.join("unknown/records.json")).unwrap();
+        let package = answer.make(&kept(&text)).unwrap();
+        package.write(&folder.join("known")).unwrap();
+        assert_eq!(accounts_in(folder, "known"), ["alice"]);
+        let table = std::fs::read_to_string(folder.join("known/records.csv")).unwrap();
+        assert!(table.ends_with(",'+33612345678\n"), "{table}");
+    }
+}

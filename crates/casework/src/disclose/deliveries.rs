@@ -1,0 +1,117 @@
+//! Deliveries that `bailiwick disclose serve` has still to acknowledge. Their packages are on the disk first, and by then the
+//! cluster may not answer, or this process may end. The records are not opened again, so nobody else would do it.
+//!
+//! ```text
+//! FOLDER/<request>.received    the custody jurisdiction; written before the package, and deleted once it is acknowledged
+//! ```
+
+use std::ffi::OsStr;
+use std::path::{Path, PathBuf};
+
+use bailiwick_answer::package::MANIFEST;
+use bailiwick_client::CallFailure;
+use bailiwick_service::failure::{Failure, ForFile};
+use bailiwick_service::files::replace;
+use bailiwick_types::{Jurisdiction, RequestId};
+
+/// What ends the file's name.
+pub(super) const RECEIVED: &str = "received";
+
+fn path(folder: &Path, request: RequestId) -> PathBuf {
+    folder.join(format!("{request}.{RECEIVED}"))
+}
+
+/// Notes a delivery, which counts from when the package is whole.
+///
+/// # Errors
+/// [`Failure`] when the folder cannot be written.
+pub fn note(folder: &Path, request: RequestId, jurisdiction: Jurisdiction) -> Result<(), Failure> {
+    let path = path(folder, request);
+    replace(&path, jurisdiction.as_str().as_bytes()).for_file(&path)
+}
+
+/// What is in a folder; nothing where it cannot be read.
+pub(super) fn paths(folder: &Path) -> impl Iterator<Item = PathBuf> {
+    let entries = std::fs::read_dir(folder).into_iter().flatten().flatten();
+    entries.map(|entry| entry.path())
+}
+
+/// What was noted and has its package.
+fn noted(folder: &Path) -> Vec<(RequestId, Jurisdiction)> {
+    let delivery = |path: PathBuf| -> Option<(RequestId, Jurisdiction)> {
+        let request: RequestId = path.file_stem()?.to_str()?.parse().ok()?;
+        if path.extension() != Some(OsStr::new(RECEIVED)) || !has_package(folder, request) {
+            return None;
+        }
+        let code = std::fs::read_to_string(&path).ok()?;
+        Some((request, code.parse().ok()?))
+    };
+    paths(folder).filter_map(delivery).collect()
+}
+
+/// Whether the package of a request is whole.
+pub(super) fn has_package(folder: &Path, request: RequestId) -> bool {
+    folder.join(request.to_string()).join(MANIFEST).exists()
+}
+
+/// Acknowledges what was noted, until somebody does not answer. The rest waits for the next time.
+pub async fn acknowledge_noted(
+    folder: &Path,
+    acknowledge: impl AsyncFn(Jurisdiction, RequestId) -> Result<(), CallFailure>,
+) {
+    for (request, jurisdiction) in noted(folder) {
+        match acknowledge(jurisdiction, request).await {
+            Ok(()) => {}
+            // It would be told the same again.
+            Err(CallFailure::Refused(refusal)) if !refusal.is_transient() => {
+                tracing::error!(%request, %refusal, "the delivery is not acknowledged");
+            }
+            Err(error) => {
+                tracing::warn!(%request, %error, "the delivery is not acknowledged yet; it is tried again");
+                return;
+            }
+        }
+        let path = path(folder, request);
+        if let Err(error) = std::fs::remove_file(&path) {
+            tracing::error!(%error, path = %path.display(), "a note is not deleted");
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::cell::{Cell, RefCell};
+
+    use bailiwick_service::files::create_private_folder;
+
+    use super::*;
+
+    #[tokio::test]
+    async fn a_delivery_is_acknowledged_until_somebody_hears_it() -> anyhow::Result<()> {
+        let folder = tempfile::tempdir()?;
+        let [whole, unfinished] = [1, 2].map(|one| RequestId([one; 32]));
+        for request in [whole, unfinished] {
+            note(folder.path(), request, "FR".parse()?)?;
+        }
+        let package = folder.path().join(whole.to_string());
+        create_private_folder(&package)?;
+        std::fs::write(package.join(MANIFEST), "{}")?;
+
+        let (heard, is_away) = (RefCell::new(Vec::new()), Cell::new(true));
+        let acknowledge = async |jurisdiction: Jurisdiction, request: RequestId| {
+            heard.borrow_mut().push((jurisdiction.to_string(), request));
+            match is_away.replace(false) {
+                true => Err(CallFailure::Deadline {
+                    outcome_unknown: false,
+                    last: "nobody leads".to_owned(),
+                }),
+                false => Ok(()),
+            }
+        };
+        for expected in [1, 2, 2] {
+            acknowledge_noted(folder.path(), &acknowledge).await;
+            assert_eq!(*heard.borrow(), vec![("FR".to_owned(), whole); expected]);
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,402 @@
+//! Encrypts the files of an answer to the authority's certificate, as CMS messages (RFC 5652): programs for encrypted
+//! e-mail open them, and so does `openssl cms -decrypt`.
+//!
+//! ```text
+//! EnvelopedData: the file by AES-256-CBC, under a new key, which only the certificate's private key opens:
+//!     RSA   by RSAES-OAEP with SHA-256 (RFC 4055)
+//!     EC    by AES-256 key wrap, under a key of ephemeral ECDH and the X9.63 KDF with SHA-256 (RFC 5753)
+//! ```
+//! Not here: whose certificate it is. Whoever makes the answer compares the fingerprint with what the authority said.
+//!
+//! # Security
+//! It hides what is in a file, but proves neither who wrote it nor that nobody changed it on its way.
+
+use std::path::Path;
+
+use aws_lc_rs::agreement::{
+    self, ECDH_P256, ECDH_P384, ECDH_P521, EphemeralPrivateKey, ParsedPublicKey, UnparsedPublicKey,
+};
+use aws_lc_rs::cipher::{self, PaddedBlockEncryptingKey, UnboundCipherKey};
+use aws_lc_rs::digest::{SHA256, digest};
+use aws_lc_rs::error::Unspecified;
+use aws_lc_rs::key_wrap::{self, AesKek, KeyWrap};
+use aws_lc_rs::rand::{self, SystemRandom};
+use aws_lc_rs::rsa::{OAEP_SHA256_MGF1SHA256, OaepPublicEncryptingKey, PublicEncryptingKey};
+use bailiwick_envelope::sha256;
+use bailiwick_service::failure::{Failure, ForFile, WithRemedy};
+use bailiwick_types::{Digest, Timestamp};
+use x509_parser::extensions::KeyUsage;
+use x509_parser::pem::Pem;
+use x509_parser::prelude::{FromDer, X509Certificate};
+use yasna::models::{ObjectIdentifier, TaggedDerValue};
+use yasna::tags::TAG_INTEGER;
+use yasna::{DERWriter, DERWriterSeq, Tag, construct_der};
+use zeroize::Zeroizing;
+
+const DATA: &[u64] = &[1, 2, 840, 113_549, 1, 7, 1];
+const ENVELOPED_DATA: &[u64] = &[1, 2, 840, 113_549, 1, 7, 3];
+const AES_256_CBC: &[u64] = &[2, 16, 840, 1, 101, 3, 4, 1, 42];
+const AES_256_WRAP: &[u64] = &[2, 16, 840, 1, 101, 3, 4, 1, 45];
+const RSAES_OAEP: &[u64] = &[1, 2, 840, 113_549, 1, 1, 7];
+const MGF1: &[u64] = &[1, 2, 840, 113_549, 1, 1, 8];
+const SHA_256: &[u64] = &[2, 16, 840, 1, 101, 3, 4, 2, 1];
+const EC_PUBLIC_KEY: &[u64] = &[1, 2, 840, 10_045, 2, 1];
+/// `dhSinglePass-stdDH-sha256kdf-scheme`.
+const ECDH_SHA256_KDF: &[u64] = &[1, 3, 132, 1, 11, 1];
+
+/// A certificate to which files are encrypted.
+pub struct AuthorityCertificate {
+    /// Whom it names.
+    pub subject: String,
+    /// Its SHA-256 fingerprint.
+    pub fingerprint: Digest,
+    /// `IssuerAndSerialNumber`, by which the authority's program finds the private key.
+    identifier: Vec<u8>,
+    key: PublicKey,
+}
+
+enum PublicKey {
+    Rsa(OaepPublicEncryptingKey),
+    /// The curve, and the key as the certificate has it.
+    Ec(&'static agreement::Algorithm, Vec<u8>),
+}
+
+/// Why nothing can be encrypted to a certificate.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+enum CertificateError {
+    #[error("the file has no X.509 certificate")]
+    Malformed,
+    #[error("the certificate is valid from {0}")]
+    NotYetValid(Timestamp),
+    #[error("the certificate expired at {0}")]
+    Expired(Timestamp),
+    #[error("the certificate is for signatures only")]
+    Usage,
+    #[error("the certificate has a key of another kind than RSA, P-256, P-384 and P-521")]
+    Key,
+}
+
+impl AuthorityCertificate {
+    /// Reads a certificate from a file, PEM or DER.
+    ///
+    /// # Errors
+    /// [`Failure`] (usage) when it is none, or nothing may be encrypted to it at `now`.
+    pub fn load(file: &Path, now: Timestamp) -> Result<Self, Failure> {
+        let bytes = std::fs::read(file).for_file(file)?;
+        let first = Pem::iter_from_buffer(up_to_first(&bytes))
+            .find(|block| !matches!(block, Ok(block) if block.label != "CERTIFICATE"));
+        let read = match first {
+            Some(Ok(block)) => Self::of(&block.contents, now),
+            Some(Err(_)) => Err(CertificateError::Malformed),
+            None => Self::of(&bytes, now),
+        };
+        read.or_usage(
+            format!("cannot encrypt to {}", file.display()),
+            "ask the authority for its certificate for encryption",
+        )
+    }
+
+    fn of(der: &[u8], now: Timestamp) -> Result<Self, CertificateError> {
+        let (_, read) = X509Certificate::from_der(der).map_err(|_| CertificateError::Malformed)?;
+        let instant = |seconds: i64| Timestamp::from_seconds(seconds.try_into().unwrap_or(0));
+        let validity = read.validity();
+        let from = instant(validity.not_before.timestamp());
+        let until = instant(validity.not_after.timestamp());
+        if now < from {
+            return Err(CertificateError::NotYetValid(from));
+        }
+        if now > until {
+            return Err(CertificateError::Expired(until));
+        }
+        let key = PublicKey::of(read.public_key().raw).ok_or(CertificateError::Key)?;
+        let usage = read.key_usage().map_err(|_| CertificateError::Malformed)?;
+        if usage.is_some_and(|usage| !key.may_be_used(usage.value)) {
+            return Err(CertificateError::Usage);
+        }
+        let serial = TaggedDerValue::from_tag_and_bytes(TAG_INTEGER, read.raw_serial().to_vec());
+        let identifier = sequence(|identifier| {
+            identifier.next().write_der(read.issuer().as_raw());
+            identifier.next().write_tagged_der(&serial);
+        });
+        Ok(Self {
+            subject: read.subject().to_string(),
+            fingerprint: sha256(der),
+            identifier,
+            key,
+        })
+    }
+
+    /// Encrypts a file.
+    ///
+    /// # Errors
+    /// [`Unspecified`] when the machine has no randomness, or the key is no valid one.
+    pub fn encrypt(&self, file: &[u8]) -> Result<Vec<u8>, Unspecified> {
+        let mut key = Zeroizing::new([0_u8; 32]);
+        rand::fill(key.as_mut())?;
+        let key: &[u8; 32] = &key;
+        let cipher = UnboundCipherKey::new(&cipher::AES_256, key)?;
+        let mut encrypted = file.to_vec();
+        let context = PaddedBlockEncryptingKey::cbc_pkcs7(cipher)?.encrypt(&mut encrypted)?;
+        let iv = <&[u8]>::try_from(&context)?;
+        // 0 where every recipient's part is of version 0, else 2 (RFC 5652, section 6.1).
+        let (version, recipient) = match &self.key {
+            PublicKey::Rsa(public) => (0, self.transport(public, key)?),
+            PublicKey::Ec(curve, public) => (2, self.agree(curve, public, key)?),
+        };
+        let enveloped = sequence(|enveloped| {
+            enveloped.next().write_u8(version);
+            let recipients = enveloped.next();
+            recipients.write_set_of(|recipients| recipients.next().write_der(&recipient));
+            enveloped.next().write_sequence(|content| {
+                write_oid(content.next(), DATA);
+                content.next().write_sequence(|algorithm| {
+                    write_oid(algorithm.next(), AES_256_CBC);
+                    algorithm.next().write_bytes(iv);
+                });
+                let tagged = content.next();
+                tagged
+                    .write_tagged_implicit(Tag::context(0), |bytes| bytes.write_bytes(&encrypted));
+            });
+        });
+        Ok(sequence(|message| {
+            write_oid(message.next(), ENVELOPED_DATA);
+            let tagged = message.next();
+            tagged.write_tagged(Tag::context(0), |content| content.write_der(&enveloped));
+        }))
+    }
+
+    /// `KeyTransRecipientInfo`: the key, encrypted by RSA.
+    fn transport(
+        &self,
+        public: &OaepPublicEncryptingKey,
+        key: &[u8; 32],
+    ) -> Result<Vec<u8>, Unspecified> {
+        let mut encrypted = vec![0; public.ciphertext_size()];
+        let encrypted = public.encrypt(&OAEP_SHA256_MGF1SHA256, key, &mut encrypted, None)?;
+        let hash = sequence(|hash| write_oid(hash.next(), SHA_256));
+        Ok(sequence(|info| {
+            info.next().write_u8(0);
+            info.next().write_der(&self.identifier);
+            info.next().write_sequence(|algorithm| {
+                write_oid(algorithm.next(), RSAES_OAEP);
+                algorithm.next().write_sequence(|parameters| {
+                    let digest = parameters.next();
+                    digest.write_tagged(Tag::context(0), |digest| digest.write_der(&hash));
+                    let mask = parameters.next();
+                    mask.write_tagged(Tag::context(1), |mask| {
+                        mask.write_sequence(|mask| {
+                            write_oid(mask.next(), MGF1);
+                            mask.next().write_der(&hash);
+                        });
+                    });
+                });
+            });
+            info.next().write_bytes(encrypted);
+        }))
+    }
+
+    /// `[1] KeyAgreeRecipientInfo`: the key, wrapped under one that both sides agree on.
+    fn agree(
+        &self,
+        curve: &'static agreement::Algorithm,
+        public: &[u8],
+        key: &[u8; 32],
+    ) -> Result<Vec<u8>, Unspecified> {
+        let wrap = sequence(|wrap| write_oid(wrap.next(), AES_256_WRAP));
+        let (point, wrapped) = wrap_key(curve, public, &wrap, key)?;
+        let info = |info: &mut DERWriterSeq<'_>| {
+            info.next().write_u8(3);
+            info.next().write_tagged(Tag::context(0), |originator| {
+                originator.write_tagged_implicit(Tag::context(1), |key| {
+                    key.write_sequence(|key| {
+                        let algorithm = key.next();
+                        algorithm.write_sequence(|one| write_oid(one.next(), EC_PUBLIC_KEY));
+                        key.next().write_bitvec_bytes(&point, 8 * point.len());
+                    });
+                });
+            });
+            info.next().write_sequence(|algorithm| {
+                write_oid(algorithm.next(), ECDH_SHA256_KDF);
+                algorithm.next().write_der(&wrap);
+            });
+            info.next().write_sequence(|keys| {
+                keys.next().write_sequence(|key| {
+                    key.next().write_der(&self.identifier);
+                    key.next().write_bytes(&wrapped);
+                });
+            });
+        };
+        Ok(construct_der(|writer| {
+            writer.write_tagged_implicit(Tag::context(1), |writer| writer.write_sequence(info));
+        }))
+    }
+}
+
+impl PublicKey {
+    /// The key of a `SubjectPublicKeyInfo`, if it is one of those that can be used.
+    fn of(info: &[u8]) -> Option<Self> {
+        if let Ok(key) = PublicEncryptingKey::from_der(info) {
+            return OaepPublicEncryptingKey::new(key).ok().map(Self::Rsa);
+        }
+        let is_of = |&curve: &&'static agreement::Algorithm| {
+            ParsedPublicKey::try_from(UnparsedPublicKey::new(curve, info)).is_ok()
+        };
+        let curve = [&ECDH_P256, &ECDH_P384, &ECDH_P521]
+            .into_iter()
+            .find(is_of)?;
+        Some(Self::Ec(curve, info.to_vec()))
+    }
+
+    fn may_be_used(&self, usage: &KeyUsage) -> bool {
+        match self {
+            Self::Rsa(_) => usage.key_encipherment(),
+            Self::Ec(..) => usage.key_agreement(),
+        }
+    }
+}
+
+/// Wraps a key for whoever has a public key: the public half of an ephemeral one, and the wrapped key.
+fn wrap_key(
+    curve: &'static agreement::Algorithm,
+    public: &[u8],
+    wrap: &[u8],
+    key: &[u8; 32],
+) -> Result<(Vec<u8>, Vec<u8>), Unspecified> {
+    let own = EphemeralPrivateKey::generate(curve, &SystemRandom::new())?;
+    let point = own.compute_public_key()?;
+    let other = UnparsedPublicKey::new(curve, public);
+    let agreed =
+        agreement::agree_ephemeral(own, other, Unspecified, |secret| Ok(derive(secret, wrap)))?;
+    let mut wrapped = vec![0; key.len() + 8];
+    AesKek::new(&key_wrap::AES_256, agreed.as_ref())?.wrap(key, &mut wrapped)?;
+    Ok((point.as_ref().to_vec(), wrapped))
+}
+
+/// The X9.63 KDF with SHA-256, for one key of 32 bytes. It takes in what the key is for, and its length in bits
+/// (`ECC-CMS-SharedInfo` of RFC 5753, section 7.2).
+fn derive(secret: &[u8], wrap: &[u8]) -> aws_lc_rs::digest::Digest {
+    let shared = sequence(|shared| {
+        shared.next().write_der(wrap);
+        let tagged = shared.next();
+        tagged.write_tagged(Tag::context(2), |bits| {
+            bits.write_bytes(&256_u32.to_be_bytes())
+        });
+    });
+    let counter = 1_u32.to_be_bytes();
+    digest(&SHA256, &[secret, &counter, &shared].concat())
+}
+
+/// A file up to the end of its first certificate, which counts also when it is damaged: what follows it is often its issuer's. A
+/// reader of PEM passes over a block whose first line it does not know.
+fn up_to_first(file: &[u8]) -> &[u8] {
+    // Editors put this mark before the first line.
+    let file = file.strip_prefix(b"\xef\xbb\xbf").unwrap_or(file);
+    let ends = |line: &[u8]| {
+        let has = |words: &[u8]| line.windows(words.len()).any(|part| part == words);
+        has(b"-END ") && has(b"CERTIFICATE-")
+    };
+    let mut length = 0;
+    for line in file.split_inclusive(|byte| *byte == b'\n') {
+        length += line.len();
+        if ends(line) {
+            break;
+        }
+    }
+    &file[..length]
+}
+
+fn sequence(fill: impl FnOnce(&mut DERWriterSeq<'_>)) -> Vec<u8> {
+    construct_der(|writer| writer.write_sequence(fill))
+}
+
+fn write_oid(writer: DERWriter<'_>, components: &[u64]) {
+    writer.write_oid(&ObjectIdentifier::from_slice(components));
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
+    use std::process::Command;
+
+    use super::*;
+
+    fn openssl(folder: &Path, arguments: &str) {
+        let run = Command::new("openssl")
+            .args(arguments.split(' '))
+            .current_dir(folder)
+            .output()
+            .unwrap();
+        assert!(run.status.success(), "openssl {arguments}: {run:?}");
+    }
+
+    /// A certificate of its own with a new key.
+    fn certificate(folder: &Path, key: &str, usage: &str) {
+        let arguments = format!(
+            "req -x509 -newkey {key} -nodes -subj /O=Court/CN=Registry -days 2 -keyout key -out certificate \
+             -addext keyUsage={usage}"
+        );
+        openssl(folder, &arguments);
+    }
+
+    #[test]
+    fn openssl_opens_what_was_encrypted_to_a_certificate() {
+        let folder = tempfile::tempdir().unwrap();
+        let folder = folder.path();
+        let file = b"account,kind,value\n".repeat(50);
+        for (key, usage) in [
+            ("rsa:2048", "keyEncipherment"),
+            ("ec -pkeyopt ec_paramgen_curve:P-256", "keyAgreement"),
+            ("ec -pkeyopt ec_paramgen_curve:P-384", "keyAgreement"),
+        ] {
+            certificate(folder, key, usage);
+            let now = bailiwick_client::now();
+            let read = AuthorityCertificate::load(&folder.join("certificate"), now).unwrap();
+            assert!(read.subject.contains("Registry"), "{}", read.subject);
+            std::fs::write(folder.join("sealed"), read.encrypt(&file).unwrap()).unwrap();
+            let open = "cms -decrypt -binary -inform DER -in sealed -recip certificate -inkey key -out opened";
+            openssl(folder, open);
+            assert_eq!(std::fs::read(folder.join("opened")).unwrap(), file, "{key}");
+        }
+    }
+
+    #[test]
+    fn what_cannot_be_encrypted_to_is_refused_by_name() {
+        let folder = tempfile::tempdir().unwrap();
+        let (folder, file) = (folder.path(), folder.path().join("certificate"));
+        let now = bailiwick_client::now();
+        let refused = |now| AuthorityCertificate::load(&file, now).err().unwrap().why;
+        certificate(
+            folder,
+            "ec -pkeyopt ec_paramgen_curve:P-256",
+            "nonRepudiation",
+        );
+        assert_eq!(refused(now), CertificateError::Usage.to_string());
+        let in_a_week = now.plus(std::time::Duration::from_secs(7 * 86_400));
+        assert!(refused(in_a_week).contains("expired at"));
+        certificate(folder, "ed25519", "digitalSignature");
+        assert_eq!(refused(now), CertificateError::Key.to_string());
+        // Nothing is encrypted to whoever comes after a damaged certificate.
+        certificate(
+            folder,
+            "ec -pkeyopt ec_paramgen_curve:P-256",
+            "keyAgreement",
+        );
+        let sound = std::fs::read_to_string(&file).unwrap();
+        assert!(AuthorityCertificate::load(&file, now).is_ok());
+        std::fs::write(&file, format!("\u{feff}{sound}{sound}")).unwrap();
+        assert!(AuthorityCertificate::load(&file, now).is_ok());
+        for (whole, damaged) in [
+            ("MII", "M*I"),
+            ("-----BEGIN", "----BEGIN"),
+            ("BEGIN CERTIFICATE", "BEGIN TRUSTED CERTIFICATE"),
+            ("-----END CERTIFICATE-----\n", ""),
+        ] {
+            let damaged = sound.replacen(whole, damaged, 1);
+            std::fs::write(&file, damaged + &sound).unwrap();
+            let expected = CertificateError::Malformed.to_string();
+            assert_eq!(refused(now), expected, "{whole}");
+        }
+        std::fs::write(&file, "no certificate").unwrap();
+        assert_eq!(refused(now), CertificateError::Malformed.to_string());
+    }
+}

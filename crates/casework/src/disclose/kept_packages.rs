@@ -1,0 +1,170 @@
+//! The answers that `bailiwick disclose serve` keeps: a folder for each package, until it is old.
+
+use std::ffi::OsStr;
+use std::path::{Path, PathBuf};
+use std::time::{Duration, SystemTime, UNIX_EPOCH};
+
+use bailiwick_answer::archive::{Entry, archive};
+use bailiwick_answer::package::{MANIFEST, Manifest};
+use bailiwick_api::packages::PackageLine;
+use bailiwick_types::{RequestId, Timestamp};
+
+use super::deliveries::{RECEIVED, has_package, paths};
+
+/// A whole package; the manifest is written last.
+pub fn line(package: &Path, kept: Duration) -> Option<PackageLine> {
+    let path = package.join(MANIFEST);
+    let manifest: Manifest = serde_json::from_slice(&std::fs::read(&path).ok()?).ok()?;
+    let made_at = timestamp(std::fs::metadata(&path).ok()?.modified().ok()?);
+    Some(PackageLine {
+        request: manifest.request.parse().ok()?,
+        reference: manifest.reference,
+        made_at: made_at.into(),
+        kept_until: made_at.plus(kept).into(),
+    })
+}
+
+fn timestamp(at: SystemTime) -> Timestamp {
+    let since = at.duration_since(UNIX_EPOCH).unwrap_or_default();
+    Timestamp(u64::try_from(since.as_micros()).unwrap_or(u64::MAX))
+}
+
+/// All packages with their folders, the newest first.
+pub fn packages(folder: &Path, kept: Duration) -> Vec<(PathBuf, PackageLine)> {
+    let mut packages: Vec<(PathBuf, PackageLine)> = paths(folder)
+        .filter_map(|path| line(&path, kept).map(|line| (path, line)))
+        .collect();
+    packages.sort_by_key(|(_, line)| std::cmp::Reverse(line.made_at));
+    packages
+}
+
+/// Deletes the packages that have been kept for longer than `kept`.
+pub fn delete_old(folder: &Path, kept: Duration, now: Timestamp) {
+    let old = packages(folder, kept)
+        .into_iter()
+        .filter(|(_, line)| line.kept_until.0 <= now);
+    for (path, _) in old {
+        if let Err(error) = std::fs::remove_dir_all(&path) {
+            tracing::error!(%error, path = %path.display(), "an old answer is not deleted");
+        }
+    }
+}
+
+/// Deletes what an interrupted attempt has left: an order, or records without their manifest. They name people, and nobody
+/// may ask for them again. None of them was acknowledged, so that they still open. Nor is there anything to acknowledge where
+/// the package is gone.
+pub fn delete_unfinished(folder: &Path) {
+    for path in paths(folder) {
+        let stem = path.file_stem().and_then(OsStr::to_str);
+        let Some(request) = stem.and_then(|stem| stem.parse::<RequestId>().ok()) else {
+            continue;
+        };
+        let deleted = match path.extension().and_then(OsStr::to_str) {
+            Some("order" | "accounts") => std::fs::remove_file(&path),
+            Some(RECEIVED) if !has_package(folder, request) => std::fs::remove_file(&path),
+            None if matches!(lacks_manifest(&path), Ok(true)) => std::fs::remove_dir_all(&path),
+            _ => continue,
+        };
+        if let Err(error) = deleted {
+            tracing::error!(%error, path = %path.display(), "an unfinished answer is not deleted");
+        }
+    }
+}
+
+/// Whether a folder has no manifest, be it in clear or encrypted.
+fn lacks_manifest(package: &Path) -> std::io::Result<bool> {
+    for entry in std::fs::read_dir(package)? {
+        let name = entry?.file_name();
+        if name.as_encoded_bytes().starts_with(MANIFEST.as_bytes()) {
+            return Ok(false);
+        }
+    }
+    Ok(true)
+}
+
+/// A package as one file.
+pub fn zipped(package: &Path) -> std::io::Result<Vec<u8>> {
+    let manifest: Manifest = serde_json::from_slice(&std::fs::read(package.join(MANIFEST))?)?;
+    let files = manifest
+        .files
+        .iter()
+        .map(|file| file.name.as_str())
+        .chain([MANIFEST])
+        .map(|name| Ok((name, std::fs::read(package.join(name))?)))
+        .collect::<std::io::Result<Vec<(&str, Vec<u8>)>>>()?;
+    let entries: Vec<Entry<'_>> = files
+        .iter()
+        .map(|(name, bytes)| Entry { name, bytes })
+        .collect();
+    archive(&entries).ok_or_else(|| std::io::Error::other("more than 4 GiB"))
+}
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_answer::package::package;
+    use bailiwick_answer::{Heading, Language};
+    use bailiwick_service::files::create_private_folder;
+    use bailiwick_types::Digest;
+
+    use super::*;
+
+    const DAY: Duration = Duration::from_secs(24 * 60 * 60);
+
+    fn written(folder: &Path, request: RequestId) -> anyhow::Result<PathBuf> {
+        let heading = Heading {
+            sender: Vec::new(),
+            authority: "amtsgericht-berlin".to_owned(),
+            reference: "2026/4711".to_owned(),
+            case: "0101".to_owned(),
+            received_at: Timestamp(0),
+            written_at: Timestamp(0),
+        };
+        let (salt, id) = (Digest([1; 32]), request.to_string());
+        let path = folder.join(&id);
+        create_private_folder(&path)?;
+        for file in package(&heading, Language::English, &id, &salt, Vec::new())? {
+            std::fs::write(path.join(file.name), file.bytes)?;
+        }
+        Ok(path)
+    }
+
+    #[test]
+    fn a_whole_package_is_listed_until_it_is_old() -> anyhow::Result<()> {
+        let folder = tempfile::tempdir()?;
+        let [whole, broken] = [1, 2].map(|one| RequestId([one; 32]));
+        let path = written(folder.path(), whole)?;
+        // Whoever was interrupted before the manifest has acknowledged nothing.
+        let unfinished = written(folder.path(), broken)?;
+        std::fs::remove_file(unfinished.join(MANIFEST))?;
+        let people = ["order", "accounts"].map(|one| folder.path().join(format!("{broken}.{one}")));
+        for file in &people {
+            std::fs::write(file, "whom it is about")?;
+        }
+        let received = [whole, broken].map(|one| folder.path().join(format!("{one}.{RECEIVED}")));
+        for note in &received {
+            std::fs::write(note, "FR")?;
+        }
+        let listed = || -> Vec<RequestId> {
+            let packages = packages(folder.path(), DAY).into_iter();
+            packages.map(|(_, line)| line.request).collect()
+        };
+        assert_eq!(listed(), [whole]);
+        let others = folder.path().join("notes");
+        std::fs::create_dir(&others)?;
+        delete_unfinished(folder.path());
+        assert!(!unfinished.exists() && !people.iter().any(|file| file.exists()));
+        assert!(path.exists() && others.exists());
+        assert_eq!(received.map(|note| note.exists()), [true, false]);
+        let zip = zipped(&path)?;
+        for name in ["records.csv", "answer.pdf", MANIFEST] {
+            assert!(zip.windows(name.len()).any(|part| part == name.as_bytes()));
+        }
+
+        let now = bailiwick_client::now();
+        delete_old(folder.path(), DAY, now);
+        assert_eq!(listed(), [whole]);
+        delete_old(folder.path(), DAY, now.plus(DAY));
+        assert!(listed().is_empty() && !path.exists());
+        Ok(())
+    }
+}

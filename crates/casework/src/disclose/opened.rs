@@ -1,0 +1,106 @@
+//! Opened records in the form in which a recipient prints and keeps them.
+
+use std::collections::BTreeMap;
+
+use bailiwick_envelope::record::{IpEvent, IpRecord, Plaintext, TransportProtocol};
+use bailiwick_threshold::{OpenedRecord, Opening};
+use bailiwick_types::{Role, Slot};
+use serde::Serialize;
+
+use crate::correspondence::accounts::unnamed;
+
+/// An opened record in the output.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct DisclosedRecord {
+    /// Its place in the selection.
+    pub index: u32,
+    /// Its id.
+    pub record: String,
+    /// Its kind.
+    pub kind: &'static str,
+    /// The phone number with its plus, or the IP address.
+    pub value: String,
+    /// The source port, when it is known.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub port: Option<u16>,
+    /// The transport protocol and the event.
+    #[serde(flatten, skip_serializing_if = "Option::is_none")]
+    pub circumstances: Option<Circumstances>,
+    /// The exact instant.
+    pub at: String,
+    /// Whose it is: the account, or `subject` and the first digits of the pseudonym where nobody said
+    /// which account that is.
+    pub account: String,
+}
+
+/// What an IP observation says besides address and port.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Circumstances {
+    /// `tcp` or `udp`.
+    pub transport: TransportProtocol,
+    /// What happened.
+    pub event: IpEvent,
+    /// How far the clock may have been off.
+    pub accuracy_ms: u32,
+    /// Whether the service did not know the source port: several subscribers may share the address.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub port_unknown: bool,
+}
+
+/// The opened records in the form of the output. Nobody has said yet which account each subject is.
+pub fn disclosed(opening: &Opening) -> Vec<DisclosedRecord> {
+    let record = |opened: &OpenedRecord| {
+        let (value, port, circumstances, at) = match &opened.plaintext {
+            Plaintext::Phone(phone) => {
+                let number = format!("+{}", phone.digits);
+                (number, None, None, phone.confirmed_at)
+            }
+            Plaintext::Ip(ip) => {
+                let address = ip.address.to_string();
+                (address, ip.port, Some(circumstances(ip)), ip.seen_at)
+            }
+        };
+        DisclosedRecord {
+            index: opened.index,
+            record: opened.label.record.to_string(),
+            kind: opened.label.category.as_str(),
+            value,
+            port,
+            circumstances,
+            at: at.to_string(),
+            account: unnamed(&opened.label.subject),
+        }
+    };
+    opening.records.iter().map(record).collect()
+}
+
+fn circumstances(ip: &IpRecord) -> Circumstances {
+    Circumstances {
+        transport: ip.transport,
+        event: ip.event,
+        accuracy_ms: ip.accuracy_ms,
+        port_unknown: ip.port.is_none(),
+    }
+}
+
+/// Records as `--out` keeps them.
+pub fn lines(records: &[DisclosedRecord]) -> Result<String, serde_json::Error> {
+    records
+        .iter()
+        .map(|record| serde_json::to_string(record).map(|line| line + "\n"))
+        .collect()
+}
+
+/// Contradicted members with the number of records.
+pub fn contradicted(opening: &Opening) -> Vec<(Role, Slot, usize)> {
+    let mut counts: BTreeMap<(Role, Slot), usize> = BTreeMap::new();
+    for contradiction in &opening.contradicted {
+        *counts
+            .entry((contradiction.role, contradiction.slot))
+            .or_default() += 1;
+    }
+    counts
+        .into_iter()
+        .map(|((role, slot), count)| (role, slot, count))
+        .collect()
+}

@@ -1,0 +1,326 @@
+//! What was entered of an order before. Two clerks may have the same order on their desks, and one may enter it again
+//! because an answer was lost: the second one is shown the first one's request, and makes none.
+//!
+//! This spares people work and protects nothing: what is entered twice all the same, every member finds by itself (R20).
+
+use bailiwick_api::request::{RequestSummary, RequestView};
+use bailiwick_client::intake::{Intake, find_requests, read_request};
+use bailiwick_client::{CallFailure, Cluster};
+use bailiwick_envelope::Canonical;
+use bailiwick_envelope::case::Awaited;
+use bailiwick_envelope::request::{DisclosureRequest, Purpose, ScopeLine};
+use bailiwick_policy::next_step::missing_finding;
+use bailiwick_policy::revision::{check_correction, contains};
+use bailiwick_policy::{IntakeFindings, is_same_reference};
+use bailiwick_types::{Category, Jurisdiction, RequestId};
+use futures::future::BoxFuture;
+
+use super::entry::Entered;
+
+/// Requests of the same case that have not ended.
+#[derive(Clone, Debug, Default)]
+pub struct EnteredBefore {
+    /// The latest one that asks for all that is asked now.
+    pub same: Option<RequestView>,
+    /// Those for the same order before its officer had signed it. Nobody can approve them.
+    pub unsigned: Vec<RequestId>,
+}
+
+impl EnteredBefore {
+    /// Looks at the latest 16 requests about the same subjects. `is_signed`: this one has its officer's signature.
+    ///
+    /// # Errors
+    /// [`CallFailure`].
+    pub fn find<'a>(
+        cluster: &'a Cluster,
+        request: &'a DisclosureRequest,
+        is_signed: bool,
+    ) -> BoxFuture<'a, Result<Self, CallFailure>> {
+        Box::pin(async move {
+            let (code, scope) = (request.jurisdiction, request.scope.iter());
+            let subjects = scope.map(|line| line.subject).collect();
+            let found = find_requests(cluster, code, subjects, None).await?;
+            let mut before = Self::default();
+            for one in found.requests.iter().filter(|one| is_alive(one, request)) {
+                let view = read_request(cluster, code, one.id).await?;
+                before.note(view, request, is_signed);
+            }
+            Ok(before)
+        })
+    }
+
+    fn note(&mut self, view: RequestView, request: &DisclosureRequest, is_signed: bool) {
+        let waits_for_order = |awaited: &Awaited| matches!(awaited, Awaited::Correction(_));
+        if is_signed && view.case.is_none() {
+            if view.awaited.iter().any(waits_for_order) && asks_for_all(request, &view.request) {
+                self.unsigned.push(view.id);
+            }
+        } else if view.request.generation >= request.generation
+            && asks_for_all(&view.request, request)
+            && is_answered_alike(&view.request, request)
+            // Whoever repeats a call is shown their own request, though somebody has entered another one since.
+            && self.same.as_ref().is_none_or(|same| same.id != request.id())
+        {
+            self.same = Some(view);
+        }
+    }
+}
+
+/// Has a request take the place of an earlier one that members sent back for want of intake's findings, if it has what was
+/// missing: whoever repeats a command with --findings means that. Whether it does.
+pub fn complete(entered: &mut Entered, earlier: &RequestView) -> bool {
+    let case = entered.document.case.as_ref();
+    let findings = case.and_then(|case| IntakeFindings::from_bytes(&case.findings).ok());
+    let is_answered = missing_finding(earlier)
+        .zip(findings)
+        .is_some_and(|(rule, findings)| findings.answers(rule));
+    let later = DisclosureRequest {
+        generation: earlier.request.generation.saturating_add(1),
+        ..entered.request.clone()
+    };
+    let takes_place = is_answered && check_correction(&earlier.request, &later).is_ok();
+    if takes_place {
+        entered.request = later;
+    }
+    takes_place
+}
+
+/// Withdraws the unsigned versions of an order once the signed one was entered: whoever names the case means that.
+///
+/// # Errors
+/// [`CallFailure`]; one that has ended by itself is none.
+pub fn withdraw_unsigned<'a>(
+    intake: &'a Intake,
+    code: Jurisdiction,
+    unsigned: &'a [RequestId],
+) -> BoxFuture<'a, Result<(), CallFailure>> {
+    Box::pin(async move {
+        for request in unsigned {
+            let reason = "the signed order was entered in its place";
+            match intake.recall(code, *request, reason).await {
+                Ok(_) | Err(CallFailure::Refused(_)) => {}
+                Err(failure) => return Err(failure),
+            }
+        }
+        Ok(())
+    })
+}
+
+/// Whether a request is of the same case and has not ended.
+fn is_alive(one: &RequestSummary, request: &DisclosureRequest) -> bool {
+    !one.state.is_end()
+        && (one.forum, &one.authority) == (request.forum, &request.authority)
+        && is_same_reference(&one.reference, &request.reference)
+}
+
+/// Whether a request asks for all that another one asks for.
+fn asks_for_all(request: &DisclosureRequest, other: &DisclosureRequest) -> bool {
+    let scope = &request.scope;
+    // The search for whose a number is always reaches until now.
+    let is_same_number = |wide: &ScopeLine, line: &ScopeLine| {
+        let is_number = line.categories == [Category::Phone];
+        other.purpose == Purpose::Search && is_number && wide.subject == line.subject
+    };
+    let has = |line: &ScopeLine| {
+        let mut lines = scope.iter();
+        lines.any(|wide| contains(wide, line) || is_same_number(wide, line))
+    };
+    other.scope.iter().all(has)
+}
+
+/// Whether the same recipient gets the records, for the same purpose: another one would wait for an answer in vain.
+fn is_answered_alike(request: &DisclosureRequest, other: &DisclosureRequest) -> bool {
+    (&request.recipient, request.purpose) == (&other.recipient, other.purpose)
+}
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_api::desk::EnterRequest;
+    use bailiwick_envelope::assessment::{
+        AssessedDisposition, Assessment, CaseTerms, ReviewQuorum,
+    };
+    use bailiwick_envelope::case::CaseView;
+    use bailiwick_envelope::ticket::{OrderTicket, TicketPriority};
+    use bailiwick_envelope::{Signature, SigningKey};
+    use bailiwick_policy::Policy;
+    use bailiwick_testkit::requests;
+    use bailiwick_threshold::PseudonymKey;
+    use bailiwick_types::{Digest, Minute, RequestState, Role, Slot, SubjectPseudonym, Timestamp};
+
+    use super::*;
+    use crate::entry::sign_order;
+    use crate::entry::tests::{ORDER, POLICY, ask, entry};
+
+    fn request(generation: u32, minutes: u32) -> DisclosureRequest {
+        DisclosureRequest {
+            scope: vec![ScopeLine {
+                subject: SubjectPseudonym([1; 16]),
+                categories: vec![Category::Ip],
+                from: Minute(0),
+                to: Minute(minutes),
+            }],
+            generation,
+            ..requests::request("DE")
+        }
+    }
+
+    /// A request of the first generation for an hour, with its order or without.
+    fn entered(is_signed: bool) -> RequestView {
+        let request = request(1, 60);
+        let ticket = OrderTicket {
+            forum: request.forum,
+            instrument: "european-production-order".parse().expect("a name"),
+            authority: request.authority.clone(),
+            officer: "officer-1".parse().expect("a name"),
+            order: Digest([8; 32]),
+            priority: TicketPriority::Routine,
+            signature: None,
+        };
+        let case = CaseView {
+            ticket,
+            terms: None,
+            assessments: Vec::new(),
+            statements: Vec::new(),
+            panel: Vec::new(),
+            decide_by: None,
+        };
+        RequestView {
+            case: is_signed.then_some(case),
+            ..requests::in_review(request, Awaited::Correction(Timestamp(1)))
+        }
+    }
+
+    fn before(view: &RequestView, request: &DisclosureRequest, is_signed: bool) -> EnteredBefore {
+        let mut before = EnteredBefore::default();
+        before.note(view.clone(), request, is_signed);
+        before
+    }
+
+    #[test]
+    fn an_order_is_entered_once_unless_more_is_asked() {
+        let view = entered(true);
+        let is_same = |request| before(&view, &request, true).same.is_some();
+        assert!(is_same(request(1, 60)) && is_same(request(1, 30)));
+        assert!(!is_same(request(1, 90)), "it asks for more");
+        assert!(!is_same(request(2, 60)), "it replaces the earlier one");
+        let mut other = request(1, 60);
+        other.purpose = Purpose::Identify;
+        assert!(!is_same(other), "it is for another purpose");
+        let mut other = request(1, 60);
+        other.recipient.name = "desk-2".parse().expect("a name");
+        assert!(!is_same(other), "it is for another recipient");
+    }
+
+    #[test]
+    fn a_number_is_searched_for_once_though_time_goes_on() {
+        let search = |kind, minutes| {
+            let mut request = request(1, minutes);
+            request.purpose = Purpose::Search;
+            request.scope[0].categories = vec![kind];
+            request
+        };
+        for (kind, is_same) in [(Category::Phone, true), (Category::Ip, false)] {
+            let entered = search(kind, 60);
+            assert_eq!(asks_for_all(&entered, &search(kind, 61)), is_same, "{kind}");
+        }
+    }
+
+    #[test]
+    fn a_repeated_call_finds_its_own_request() {
+        let own = entered(true);
+        let mut later = own.clone();
+        later.request.salt = [4; 32];
+        later.id = later.request.id();
+        let mut before = EnteredBefore::default();
+        for view in [own.clone(), later] {
+            before.note(view, &own.request, true);
+        }
+        assert_eq!(before.same.map(|same| same.id), Some(own.id));
+    }
+
+    #[test]
+    fn a_signed_order_takes_the_place_of_its_unsigned_version() {
+        let (order, mut unsigned) = (request(1, 60), entered(false));
+        let signed = before(&unsigned, &order, true);
+        assert!(signed.same.is_none());
+        assert_eq!(signed.unsigned, [unsigned.id]);
+        let again = before(&unsigned, &order, false);
+        assert!(again.same.is_some() && again.unsigned.is_empty());
+        // Where the policy has no instruments, it may be approved as it is.
+        unsigned.awaited.clear();
+        assert!(before(&unsigned, &order, true).unsigned.is_empty());
+    }
+
+    /// Without findings, the members send an order back, though the authority has nothing to correct.
+    #[test]
+    fn findings_complete_the_request_that_lacks_them() {
+        let policy = Policy::parse(POLICY).expect("a policy");
+        let key = PseudonymKey::new(1, [1; 32]);
+        let officer = SigningKey::from_bytes(&[9; 32]);
+        let enter = |findings: Option<&str>| {
+            let package = sign_order(ORDER, [7; 32], &officer, Timestamp(1)).expect("signed");
+            let ask = EnterRequest {
+                package,
+                findings: findings.map(str::to_owned),
+                ..ask(String::new(), Vec::new())
+            };
+            entry(&policy, &key).prepare(&ask).expect("an order")
+        };
+        let mut earlier = entered(true);
+        earlier.request = enter(None).request;
+        earlier.state = RequestState::Incomplete;
+        let sent_back = Assessment {
+            request: earlier.id,
+            role: Role::Workflow,
+            slot: Slot::new(1).expect("a slot"),
+            disposition: AssessedDisposition::Incomplete { rule: 11 },
+            findings: Digest([2; 32]),
+            terms: CaseTerms::default(),
+            quorum: ReviewQuorum::default(),
+            notice: Default::default(),
+            at: Timestamp(1),
+            signature: Signature([0; 64]),
+        };
+        let case = earlier.case.as_mut().expect("it came with its order");
+        case.assessments.push(sent_back);
+        let dual = r#"{"dual_criminality": {"custody": true, "establishment": true}}"#;
+        for (findings, generation) in [
+            (None, 1),
+            (Some(r#"{"conflict": "none"}"#), 1),
+            (Some(dual), 2),
+        ] {
+            let mut later = enter(findings);
+            assert_eq!(complete(&mut later, &earlier), generation == 2);
+            assert_eq!(later.request.generation, generation, "{findings:?}");
+        }
+        earlier.state = RequestState::InReview;
+        assert!(!complete(&mut enter(Some(dual)), &earlier), "it lacks none");
+    }
+
+    #[test]
+    fn only_the_same_case_counts_and_only_as_long_as_it_lives() {
+        let order = request(1, 60);
+        let summary = |reference: &str, state| RequestSummary {
+            id: order.id(),
+            jurisdiction: order.jurisdiction,
+            forum: order.forum,
+            authority: order.authority.clone(),
+            reference: reference.to_owned(),
+            state,
+            count: 1,
+            not_after: order.not_after,
+            workflow_approvals: Vec::new(),
+            legal_approvals: Vec::new(),
+        };
+        for state in [RequestState::Triage, RequestState::Delivered] {
+            assert!(is_alive(&summary("2026-4711", state), &order), "{state}");
+        }
+        assert!(!is_alive(
+            &summary("2026/4712", RequestState::Triage),
+            &order
+        ));
+        for state in [RequestState::NoData, RequestState::Withdrawn] {
+            assert!(!is_alive(&summary("2026/4711", state), &order), "{state}");
+        }
+    }
+}

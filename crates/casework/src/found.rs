@@ -1,0 +1,510 @@
+//! What a search has found. Its recipient hands it to intake, which enters the request about these people with it: at the command
+//! line, or through the desk.
+//!
+//! ```text
+//! {"format": "bailiwick-found-1", "request": the search, "jurisdiction": "DE", "searched": [{"identifier": its pseudonym,
+//!   "kind": "phone", "people": [{"subject": pseudonym, "records": 1, "first": .., "last": .., "proofs": [hexadecimal]}]}]}
+//! ```
+//! It names nobody but by pseudonyms. Nobody signs it: each member checks the proofs by itself.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use bailiwick_client::search::SearchResult;
+use bailiwick_envelope::Canonical;
+use bailiwick_envelope::found::{FOUND_RECORDS, FoundAccounts};
+use bailiwick_envelope::search::FoundRecord;
+use bailiwick_policy::Order;
+use bailiwick_service::http::Problem;
+use bailiwick_threshold::{Identifier, PseudonymKey};
+use bailiwick_types::{Category, Jurisdiction, Minute, RequestId, SubjectPseudonym, Timestamp};
+use serde::{Deserialize, Serialize};
+
+/// The form that this program writes and reads.
+const FORMAT: &str = "bailiwick-found-1";
+/// Fewest digits of a pseudonym by which somebody is chosen.
+const DIGITS: usize = 8;
+
+/// What a search has found in one jurisdiction.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct FoundFile {
+    format: String,
+    /// The search.
+    pub request: RequestId,
+    /// Where it looked.
+    pub jurisdiction: Jurisdiction,
+    /// Each number and address that was looked for.
+    pub searched: Vec<Searched>,
+}
+
+/// A number or an address that was looked for.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Searched {
+    /// Its pseudonym, as the search's scope has it.
+    pub identifier: SubjectPseudonym,
+    /// Which of both it is.
+    pub kind: Category,
+    /// Whose records have it, by pseudonym.
+    pub people: Vec<FoundPerson>,
+}
+
+/// Somebody who was found.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct FoundPerson {
+    /// The person's pseudonym.
+    pub subject: SubjectPseudonym,
+    /// How many records of the person have the number or address.
+    pub records: usize,
+    /// The first record's minute.
+    pub first: String,
+    /// The last one's.
+    pub last: String,
+    /// The first record of each key period, with what proves whose it is. A period's keys are destroyed together: its other
+    /// records prove nothing for longer.
+    proofs: Vec<String>,
+}
+
+/// Why an order is not entered about whoever was found.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum FoundError {
+    /// The file is none, or somebody has changed it.
+    #[error("{0}")]
+    Damaged(String),
+    /// The file has another form.
+    #[error("another version of bailiwick wrote it")]
+    Version,
+    /// The search was for other numbers and addresses.
+    #[error("it is what was found for another order")]
+    OtherOrder,
+    /// Nobody has said who is meant.
+    #[error("several people had the same number or address: say who is meant")]
+    Choice(Searched),
+    /// The order means more people than a request can be about.
+    #[error("the order means {0} people, and a request can be about {FOUND_RECORDS}")]
+    TooMany(usize),
+}
+
+/// What the members are shown of everybody whom an order means.
+///
+/// # Errors
+/// [`FoundError::TooMany`].
+pub fn accounts_of(records: Vec<(String, FoundRecord)>) -> Result<FoundAccounts, FoundError> {
+    match records.len() <= FOUND_RECORDS {
+        true => Ok(FoundAccounts { records }),
+        false => Err(FoundError::TooMany(records.len())),
+    }
+}
+
+impl FoundFile {
+    /// What the recipient writes.
+    pub fn new(result: &SearchResult) -> Self {
+        let request = &result.view.request;
+        let mut searched = Vec::new();
+        for line in &request.scope {
+            for kind in &line.categories {
+                let records = result
+                    .findings
+                    .iter()
+                    .filter(|one| one.identifier == line.subject)
+                    .map(|one| &one.record)
+                    .filter(|record| record.label.category == *kind);
+                searched.push(Searched {
+                    identifier: line.subject,
+                    kind: *kind,
+                    people: people(records),
+                });
+            }
+        }
+        Self {
+            format: FORMAT.to_owned(),
+            request: result.view.id,
+            jurisdiction: request.jurisdiction,
+            searched,
+        }
+    }
+
+    /// Reads a file's text.
+    ///
+    /// # Errors
+    /// [`FoundError::Damaged`], and [`FoundError::Version`].
+    pub fn parse(text: &str) -> Result<Self, FoundError> {
+        let file: Self =
+            serde_json::from_str(text).map_err(|error| FoundError::Damaged(error.to_string()))?;
+        match file.format == FORMAT {
+            true => Ok(file),
+            false => Err(FoundError::Version),
+        }
+    }
+
+    /// Whether one of several people has to be chosen.
+    pub fn has_choice(&self) -> bool {
+        self.searched.iter().any(|one| one.people.len() > 1)
+    }
+
+    /// Whether anybody was found.
+    pub fn has_people(&self) -> bool {
+        self.searched.iter().any(|one| !one.people.is_empty())
+    }
+
+    /// Whom an order's numbers and addresses mean, or only those `asked` for, each with the proof. Of several people behind one,
+    /// those count whom `chosen` names by the first digits of their pseudonyms.
+    ///
+    /// # Errors
+    /// [`FoundError`]; [`FoundError::Choice`] where nobody was chosen.
+    pub fn proofs(
+        &self,
+        order: &Order,
+        asked: Option<&[String]>,
+        key: &PseudonymKey,
+        chosen: &[String],
+    ) -> Result<Vec<(String, FoundRecord)>, FoundError> {
+        let asked: Option<Vec<_>> =
+            asked.map(|asked| asked.iter().map(|one| Identifier::named(one)).collect());
+        let is_asked = |subject: &str| {
+            let named = Identifier::named(subject);
+            asked.as_ref().is_none_or(|asked| asked.contains(&named))
+        };
+        let (_, end) = order.scope.minutes();
+        let mut proofs = Vec::new();
+        for (subject, searched) in self.people_of(order, key)? {
+            if !is_asked(&subject) {
+                continue;
+            }
+            for person in searched.chosen(chosen)? {
+                proofs.push((subject.clone(), person.proof(end)?));
+            }
+        }
+        Ok(proofs)
+    }
+
+    /// Who had each of an order's numbers and addresses before its window ended, as far as they were searched for.
+    ///
+    /// # Errors
+    /// [`FoundError::OtherOrder`]: nobody must be told that there are no records because of a mistaken file.
+    pub fn people_of(
+        &self,
+        order: &Order,
+        key: &PseudonymKey,
+    ) -> Result<Vec<(String, Searched)>, FoundError> {
+        let (_, end) = order.scope.minutes();
+        let people: Vec<(String, Searched)> = order
+            .scope
+            .subjects
+            .iter()
+            .filter_map(|one| Some((one.clone(), self.searched_for(one, key)?.until(end))))
+            .collect();
+        match people.is_empty() {
+            true => Err(FoundError::OtherOrder),
+            false => Ok(people),
+        }
+    }
+
+    /// What an order is entered with, and no more: whoever had a number in time, with one proof each.
+    #[must_use]
+    pub fn brief(mut self, order: &Order) -> Self {
+        let (_, end) = order.scope.minutes();
+        for searched in &mut self.searched {
+            *searched = searched.until(end);
+            for person in &mut searched.people {
+                // Whoever enters the order is told of a damaged one.
+                if let Ok(proof) = person.proof(end) {
+                    person.proofs = vec![hex::encode(proof.to_bytes())];
+                }
+            }
+        }
+        self
+    }
+
+    /// By which of an order's numbers and addresses each person was found.
+    pub fn found_by(
+        &self,
+        subjects: &[String],
+        key: &PseudonymKey,
+    ) -> BTreeMap<SubjectPseudonym, String> {
+        let mut found = BTreeMap::new();
+        for subject in subjects {
+            for person in self
+                .searched_for(subject, key)
+                .into_iter()
+                .flat_map(|one| &one.people)
+            {
+                found
+                    .entry(person.subject)
+                    .and_modify(|known: &mut String| known.push_str(&format!(", {subject}")))
+                    .or_insert_with(|| subject.clone());
+            }
+        }
+        found
+    }
+
+    /// What was found by a subject of an order; `None` for accounts, and for what another search is about.
+    fn searched_for(&self, subject: &str, key: &PseudonymKey) -> Option<&Searched> {
+        let identifier = Identifier::named(subject)?.pseudonym(key);
+        self.searched
+            .iter()
+            .find(|one| one.identifier == identifier)
+    }
+}
+
+impl Searched {
+    /// Without those who got the number only when the order's window was over: the search has looked until now.
+    fn until(&self, end: Minute) -> Self {
+        let mut until = self.clone();
+        let had_it = |person: &FoundPerson| {
+            Timestamp::parse_rfc3339(&person.first).is_ok_and(|first| first.minute() < end)
+        };
+        until.people.retain(had_it);
+        until
+    }
+
+    fn chosen(self, chosen: &[String]) -> Result<Vec<FoundPerson>, FoundError> {
+        let is_chosen = |person: &FoundPerson| {
+            let digits = person.subject.to_string();
+            let means = |one: &String| one.len() >= DIGITS && digits.starts_with(one.as_str());
+            chosen.iter().any(means)
+        };
+        match self.people.len() {
+            0 | 1 => Ok(self.people),
+            _ if self.people.iter().any(is_chosen) => {
+                Ok(self.people.into_iter().filter(is_chosen).collect())
+            }
+            _ => Err(FoundError::Choice(self)),
+        }
+    }
+}
+
+impl FoundPerson {
+    fn new(subject: SubjectPseudonym, mut records: Vec<&FoundRecord>) -> Option<Self> {
+        records.sort_by_key(|record| record.label.minute);
+        let (first, last) = (records.first()?, records.last()?);
+        let mut periods = BTreeSet::new();
+        Some(Self {
+            subject,
+            records: records.len(),
+            first: first.label.minute.to_string(),
+            last: last.label.minute.to_string(),
+            proofs: records
+                .iter()
+                .filter(|record| periods.insert(record.header.body.kid))
+                .map(|record| hex::encode(record.to_bytes()))
+                .collect(),
+        })
+    }
+
+    /// The record that proves whose number or address it was before the order's window ended; members accept no later one. Of
+    /// several it is the one stored last: members check it with their keys, and these are destroyed last.
+    fn proof(&self, end: Minute) -> Result<FoundRecord, FoundError> {
+        self.proofs
+            .iter()
+            .map(|proof| self.read(proof))
+            .collect::<Result<Vec<FoundRecord>, _>>()
+            .map_err(FoundError::Damaged)?
+            .into_iter()
+            .filter(|record| record.label.minute < end)
+            .max_by_key(|record| record.header.body.opened_at)
+            .ok_or_else(|| FoundError::Damaged("a proof is missing".to_owned()))
+    }
+
+    fn read(&self, proof: &str) -> Result<FoundRecord, String> {
+        let bytes = hex::decode(proof).map_err(|error| error.to_string())?;
+        let record = FoundRecord::from_bytes(&bytes).map_err(|error| error.to_string())?;
+        match record.label.subject == self.subject {
+            true => Ok(record),
+            false => Err("a proof is about another person".to_owned()),
+        }
+    }
+}
+
+/// Records by whose they are.
+fn people<'a>(records: impl Iterator<Item = &'a FoundRecord>) -> Vec<FoundPerson> {
+    let mut people: BTreeMap<SubjectPseudonym, Vec<&FoundRecord>> = BTreeMap::new();
+    for record in records {
+        people.entry(record.label.subject).or_default().push(record);
+    }
+    people
+        .into_iter()
+        .filter_map(|(subject, records)| FoundPerson::new(subject, records))
+        .collect()
+}
+
+impl From<FoundError> for Problem {
+    fn from(error: FoundError) -> Self {
+        let (field, code) = match &error {
+            // What is wrong with it may name a value.
+            FoundError::Damaged(_) => {
+                let reason = "no file as `bailiwick disclose search` writes it";
+                return Self::input("found", "malformed", reason);
+            }
+            FoundError::Version => ("found", "version"),
+            FoundError::OtherOrder => ("found", "other_order"),
+            FoundError::Choice(_) => ("people", "choice"),
+            FoundError::TooMany(_) => ("enter.subjects", "length"),
+        };
+        Self::input(field, code, &error.to_string())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_envelope::block::BatchManifest;
+    use bailiwick_envelope::header::{HeaderBody, SessionHeader};
+    use bailiwick_envelope::label::Label;
+    use bailiwick_envelope::{Signature, SigningKey};
+    use bailiwick_types::{Digest, KeyId, Name, RecordId, SessionNonce, ShardId};
+
+    use super::*;
+    use crate::entry::tests::ORDER;
+
+    fn searched(people: &[u8]) -> Searched {
+        let person = |first: &u8| FoundPerson {
+            subject: SubjectPseudonym([*first; 16]),
+            records: 1,
+            first: "2026-12-01T08:00:00Z".to_owned(),
+            last: "2026-12-01T08:00:00Z".to_owned(),
+            proofs: Vec::new(),
+        };
+        Searched {
+            identifier: SubjectPseudonym([9; 16]),
+            kind: Category::Ip,
+            people: people.iter().map(person).collect(),
+        }
+    }
+
+    /// Somebody's number, confirmed in this minute and stored in this key period.
+    fn record(minute: u32, period: u8) -> FoundRecord {
+        let jurisdiction: Jurisdiction = "DE".parse().expect("a jurisdiction");
+        let edge: Name = "edge-1".parse().expect("a name");
+        let body = HeaderBody {
+            suite: 1,
+            kid: KeyId([period; 32]),
+            shard: ShardId::home(jurisdiction),
+            edge: edge.clone(),
+            edge_certificate: Digest::default(),
+            nonce: SessionNonce([1; 16]),
+            opened_at: Timestamp(u64::from(period)),
+            expires_at: Timestamp(u64::from(period) + 1),
+            max_block: 1,
+            commitments: Vec::new(),
+        };
+        let header = SessionHeader::sign(body, Vec::new(), &SigningKey::from_bytes(&[1; 32]));
+        let label = Label {
+            sid: header.id(),
+            block: 0,
+            index: 0,
+            jurisdiction,
+            edge,
+            record: RecordId([1; 16]),
+            pseudonym_version: 1,
+            subject: SubjectPseudonym([1; 16]),
+            category: Category::Phone,
+            minute: Minute(minute),
+        };
+        let manifest = BatchManifest {
+            sid: label.sid,
+            block: 0,
+            count: 1,
+            root: Digest::default(),
+            previous: Digest::default(),
+            edge_time: Timestamp(1),
+        };
+        FoundRecord {
+            header,
+            manifest,
+            signature: Signature([1; 64]),
+            label,
+            alpha: Digest::default(),
+            ciphertext: Vec::new(),
+            proof: Vec::new(),
+            values: Vec::new(),
+        }
+    }
+
+    /// The committees may take weeks: a member whose keys of the record are destroyed by then confirms nobody.
+    #[test]
+    fn the_proof_is_in_time_and_its_keys_last_longest() {
+        for (records, end, proof) in [
+            // Confirmed again before the order's window ended, and once more after it.
+            ([(2, 1), (5, 2), (9, 3)], 9, 5),
+            // The same, but both in one key period.
+            ([(2, 1), (5, 2), (9, 2)], 9, 5),
+            // Confirmed first, and imported last.
+            ([(2, 3), (5, 1), (7, 2)], 9, 2),
+        ] {
+            let records = records.map(|(minute, period)| record(minute, period));
+            let minute = people(records.iter())[0]
+                .proof(Minute(end))
+                .map(|record| record.label.minute);
+            assert_eq!(minute, Ok(Minute(proof)));
+        }
+    }
+
+    /// Whoever enters a request about the wrong one of several people has their data disclosed.
+    #[test]
+    fn of_several_people_somebody_chooses() {
+        let subjects = |searched: &Searched, chosen: &[&str]| {
+            let chosen: Vec<String> = chosen.iter().map(|one| (*one).to_owned()).collect();
+            let people = searched.clone().chosen(&chosen);
+            people.map(|people| {
+                people
+                    .iter()
+                    .map(|one| one.subject.0[0])
+                    .collect::<Vec<_>>()
+            })
+        };
+        assert_eq!(subjects(&searched(&[]), &[]), Ok(Vec::new()));
+        assert_eq!(subjects(&searched(&[1]), &[]), Ok(vec![1]));
+        let several = searched(&[1, 2]);
+        let nobody = Err(FoundError::Choice(several.clone()));
+        assert_eq!(subjects(&several, &[]), nobody);
+        assert_eq!(subjects(&several, &["02020202"]), Ok(vec![2]));
+        assert_eq!(subjects(&several, &["02"]), nobody, "too short to be sure");
+    }
+
+    /// A number can have another owner by now.
+    #[test]
+    fn nobody_is_meant_who_got_the_number_later() {
+        let first = Timestamp::parse_rfc3339("2026-12-01T08:00:00Z").expect("an instant");
+        let found = |end: Minute| searched(&[1]).until(end).people.len();
+        assert_eq!(found(first.minute()), 0);
+        assert_eq!(found(Minute(first.minute().0 + 1)), 1);
+    }
+
+    /// A desk's console keeps and sends no more than that.
+    #[test]
+    fn an_order_is_entered_with_one_proof_of_whoever_had_the_number_in_time() {
+        let (number, key) = ("+33612345678", PseudonymKey::new(1, [1; 32]));
+        let order = |number| Order::parse(&ORDER.replace("account-4711", number));
+        let [other, order] = ["+33612345679", number].map(|one| order(one).expect("an order"));
+        let (_, Minute(end)) = order.scope.minutes();
+        let [first, last, mut late] =
+            [(end - 9, 1), (end - 1, 2), (end, 3)].map(|(minute, period)| record(minute, period));
+        late.label.subject = SubjectPseudonym([2; 16]);
+        let named = Identifier::named(number).expect("no account");
+        let found = FoundFile {
+            format: FORMAT.to_owned(),
+            request: RequestId([3; 32]),
+            jurisdiction: first.label.jurisdiction,
+            searched: vec![Searched {
+                identifier: named.pseudonym(&key),
+                kind: Category::Phone,
+                people: people([&first, &last, &late].into_iter()),
+            }],
+        };
+        let brief = found.clone().brief(&order);
+        let [person] = &brief.searched[0].people[..] else {
+            panic!("{:?}", brief.searched);
+        };
+        assert_eq!(person.proofs, [hex::encode(last.to_bytes())]);
+        let proven = Ok(vec![(number.to_owned(), last)]);
+        for file in [found, brief] {
+            assert_eq!(file.proofs(&order, None, &key, &[]), proven);
+            let account = ["account-4711".to_owned()];
+            let nobody = file.proofs(&order, Some(&account), &key, &[]);
+            assert_eq!(nobody, Ok(Vec::new()), "only the account is asked about");
+            let mistaken = file.proofs(&other, None, &key, &[]);
+            assert_eq!(mistaken, Err(FoundError::OtherOrder));
+        }
+    }
+}

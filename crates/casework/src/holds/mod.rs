@@ -1,0 +1,227 @@
+//! Holds, which preserve records from deletion: making the order, reading a hold, and the steps that people sign.
+//!
+//! The intake desk and the command line make their holds here. A hold discloses nothing.
+
+pub mod named;
+
+use std::time::Duration;
+
+use bailiwick_api::hold::{HoldStep, HoldView};
+use bailiwick_client::holds::{decide_hold, hold, read_hold, read_holds};
+use bailiwick_client::intake::scope_line;
+use bailiwick_client::{Cluster, now};
+use bailiwick_envelope::hold::{HoldAction, HoldDecision, HoldOrder, HoldStatement};
+use bailiwick_envelope::preservation::HoldOrigin;
+use bailiwick_service::failure::{Failure, OrFail};
+use bailiwick_threshold::{PseudonymKey, pseudonym};
+use bailiwick_types::account::spellings;
+use bailiwick_types::{Category, Digest, HoldId, Jurisdiction, Name, Timestamp};
+use named::{HoldName, meant};
+
+use crate::custody;
+
+/// What a new hold preserves, why, and for how long.
+#[derive(Clone, Debug)]
+pub struct NewHold<'a> {
+    /// The accounts. Every spelling of each is covered.
+    pub accounts: &'a [String],
+    /// The kinds of record; empty for all kinds.
+    pub kinds: &'a [Category],
+    /// The start of the records to preserve.
+    pub from: Timestamp,
+    /// The end of the records to preserve.
+    pub to: Timestamp,
+    /// The order or the moderation case that asks for the hold.
+    pub origin: &'a HoldOrigin,
+    /// The name that stands for the authority if the origin is a moderation case.
+    pub service: &'a Name,
+    /// The law or finding that justifies the hold.
+    pub basis: &'a str,
+    /// The person or service that enters it.
+    pub entered_by: &'a Name,
+    /// When it begins.
+    pub placed_at: Timestamp,
+    /// How many days it lasts.
+    pub days: u32,
+}
+
+impl NewHold<'_> {
+    /// Makes the order for one custody jurisdiction, with that jurisdiction's pseudonym key.
+    pub fn order(&self, code: Jurisdiction, key: &PseudonymKey, salt: [u8; 32]) -> HoldOrder {
+        let kinds = if self.kinds.is_empty() {
+            &Category::ALL[..]
+        } else {
+            self.kinds
+        };
+        let mut scope: Vec<_> = self
+            .accounts
+            .iter()
+            .flat_map(|account| spellings(account))
+            .map(|account| scope_line(pseudonym(key, &account), kinds.to_vec(), self.from, self.to))
+            .collect();
+        scope.sort();
+        scope.dedup();
+        HoldOrder {
+            jurisdiction: code,
+            scope,
+            authority: match self.origin {
+                HoldOrigin::Authority(ticket) => ticket.authority.clone(),
+                HoldOrigin::Moderation(_) => self.service.clone(),
+            },
+            basis: self.basis.to_owned(),
+            entered_by: self.entered_by.clone(),
+            placed_at: self.placed_at,
+            expires_at: self.placed_at.plus(DAY.saturating_mul(self.days)),
+            salt,
+        }
+    }
+}
+
+/// Lists the holds of a jurisdiction.
+///
+/// # Errors
+/// [`Failure`] when the cluster refuses or does not answer.
+pub async fn list(cluster: &Cluster, code: Jurisdiction) -> Result<Vec<HoldView>, Failure> {
+    read_holds(cluster, code)
+        .await
+        .or_fail(format!("could not read the holds of {code}"))
+}
+
+/// Finds the hold that a person has named.
+///
+/// # Errors
+/// [`Failure`] when the name matches no hold or several, or the cluster does not answer.
+pub async fn find(
+    cluster: &Cluster,
+    code: Jurisdiction,
+    name: &HoldName,
+) -> Result<HoldId, Failure> {
+    match name {
+        HoldName::Id(id) => Ok(*id),
+        HoldName::Short(name) => meant(name, code, &list(cluster, code).await?),
+    }
+}
+
+/// Reads a hold, and checks that its order has the requested id, because people sign what they were shown.
+///
+/// # Errors
+/// [`Failure`] when the cluster does not answer, or answers with another hold.
+pub async fn read(
+    cluster: &Cluster,
+    code: Jurisdiction,
+    hold: HoldId,
+) -> Result<HoldView, Failure> {
+    read_hold(cluster, code, hold)
+        .await
+        .or_fail(format!("could not read hold {hold}"))?
+        .filter(|view| (view.id, view.order.id()) == (hold, hold))
+        .ok_or_else(|| {
+            Failure::refused(
+                format!("cannot show hold {hold}"),
+                "the cluster answered with another hold",
+                "run it again; if the same happens, tell the operators of the vaults",
+            )
+        })
+}
+
+/// Places, links or cancels a hold.
+///
+/// # Errors
+/// [`Failure`] when the cluster refuses or does not answer.
+pub async fn change(
+    cluster: &Cluster,
+    code: Jurisdiction,
+    step: HoldStep,
+) -> Result<HoldView, Failure> {
+    let what = match &step {
+        HoldStep::Place { .. } => format!("could not place the hold in {code}"),
+        HoldStep::Link { hold, .. } => format!("could not link hold {hold}"),
+        HoldStep::Cancel { hold } => format!("could not cancel hold {hold}"),
+    };
+    hold(cluster, code, step).await.or_fail(what)
+}
+
+/// Submits a person's signed decision on a hold.
+///
+/// # Errors
+/// [`Failure`] when the cluster refuses or does not answer.
+pub async fn decide(
+    cluster: &Cluster,
+    code: Jurisdiction,
+    decision: HoldDecision,
+) -> Result<HoldView, Failure> {
+    let what = format!(
+        "could not submit the decision on hold {}",
+        decision.statement.hold
+    );
+    decide_hold(cluster, code, decision).await.or_fail(what)
+}
+
+const DAY: Duration = Duration::from_secs(24 * 3600);
+
+/// Makes the statement that a person signs. It repeats the time of an earlier signature for the same step, because only
+/// equal statements count together.
+pub fn statement(view: &HoldView, action: HoldAction, days: Option<u32>) -> HoldStatement {
+    let open = |known: &&HoldStatement| match action {
+        HoldAction::Place | HoldAction::Refuse => known.until == view.until,
+        HoldAction::Extend => days.is_none() && known.until > view.until,
+        // A time in the future would extend the hold.
+        HoldAction::Release => known.until <= now(),
+    };
+    let mut same = view
+        .decisions
+        .iter()
+        .map(|(decision, _)| &decision.statement)
+        .filter(|known| known.action == action);
+    let further = DAY.saturating_mul(days.unwrap_or(view.terms.extension_days));
+    HoldStatement {
+        hold: view.id,
+        action,
+        // Only the time is taken from what others have allegedly signed.
+        until: match (same.rfind(open), action) {
+            (Some(known), _) => known.until,
+            (None, HoldAction::Place | HoldAction::Refuse) => view.until,
+            (None, HoldAction::Extend) => view.until.plus(further),
+            (None, HoldAction::Release) => now(),
+        },
+        root: Digest::default(),
+    }
+}
+
+/// Fails if no hold was placed in some of the `wanted` jurisdictions: whoever believes that records are kept there finds them
+/// deleted.
+pub fn placed(wanted: usize, missed: Vec<(Jurisdiction, Failure)>) -> Result<(), Failure> {
+    let codes: Vec<Jurisdiction> = missed.iter().map(|(code, _)| *code).collect();
+    let why: Vec<String> = missed
+        .iter()
+        .map(|(code, failure)| format!("{code}: {}", failure.why))
+        .collect();
+    match missed.into_iter().next() {
+        None => Ok(()),
+        Some((_, failure)) if wanted == 1 => Err(failure),
+        Some(_) => Err(Failure::refused(
+            format!(
+                "no hold was placed in {}: the subject's records there can be deleted",
+                custody::list(&codes)
+            ),
+            why.join("; "),
+            "run it again with --jurisdiction for each of them",
+        )),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn whoever_believes_that_records_are_kept_is_told_where_they_are_not() {
+        let [de, us]: [Jurisdiction; 2] = ["DE", "US"].map(|code| code.parse().expect("a state"));
+        let silent = |code| (code, Failure::refused("nothing", "no answer", "wait"));
+        assert_eq!(placed(3, Vec::new()), Ok(()));
+        let failure = placed(3, vec![silent(de), silent(us)]).expect_err("two are missing");
+        assert!(failure.what.contains("in DE, US"), "{failure}");
+        assert_eq!(failure.why, "DE: no answer; US: no answer");
+        assert_eq!(placed(1, vec![silent(de)]), Err(silent(de).1));
+    }
+}

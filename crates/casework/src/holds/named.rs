@@ -1,0 +1,197 @@
+//! Finds the hold that a person means: by its whole id, by the first digits of it, or by the file number of its case,
+//! which stands in its basis.
+
+use std::collections::BTreeSet;
+use std::convert::Infallible;
+use std::str::FromStr;
+
+use bailiwick_api::hold::HoldView;
+use bailiwick_envelope::change::PreservationPhase;
+use bailiwick_envelope::hold::HoldOrder;
+use bailiwick_envelope::preservation::HoldOrigin;
+use bailiwick_policy::is_same_reference;
+use bailiwick_service::failure::Failure;
+use bailiwick_types::{HoldId, Jurisdiction};
+
+/// Fewest digits of a hold's id that name it.
+const ID_BEGINNING: usize = 8;
+
+/// How a person names a hold.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum HoldName {
+    /// By its id.
+    Id(HoldId),
+    /// By the first digits of its id, at least 8, or by the file number of its case.
+    Short(String),
+}
+
+impl FromStr for HoldName {
+    type Err = Infallible;
+
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
+        let text = text.trim();
+        let id = text.parse().map(Self::Id);
+        Ok(id.unwrap_or_else(|_| Self::Short(text.to_owned())))
+    }
+}
+
+/// The one hold of a jurisdiction that is meant.
+///
+/// # Errors
+/// [`Failure`] (refused) when there is none, or several.
+pub(crate) fn meant(name: &str, code: Jurisdiction, holds: &[HoldView]) -> Result<HoldId, Failure> {
+    let found = found(name, holds);
+    let why = match found.as_slice() {
+        [one] => return Ok(one.id),
+        [] => format!("{code} has no hold with the id or file number {name}"),
+        several => {
+            let ids: Vec<String> = several
+                .iter()
+                .map(|view| format!("{} ({})", &view.id.to_string()[..16], view.phase.as_str()))
+                .collect();
+            format!("{name} matches several: {}", ids.join("; "))
+        }
+    };
+    let remedy = "give at least 8 digits of its id, as `bailiwick hold list` shows it; for a hold elsewhere, add --jurisdiction";
+    Err(Failure::refused("could not find the hold", why, remedy))
+}
+
+/// All that a name can mean. Of a case's holds that have ended, those do not count in whose place there is an open one.
+///
+/// # Security
+/// People sign about what is found here, and a release deletes records. So nothing is chosen for them: other authorities have
+/// the same file numbers, and whoever enters a hold can try salts until its id begins with eight digits of their choice.
+fn found<'a>(name: &str, holds: &'a [HoldView]) -> Vec<&'a HoldView> {
+    let beginning = name.to_ascii_lowercase();
+    let is_beginning = beginning.len() >= ID_BEGINNING;
+    let is_open = |view: &HoldView| view.phase == PreservationPhase::Received || view.phase.holds();
+    let is_replaced = |view: &HoldView| {
+        let mut others = holds.iter().filter(|other| is_of(other, name));
+        !is_open(view) && others.any(|other| is_open(other) && is_alike(&view.order, &other.order))
+    };
+    holds
+        .iter()
+        // The id fixes the basis: no vault can show one hold with the file number of another.
+        .filter(|view| view.id == view.order.id())
+        .filter(|view| {
+            let has_id = is_beginning && view.id.to_string().starts_with(&beginning);
+            has_id || (is_of(view, name) && !is_replaced(view))
+        })
+        .collect()
+}
+
+/// Whether the same authority asks for holds of the same people.
+fn is_alike(one: &HoldOrder, other: &HoldOrder) -> bool {
+    let [people, others] = [one, other]
+        .map(|order| -> BTreeSet<_> { order.scope.iter().map(|line| line.subject).collect() });
+    one.authority == other.authority && people == others
+}
+
+/// Whether a hold is of the case with this file number.
+fn is_of(view: &HoldView, name: &str) -> bool {
+    let moderation = match &view.origin {
+        HoldOrigin::Moderation(reference) => Some(reference.as_str()),
+        HoldOrigin::Authority(_) => None,
+    };
+    view.order
+        .basis
+        .split([',', ';'])
+        .chain(moderation)
+        .any(|part| is_same_reference(part, name))
+}
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_envelope::proposal::PreservationTerms;
+    use bailiwick_types::Timestamp;
+
+    use super::*;
+
+    fn hold(salt: u8, basis: &str, phase: PreservationPhase) -> HoldView {
+        let order = HoldOrder {
+            jurisdiction: "DE".parse().expect("a state"),
+            scope: Vec::new(),
+            authority: "court-1".parse().expect("a name"),
+            basis: basis.to_owned(),
+            entered_by: "clerk-1".parse().expect("a name"),
+            placed_at: Timestamp(0),
+            expires_at: Timestamp(1),
+            salt: [salt; 32],
+        };
+        HoldView {
+            id: order.id(),
+            order,
+            origin: HoldOrigin::Moderation(format!("mod-{salt}")),
+            terms: PreservationTerms {
+                initial_days: 60,
+                extension_days: 30,
+                extensions: 1,
+                quorum: 1,
+            },
+            logged_at: Timestamp(0),
+            phase,
+            until: Timestamp(1),
+            extensions: 0,
+            request: None,
+            decisions: Vec::new(),
+        }
+    }
+
+    #[test]
+    fn a_hold_is_named_by_its_id_or_its_case() {
+        use PreservationPhase::{Active, Expired, Received};
+        let law = "Regulation (EU) 2023/1543, 2026/104";
+        let holds = [
+            hold(1, law, Expired),
+            hold(2, law, Active),
+            hold(3, "2026/105", Received),
+        ];
+        let code = "DE".parse().expect("a state");
+        let named = |name: &str| meant(name, code, &holds).map_err(|failure| failure.why);
+        assert_eq!(
+            named("2026-104"),
+            Ok(holds[1].id),
+            "the other one has ended"
+        );
+        assert_eq!(named("2026/105"), Ok(holds[2].id));
+        assert_eq!(named("mod-1"), Ok(holds[0].id), "people read those, too");
+        assert_eq!(named(&holds[0].id.to_string()[..8]), Ok(holds[0].id));
+        assert!(named("2023/1543").is_err_and(|why| why.contains("has no hold")));
+        let both = [hold(1, law, Active), hold(2, law, Active)];
+        let several = meant("2026/104", code, &both).expect_err("two are open");
+        assert!(several.why.contains("several"), "{several}");
+    }
+
+    /// Attack: somebody has people sign about another hold than they mean.
+    #[test]
+    fn nobody_signs_about_another_hold_of_the_same_name() {
+        use PreservationPhase::{Active, Expired};
+        let code = "DE".parse().expect("a state");
+        let named = |name: &str, holds: &[HoldView]| meant(name, code, holds);
+        let is_several = |found: Result<HoldId, Failure>| {
+            found.is_err_and(|failure| failure.why.contains("several"))
+        };
+        let ended = hold(1, "2026/104", Expired);
+
+        let mut other = hold(2, "2026/104", Active);
+        other.order.authority = "court-2".parse().expect("a name");
+        other.id = other.order.id();
+        assert!(is_several(named("2026/104", &[ended.clone(), other])));
+
+        let digits = ended.id.to_string()[..8].to_owned();
+        let case = hold(3, &digits, Active);
+        assert!(is_several(named(&digits, &[ended.clone(), case])));
+
+        let mut false_basis = ended;
+        false_basis.order.basis = "2026/105".to_owned();
+        assert!(named("2026/105", &[false_basis]).is_err());
+    }
+
+    #[test]
+    fn a_whole_id_is_no_case() {
+        let id = HoldId([0xab; 32]);
+        assert_eq!(id.to_string().parse(), Ok(HoldName::Id(id)));
+        let short = HoldName::Short("2026/104".to_owned());
+        assert_eq!(" 2026/104 ".parse(), Ok(short));
+    }
+}

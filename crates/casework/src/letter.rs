@@ -1,0 +1,561 @@
+//! The letter that refuses an order or asks questions about it, and the form of Annex III of Regulation (EU) 2023/1543.
+//!
+//! [`Draft`] writes the text for both the intake desk and the command line. [`write()`] first decides what to say, from
+//! the state of the request and from what a clerk has stated.
+
+use bailiwick_answer::impossibility::{Certificate, Impossibility};
+use bailiwick_answer::letter::only_for_part;
+use bailiwick_answer::reply::is_wrongly_entered;
+use bailiwick_answer::{Heading, Language, Reply};
+use bailiwick_api::desk::LetterText;
+use bailiwick_api::request::{RequestState, RequestView};
+use bailiwick_client::related::was_answered;
+use bailiwick_envelope::approval::RefusalCode;
+use bailiwick_envelope::request::Purpose;
+use bailiwick_service::failure::Failure;
+use bailiwick_types::{Name, Timestamp};
+
+use super::correspondence::OrderSaid;
+use crate::profile::Profile;
+
+/// What a clerk states about a letter. Everything else follows from the order and the request.
+#[derive(Clone, Debug, Default)]
+pub struct LetterRequest {
+    /// The language; defaults to the authority's.
+    pub language: Option<Language>,
+    /// The code for why the order is not carried out; defaults to the code with which the request was refused.
+    pub code: Option<String>,
+    /// Questions for the authority; default to questions about what an incomplete request lacks.
+    pub questions: Vec<String>,
+    /// Whether to write the form of Annex III instead of a letter.
+    pub annex_iii: bool,
+    /// In the form: an explanation of the reason.
+    pub explanation: Option<String>,
+    /// In the form: whether a hold preserves the data.
+    pub preserved: bool,
+    /// When the order arrived; defaults to when it was entered, or to today.
+    pub received: Option<Timestamp>,
+}
+
+/// A finished letter or form.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Letter {
+    /// Its text.
+    pub text: String,
+    /// Warnings that the clerk should read before sending it.
+    pub warnings: Vec<&'static str>,
+}
+
+/// The content of a reply to an authority, before it is written as a letter or as the form.
+pub struct Draft<'a> {
+    /// The sender, the authority and the file numbers.
+    pub heading: Heading,
+    /// The language.
+    pub language: Language,
+    /// The reason for the refusal, and the questions.
+    pub reply: Reply,
+    /// The details of the order, as far as they are known.
+    pub order: &'a OrderSaid,
+    /// The request, if the order was entered.
+    pub view: Option<&'a RequestView>,
+    /// Whether the request covers only part of its order.
+    pub is_part: bool,
+}
+
+impl Draft<'_> {
+    /// Writes the reply as a letter.
+    pub fn letter(mut self) -> LetterText {
+        if let Some(address) = &self.order.address {
+            self.heading.authority = format!("{}\n{address}", self.heading.authority);
+        }
+        let has_no_data = self
+            .view
+            .is_some_and(|view| view.state == RequestState::NoData);
+        let letter = self.reply.letter(has_no_data, self.is_part);
+        LetterText {
+            subject: letter.subject(self.language).to_owned(),
+            text: letter.write(&self.heading, self.language),
+        }
+    }
+
+    /// Writes the reply as the form of Annex III. The data of an open request always count as preserved.
+    pub fn form(
+        self,
+        certificate: Certificate,
+        explanation: Option<&str>,
+        is_preserved: bool,
+    ) -> LetterText {
+        let explanation: Vec<&str> = explanation
+            .into_iter()
+            .chain(self.is_part.then(|| only_for_part(self.language)))
+            .collect();
+        let form = Impossibility {
+            certificate,
+            issued_at: self.order.issued_at,
+            validated_by: self.order.validated_by.clone(),
+            enforcing_authority: self.order.enforcing_authority.clone(),
+            code: self.reply.code,
+            explanation: explanation.join(" "),
+            questions: self.reply.questions,
+            is_preserved: is_preserved || self.view.is_some_and(|view| view.state.is_open()),
+        };
+        let text = form.write(&self.heading, self.language);
+        let subject = text.lines().next().unwrap_or_default().to_owned();
+        LetterText { subject, text }
+    }
+}
+
+/// Writes the letter or the form that a clerk asks for. `is_part` says that the request covers only part of its order.
+///
+/// # Errors
+/// [`Failure`] when the order and the request do not belong together, or there is nothing to tell the authority.
+pub fn write(
+    profile: &Profile,
+    request: &LetterRequest,
+    order: &OrderSaid,
+    view: Option<&RequestView>,
+    is_part: bool,
+) -> Result<Letter, Failure> {
+    if let Some(view) = view {
+        order.check_is_of(view)?;
+    }
+    let language = order.language(request.language, view);
+    let reply = reply(request, view, language)?;
+    let mut heading = order.heading(profile, view)?;
+    if let Some(received) = request.received {
+        heading.received_at = received;
+    }
+    let draft = Draft {
+        heading,
+        language,
+        reply,
+        order,
+        view,
+        is_part,
+    };
+    let entered = view
+        .and_then(|view| view.case.as_ref())
+        .map(|case| &case.ticket.instrument);
+    let certificate = certificate(order.instrument.as_ref().or(entered));
+
+    let mut warnings = Vec::new();
+    if request.code.is_some() && view.is_some_and(|view| view.state.is_open()) {
+        warnings.push("the request has not been refused yet: do not send the letter before it is");
+    }
+    let written = if request.annex_iii {
+        let certificate = certificate?.unwrap_or(Certificate::Production);
+        draft.form(
+            certificate,
+            request.explanation.as_deref(),
+            request.preserved,
+        )
+    } else {
+        if matches!(certificate, Ok(Some(_))) {
+            warnings
+                .push("a European order is answered with the form of Annex III: add --annex-iii");
+        }
+        draft.letter()
+    };
+    Ok(Letter {
+        text: written.text,
+        warnings,
+    })
+}
+
+/// Which European order it is; `None` when nobody says what it is.
+///
+/// # Errors
+/// [`Failure`] (usage) when it is another one.
+fn certificate(instrument: Option<&Name>) -> Result<Option<Certificate>, Failure> {
+    let Some(instrument) = instrument else {
+        return Ok(None);
+    };
+    Certificate::of(instrument).map(Some).ok_or_else(|| {
+        Failure::usage(
+            "there is no form for this order",
+            format!("Annex III is for European orders, and this is a {instrument}"),
+            "leave out --annex-iii for a letter",
+        )
+    })
+}
+
+/// Nobody writes to an authority that it gets nothing when it has got the records. Annex III may still say what else could
+/// not be done, if its reason is stated.
+fn check_refusable(view: &RequestView, request: &LetterRequest) -> Result<(), Failure> {
+    let is_partly_impossible = request.annex_iii && request.code.is_some();
+    if was_answered(view) && !is_partly_impossible {
+        let remedy = match view.state {
+            RequestState::Recalled => {
+                "the authority may already have the records: tell it yourself that it must not \
+                 use them"
+            }
+            _ => {
+                "`bailiwick disclose open --package` writes the answer and its letter. If a part \
+                 of a European order cannot be carried out, say so with --annex-iii and --code"
+            }
+        };
+        return Err(Failure::refused(
+            "there is nothing to refuse or to ask about",
+            format!("the request is {}", view.state.as_str()),
+            remedy,
+        ));
+    }
+    Ok(())
+}
+
+/// What the authority is told: what was stated here, else what follows from the request's state.
+fn reply(
+    request: &LetterRequest,
+    view: Option<&RequestView>,
+    language: Language,
+) -> Result<Reply, Failure> {
+    if let Some(view) = view {
+        check_refusable(view, request)?;
+    }
+    let stated = request.code.as_deref().map(refusal_code).transpose()?;
+    let questions = request.questions.clone();
+    let asks = (!questions.is_empty()).then_some(RefusalCode::Incomplete);
+    if let Some(code) = stated.or(asks) {
+        return Ok(Reply { code, questions });
+    }
+    let remedy = "give the reason for the refusal with --code, or a question with --question";
+    let Some(view) = view else {
+        let why = "no request, reason or question was given";
+        return Err(Failure::usage("there is nothing to write", why, remedy));
+    };
+    if is_wrongly_entered(view) {
+        return Err(Failure::refused(
+            "there is nothing to write to the authority",
+            "the members refused the way the request was entered, not the order itself",
+            "`bailiwick request show` names the rule that failed. Enter the order again with that \
+             corrected",
+        ));
+    }
+    let remedy = match view.request.purpose {
+        Purpose::Search if view.state.is_disclosed() => {
+            "if the search found nobody, say so with --code data_not_held"
+        }
+        _ => remedy,
+    };
+    Reply::about(view, language).ok_or_else(|| {
+        let why = format!(
+            "the request is {}, and nothing in it needs an answer from the authority",
+            view.state.as_str()
+        );
+        Failure::usage("there is nothing to write", why, remedy)
+    })
+}
+
+/// Parses a refusal code.
+///
+/// # Errors
+/// [`Failure`] (usage) lists the valid codes.
+pub fn refusal_code(word: &str) -> Result<RefusalCode, Failure> {
+    RefusalCode::from_word(word).ok_or_else(|| {
+        let words = RefusalCode::ALL.map(RefusalCode::as_str).join(", ");
+        Failure::usage(
+            format!("unknown refusal code: {word}"),
+            format!("the codes are {words}"),
+            "use one of them",
+        )
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
+    use std::path::Path;
+
+    use bailiwick_api::order::CaseView;
+    use bailiwick_envelope::approval::{Approval, ApprovalStatement, Decision};
+    use bailiwick_envelope::assessment::{
+        AssessedDisposition, Assessment, CaseTerms, ReviewQuorum,
+    };
+    use bailiwick_envelope::ticket::{OrderTicket, TicketPriority};
+    use bailiwick_envelope::{Signature, SigningKey};
+    use bailiwick_testkit::views::view_about;
+    use bailiwick_types::{Digest, Role, Slot, SubjectPseudonym, Timestamp};
+
+    use super::*;
+
+    fn profile() -> Profile {
+        let text = "name = \"intake-1\"\ntrust_domain = \"bailiwick.example\"\n\
+            letterhead = [\"Example Messenger SAS\", \"Paris\"]\n\
+            [tls]\ncertificate = \"a\"\nkey = \"b\"\nauthorities = \"c\"\n";
+        Profile::parse(text, Path::new(".")).unwrap()
+    }
+
+    /// A letter about the whole order.
+    fn write(
+        profile: &Profile,
+        options: &LetterRequest,
+        order: &OrderSaid,
+        view: Option<&RequestView>,
+    ) -> Result<String, Failure> {
+        super::write(profile, options, order, view, false).map(|letter| letter.text)
+    }
+
+    fn order() -> OrderSaid {
+        OrderSaid {
+            authority: Some("Amtsgericht Berlin".to_owned()),
+            address: Some("Beispielstraße 1, Berlin".to_owned()),
+            reference: Some("2026-4711".to_owned()),
+            language: Some(Language::German),
+            ..OrderSaid::default()
+        }
+    }
+
+    fn view(state: RequestState) -> RequestView {
+        let mut view = view_about(&[SubjectPseudonym([1; 16])]);
+        view.state = state;
+        view
+    }
+
+    /// A request that members sent back for these rules.
+    fn incomplete(rules: [u8; 2]) -> RequestView {
+        let sent_back = rules.map(|rule| AssessedDisposition::Incomplete { rule });
+        assessed(RequestState::Incomplete, &sent_back)
+    }
+
+    /// A request of which members have said this.
+    fn assessed(state: RequestState, dispositions: &[AssessedDisposition]) -> RequestView {
+        let mut view = view(state);
+        let said = (1..)
+            .zip(dispositions)
+            .map(|(slot, disposition)| Assessment {
+                request: view.id,
+                role: Role::Workflow,
+                slot: Slot::new(slot).unwrap(),
+                disposition: *disposition,
+                findings: Digest([2; 32]),
+                terms: CaseTerms::default(),
+                quorum: ReviewQuorum::default(),
+                notice: Default::default(),
+                at: Timestamp(0),
+                signature: Signature([0; 64]),
+            });
+        view.case = Some(CaseView {
+            ticket: OrderTicket {
+                forum: view.request.forum,
+                instrument: "european-production-order".parse().unwrap(),
+                authority: view.request.authority.clone(),
+                officer: "officer-1".parse().unwrap(),
+                order: Digest([8; 32]),
+                priority: TicketPriority::Routine,
+                signature: None,
+            },
+            terms: None,
+            assessments: said.collect(),
+            statements: Vec::new(),
+            panel: Vec::new(),
+            decide_by: None,
+        });
+        view
+    }
+
+    #[test]
+    fn a_refusal_needs_nothing_but_the_request_and_the_order() {
+        let mut view = view(RequestState::Refused);
+        view.refusal = Some(RefusalCode::Overbroad);
+        let options = LetterRequest::default();
+        let letter = write(&profile(), &options, &order(), Some(&view)).unwrap();
+        for said in [
+            "Example Messenger SAS\nParis",
+            "Amtsgericht Berlin\nBeispielstraße 1, Berlin",
+            "Ihr Zeichen: 2026-4711",
+            "Ihre Anordnung wird nicht ausgeführt",
+            "mehr Daten, als für ihren Zweck erforderlich",
+        ] {
+            assert!(letter.contains(said), "{said}: {letter}");
+        }
+        let other = OrderSaid {
+            reference: Some("2026/4712".to_owned()),
+            ..order()
+        };
+        let refused = write(&profile(), &options, &other, Some(&view)).unwrap_err();
+        assert!(refused.what.contains("do not belong together"), "{refused}");
+    }
+
+    #[test]
+    fn nobody_is_refused_what_was_disclosed() {
+        let stated = LetterRequest {
+            code: Some("overbroad".to_owned()),
+            ..LetterRequest::default()
+        };
+        let disclosed = view(RequestState::Delivered);
+        for options in [LetterRequest::default(), stated.clone()] {
+            let refused = write(&profile(), &options, &order(), Some(&disclosed)).unwrap_err();
+            assert!(refused.why.contains("delivered"), "{refused}");
+        }
+        let partly = LetterRequest {
+            annex_iii: true,
+            ..stated
+        };
+        write(&profile(), &partly, &order(), Some(&disclosed)).unwrap();
+    }
+
+    /// The authority has the records, although the order was annulled since. A search has given it none.
+    #[test]
+    fn nobody_is_told_that_nothing_was_disclosed_when_something_was() {
+        let stated = LetterRequest {
+            code: Some("data_not_held".to_owned()),
+            ..LetterRequest::default()
+        };
+        let mut recalled = view(RequestState::Recalled);
+        let unanswered = write(&profile(), &stated, &order(), Some(&recalled)).unwrap();
+        assert!(
+            unanswered.contains("keine Daten herausgegeben"),
+            "{unanswered}"
+        );
+        recalled.releases = vec![(Role::Workflow, Slot::new(1).unwrap(), 7)];
+        let refused = write(&profile(), &stated, &order(), Some(&recalled)).unwrap_err();
+        assert!(refused.remedy.contains("must not use them"), "{refused}");
+
+        let mut search = view(RequestState::Delivered);
+        search.request.purpose = Purpose::Search;
+        write(&profile(), &stated, &order(), Some(&search)).unwrap();
+        let remedy = write(
+            &profile(),
+            &LetterRequest::default(),
+            &order(),
+            Some(&search),
+        )
+        .unwrap_err()
+        .remedy;
+        assert!(remedy.contains("--code data_not_held"), "{remedy}");
+    }
+
+    #[test]
+    fn a_letter_about_part_of_an_order_says_nothing_of_the_rest() {
+        let mut refused = view(RequestState::Refused);
+        refused.refusal = Some(RefusalCode::NotReachableUseMla);
+        for view in [refused, view(RequestState::NoData)] {
+            let about = |options: &LetterRequest| {
+                super::write(&profile(), options, &order(), Some(&view), true)
+                    .unwrap()
+                    .text
+            };
+            let letter = about(&LetterRequest::default());
+            assert!(letter.contains("Teil Ihrer Anordnung"), "{letter}");
+            for claim in ["keine Daten herausgegeben", "Wir haben Ihre Anordnung"] {
+                assert!(!letter.contains(claim), "{letter}");
+            }
+            let mut form = LetterRequest {
+                annex_iii: true,
+                ..LetterRequest::default()
+            };
+            assert!(about(&form).contains("nur einen Teil Ihrer Anordnung"));
+            form.explanation = Some("Konto: zoe.".to_owned());
+            assert!(about(&form).contains("Konto: zoe. Das betrifft nur einen Teil"));
+        }
+    }
+
+    /// There may be records of the time before there were searches.
+    #[test]
+    fn a_search_without_records_does_not_say_that_there_are_none() {
+        let mut search = view(RequestState::NoData);
+        search.request.purpose = Purpose::Search;
+        let options = LetterRequest::default();
+        let letter = write(&profile(), &options, &order(), Some(&search)).unwrap();
+        assert!(
+            letter.contains("reichen nicht aus, um die Daten zu finden"),
+            "{letter}"
+        );
+    }
+
+    /// The reviewers took the order for a forgery. One member also lacks the recipient, which refuses nothing alone.
+    #[test]
+    fn an_order_that_people_refuse_is_not_entered_again() {
+        let code = RefusalCode::Authenticity;
+        let refuses = AssessedDisposition::Refuse { rule: 30, code };
+        let mut view = assessed(RequestState::Refused, &[refuses]);
+        view.refusal = Some(code);
+        let statement = ApprovalStatement {
+            request: view.id,
+            selection: view.selection.id(),
+            role: Role::LegalReview,
+            slot: Slot::new(1).unwrap(),
+            rosters: Vec::new(),
+            decision: Decision::Refuse(code),
+            checklist: Digest([0; 32]),
+            decided_at: Timestamp(0),
+        };
+        view.decisions = vec![Approval::sign(statement, &SigningKey::from_bytes(&[1; 32]))];
+        let letter = write(&profile(), &LetterRequest::default(), &order(), Some(&view)).unwrap();
+        assert!(letter.contains("von Ihrer Behörde stammt"), "{letter}");
+    }
+
+    /// The clerk has named a recipient who may not receive for this authority. The order is right.
+    #[test]
+    fn our_own_mistakes_are_not_blamed_on_the_authority() {
+        let code = RefusalCode::Authenticity;
+        let refuse = |rule| AssessedDisposition::Refuse { rule, code };
+        let refused = |rules: [u8; 2]| {
+            let mut view = assessed(RequestState::Refused, &rules.map(refuse));
+            view.refusal = Some(code);
+            write(&profile(), &LetterRequest::default(), &order(), Some(&view))
+        };
+        let ours = refused([30, 30]).unwrap_err();
+        assert!(ours.remedy.contains("Enter the order again"), "{ours}");
+        for theirs in [[2, 2], [30, 2]] {
+            let letter = refused(theirs).unwrap();
+            assert!(letter.contains("von Ihrer Behörde stammt"), "{letter}");
+        }
+    }
+
+    #[test]
+    fn the_authority_is_asked_for_what_only_it_can_state() {
+        let asked = incomplete([8, 27]);
+        let options = LetterRequest::default();
+        let letter = write(&profile(), &options, &order(), Some(&asked)).unwrap();
+        assert!(
+            letter.contains("- Auf welche Rechtsvorschriften"),
+            "{letter}"
+        );
+        let form = LetterRequest {
+            annex_iii: true,
+            language: Some(Language::English),
+            ..options.clone()
+        };
+        let form = write(&profile(), &form, &order(), Some(&asked)).unwrap();
+        for said in [
+            "A. Certificate: EPOC",
+            "B. Issuing authority: Amtsgericht Berlin\n",
+            "[x] it is incomplete",
+            "- On which legal provisions",
+            "[x] are being preserved",
+        ] {
+            assert!(form.contains(said), "{said}: {form}");
+        }
+        let ours = write(&profile(), &options, &order(), Some(&incomplete([27, 21])));
+        assert!(ours.unwrap_err().remedy.contains("--question"));
+    }
+
+    #[test]
+    fn an_order_that_was_never_entered_is_answered_too() {
+        let options = LetterRequest {
+            code: Some("manifest_errors".to_owned()),
+            received: Some(Timestamp::parse_rfc3339("2026-12-20T10:00:00Z").unwrap()),
+            ..LetterRequest::default()
+        };
+        let letter = write(&profile(), &options, &order(), None).unwrap();
+        assert!(
+            letter.contains("eingegangen am 20. Dezember 2026"),
+            "{letter}"
+        );
+        let blank = write(&profile(), &options, &OrderSaid::default(), None).unwrap();
+        assert!(blank.contains("Your reference: ______"), "{blank}");
+        let nothing = write(&profile(), &LetterRequest::default(), &order(), None);
+        assert!(nothing.unwrap_err().what.contains("nothing to write"));
+        let national = OrderSaid {
+            instrument: Some("requisition".parse().unwrap()),
+            ..order()
+        };
+        let form = LetterRequest {
+            annex_iii: true,
+            ..options
+        };
+        let refused = write(&profile(), &form, &national, None).unwrap_err();
+        assert!(refused.why.contains("this is a requisition"), "{refused}");
+    }
+}

@@ -1,0 +1,35 @@
+//! The work on a legal case, from the order to the answer. The command line, the intake desk and the console call these
+//! functions, which return values and print nothing.
+//!
+//! ```text
+//! order_file      reading the file of an order
+//! entry           turning an order into a request
+//! entered_before  recognising an order that was entered already
+//! search, found   orders that name a phone number or an IP address
+//! custody         choosing the jurisdictions that have records of an account
+//! review          requests under review, as reviewers and clerks see them
+//! holds           preserving records from deletion
+//! correspondence  the details that letters and answers share
+//! letter          refusing an order, or asking about it
+//! disclose        the answer: opened records, packages and their encryption
+//! profile         the profile of a person or a service
+//! keys, files     the key files and other files that people name
+//! ```
+
+pub mod correspondence;
+pub mod custody;
+pub mod disclose;
+pub mod entered_before;
+pub mod entry;
+pub mod files;
+pub mod found;
+pub mod holds;
+pub mod keys;
+pub mod letter;
+pub mod order_file;
+pub mod profile;
+pub mod review;
+pub mod search;
+mod summary;
+
+pub use summary::summary as order_summary;

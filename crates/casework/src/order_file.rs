@@ -1,0 +1,117 @@
+//! Reads the files in which orders arrive, and explains why one cannot be used.
+
+use std::path::Path;
+
+use bailiwick_api::desk::OrderPackage;
+use bailiwick_envelope::{Canonical, sha256};
+use bailiwick_intake::ReadError;
+use bailiwick_policy::{Order, OrderRefusal};
+use bailiwick_service::failure::{Failure, ForFile};
+use bailiwick_types::Digest;
+
+use crate::entry::read_package;
+
+/// Reads a text file.
+///
+/// # Errors
+/// [`Failure`] (usage) names the file.
+pub fn read_text(file: &Path) -> Result<String, Failure> {
+    std::fs::read_to_string(file).for_file(file)
+}
+
+/// Reads an order from a file: signed by its officer, or the order alone.
+///
+/// # Errors
+/// [`Failure`] (usage) when the file cannot be read.
+pub fn load(file: &Path) -> Result<OrderPackage, Failure> {
+    let text = read_text(file)?;
+    Ok(serde_json::from_str(&text).unwrap_or(OrderPackage {
+        order: text,
+        salt: None,
+        ticket: None,
+        validation: None,
+    }))
+}
+
+/// Reads an authority's signature from a signed order, or from a file with only its canonical bytes
+/// in hexadecimal.
+///
+/// # Errors
+/// [`Failure`] (usage) when the file cannot be read, or has none.
+pub fn signed_part<T: Canonical>(
+    file: &Path,
+    what: &str,
+    part: impl FnOnce(&OrderPackage) -> Option<&String>,
+) -> Result<T, Failure> {
+    let package = load(file)?;
+    let text = part(&package).unwrap_or(&package.order);
+    let wrong = |reason: String| {
+        let remedy = format!("ask the authority for its signed {what}");
+        Failure::usage(format!("{} has no {what}", file.display()), reason, remedy)
+    };
+    let bytes = hex::decode(text.trim()).map_err(|_| {
+        wrong("the file is neither a signed order nor a hexadecimal signature".into())
+    })?;
+    T::from_bytes(&bytes).map_err(|error| wrong(error.to_string()))
+}
+
+/// The failure of an order that is refused.
+pub fn order_failure(file: &Path, refusal: &OrderRefusal) -> Failure {
+    let (code, file) = (refusal.code.as_str(), file.display());
+    Failure::refused(
+        format!("cannot accept the order in {file}"),
+        refusal.to_string(),
+        format!(
+            "refuse it with the code {code}: `bailiwick request letter --order '{file}' --code \
+             {code}` writes the answer to the authority"
+        ),
+    )
+}
+
+/// Reads an order in our own form.
+pub fn read_order(file: &Path) -> Result<Order, Failure> {
+    match read_package(&load(file)?) {
+        Ok((order, _)) => Ok(order),
+        Err(refusal) => Err(order_failure(file, &refusal)),
+    }
+}
+
+/// The failure of a file that is no order that can be read.
+pub fn not_read(file: &Path, error: &ReadError) -> Failure {
+    let what = format!("cannot read {} as an order", file.display());
+    match error {
+        ReadError::Own => Failure::usage(
+            format!("{} needs no conversion", file.display()),
+            error.to_string(),
+            "sign it with `bailiwick order sign`, or enter it",
+        ),
+        ReadError::Pdf => Failure::usage(
+            what,
+            error.to_string(),
+            "print a form with `bailiwick order template epoc`, fill it in, and convert the form \
+             with this file as its --attachment",
+        ),
+        ReadError::TooLong(_) | ReadError::Unreadable(_) => Failure::usage(
+            what,
+            error.to_string(),
+            "ask whoever sent it to send it again",
+        ),
+        ReadError::OtherKind { .. } => Failure::refused(
+            what,
+            error.to_string(),
+            "pass it on to the people who handle such messages; no data can be disclosed in \
+             response to it here",
+        ),
+        ReadError::Field { .. } => Failure::refused(
+            what,
+            error.to_string(),
+            "correct the form, or refuse the order with the code manifest_errors",
+        ),
+    }
+}
+
+/// The digest of a file that came with the order.
+pub fn attachment(path: &Path) -> Result<Digest, Failure> {
+    let file = std::fs::read(path).for_file(path)?;
+    Ok(sha256(&file))
+}

@@ -1,0 +1,340 @@
+//! The client profile: who calls, where the cluster is, and which key files this person or service
+//! has. Unknown keys are refused; paths are relative to the file.
+//!
+//! Not here: the services' configuration, which is in `bailiwick_service::config`.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+
+use bailiwick_client::{JurisdictionTrust, TrustFile};
+use bailiwick_envelope::SigningKey;
+use bailiwick_policy::{Policy, Register};
+use bailiwick_service::failure::{Failure, ForFile, WithRemedy, chain};
+use bailiwick_service::files::{PSEUDONYM_VERSION, read_secret};
+use bailiwick_threshold::{DecapsulationKey, PseudonymKey};
+use bailiwick_transport::TlsFiles;
+use bailiwick_types::{Jurisdiction, Name, Role, Slot};
+use serde::{Deserialize, Serialize};
+
+use crate::files;
+
+/// A client profile.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Profile {
+    /// The caller's id, as in its certificate name.
+    pub name: Name,
+    /// The trust domain of all certificates.
+    pub trust_domain: Name,
+    /// `host:port` of vault nodes.
+    #[serde(default)]
+    pub seeds: Vec<String>,
+    /// The custody jurisdiction of commands that name none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub jurisdiction: Option<Jurisdiction>,
+    /// The edge: `https://host:port`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub edge: Option<String>,
+    /// The caller's own trust file: whose certificates and cosignatures it trusts.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub trust: Option<PathBuf>,
+    /// A folder of policies, `<CODE>.toml`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub policies: Option<PathBuf>,
+    /// The provider's name and address, a line for each part, for letters to authorities.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub letterhead: Vec<String>,
+    /// The register of authorities: what letters call them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub register: Option<PathBuf>,
+    /// A recipient's private key.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub recipient_key: Option<PathBuf>,
+    /// A caseworker's private key, for statements about open cases: 32 bytes, hexadecimal.
+    /// Reviewers and members of the rights panel default to the key of their section.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub caseworker_key: Option<PathBuf>,
+    /// What a reviewer signs with, and for whom.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reviewer: Option<ReviewerSection>,
+    /// What a member of the rights panel signs with.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub panel: Option<PanelSection>,
+    /// The TLS identity.
+    pub tls: TlsFiles,
+    /// The pseudonym key of each jurisdiction; only edges, intake, auditors and approvers have them.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub pseudonym_keys: BTreeMap<String, PathBuf>,
+}
+
+/// What a reviewer signs with, and for whom.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct ReviewerSection {
+    /// The committee.
+    pub role: Role,
+    /// The slot that the person decides for.
+    pub slot: Slot,
+    /// The person's id, as in trust files.
+    pub person: Name,
+    /// The person's Ed25519 key: 32 bytes, hexadecimal.
+    pub key: PathBuf,
+}
+
+/// What a member of the rights panel signs with.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct PanelSection {
+    /// The person's seat, as enrolled.
+    pub seat: Slot,
+    /// The person's Ed25519 key: 32 bytes, hexadecimal.
+    pub key: PathBuf,
+}
+
+impl Profile {
+    /// Reads and checks a profile.
+    ///
+    /// # Errors
+    /// [`Failure`] (usage) names the file and what is wrong with it.
+    pub fn load(path: &Path) -> Result<Self, Failure> {
+        let text = std::fs::read_to_string(path).for_file(path)?;
+        let base = path.parent().unwrap_or(Path::new("."));
+        Self::parse(&text, base).or_usage(
+            format!("{} is not a valid profile", path.display()),
+            "compare it with the samples config/profile-*.toml",
+        )
+    }
+
+    /// Parses a profile whose paths are relative to `base`.
+    ///
+    /// # Errors
+    /// What is wrong, on one line.
+    pub fn parse(text: &str, base: &Path) -> Result<Self, String> {
+        let mut profile: Self = toml::from_str(text).map_err(|error| chain(&error))?;
+        for code in profile.pseudonym_keys.keys() {
+            code.parse::<Jurisdiction>()
+                .map_err(|error| format!("pseudonym_keys: {code}: {error}"))?;
+        }
+        profile.rebase(base);
+        Ok(profile)
+    }
+
+    fn rebase(&mut self, base: &Path) {
+        self.tls.rebase(base);
+        let optional = [
+            &mut self.trust,
+            &mut self.policies,
+            &mut self.register,
+            &mut self.recipient_key,
+            &mut self.caseworker_key,
+        ];
+        let reviewer = self.reviewer.as_mut().map(|section| &mut section.key);
+        let panel = self.panel.as_mut().map(|section| &mut section.key);
+        let paths = optional
+            .into_iter()
+            .filter_map(Option::as_mut)
+            .chain(reviewer)
+            .chain(panel)
+            .chain(self.pseudonym_keys.values_mut());
+        for path in paths {
+            *path = base.join(&*path);
+        }
+    }
+
+    /// The given jurisdiction, or else the profile's.
+    ///
+    /// # Errors
+    /// [`Failure`] (usage) when neither names one.
+    pub fn jurisdiction_or(&self, named: Option<Jurisdiction>) -> Result<Jurisdiction, Failure> {
+        named.or(self.jurisdiction).ok_or_else(|| {
+            Failure::usage(
+                "no jurisdiction was given",
+                "neither the command nor the profile names a jurisdiction",
+                "give --jurisdiction CODE",
+            )
+        })
+    }
+
+    /// The jurisdictions whose pseudonym keys it has: requests can be entered there.
+    pub fn keyed_jurisdictions(&self) -> impl Iterator<Item = Jurisdiction> {
+        self.pseudonym_keys
+            .keys()
+            .filter_map(|code| code.parse().ok())
+    }
+
+    /// The caller's own trust file.
+    ///
+    /// # Errors
+    /// [`Failure`] (usage) when the profile names none, or it does not parse.
+    pub fn trust_file(&self) -> Result<TrustFile, Failure> {
+        let path = self
+            .trust
+            .as_ref()
+            .ok_or_else(|| missing("trust", "a trust file"))?;
+        read_trust(path)
+    }
+
+    /// What the caller's own trust file says about a jurisdiction.
+    ///
+    /// # Errors
+    /// [`Failure`] (usage) when it says nothing about it.
+    pub fn trust_of(&self, code: Jurisdiction) -> Result<JurisdictionTrust, Failure> {
+        let trust = self.trust_file()?;
+        trusted(&trust, code).cloned()
+    }
+
+    /// A policy from a given file, or else from the profile's folder.
+    ///
+    /// # Errors
+    /// [`Failure`] (usage) names the file and what is wrong with it.
+    pub fn policy(&self, code: Jurisdiction, named: Option<&Path>) -> Result<Policy, Failure> {
+        let path = match (named, &self.policies) {
+            (Some(path), _) => path.to_owned(),
+            (None, Some(folder)) => folder.join(format!("{code}.toml")),
+            (None, None) => return Err(missing("policies", "a folder of policies")),
+        };
+        read_policy(&path, code)
+    }
+
+    /// What letters call an authority whose id may be all that is known; the same text where no register names it.
+    ///
+    /// # Errors
+    /// [`Failure`] (usage) when the profile's register cannot be read.
+    pub fn authority(&self, named: String) -> Result<String, Failure> {
+        let Some(file) = &self.register else {
+            return Ok(named);
+        };
+        let register = files::parse(file, Register::parse)?;
+        let title = named
+            .parse()
+            .ok()
+            .and_then(|id: Name| register.titles().get(&id).cloned());
+        Ok(title.unwrap_or(named))
+    }
+
+    /// The reviewer section with its key.
+    ///
+    /// # Errors
+    /// [`Failure`] (usage) when the profile has no reviewer, or the key file is invalid.
+    pub fn reviewer(&self) -> Result<(&ReviewerSection, SigningKey), Failure> {
+        let section = self
+            .reviewer
+            .as_ref()
+            .ok_or_else(|| missing("reviewer", "a reviewer"))?;
+        let key =
+            bailiwick_service::files::read_signing_key(&section.key).for_file(&section.key)?;
+        Ok((section, key))
+    }
+
+    /// The seat and key of a member of the rights panel.
+    ///
+    /// # Errors
+    /// [`Failure`] (usage) when the profile has no seat of the panel, or the key file is invalid.
+    pub fn panel(&self) -> Result<(Slot, SigningKey), Failure> {
+        let what = "a person of the rights panel";
+        let section = self.panel.as_ref().ok_or_else(|| missing("panel", what))?;
+        let key =
+            bailiwick_service::files::read_signing_key(&section.key).for_file(&section.key)?;
+        Ok((section.seat, key))
+    }
+
+    /// The key for statements about open cases.
+    ///
+    /// # Errors
+    /// [`Failure`] (usage) when the profile has none, or the key file is invalid.
+    pub fn statement_key(&self) -> Result<SigningKey, Failure> {
+        let reviewer = self.reviewer.as_ref().map(|section| &section.key);
+        let panel = self.panel.as_ref().map(|section| &section.key);
+        let path = self
+            .caseworker_key
+            .as_ref()
+            .or(reviewer)
+            .or(panel)
+            .ok_or_else(|| missing("caseworker_key", "a caseworker's private key"))?;
+        bailiwick_service::files::read_signing_key(path).for_file(path)
+    }
+}
+
+/// Reads a jurisdiction's policy.
+///
+/// # Errors
+/// [`Failure`] (usage) names the file and what is wrong with it.
+pub fn read_policy(path: &Path, code: Jurisdiction) -> Result<Policy, Failure> {
+    let policy = files::parse(path, Policy::parse)?;
+    if policy.jurisdiction() != code {
+        let why = format!("it is the policy for {}", policy.jurisdiction());
+        let what = format!("{} is not {code}'s policy", path.display());
+        return Err(Failure::usage(
+            what,
+            why,
+            "give the policy file for this jurisdiction",
+        ));
+    }
+    Ok(policy)
+}
+
+/// Reads and checks a trust file.
+///
+/// # Errors
+/// [`Failure`] (usage) names the file and what is wrong with it.
+pub fn read_trust(path: &Path) -> Result<TrustFile, Failure> {
+    let form: TrustFile = files::parse(path, |text| toml::from_str(text))?;
+    form.check().for_file(path)
+}
+
+/// What a trust file says about a jurisdiction, for callers that read the file only once.
+///
+/// # Errors
+/// [`Failure`] (usage) when it says nothing about it.
+pub fn trusted(trust: &TrustFile, code: Jurisdiction) -> Result<&JurisdictionTrust, Failure> {
+    trust.jurisdiction(code).ok_or_else(|| {
+        Failure::usage(
+            format!("the trust file does not list {code}"),
+            "without it, this program does not know which members to trust there",
+            "add the jurisdiction, with the keys that its members gave you in person",
+        )
+    })
+}
+
+/// The failure of a profile that lacks what a command needs.
+pub fn missing(key: &str, what: &str) -> Failure {
+    Failure::usage(
+        format!("the profile has no `{key}`"),
+        format!("this command needs {what}"),
+        format!("add `{key}` to the profile, or use a profile that has it"),
+    )
+}
+
+/// A jurisdiction's pseudonym key, from the profile.
+///
+/// # Errors
+/// [`Failure`] (usage) when the profile has none.
+pub fn pseudonym_key(profile: &Profile, code: Jurisdiction) -> Result<PseudonymKey, Failure> {
+    let path = profile
+        .pseudonym_keys
+        .get(code.as_str())
+        .ok_or_else(|| missing("pseudonym_keys", &format!("the pseudonym key of {code}")))?;
+    let secret = read_secret(path).for_file(path)?;
+    Ok(PseudonymKey::new(PSEUDONYM_VERSION, *secret))
+}
+
+/// The recipient's private key of a profile.
+///
+/// # Errors
+/// [`Failure`] (usage) when the profile has none.
+pub fn recipient_key(profile: &Profile) -> Result<DecapsulationKey, Failure> {
+    let path = profile
+        .recipient_key
+        .as_ref()
+        .ok_or_else(|| missing("recipient_key", "a recipient's private key"))?;
+    let secret = read_secret(path).for_file(path)?;
+    Ok(DecapsulationKey::from_bytes(&secret))
+}
+
+/// The policies of all jurisdictions in which a profile enters requests.
+pub fn policies(profile: &Profile) -> Vec<Policy> {
+    profile
+        .keyed_jurisdictions()
+        .filter_map(|code| profile.policy(code, None).ok())
+        .collect()
+}

@@ -1,0 +1,75 @@
+//! The queue of requests that wait for reviewers.
+
+use bailiwick_api::desk::{QueuePart, QueueReply};
+use bailiwick_api::queue::{LegalCategory, QUEUE_PAGE, QueueEntry, Seat};
+use bailiwick_client::Cluster;
+use bailiwick_client::queue::{QueueAsk, review_queue};
+use bailiwick_policy::Policy;
+use bailiwick_service::http::Problem;
+use bailiwick_types::Jurisdiction;
+
+/// Rows of a page when the caller names no number.
+const PAGE: u32 = 100;
+
+/// The rows that a page has: as many as the caller asks for, within limits.
+pub fn page_size(limit: Option<u32>) -> Result<u32, Problem> {
+    match limit.unwrap_or(PAGE) {
+        limit @ 1..=QUEUE_PAGE => Ok(limit),
+        _ => Err(Problem::input("limit", "range", "outside 1 to 1,000")),
+    }
+}
+
+/// Puts an entry under its forum's own policy: what is longer than its identifications is a history.
+pub fn categorise(entry: &mut QueueEntry, forum: Option<&Policy>) {
+    let longest = forum.map_or(u32::MAX, Policy::identify_minutes);
+    entry.category = LegalCategory::of(entry.purpose, entry.ip_minutes, longest);
+}
+
+/// A page of the queue: of one jurisdiction, or of those in `all`, or of all that the cluster has where that is empty too.
+pub async fn queue_page(
+    cluster: &Cluster,
+    part: QueuePart,
+    all: &[Jurisdiction],
+) -> Result<QueueReply, Problem> {
+    let after = part
+        .after
+        .map(|text| text.parse())
+        .transpose()
+        .map_err(|_| {
+            Problem::input(
+                "after",
+                "malformed",
+                "expected the value of `next` from an earlier page",
+            )
+        })?;
+    let seat = match (part.role, part.slot) {
+        (Some(role), Some(slot)) => Some(Seat { role, slot }),
+        (None, None) => None,
+        _ => {
+            let reason = "give both, or neither";
+            return Err(Problem::input("role, slot", "incomplete", reason));
+        }
+    };
+    let ask = QueueAsk {
+        jurisdictions: part
+            .jurisdiction
+            .map_or_else(|| all.to_vec(), |code| vec![code]),
+        after,
+        limit: page_size(part.limit)?,
+        seat,
+    };
+    let mut queue = review_queue(cluster, &ask).await?;
+    // Asked about one jurisdiction only, its refusal is the answer.
+    if part.jurisdiction.is_some()
+        && let Some((_, failure)) = queue.missing.pop()
+    {
+        return Err(failure.into());
+    }
+    Ok(QueueReply {
+        open: queue.open,
+        overdue: queue.overdue,
+        next: queue.next.map(|next| next.to_string()),
+        missing: queue.missing.into_iter().map(|(code, _)| code).collect(),
+        requests: queue.entries,
+    })
+}

@@ -1,0 +1,353 @@
+//! Orders that name somebody by a phone number or an IP address: first a search for whose it is, then the request about who was
+//! found. Each goes through both committees, where the policy allows it at all.
+//!
+//! Not here: the search itself, which its recipient makes (`bailiwick_client::search`).
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use bailiwick_api::desk::EnterRequest;
+use bailiwick_client::JurisdictionTrust;
+use bailiwick_client::intake::scope_line;
+use bailiwick_envelope::approval::RefusalCode;
+use bailiwick_envelope::found::FoundAccounts;
+use bailiwick_envelope::request::{Purpose, ScopeLine};
+use bailiwick_policy::{Order, OrderRefusal, Policy};
+use bailiwick_service::http::Problem;
+use bailiwick_threshold::{Identifier, pseudonym};
+use bailiwick_types::account::AccountError;
+use bailiwick_types::{Category, Jurisdiction, Name, SubjectPseudonym, Timestamp};
+
+use super::entry::{CAP, Entered, Entry, RequestOptions, accounts, refuse, window};
+
+/// Longest time that a search waits for the committees: an enforcing authority's ten days, and four for people. The longer it may
+/// wait, the fewer records have keys that outlast it.
+pub const DAYS: u64 = 14;
+
+/// The kinds of a list's phone numbers and IP addresses. Accounts have none.
+fn kinds(subjects: &[String]) -> BTreeSet<Category> {
+    subjects
+        .iter()
+        .filter_map(|subject| Some(Identifier::named(subject)?.category()))
+        .collect()
+}
+
+/// Whether a search has to find whom an order means by these subjects, before it is entered. `policies` are those of the
+/// jurisdictions in which they could be searched for.
+///
+/// # Errors
+/// [`OrderRefusal`] where none of them allows that: the order has to name accounts.
+pub fn needs_search<'a>(
+    subjects: &[String],
+    policies: impl IntoIterator<Item = &'a Policy>,
+) -> Result<bool, OrderRefusal> {
+    let kinds = kinds(subjects);
+    let Some(first) = kinds.first() else {
+        return Ok(false);
+    };
+    let mut refused = kinds.clone();
+    for policy in policies {
+        if kinds.iter().all(|kind| policy.allows_search(*kind)) {
+            return Ok(true);
+        }
+        refused.retain(|kind| !policy.allows_search(*kind));
+    }
+    let reason = AccountError::of_identifier(*refused.first().unwrap_or(first));
+    Err(no_account(&reason.to_string()))
+}
+
+/// The jurisdictions in which the order's state can have people searched for by its numbers and addresses.
+pub fn search_places<'a>(
+    order: &Order,
+    policies: impl IntoIterator<Item = &'a Policy>,
+) -> Vec<Jurisdiction> {
+    let is_named = !kinds(&order.scope.subjects).is_empty();
+    policies
+        .into_iter()
+        .filter(|policy| is_named && order.check_subjects(policy).is_ok())
+        .filter(|policy| policy.reach().forums.contains(&order.forum))
+        .map(Policy::jurisdiction)
+        .collect()
+}
+
+/// Refuses a number or an address that stands where an account is needed, though the policy allows a search.
+pub(super) fn check_accounts(subjects: &[String]) -> Result<(), OrderRefusal> {
+    match kinds(subjects).first() {
+        None => Ok(()),
+        Some(kind) => {
+            let reason = AccountError::of_identifier(*kind);
+            let remedy = "find whose it is with `bailiwick request search`";
+            Err(no_account(&format!("{reason}: {remedy}")))
+        }
+    }
+}
+
+/// Refuses a recipient that would get nothing: the members would refuse the search, but only after it was entered.
+pub fn check_recipient(trust: &JurisdictionTrust, recipient: &Name) -> Result<(), Problem> {
+    let reason = "may not receive searches, by the desk's trust file: choose another one, or have `searches = true` added to \
+                  its entry in this file and every member's";
+    match trust.may_receive_searches(recipient) {
+        true => Ok(()),
+        false => Err(Problem::input("recipient", "not_for_searches", reason)),
+    }
+}
+
+fn no_account(reason: &str) -> OrderRefusal {
+    refuse(RefusalCode::ServiceNotCovered, "scope.subjects", reason)
+}
+
+impl Entry<'_> {
+    /// Makes the search for whose the order's numbers and addresses are.
+    ///
+    /// # Errors
+    /// [`OrderRefusal`] with the code that is answered to the authority.
+    pub fn prepare_search(self, ask: &EnterRequest) -> Result<Entered, OrderRefusal> {
+        let order = self.read(ask)?;
+        let named = accounts(&order, ask)?;
+        let searched: Vec<(&String, Identifier)> = named
+            .iter()
+            .filter_map(|subject| Some((subject, Identifier::named(subject)?)))
+            .collect();
+        if searched.is_empty() {
+            let reason = "no phone number or IP address: `bailiwick order enter` enters the order";
+            return Err(refuse(RefusalCode::Incomplete, "scope.subjects", reason));
+        }
+        let mut scope = searched
+            .iter()
+            .map(|(_, one)| self.search_line(&order, ask, one))
+            .collect::<Result<Vec<_>, _>>()?;
+        scope.sort();
+        let asked = RequestOptions {
+            accounts: searched.iter().map(|(text, _)| (*text).clone()).collect(),
+            scope,
+            purpose: Purpose::Search,
+            // Sessions are counted in the place of records.
+            cap: self.custody.limits().max_records,
+            found: None,
+        };
+        self.enter(order, ask, asked)
+    }
+
+    /// When a record with this number or address must have been stored.
+    fn search_line(
+        &self,
+        order: &Order,
+        ask: &EnterRequest,
+        one: &Identifier,
+    ) -> Result<ScopeLine, OrderRefusal> {
+        let (from, to) = match one {
+            Identifier::Ip(_) => window(order, ask)?,
+            Identifier::Phone(_) => self.reach(ask)?,
+        };
+        let subject = one.pseudonym(self.pseudonyms);
+        let line = scope_line(subject, vec![one.category()], from, to);
+        let search = self.custody.search();
+        let most = search.map_or(0, |search| search.max_minutes);
+        if one.category() == Category::Ip && line.to.0 - line.from.0 > most {
+            let reason = format!(
+                "the policy lets people look for an IP address over {most} minutes: name the time with --from and --to"
+            );
+            return Err(refuse(RefusalCode::Overbroad, "from, to", &reason));
+        }
+        Ok(line)
+    }
+
+    /// Whoever had a number may have confirmed it long before the order's window, and it may have been imported since: from now as
+    /// far back as a window may reach.
+    fn reach(&self, ask: &EnterRequest) -> Result<(Timestamp, Timestamp), OrderRefusal> {
+        let [custody, forum] = [self.custody, self.forum].map(|policy| policy.limits());
+        let most = custody.max_window_minutes.min(forum.max_window_minutes);
+        // Windows are rounded outwards by up to a minute.
+        let minutes = most.saturating_sub(1).max(1);
+        let to = ask.to.map_or(self.now, |to| to.0);
+        let longest = to.minus(Duration::from_secs(60 * u64::from(minutes)));
+        let from = ask.from.map_or(longest, |from| from.0);
+        match from < to {
+            true => Ok((from, to)),
+            false => {
+                let reason = "the window ends before it starts";
+                Err(refuse(RefusalCode::ManifestErrors, "to", reason))
+            }
+        }
+    }
+
+    /// Makes the request about the order's accounts and about who was found by its numbers and addresses. Those by which nobody
+    /// was found are left out.
+    ///
+    /// # Errors
+    /// [`OrderRefusal`] with the code that is answered to the authority.
+    pub fn prepare_found(
+        self,
+        ask: &EnterRequest,
+        mut found: FoundAccounts,
+    ) -> Result<Entered, OrderRefusal> {
+        let order = self.read(ask)?;
+        let (mut named, mut subjects) = (Vec::new(), Vec::new());
+        for subject in accounts(&order, ask)? {
+            let people = self.people(&subject, &found);
+            if !people.is_empty() {
+                subjects.extend(people);
+                named.push(subject);
+            }
+        }
+        found.records.retain(|(subject, _)| named.contains(subject));
+        if found.records.is_empty() {
+            let reason = "nobody was found by its numbers and addresses";
+            return Err(refuse(RefusalCode::DataNotHeld, "scope.subjects", reason));
+        }
+        self.check_people(found.most_people())?;
+        let asked = RequestOptions {
+            scope: self.scope(&order, ask, subjects.into_iter())?,
+            accounts: named,
+            purpose: order.scope.purpose,
+            cap: CAP,
+            found: Some(found),
+        };
+        self.enter(order, ask, asked)
+    }
+
+    /// Refuses what every member would: a number or an address that means more people than the policy allows.
+    fn check_people(&self, people: u32) -> Result<(), OrderRefusal> {
+        let search = self.custody.search().filter(|one| people > one.max_people);
+        search.map_or(Ok(()), |search| {
+            let reason = format!(
+                "one number or address means {people} people, and the policy allows {}: ask the authority whom it means",
+                search.max_people
+            );
+            let code = RefusalCode::InsufficientInformation;
+            Err(refuse(code, "scope.subjects", &reason))
+        })
+    }
+
+    /// Whom a subject of the order means.
+    fn people(&self, subject: &str, found: &FoundAccounts) -> Vec<SubjectPseudonym> {
+        if Identifier::named(subject).is_none() {
+            return vec![pseudonym(self.pseudonyms, subject)];
+        }
+        found
+            .records
+            .iter()
+            .filter(|(of, _)| of == subject)
+            .map(|(_, record)| record.label.subject)
+            .collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_client::TrustFile;
+    use bailiwick_threshold::PseudonymKey;
+
+    use super::*;
+    use crate::entry::tests::{ORDER, POLICY, ask, entry};
+
+    /// The sample order, but about this subject.
+    fn order(subject: &str) -> String {
+        ORDER.replace("account-4711", subject)
+    }
+
+    /// What the sample policy says to the search for a subject.
+    fn searched(sections: &str, subject: &str) -> Result<Entered, OrderRefusal> {
+        let policy = Policy::parse(&format!("{POLICY}{sections}")).expect("a policy");
+        let key = PseudonymKey::new(1, [1; 32]);
+        entry(&policy, &key).prepare_search(&ask(order(subject), Vec::new()))
+    }
+
+    #[test]
+    fn a_search_is_for_the_orders_own_numbers_and_addresses() {
+        let allowed = "\n[search]\nkinds = [\"phone\", \"ip\"]\nmax_minutes = 60\n";
+        let key = PseudonymKey::new(1, [1; 32]);
+        // A number may have been confirmed long before, and an address was used at the time of the order.
+        for (subject, minutes) in [("+33612345678", 525_599), ("203.0.113.7", 60)] {
+            let entered = searched(allowed, subject).expect("a search");
+            let named = Identifier::named(subject).expect("no account");
+            assert_eq!(entered.document.accounts, [subject]);
+            assert_eq!(entered.request.purpose, Purpose::Search);
+            let [line] = &entered.request.scope[..] else {
+                panic!("{subject}: not one line");
+            };
+            assert_eq!(line.subject, named.pseudonym(&key), "{subject}");
+            assert_eq!(line.categories, [named.category()], "{subject}");
+            assert_eq!(line.to.0 - line.from.0, minutes, "{subject}");
+            // The order is valid for a month. Of records whose keys are destroyed in this time, nothing would be found.
+            let end = entered.request.not_after.to_string();
+            assert_eq!(end, "2026-12-08T00:00:00Z");
+        }
+        let nothing = searched(allowed, "account-4711");
+        let refused = nothing.err().expect("an account needs no search");
+        assert!(refused.reason.contains("order enter"), "{refused}");
+        let shorter = allowed.replace("60", "59");
+        let refused = searched(&shorter, "203.0.113.7").err().expect("too long");
+        assert_eq!(refused.code, RefusalCode::Overbroad);
+    }
+
+    #[test]
+    fn a_search_is_made_where_the_orders_state_is_answered() {
+        let allowed = "\n[search]\nkinds = [\"phone\"]\nmax_minutes = 60\n";
+        let german = Policy::parse(&format!("{POLICY}{allowed}")).expect("a policy");
+        let foreign = POLICY.replace("forums = [\"DE\"]", "forums = []") + allowed;
+        let foreign = Policy::parse(&foreign).expect("a policy");
+        let silent = Policy::parse(POLICY).expect("a policy");
+        for (subject, places) in [
+            ("+33612345678", &["DE"][..]),
+            ("203.0.113.7", &[][..]),
+            ("account-4711", &[][..]),
+        ] {
+            let order = Order::parse(&order(subject)).expect("an order");
+            let found = search_places(&order, [&foreign, &silent, &german]);
+            let found: Vec<&str> = found.iter().map(Jurisdiction::as_str).collect();
+            assert_eq!(found, places, "{subject}");
+        }
+    }
+
+    /// A recipient that the trust file does not name is left to the members.
+    #[test]
+    fn a_search_is_entered_only_for_whom_the_trust_file_marks() {
+        let sample = include_str!("../../../config/trust.toml");
+        for (line, recipient, is_marked) in [
+            ("# searches = true", "desk-1", false),
+            ("searches = true", "desk-1", true),
+            ("# searches = true", "desk-9", true),
+        ] {
+            let text = sample.replace("# searches = true", line);
+            let file: TrustFile = toml::from_str(&text).expect("the sample");
+            let recipient = recipient.parse().expect("a name");
+            match check_recipient(&file.jurisdictions[0], &recipient) {
+                Ok(()) => assert!(is_marked),
+                Err(problem) => {
+                    let words = format!("{problem:?}");
+                    assert!(!is_marked && words.contains("not_for_searches"), "{words}");
+                }
+            }
+        }
+    }
+
+    /// Nobody would approve it: every member counts them again.
+    #[test]
+    fn an_address_means_no_more_people_than_the_policy_says() {
+        let key = PseudonymKey::new(1, [1; 32]);
+        for (most, section) in [(1, ""), (3, "max_people = 3\n")] {
+            let search = "\n[search]\nkinds = [\"ip\"]\nmax_minutes = 60\n";
+            let policy = Policy::parse(&format!("{POLICY}{search}{section}")).expect("a policy");
+            let entry = entry(&policy, &key);
+            assert!(entry.check_people(most).is_ok());
+            let refused = entry.check_people(most + 1).expect_err("one too many");
+            assert_eq!(refused.code, RefusalCode::InsufficientInformation);
+            assert!(refused.reason.contains("ask the authority"), "{refused}");
+        }
+    }
+
+    /// Without [search] in the policy, the authority is answered as if there were no searches.
+    #[test]
+    fn a_policy_that_is_silent_allows_no_search() {
+        for (subject, reason) in [
+            ("+33612345678", "a phone number is not an account id"),
+            ("203.0.113.7", "an IP address is not an account id"),
+        ] {
+            let refused = searched("", subject).err().expect("nobody allowed it");
+            let said = (refused.code, refused.field, refused.reason.as_str());
+            let expected = (RefusalCode::ServiceNotCovered, "scope.subjects", reason);
+            assert_eq!(said, expected);
+        }
+    }
+}

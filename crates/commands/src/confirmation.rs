@@ -1,0 +1,77 @@
+//! Asks before something is done that cannot be undone, and says what will happen.
+
+use bailiwick_service::failure::Failure;
+use clap::Args;
+
+use crate::output::{Output, confirm, note};
+
+/// Options of commands that ask for confirmation.
+#[derive(Clone, Copy, Debug, Args)]
+pub struct ConfirmOptions {
+    /// Do not ask for confirmation.
+    #[arg(long)]
+    pub yes: bool,
+    /// Show what would happen, and change nothing.
+    #[arg(long)]
+    pub dry_run: bool,
+}
+
+/// Shows the consequences and asks for confirmation; false for a dry run.
+///
+/// # Errors
+/// [`Failure`] when nobody can answer, or the answer is not yes.
+pub fn confirm_or_fail(
+    options: ConfirmOptions,
+    consequences: &str,
+    output: Output,
+) -> Result<bool, Failure> {
+    if options.dry_run {
+        output.dry_run(consequences);
+        return Ok(false);
+    }
+    ensure_yes(
+        options.yes,
+        &format!("This will happen: {consequences}."),
+        "nothing was changed",
+        "see what would happen with --dry-run, then run it again",
+    )
+    .map(|()| true)
+}
+
+/// Asks a question, unless `yes` has answered it. Without a yes, `what` was not done.
+///
+/// # Errors
+/// [`Failure`] when nobody can answer, or the answer is not yes.
+pub fn ensure_yes(yes: bool, question: &str, what: &str, remedy: &str) -> Result<(), Failure> {
+    match yes || confirm(question)? {
+        true => Ok(()),
+        false => Err(Failure::refused(what, "you did not answer yes", remedy)),
+    }
+}
+
+/// Shows the consequences and asks for confirmation; false for a dry run or when the answer is not
+/// yes.
+///
+/// # Errors
+/// [`Failure`] when nobody can answer.
+pub fn confirm_or_stop(
+    options: ConfirmOptions,
+    consequences: &[String],
+    output: Output,
+) -> Result<bool, Failure> {
+    for line in consequences {
+        note(line);
+    }
+    if options.dry_run {
+        if output.is_json() {
+            output.dry_run(&consequences.join(" "));
+        }
+        note("Dry run: nothing was changed.");
+        return Ok(false);
+    }
+    if options.yes || confirm("Continue?")? {
+        return Ok(true);
+    }
+    note("Nothing was changed.");
+    Ok(false)
+}

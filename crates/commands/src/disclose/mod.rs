@@ -1,0 +1,357 @@
+//! `bailiwick disclose`: the recipient collects the members' parts and opens the records.
+//!
+//! This is the only place where plaintext appears. Members whose answers differ from what opened a
+//! record are shown as contradicted. That does not prove them guilty: a lying edge has the same
+//! effect.
+
+pub mod search;
+pub mod serve;
+
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use bailiwick_api::request::RequestView;
+use bailiwick_casework::disclose::answer::{Answer, AnswerOptions, Kept};
+use bailiwick_casework::disclose::lapse::{patience, too_late};
+use bailiwick_casework::disclose::opened::lines;
+use bailiwick_casework::files::write_new;
+use bailiwick_client::named::RequestName;
+use bailiwick_envelope::record::Plaintext;
+use bailiwick_envelope::request::Purpose;
+use bailiwick_service::config::LogSection;
+use bailiwick_service::failure::calls::disclosure_failure;
+use bailiwick_service::failure::{Failure, ForFile, OrFail};
+use bailiwick_service::telemetry;
+use bailiwick_threshold::Opening;
+use bailiwick_types::Jurisdiction;
+use clap::{Args, Subcommand};
+
+use crate::caller::Caller;
+use crate::lookup::read_named;
+use crate::options::GlobalOptions;
+use crate::output::{self, Output};
+use crate::runtime::shutdown_token;
+use search::SearchOptions;
+use serve::ServeOptions;
+
+pub use bailiwick_casework::disclose::opened::{
+    Circumstances, DisclosedRecord, contradicted, disclosed,
+};
+pub use bailiwick_casework::disclose::{answer, encryption};
+pub use bailiwick_casework::profile::recipient_key;
+
+/// How long somebody at a terminal can stop before records open that nothing keeps.
+const SECOND_THOUGHTS: Duration = Duration::from_secs(5);
+
+/// `bailiwick disclose`.
+#[derive(Debug, Subcommand)]
+pub enum DiscloseVerb {
+    /// Collect the members' parts, open the records, and acknowledge the delivery. Once the request has lapsed, members
+    /// release nothing.
+    Open(OpenOptions),
+    /// Find whose an order's phone numbers and IP addresses are, after `request search`. No record is opened.
+    Search(SearchOptions),
+    /// Write the package of an answer again, from records that were kept.
+    Package(PackageOptions),
+    /// Hand answers to the clerks of an intake desk, who take them in a browser: open a released request when one of them
+    /// asks for it, and keep its package for some days.
+    Serve(ServeOptions),
+}
+
+/// `bailiwick disclose open`.
+#[derive(Clone, Debug, Args)]
+pub struct OpenOptions {
+    /// The request's id, at least 8 digits of it, or the case reference of its order.
+    pub request: RequestName,
+    /// The custody jurisdiction; by default the request is looked for in all.
+    #[arg(long)]
+    pub jurisdiction: Option<Jurisdiction>,
+    /// Write the records to a new file (NDJSON) that only its owner can read.
+    #[arg(long, value_name = "FILE")]
+    pub out: Option<PathBuf>,
+    /// Write the answer to the authority into this folder: the records by account as CSV, JSON and
+    /// PDF, with a letter and a manifest.
+    #[arg(long, value_name = "FOLDER")]
+    pub package: Option<PathBuf>,
+    /// What the answer says beside its records.
+    #[command(flatten)]
+    pub answer: AnswerOptions,
+    /// How many seconds to wait for the members.
+    #[arg(long, default_value_t = 60)]
+    pub wait_seconds: u64,
+    /// Do not acknowledge the delivery.
+    #[arg(long)]
+    pub no_acknowledgement: bool,
+}
+
+/// `bailiwick disclose package`.
+#[derive(Clone, Debug, Args)]
+pub struct PackageOptions {
+    /// The request's id, at least 8 digits of it, or the case reference of its order.
+    pub request: RequestName,
+    /// The custody jurisdiction; by default the request is looked for in all.
+    #[arg(long)]
+    pub jurisdiction: Option<Jurisdiction>,
+    /// The records: a file of `disclose open --out`, or `records.json` of an earlier package.
+    #[arg(long, value_name = "FILE")]
+    pub records: PathBuf,
+    /// The folder for the new package.
+    #[arg(long, value_name = "FOLDER")]
+    pub out: PathBuf,
+    /// What the answer says beside its records.
+    #[command(flatten)]
+    pub answer: AnswerOptions,
+}
+
+/// Runs the verb.
+///
+/// # Errors
+/// [`Failure`] when the request is not released to this recipient, too few members answered within
+/// the wait, or the cluster does not answer.
+pub fn run(verb: &DiscloseVerb, global: &GlobalOptions) -> Result<(), Failure> {
+    global.with_caller(async |caller| match verb {
+        DiscloseVerb::Open(options) => open(caller, options).await,
+        DiscloseVerb::Search(options) => search::run(caller, options).await,
+        DiscloseVerb::Package(options) => {
+            let (code, file) = (options.jurisdiction, &options.records);
+            let text = std::fs::read_to_string(file).for_file(file)?;
+            let view = read_named(caller, &options.request, code).await?;
+            let answer = Answer::prepare(&caller.profile, &view, &options.answer)?;
+            let kept = Kept { file, text: &text };
+            write_package(caller, &view, &answer, (&options.out, &kept)).await
+        }
+        DiscloseVerb::Serve(options) => {
+            telemetry::start_logging(&LogSection::default()).expect("the default filter is valid");
+            let stop = shutdown_token(options.exit_with_parent);
+            Box::pin(serve::run(caller, options, stop)).await
+        }
+    })
+}
+
+async fn open(caller: &Caller, options: &OpenOptions) -> Result<(), Failure> {
+    check_encryption(options)?;
+    let recipient = caller.recipient()?;
+    let view = read_named(caller, &options.request, options.jurisdiction).await?;
+    if view.request.purpose == Purpose::Search {
+        return Err(Failure::usage(
+            "nothing was opened",
+            "the request only finds whose a phone number or an IP address is",
+            format!(
+                "bailiwick disclose search {} --out found.json",
+                &view.id.to_string()[..8]
+            ),
+        ));
+    }
+    let answer = Answer::prepare(&caller.profile, &view, &options.answer)?;
+    if is_only_printed(options, caller.output) {
+        warn_of_printing().await;
+    }
+    let disclosure = recipient
+        .open(
+            view.request.jurisdiction,
+            view.id,
+            patience(&view, options.wait_seconds),
+            false,
+        )
+        .await
+        .map_err(|error| {
+            let remedy = "the authority has to order the records under another file number";
+            too_late(&view, &error, ["nothing was opened", remedy])
+                .unwrap_or_else(|| disclosure_failure(&error))
+        })?;
+    let mut records = disclosed(&disclosure.opening);
+    for record in &mut records {
+        record.account = answer.account(&record.account);
+    }
+    let is_whole = disclosure.opening.unopened.is_empty();
+    let acknowledges = is_whole && !options.no_acknowledgement;
+    let file = options.out.as_deref();
+    let text = lines(&records).for_file(file.unwrap_or(Path::new("records")))?;
+    if let Some(file) = file {
+        write_new(file, text.as_bytes())?;
+    }
+    let is_kept = file.is_some() || options.package.is_some();
+    if !is_kept {
+        print_records(&records, caller.output);
+    }
+    report(&disclosure.opening);
+    if let Some(unnamed) = answer.lacking_accounts(options.package.is_some()) {
+        output::note(&unnamed);
+    }
+    if let Some(folder) = &options.package {
+        if !is_whole {
+            return Err(Failure::refused(
+                "no package was written",
+                "some records did not open, and an answer must be whole",
+                "run it again when more members have released",
+            ));
+        }
+        let file = folder.as_path();
+        let kept = Kept { file, text: &text };
+        write_package(caller, &view, &answer, (folder, &kept)).await?;
+    }
+    if acknowledges {
+        // The members' parts are deleted now.
+        if is_only_printed(options, caller.output) {
+            output::note("keep what was printed: these records cannot be opened again");
+        }
+        recipient
+            .acknowledge(&disclosure)
+            .await
+            .or_fail("could not acknowledge the delivery")?;
+    }
+    Ok(())
+}
+
+/// Whether nothing has the records afterwards but a person's screen.
+fn is_only_printed(options: &OpenOptions, output: Output) -> bool {
+    let is_kept = options.out.is_some() || options.package.is_some();
+    !is_kept && !options.no_acknowledgement && !output.is_json()
+}
+
+/// Says so before it is too late. Nobody is asked: scripts may print records.
+async fn warn_of_printing() {
+    output::note(
+        "these records open only once, and would only be printed: --package FOLDER writes the answer for the authority, and \
+         --out FILE keeps the records",
+    );
+    if output::is_terminal() {
+        let seconds = SECOND_THOUGHTS.as_secs();
+        output::note(&format!("To stop, press Ctrl-C within {seconds} seconds."));
+        tokio::time::sleep(SECOND_THOUGHTS).await;
+    }
+}
+
+/// Records open once, and whoever encrypts them to an authority cannot read them: they would be lost if the authority
+/// cannot either.
+fn check_encryption(options: &OpenOptions) -> Result<(), Failure> {
+    let is_encrypted = options.answer.encrypt_to.is_some();
+    let is_kept = options.out.is_some() || options.no_acknowledgement;
+    match (is_encrypted, &options.package) {
+        (true, None) => Err(Failure::usage(
+            "nothing would be encrypted",
+            "--encrypt-to encrypts the files of a package",
+            "name a folder for them with --package",
+        )),
+        (true, Some(_)) if !is_kept => Err(Failure::usage(
+            "the records could be lost",
+            "they open only once, and only the authority can read an encrypted package",
+            "keep them with --out FILE until the authority has confirmed that it can read its answer",
+        )),
+        _ => Ok(()),
+    }
+}
+
+/// Writes an answer of kept records into a folder. The log names it first.
+async fn write_package(
+    caller: &Caller,
+    view: &RequestView,
+    answer: &Answer,
+    (folder, kept): (&Path, &Kept<'_>),
+) -> Result<(), Failure> {
+    let written = answer
+        .write_logged(&caller.cluster, view, kept, folder)
+        .await?;
+    if !written.is_logged {
+        output::note(
+            "the log will not name this answer: some vault nodes are of an earlier release",
+        );
+    }
+    let mut fields = vec![
+        ("package", folder.display().to_string()),
+        ("records", written.records.to_string()),
+    ];
+    if let Some(certificate) = answer.only_for() {
+        fields.push(("encrypted to", certificate.subject.clone()));
+        fields.push(("fingerprint", certificate.fingerprint.to_string()));
+    }
+    caller.output.fields(&fields);
+    Ok(())
+}
+
+fn print_records(records: &[DisclosedRecord], output: Output) {
+    if output.is_json() {
+        for record in records {
+            output.line(record, String::new);
+        }
+        return;
+    }
+    output.list(
+        records,
+        &[
+            ("no", |record| record.index.to_string()),
+            ("kind", |record| record.kind.to_owned()),
+            ("value", |record| record.value.clone()),
+            ("port", |record| {
+                match (record.port, &record.circumstances) {
+                    (Some(port), _) => port.to_string(),
+                    (None, Some(_)) => "unknown".to_owned(),
+                    (None, None) => String::new(),
+                }
+            }),
+            ("at", |record| record.at.clone()),
+            ("record", |record| record.record.clone()),
+            ("account", |record| record.account.clone()),
+        ],
+    );
+}
+
+/// Reports contradictions and ignored answers on standard error.
+fn report(opening: &Opening) {
+    let shared = opening.records.iter().filter(|record| {
+        matches!(&record.plaintext, Plaintext::Ip(ip) if ip.port.is_none() && ip.address.is_ipv4())
+    }).count();
+    if shared > 0 {
+        output::note(&format!(
+            "IPv4 addresses without a known port: {shared}; other people may have used the same \
+             address at the same time"
+        ));
+    }
+    for unopened in &opening.unopened {
+        output::note(&format!("not opened: {}", unopened.error));
+    }
+    for (role, slot, count) in contradicted(opening) {
+        output::note(&format!(
+            "contradicted: {role} {slot} gave different values for {count} records. Its signed \
+             answers are evidence: an auditor can tell whether the member or the edge lied"
+        ));
+    }
+    for unfit in &opening.unfit {
+        let place = &unfit.signed.body.place;
+        output::note(&format!(
+            "ignored: {} {}: {}",
+            place.role, place.slot, unfit.reason
+        ));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use clap::Parser;
+
+    use super::*;
+    use crate::output::OutputForm;
+
+    #[derive(Parser)]
+    struct Line {
+        #[command(flatten)]
+        open: OpenOptions,
+    }
+
+    /// Whoever finds out afterwards has nothing to send, and cannot open them again.
+    #[test]
+    fn people_are_warned_before_records_are_only_printed() {
+        let [people, programs] = [OutputForm::Table, OutputForm::Json].map(Output::new);
+        for (options, output, is_warned) in [
+            ("", people, true),
+            ("", programs, false),
+            ("--package answer", people, false),
+            ("--out records", people, false),
+            ("--no-acknowledgement", people, false),
+        ] {
+            let line = format!("open 2026/4711 {options}");
+            let line = Line::try_parse_from(line.split_whitespace()).expect("a command");
+            assert_eq!(is_only_printed(&line.open, output), is_warned, "{options}");
+        }
+    }
+}

@@ -1,0 +1,99 @@
+//! `bailiwick disclose search`: finds whose an order's phone numbers and IP addresses are, once both committees have approved
+//! that. It opens no record, and learns no name: only pseudonyms, which intake enters the order with.
+
+use std::path::PathBuf;
+
+use bailiwick_casework::correspondence::found::{FoundFile, in_words};
+use bailiwick_casework::disclose::lapse::{patience, too_late};
+use bailiwick_casework::files::write_new;
+use bailiwick_client::named::RequestName;
+use bailiwick_envelope::request::Purpose;
+use bailiwick_service::failure::calls::search_failure;
+use bailiwick_service::failure::{Failure, ForFile, OrFail};
+use bailiwick_types::Jurisdiction;
+use clap::Args;
+
+use crate::caller::Caller;
+use crate::lookup::read_named;
+use crate::output;
+
+/// `bailiwick disclose search`.
+#[derive(Clone, Debug, Args)]
+pub struct SearchOptions {
+    /// The search: its id, at least 8 digits of it, or the case reference of its order.
+    pub request: RequestName,
+    /// The custody jurisdiction; by default the search is looked for in all.
+    #[arg(long)]
+    pub jurisdiction: Option<Jurisdiction>,
+    /// The new file for intake, which enters the order with it.
+    #[arg(long, value_name = "FILE")]
+    pub out: PathBuf,
+    /// How many seconds to wait for the members.
+    #[arg(long, default_value_t = 60)]
+    pub wait_seconds: u64,
+}
+
+/// Makes the search, and writes what was found before the members' values are deleted.
+pub(super) async fn run(caller: &Caller, options: &SearchOptions) -> Result<(), Failure> {
+    let recipient = caller.recipient()?;
+    let view = read_named(caller, &options.request, options.jurisdiction).await?;
+    if view.request.purpose != Purpose::Search {
+        return Err(Failure::usage(
+            "nobody was searched for",
+            "the request is for records, and no search",
+            "open them with `bailiwick disclose open`",
+        ));
+    }
+    let (code, wait) = (view.request.jurisdiction, options.wait_seconds);
+    let result = recipient
+        .search(code, view.id, patience(&view, wait))
+        .await
+        .map_err(|error| {
+            let remedy = "enter the search again: `bailiwick request search --again`";
+            too_late(&view, &error, ["nobody was searched for", remedy])
+                .unwrap_or_else(|| search_failure(&error))
+        })?;
+    let found = FoundFile::new(&result);
+    let text = serde_json::to_string_pretty(&found).for_file(&options.out)?;
+    write_new(&options.out, (text + "\n").as_bytes())?;
+
+    let words = found.searched.iter().map(|one| {
+        let digits = &one.identifier.to_string()[..8];
+        (one.kind.as_str(), format!("{digits}: {}", in_words(one)))
+    });
+    let mut fields: Vec<(&str, String)> = words.collect();
+    let file = options.out.display();
+    fields.push(("found", file.to_string()));
+    let enter =
+        format!("bailiwick order enter ORDER --found {file} --recipient CARD --findings FINDINGS");
+    fields.push((
+        "next",
+        match (found.has_people(), found.has_choice()) {
+            (true, false) => format!("intake enters the order: {enter}"),
+            (true, true) => format!(
+                "intake finds out whom the order means, and enters it: {enter} --person SUBJECT"
+            ),
+            (false, _) => {
+                "intake tells the authority: bailiwick request letter --order ORDER --code data_not_held"
+                    .to_owned()
+            }
+        },
+    ));
+    caller.output.fields(&fields);
+    if result.has_more {
+        output::note(
+            "more people may have used it: there are more records than the vaults show of one address at one time",
+        );
+    }
+    if !result.is_whole {
+        output::note(
+            "more people may have used it: some sessions could not be searched. Run it again when more members have \
+             released, with another file for --out",
+        );
+        return Ok(());
+    }
+    recipient
+        .acknowledge_search(&result)
+        .await
+        .or_fail("could not acknowledge what was found")
+}

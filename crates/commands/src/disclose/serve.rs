@@ -1,0 +1,296 @@
+//! `bailiwick disclose serve`: hands answers to the console of an intake desk, from the machine that has the recipient's key.
+//!
+//! ```text
+//! GET  /v1/packages              which answers there are
+//! POST /v1/packages              open a released request, and write its package
+//! GET  /v1/packages/{request}    a package as one ZIP file
+//!
+//! FOLDER/<request>/              a package, as `disclose open --package` writes it
+//! FOLDER/<request>.order         the order that goes with it, while it is being opened
+//! FOLDER/<request>.accounts      whose account each person's is, likewise
+//! FOLDER/<request>.received      there is still somebody to be told that the records were received
+//! ```
+//! Records open only once, so that the delivery is acknowledged when the package is on the disk, and not before. The console
+//! says which person it has signed in; the log of this command, who took which answer.
+
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::time::Duration;
+
+use axum::extract::{DefaultBodyLimit, Path as InPath, Request, State};
+use axum::http::StatusCode;
+use axum::http::header::CONTENT_TYPE;
+use axum::middleware::{Next, from_fn_with_state};
+use axum::response::{IntoResponse, Response};
+use axum::routing::get;
+use axum::{Extension, Json, Router};
+use bailiwick_answer::package::MANIFEST;
+use bailiwick_api::edge::{ErrorBody, FieldError};
+use bailiwick_api::packages::{PackageList, ToOpen};
+use bailiwick_casework::disclose::answer::AnswerOptions;
+use bailiwick_casework::disclose::deliveries::{self, acknowledge_noted};
+use bailiwick_casework::disclose::kept_packages::{
+    self, delete_old, delete_unfinished, packages, zipped,
+};
+use bailiwick_client::recipient::acknowledge_later;
+use bailiwick_client::{Cluster, ClusterOptions};
+use bailiwick_service::config::ConsoleSection;
+use bailiwick_service::failure::{Failure, FailureKind, ForFile};
+use bailiwick_service::files::{create_private_folder, replace};
+use bailiwick_service::local::{LocalCaller, serve_local};
+use bailiwick_types::{Identity, Jurisdiction, Name, PeerRole, RequestId};
+use clap::Args;
+use tokio::sync::{mpsc, oneshot};
+use tokio::time::MissedTickBehavior;
+use tokio_util::sync::CancellationToken;
+
+use super::OpenOptions;
+use crate::caller::Caller;
+use crate::connect::{DEADLINE, identity};
+
+/// Requests that wait to be opened; a further one waits for its place.
+const WAITING: usize = 16;
+/// Longest call: an order with its documents, as a JSON string.
+const CALL_BYTES: usize = 24 << 20;
+/// How long members are waited for. The console waits a little longer.
+const WAIT_SECONDS: u64 = 15;
+/// Between two looks at what is old enough to be deleted, or still to be acknowledged.
+const LOOK: Duration = Duration::from_secs(60);
+/// How long a clerk waits for a delivery to be acknowledged. The answer is there, and it is tried again.
+const PROMPTLY: Duration = Duration::from_secs(5);
+/// How often the certificate's files are looked at.
+const RELOAD: Duration = Duration::from_secs(30);
+const DAY: Duration = Duration::from_secs(24 * 60 * 60);
+
+/// `bailiwick disclose serve`.
+#[derive(Clone, Debug, Args)]
+pub struct ServeOptions {
+    /// The socket on which the console asks; `packages` in its configuration names the same.
+    #[arg(long, value_name = "FILE")]
+    pub socket: PathBuf,
+    /// The console's system user, by number: nobody else is answered. Left out, it is this command's own user.
+    #[arg(long, value_name = "NUMBER")]
+    pub user: Option<u32>,
+    /// Only this person may have answers; may be repeated. Left out, everybody who signs in at the console.
+    #[arg(long = "person", value_name = "NAME")]
+    pub people: Vec<Name>,
+    /// Where packages are written and kept.
+    #[arg(long, value_name = "FOLDER")]
+    pub folder: PathBuf,
+    /// After how many days a package is deleted.
+    #[arg(long, default_value_t = 7, value_parser = clap::value_parser!(u16).range(1..))]
+    pub keep_days: u16,
+    /// Stop when standard input closes, for a process that must not outlive its parent.
+    #[arg(long, hide = true)]
+    pub exit_with_parent: bool,
+}
+
+/// A request to be opened, and who waits for that.
+type OpenJob = (ToOpen, oneshot::Sender<Result<(), Failure>>);
+
+/// What the handlers share. Commands are not `Send`, so that another task opens what they ask for.
+struct ServerState {
+    folder: PathBuf,
+    kept: Duration,
+    people: Vec<Name>,
+    asked: mpsc::Sender<OpenJob>,
+}
+
+/// Serves the console until `stop`.
+///
+/// # Errors
+/// [`Failure`] when the profile, the folder or the socket cannot be used.
+pub async fn run(
+    caller: &Caller,
+    options: &ServeOptions,
+    stop: CancellationToken,
+) -> Result<(), Failure> {
+    let profile = caller.profile.clone();
+    let tls = identity(&profile)?;
+    // It ends with the identity.
+    tls.watch(RELOAD);
+    let caller = Caller {
+        cluster: Cluster::new(ClusterOptions {
+            seeds: profile.seeds.clone(),
+            tls,
+            deadline: DEADLINE,
+        }),
+        profile,
+        output: caller.output,
+    };
+    create_private_folder(&options.folder).for_file(&options.folder)?;
+    let (asked, mut waiting) = mpsc::channel(WAITING);
+    let state = ServerState {
+        folder: options.folder.clone(),
+        kept: DAY * u32::from(options.keep_days),
+        people: options.people.clone(),
+        asked,
+    };
+    let kept = state.kept;
+    let section = ConsoleSection {
+        socket: options.socket.clone(),
+        user: options.user,
+    };
+    let person = LocalCaller {
+        role: PeerRole::Recipient,
+        trust_domain: caller.profile.trust_domain.clone(),
+    };
+    serve_local(&section, person, router(Arc::new(state)), stop.clone())
+        .for_file(&options.socket)?;
+    let acknowledge = async |jurisdiction: Jurisdiction, request: RequestId| {
+        acknowledge_later(&caller.cluster, jurisdiction, request).await
+    };
+    let mut look = tokio::time::interval(LOOK);
+    look.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    loop {
+        delete_old(&options.folder, kept, bailiwick_client::now());
+        delete_unfinished(&options.folder);
+        tokio::select! {
+            Some((asked, done)) = waiting.recv() => {
+                let opened = open(&caller, &options.folder, &asked).await;
+                let acknowledged = acknowledge_noted(&options.folder, &acknowledge);
+                let _ = tokio::time::timeout(PROMPTLY, acknowledged).await;
+                // Whoever has closed the page finds the package in the list.
+                let _ = done.send(opened);
+            }
+            _ = look.tick() => acknowledge_noted(&options.folder, &acknowledge).await,
+            () = stop.cancelled() => return Ok(()),
+        }
+    }
+}
+
+/// Opens a request and writes its package, unless that was done before.
+async fn open(caller: &Caller, folder: &Path, asked: &ToOpen) -> Result<(), Failure> {
+    let package = folder.join(asked.request.to_string());
+    let manifest = package.join(MANIFEST);
+    if manifest.try_exists().for_file(&manifest)? {
+        // Its records may not open again: a manifest that cannot be read now is no reason to delete them.
+        return match kept_packages::line(&package, Duration::ZERO) {
+            // Its delivery may not be acknowledged: an earlier release tried once.
+            Some(_) => deliveries::note(folder, asked.request, asked.jurisdiction),
+            None => Err(Failure::refused(
+                "the request was not opened again",
+                format!(
+                    "the manifest of its answer is damaged: {}",
+                    manifest.display()
+                ),
+                "look at the answer's other files before you delete its folder",
+            )),
+        };
+    }
+    deliveries::note(folder, asked.request, asked.jurisdiction)?;
+    let keep = |ending: &str, text: &Option<String>| -> Result<Option<PathBuf>, Failure> {
+        let Some(text) = text else {
+            return Ok(None);
+        };
+        let beside = folder.join(format!("{}.{ending}", asked.request));
+        replace(&beside, text.as_bytes()).for_file(&beside)?;
+        Ok(Some(beside))
+    };
+    let answer = AnswerOptions {
+        order: keep("order", &asked.order)?,
+        accounts: keep("accounts", &asked.accounts)?,
+        ..AnswerOptions::default()
+    };
+    let kept = [answer.order.clone(), answer.accounts.clone()];
+    let options = OpenOptions {
+        request: asked.request.into(),
+        jurisdiction: Some(asked.jurisdiction),
+        out: None,
+        package: Some(package),
+        answer,
+        wait_seconds: WAIT_SECONDS,
+        no_acknowledgement: true,
+    };
+    let opened = super::open(caller, &options).await;
+    for beside in kept.into_iter().flatten() {
+        std::fs::remove_file(&beside).for_file(&beside)?;
+    }
+    opened
+}
+
+fn router(state: Arc<ServerState>) -> Router {
+    Router::new()
+        .route("/v1/packages", get(list).post(ask))
+        .route("/v1/packages/{request}", get(download))
+        .layer(DefaultBodyLimit::max(CALL_BYTES))
+        .layer(from_fn_with_state(state.clone(), known))
+        .with_state(state)
+}
+
+fn refuse(status: StatusCode, field: &str, code: &str, reason: &str) -> Response {
+    let error = FieldError::new(field, code, reason);
+    (status, Json(ErrorBody { error })).into_response()
+}
+
+/// Passes those who may have answers.
+async fn known(
+    State(state): State<Arc<ServerState>>,
+    Extension(caller): Extension<Arc<Identity>>,
+    call: Request,
+    next: Next,
+) -> Response {
+    if state.people.is_empty() || state.people.contains(&caller.id) {
+        return next.run(call).await;
+    }
+    let reason = format!(
+        "{} may not have answers: whoever runs `bailiwick disclose serve` can allow it with --person",
+        caller.id
+    );
+    refuse(StatusCode::FORBIDDEN, "person", "not_a_caller", &reason)
+}
+
+async fn list(State(state): State<Arc<ServerState>>) -> Json<PackageList> {
+    let packages = packages(&state.folder, state.kept).into_iter();
+    Json(PackageList {
+        packages: packages.map(|(_, line)| line).collect(),
+    })
+}
+
+async fn ask(
+    State(state): State<Arc<ServerState>>,
+    Extension(caller): Extension<Arc<Identity>>,
+    Json(asked): Json<ToOpen>,
+) -> Response {
+    tracing::info!(person = %caller.id, request = %asked.request, "asks for an answer");
+    let stopping = || {
+        let reason = "the service is stopping: try again in a minute";
+        refuse(StatusCode::SERVICE_UNAVAILABLE, "call", "stopping", reason)
+    };
+    let (done, opened) = oneshot::channel();
+    if state.asked.send((asked, done)).await.is_err() {
+        return stopping();
+    }
+    match opened.await {
+        Ok(Ok(())) => list(State(state)).await.into_response(),
+        Ok(Err(failure)) => {
+            let status = match failure.kind {
+                FailureKind::Unreachable | FailureKind::Unknown => StatusCode::SERVICE_UNAVAILABLE,
+                _ => StatusCode::CONFLICT,
+            };
+            let reason = format!("{}: {}; {}", failure.what, failure.why, failure.remedy);
+            refuse(status, "request", "not_opened", &reason)
+        }
+        Err(_) => stopping(),
+    }
+}
+
+async fn download(
+    State(state): State<Arc<ServerState>>,
+    Extension(caller): Extension<Arc<Identity>>,
+    InPath(request): InPath<RequestId>,
+) -> Response {
+    let package = state.folder.join(request.to_string());
+    let zipped = tokio::task::spawn_blocking(move || zipped(&package)).await;
+    match zipped {
+        Ok(Ok(bytes)) => {
+            tracing::info!(person = %caller.id, %request, "takes an answer");
+            ([(CONTENT_TYPE, "application/zip")], bytes).into_response()
+        }
+        _ => {
+            let reason =
+                "there is no answer to this request here: it was never made, or it has expired";
+            refuse(StatusCode::NOT_FOUND, "request", "not_found", reason)
+        }
+    }
+}

@@ -1,0 +1,325 @@
+//! A request and its history in words.
+
+pub(crate) mod case;
+
+use bailiwick_answer::reply::is_wrongly_entered;
+use bailiwick_answer::{Language, Reply};
+use bailiwick_api::request::{RequestState, RequestView};
+use bailiwick_casework::custody::{self, Custodies};
+use bailiwick_client::JurisdictionTrust;
+use bailiwick_client::holdings::AskedAccounts;
+use bailiwick_envelope::approval::{Approval, Decision};
+use bailiwick_envelope::request::{DisclosureRequest, Purpose};
+use bailiwick_policy::next_step;
+use bailiwick_types::{Role, Timestamp};
+
+use crate::caller::Caller;
+use crate::output::{Output, counted, listed};
+
+/// Describes a request and its selection, for reviewers too.
+pub fn summary(view: &RequestView) -> Vec<(&'static str, String)> {
+    let request = &view.request;
+    let mut fields = vec![
+        ("next", next(view)),
+        ("request", view.id.to_string()),
+        ("state", view.state.as_str().to_owned()),
+        (
+            "custody, forum",
+            format!("{}, {}", request.jurisdiction, request.forum),
+        ),
+        (
+            "authority",
+            format!("{}, {}", request.authority, request.reference),
+        ),
+        ("legal basis", request.legal_basis.clone()),
+        ("purpose", purpose_word(request.purpose).to_owned()),
+    ];
+    let is_search = request.purpose == Purpose::Search;
+    for line in &request.scope {
+        let kinds: Vec<_> = line.categories.iter().map(|kind| kind.as_str()).collect();
+        let (kinds, subject) = (kinds.join(" and "), &line.subject.to_string()[..8]);
+        let asked = match is_search {
+            true => format!("who used {kinds} {subject}, in records stored"),
+            false => format!("{kinds} of subject {subject},"),
+        };
+        let (from, to) = (line.from, line.to);
+        fields.push(("scope", format!("{asked} from {from} until before {to}")));
+    }
+    let (count, phones) = (view.selection.count, view.selection.phones);
+    let (ips, cap) = (count.saturating_sub(phones), request.cap);
+    let found = match is_search {
+        true => {
+            let sessions = counted(count, "session", "sessions");
+            format!("{sessions} to search (limit {cap}); no record is opened")
+        }
+        false => format!("{} (limit {cap})", found_records(phones, ips)),
+    };
+    fields.push(("found", found));
+    if ips > 0 && !is_search {
+        // Nobody knows before the records open, so that this warns of nothing.
+        let ports =
+            "encrypted, like the addresses; the answer marks each address whose port is unknown";
+        fields.push(("ports", ports.to_owned()));
+    }
+    fields.extend([
+        (
+            "recipient",
+            format!(
+                "{} (key {})",
+                request.recipient.name,
+                recipient_key(request)
+            ),
+        ),
+        ("entered by", request.entered_by.to_string()),
+        ("lapses", request.not_after.to_string()),
+    ]);
+    fields
+}
+
+fn found_records(phones: u32, ips: u32) -> String {
+    let both = [
+        (phones, "phone number", "phone numbers"),
+        (ips, "IP address", "IP addresses"),
+    ];
+    let known: Vec<String> = both
+        .into_iter()
+        .filter(|(count, ..)| *count > 0)
+        .map(|(count, one, many)| counted(count, one, many))
+        .collect();
+    match known.is_empty() {
+        true => "no records".to_owned(),
+        false => known.join(" and "),
+    }
+}
+
+/// What is due next, by whom, and until when.
+fn next(view: &RequestView) -> String {
+    let Some(step) = next_step::next_step(view) else {
+        return after_the_end(view);
+    };
+    let is_delivered = matches!(view.state, RequestState::Delivered | RequestState::Closed);
+    let urgency = match step.is_emergency && !is_delivered {
+        true => "EMERGENCY: ",
+        false => "",
+    };
+    let due = step.due.map(|due| {
+        let left = time_left(due, bailiwick_client::now());
+        format!(", by {due} ({left})")
+    });
+    format!("{urgency}{}{}", step.awaited, due.unwrap_or_default())
+}
+
+/// What is left to do about a request that waits for nobody. The log does not say whether the authority was told.
+fn after_the_end(view: &RequestView) -> String {
+    let (state, request) = (view.state, &view.id.to_string()[..8]);
+    if is_wrongly_entered(view) {
+        return "the clerk must enter the order again: members refused the way it was entered"
+            .to_owned();
+    }
+    // Somebody may still be found elsewhere.
+    let is_search = view.request.purpose == Purpose::Search;
+    match Reply::about(view, Language::English) {
+        Some(_) if !is_search => {
+            format!(
+                "write to the authority, unless that was done: bailiwick request letter {request}"
+            )
+        }
+        _ => format!("nothing: the request is {state}"),
+    }
+}
+
+/// Describes a request and its history. `trust` names the people behind objections.
+pub(crate) fn details(
+    view: &RequestView,
+    trust: Option<&JurisdictionTrust>,
+) -> Vec<(&'static str, String)> {
+    let mut fields = summary(view);
+    fields.push(("approved by", approvals(view)));
+    fields.extend(objections(view, trust));
+    let released: Vec<String> = view
+        .releases
+        .iter()
+        .map(|(role, slot, leaf)| format!("{role} {slot} (leaf {leaf})"))
+        .collect();
+    if !released.is_empty() {
+        fields.push(("released by", released.join(", ")));
+    }
+    for (role, slot, reason) in &view.member_refusals {
+        fields.push(("not released by", format!("{role} {slot}: {reason}")));
+    }
+    if let Some(code) = view.refusal {
+        fields.push(("refused", code.as_str().to_owned()));
+    }
+    if let Some(case) = &view.case {
+        fields.extend(case::fields(case));
+    }
+    if !view.awaited.is_empty() {
+        fields.push(("waits for", awaited(view)));
+    }
+    fields.push(("logged at", view.logged_at.to_string()));
+    fields
+}
+
+/// Shows a request and its history.
+pub fn show(view: &RequestView, output: Output) {
+    output.fields(&details(view, None));
+}
+
+/// Who approved, in words: `workflow 1, 3; legal-review 2`.
+pub fn approvals(view: &RequestView) -> String {
+    let slots = |role: Role| {
+        let approvals = view
+            .decisions
+            .iter()
+            .map(|decision| &decision.statement)
+            .filter(|statement| statement.role == role && statement.decision == Decision::Approve);
+        listed(approvals.map(|statement| statement.slot), "none")
+    };
+    format!(
+        "workflow {}; legal-review {}",
+        slots(Role::Workflow),
+        slots(Role::LegalReview)
+    )
+}
+
+/// Who still has to act, in words.
+pub(super) fn awaited(view: &RequestView) -> String {
+    let awaited = || next_step::waits_for(view).join(", ");
+    next_step::wanted_findings(view).unwrap_or_else(awaited)
+}
+
+fn recipient_key(request: &DisclosureRequest) -> String {
+    request.recipient.key.recipient_hash().short()
+}
+
+fn purpose_word(purpose: Purpose) -> &'static str {
+    match purpose {
+        Purpose::Identify => "identify",
+        Purpose::History => "history",
+        Purpose::Search => "search: find out who used a number or an address",
+    }
+}
+
+/// Every reviewer's refusal, with its code. `trust` names the people.
+pub(crate) fn objections(
+    view: &RequestView,
+    trust: Option<&JurisdictionTrust>,
+) -> Vec<(&'static str, String)> {
+    let objection = |approval: &Approval| {
+        let statement = &approval.statement;
+        let Decision::Refuse(code) = statement.decision else {
+            return None;
+        };
+        let (role, slot) = (statement.role, statement.slot);
+        let person = trust.and_then(|trust| trust.reviewer_at(role, slot, &approval.reviewer));
+        let who = match person {
+            Some((person, _)) => format!("{person} ({role} {slot})"),
+            None => format!("{role} {slot}"),
+        };
+        let (code, at) = (code.as_str(), statement.decided_at);
+        Some(("objection", format!("{code} by {who}, {at}")))
+    };
+    view.decisions.iter().filter_map(objection).collect()
+}
+
+/// The time until a deadline, in the largest useful unit: `3 h`, `overdue 2 d`.
+pub(crate) fn time_left(due: Timestamp, now: Timestamp) -> String {
+    let minutes = due.0.abs_diff(now.0) / bailiwick_types::time::MICROS_PER_MINUTE;
+    let length = match minutes {
+        0..120 => format!("{minutes} min"),
+        120..2880 => format!("{} h", minutes / 60),
+        _ => format!("{} d", minutes / 1440),
+    };
+    match due <= now {
+        true => format!("overdue {length}"),
+        false => format!("in {length}"),
+    }
+}
+
+/// Shows a request that was entered, and where the accounts have records. Before it reports that there are none, it looks
+/// in every jurisdiction.
+pub(crate) async fn show_entered(
+    caller: &Caller,
+    custodies: &Custodies,
+    asked: AskedAccounts<'_>,
+    view: &RequestView,
+) {
+    let mut shown = details(view, None);
+    let looked = match &custodies.holdings {
+        Some(holdings) => Some(Ok(holdings.clone())),
+        None if view.state == RequestState::NoData => {
+            Some(custody::look(&caller.profile, &caller.cluster, asked).await)
+        }
+        None => None,
+    };
+    match looked {
+        Some(Ok(holdings)) if view.state == RequestState::NoData => {
+            shown.extend(custody::fields(
+                &holdings.without(view.request.jurisdiction),
+            ));
+        }
+        Some(Ok(holdings)) => shown.extend(custody::fields(&holdings)),
+        Some(Err(failure)) => shown.push(("not looked in", format!("others: {}", failure.why))),
+        None => {}
+    }
+    caller.output.fields(&shown);
+}
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_envelope::approval::RefusalCode;
+    use bailiwick_envelope::selection::Selection;
+    use bailiwick_testkit::views::view_about;
+    use bailiwick_types::{Category, Digest, SubjectPseudonym};
+
+    use super::*;
+
+    #[test]
+    fn whoever_is_refused_is_to_be_told() {
+        let mut view = view_about(&[SubjectPseudonym([1; 16])]);
+        view.state = RequestState::Refused;
+        view.refusal = Some(RefusalCode::Overbroad);
+        let command = format!("bailiwick request letter {}", &view.id.to_string()[..8]);
+        assert!(next(&view).ends_with(&command), "{}", next(&view));
+        view.state = RequestState::Recalled;
+        assert_eq!(next(&view), "nothing: the request is recalled");
+    }
+
+    #[test]
+    fn records_are_counted_by_kind() {
+        assert_eq!(found_records(0, 1), "1 IP address");
+        assert_eq!(found_records(1, 2), "1 phone number and 2 IP addresses");
+        assert_eq!(found_records(0, 0), "no records");
+    }
+
+    /// A warning that stands beside every address is read by nobody.
+    #[test]
+    fn nobody_is_warned_of_what_only_the_records_say() {
+        let mut view = view_about(&[SubjectPseudonym([1; 16])]);
+        let ports = |view: &RequestView| {
+            summary(view)
+                .into_iter()
+                .find(|(name, _)| *name == "ports")
+                .map(|(_, said)| said)
+        };
+        assert_eq!(ports(&view), None, "there is no address");
+        let address = (Digest([2; 32]), Category::Ip);
+        view.selection = Selection::of(view.id, [address]);
+        let said = ports(&view).expect("there is one");
+        assert!(
+            said.starts_with("encrypted") && !said.contains("without"),
+            "{said}"
+        );
+    }
+
+    #[test]
+    fn a_deadline_is_said_in_the_unit_that_matters() {
+        let at = |minutes: u64| Timestamp(minutes * bailiwick_types::time::MICROS_PER_MINUTE);
+        let now = at(100_000);
+        assert_eq!(time_left(at(100_030), now), "in 30 min");
+        assert_eq!(time_left(at(100_180), now), "in 3 h");
+        assert_eq!(time_left(at(114_400), now), "in 10 d");
+        assert_eq!(time_left(at(99_700), now), "overdue 5 h");
+        assert_eq!(time_left(now, now), "overdue 0 min");
+    }
+}

@@ -1,0 +1,213 @@
+//! `bailiwick erase`: erases a subject's records at their request, and shows which keys are due for
+//! destruction.
+
+mod status;
+
+use bailiwick_casework::custody::{self, custodies};
+use bailiwick_casework::profile::pseudonym_key;
+use bailiwick_client::erasure;
+use bailiwick_client::holdings::AskedAccounts;
+use bailiwick_client::intake::scope_line;
+use bailiwick_envelope::preservation::ErasureReceipt;
+use bailiwick_service::failure::{Failure, OrFail};
+use bailiwick_threshold::pseudonym;
+use bailiwick_types::account::spellings;
+use bailiwick_types::{Category, Jurisdiction, SubjectPseudonym, Timestamp};
+use clap::{Args, Subcommand};
+use serde::Serialize;
+
+use crate::caller::Caller;
+use crate::confirmation::{ConfirmOptions, confirm_or_fail};
+use crate::options::GlobalOptions;
+use crate::output::{Output, note};
+
+/// `bailiwick erase`.
+#[derive(Debug, Subcommand)]
+pub enum EraseVerb {
+    /// Show which keys are due for destruction, who has destroyed theirs, and the evidence for it.
+    Status {
+        /// The jurisdiction; defaults to the one in the profile.
+        #[arg(long)]
+        jurisdiction: Option<Jurisdiction>,
+        /// Also show periods whose keys are not due yet.
+        #[arg(long)]
+        all: bool,
+    },
+    /// Erase a subject's records, except those that a hold or a legal duty preserves, and print the
+    /// receipt.
+    Request(RequestOptions),
+}
+
+/// `bailiwick erase request`.
+#[derive(Clone, Debug, Args)]
+pub struct RequestOptions {
+    /// The subject's account id at the service; only its pseudonym leaves this device.
+    #[arg(long)]
+    pub subject: String,
+    /// A custody jurisdiction; may be repeated. By default you see where the subject has records, and
+    /// they are erased everywhere once you confirm; with --yes, only in the profile's jurisdiction.
+    /// Each jurisdiction logs the search for the records.
+    #[arg(long = "jurisdiction", value_name = "JURISDICTION")]
+    pub jurisdictions: Vec<Jurisdiction>,
+    /// Whether to ask first.
+    #[command(flatten)]
+    pub confirm: ConfirmOptions,
+}
+
+/// For which case the logs say that somebody has looked for the subject's records.
+const CASE: &str = "erasure at the subject's request";
+
+/// The receipt of an erasure, for the subject; its digest is a leaf of the log.
+#[derive(Serialize)]
+struct Receipt {
+    receipt: String,
+    at: String,
+    erased: u32,
+    kept: u32,
+    jurisdiction: Jurisdiction,
+    reason: String,
+    salt: String,
+}
+
+/// Runs the verb.
+///
+/// # Errors
+/// [`Failure`] when an input is wrong, the user does not confirm, or the cluster refuses or does
+/// not answer.
+pub fn run(verb: &EraseVerb, global: &GlobalOptions) -> Result<(), Failure> {
+    global.with_caller(async |caller| match verb {
+        EraseVerb::Status { jurisdiction, all } => {
+            let code = caller.profile.jurisdiction_or(*jurisdiction)?;
+            Box::pin(status::show(caller, code, *all)).await
+        }
+        EraseVerb::Request(options) => request(caller, options).await,
+    })
+}
+
+/// Erases a subject's records in every jurisdiction that may have some, if somebody agrees to that, and says where that was.
+async fn request(caller: &Caller, options: &RequestOptions) -> Result<(), Failure> {
+    let (accounts, any) = (spellings(&options.subject), SubjectPseudonym([0; 16]));
+    let always = (Timestamp(0), Timestamp(u64::MAX));
+    let asked = AskedAccounts {
+        accounts: &accounts,
+        line: &scope_line(any, Category::ALL.to_vec(), always.0, always.1),
+        case: CASE,
+    };
+    let named = &options.jurisdictions;
+    let custodies = custodies(&caller.profile, &caller.cluster, named, asked, true).await?;
+    for (name, value) in custodies.holdings.iter().flat_map(custody::fields) {
+        note(&format!("{name} {value}"));
+    }
+    // Whoever cannot erase where nobody could look must not be told that everything is done.
+    let mut codes = custodies.all(|code| pseudonym_key(&caller.profile, code).is_ok());
+    if named.is_empty() && options.confirm.yes {
+        let home = caller.profile.jurisdiction_or(None)?;
+        if let Some(others) = left_out(&codes, home) {
+            note(&others);
+        }
+        codes = vec![home];
+    }
+    let consequences = format!(
+        "every record of the subject in {} is deleted for good, except those that a hold, an open \
+         request or the law preserves",
+        custody::list(&codes)
+    );
+    if !confirm_or_fail(options.confirm, &consequences, caller.output)? {
+        return Ok(());
+    }
+    let (mut receipts, mut erased) = (Vec::new(), Ok(()));
+    for code in codes {
+        // One that cannot erase keeps no other from it.
+        erased = erased.and(erase(caller, code, &accounts, &mut receipts).await);
+    }
+    // Nobody else has the receipts of what is erased already.
+    if erased.is_ok() || !receipts.is_empty() {
+        show(&receipts, caller.output);
+    }
+    erased
+}
+
+/// How to erase records outside of the profile's jurisdiction, `home`, if there may be some. A script may have been written when
+/// the command erased there only, and nobody sees what it would delete for good elsewhere.
+fn left_out(codes: &[Jurisdiction], home: Jurisdiction) -> Option<String> {
+    let others: Vec<Jurisdiction> = codes.iter().copied().filter(|code| *code != home).collect();
+    let named = others.iter().map(|code| format!(" --jurisdiction {code}"));
+    (!others.is_empty()).then(|| {
+        format!(
+            "--yes erases records in {home} only. There may be more in {}: run it again with{}",
+            custody::list(&others),
+            named.collect::<String>()
+        )
+    })
+}
+
+/// Erases the records of one jurisdiction.
+async fn erase(
+    caller: &Caller,
+    code: Jurisdiction,
+    accounts: &[String],
+    receipts: &mut Vec<Receipt>,
+) -> Result<(), Failure> {
+    let key = pseudonym_key(&caller.profile, code)?;
+    for account in accounts {
+        let erased = erasure::erase_subject(&caller.cluster, code, pseudonym(&key, account))
+            .await
+            .or_fail(format!("could not erase the subject's records in {code}"))?;
+        receipts.extend(erased.iter().map(receipt));
+    }
+    Ok(())
+}
+
+fn show(receipts: &[Receipt], output: Output) {
+    output.list(
+        receipts,
+        &[
+            ("receipt", |receipt| receipt.receipt.clone()),
+            ("at", |receipt| receipt.at.clone()),
+            ("erased", |receipt| receipt.erased.to_string()),
+            ("kept", |receipt| receipt.kept.to_string()),
+            ("jurisdiction", |receipt| receipt.jurisdiction.to_string()),
+            ("reason", |receipt| receipt.reason.clone()),
+            ("salt", |receipt| receipt.salt.clone()),
+        ],
+    );
+    output.say("Ask the desk before you tell the subject about a hold: a gag order may forbid it.");
+}
+
+fn receipt(receipt: &ErasureReceipt) -> Receipt {
+    let reasons: Vec<String> = [
+        (receipt.held, "preserved by a hold or an open request"),
+        (receipt.owed, "must be kept until a legal duty ends"),
+    ]
+    .into_iter()
+    .filter(|(count, _)| *count > 0)
+    .map(|(count, reason)| format!("{count}: {reason}"))
+    .collect();
+    Receipt {
+        receipt: receipt.digest().to_string(),
+        at: receipt.at.to_string(),
+        erased: receipt.erased,
+        kept: receipt.held + receipt.owed,
+        jurisdiction: receipt.jurisdiction,
+        reason: reasons.join("; "),
+        salt: hex::encode(receipt.salt),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Scripts go on to delete what they did, and are told of the rest.
+    #[test]
+    fn whoever_sees_no_list_is_told_what_is_left() {
+        let [de, fr, us]: [Jurisdiction; 3] =
+            ["DE", "FR", "US"].map(|code| code.parse().expect("a state"));
+        assert_eq!(left_out(&[fr], fr), None);
+        let told = left_out(&[de, fr, us], fr).expect("others");
+        assert!(
+            told.ends_with("in DE, US: run it again with --jurisdiction DE --jurisdiction US"),
+            "{told}"
+        );
+    }
+}

@@ -1,0 +1,429 @@
+//! `bailiwick key certify`: asks the committees for keys, and waits until they have signed.
+
+use std::time::Duration;
+
+use bailiwick_api::session::{
+    CallForKeys, CertificateDraft, Certificates, CommitteePlan, PlannedMember,
+};
+use bailiwick_casework::profile::Profile;
+use bailiwick_client::JurisdictionTrust;
+use bailiwick_client::operator::Operator;
+use bailiwick_envelope::certificate::{CertificateBody, TrustedCommittee};
+use bailiwick_envelope::schedule::{self, Retention};
+use bailiwick_service::failure::{Failure, FailureKind, OrFail, WithRemedy};
+use bailiwick_types::limits::CERTIFICATE_PERIODS;
+use bailiwick_types::{
+    CertificateId, CommandKey, Digest, Jurisdiction, Role, ShardId, Threshold, Timestamp,
+};
+use clap::Args;
+use futures::future::LocalBoxFuture;
+use tokio::time::Instant;
+
+use super::DAY;
+use super::policy_terms::ensure_terms_stated;
+use crate::caller::Caller;
+use crate::output;
+use crate::setup::command_key;
+
+/// `bailiwick key certify`.
+#[derive(Clone, Debug, Args)]
+pub struct CertifyOptions {
+    /// The jurisdiction.
+    pub code: Jurisdiction,
+    /// How many days the keys cover, at most 39. If records are kept for more than three months,
+    /// keys are weekly and cover at least 13 weeks.
+    #[arg(long, default_value_t = 7)]
+    pub days: u16,
+    /// The first day (YYYY-MM-DD, UTC); defaults to today.
+    #[arg(long, value_name = "DATE")]
+    pub from: Option<String>,
+    /// Days from the end of a period until its private keys are destroyed; defaults to the
+    /// jurisdiction's policy, or else to 30. Members sign only what their own policy allows.
+    #[arg(long)]
+    pub keep_days: Option<u16>,
+    /// How many seconds to wait for the members. They can still sign after that.
+    #[arg(long, default_value_t = 120)]
+    pub wait_seconds: u64,
+    /// Show who would be asked for what, and the consequences, and ask nobody.
+    #[arg(long)]
+    pub dry_run: bool,
+}
+
+/// Days from a daily period's end until its keys are destroyed, where the policy does not say.
+const KEEP_DAYS: u16 = 30;
+
+/// Weekly keys cover at least a quarter. A certificate lives as long as the records of its last
+/// period, and a jurisdiction has room for 64 certificates: monthly ones would run out in the fifth
+/// year of a five-year retention.
+const WEEKS: usize = 13;
+
+/// How often a draft is polled at first. Each poll reads all certificates of the jurisdiction, and
+/// a rotation watches dozens of drafts, so the interval grows to an eighth of the time that has
+/// passed.
+const WATCH: Duration = Duration::from_millis(250);
+
+/// The longest interval between two polls.
+const WATCH_CEILING: Duration = Duration::from_secs(1);
+
+/// Asks the committees for keys, and waits until all members have signed.
+///
+/// # Errors
+/// [`Failure`] when the policy or trust file cannot be used, or the cluster refuses or does not answer.
+pub(super) async fn run(caller: &Caller, options: &CertifyOptions) -> Result<(), Failure> {
+    let code = options.code;
+    let from = first_day(options.from.as_deref())?;
+    let plan = plan_for(
+        &caller.profile,
+        code,
+        (from, options.days),
+        options.keep_days,
+    )?;
+    if options.dry_run {
+        caller.output.fields(&consequences(&plan));
+        return Ok(());
+    }
+    ensure_terms_stated(caller, code).await?;
+    let wait = Duration::from_secs(options.wait_seconds);
+    let operator = caller.operator();
+    let id = certify(&operator, &plan, wait, |line| output::note(&line)).await?;
+    caller.output.fields(&[
+        ("jurisdiction", code.to_string()),
+        ("certificate", id.to_string()),
+        ("periods", plan.periods.len().to_string()),
+        ("valid from", plan.not_before.to_string()),
+        ("valid until", plan.not_after.to_string()),
+    ]);
+    Ok(())
+}
+
+/// A request for keys: who is asked for what, and the consequences.
+fn consequences(plan: &CallForKeys) -> Vec<(&'static str, String)> {
+    let committee = |plan: &CommitteePlan| {
+        let members: Vec<&str> = plan.members.iter().map(|one| one.name.as_str()).collect();
+        let (needed, all) = (plan.threshold.needed(), plan.threshold.members());
+        let members = members.join(", ");
+        format!("{members}: all {all} must sign; {needed} of them can open a record")
+    };
+    let ends = |end: Option<&(Timestamp, Timestamp, Timestamp)>| {
+        end.map_or_else(String::new, |(_, _, erase_by)| erase_by.to_string())
+    };
+    let (first, last) = (ends(plan.periods.first()), ends(plan.periods.last()));
+    vec![
+        ("jurisdiction", plan.shard.jurisdiction.to_string()),
+        ("workflow", committee(&plan.workflow)),
+        ("legal review", committee(&plan.legal_review)),
+        ("periods", plan.periods.len().to_string()),
+        ("valid from", plan.not_before.to_string()),
+        ("valid until", plan.not_after.to_string()),
+        (
+            "keys destroyed",
+            format!("from {first} until {last}; after that nobody can read that period's records"),
+        ),
+        (
+            "afterwards",
+            format!(
+                "records after {} are refused until there are keys for them",
+                plan.not_after
+            ),
+        ),
+        ("asked", "nobody; this was a dry run".to_owned()),
+    ]
+}
+
+fn first_day(from: Option<&str>) -> Result<Timestamp, Failure> {
+    let Some(date) = from else {
+        let now = bailiwick_client::now().seconds();
+        return Ok(Timestamp::from_seconds(now - now % DAY));
+    };
+    Timestamp::parse_rfc3339(&format!("{date}T00:00:00Z")).or_usage(
+        format!("invalid date: {date}"),
+        "write it like this: 2026-11-24",
+    )
+}
+
+/// The request for keys of `days` days from an instant on: as the policy in the profile's folder
+/// says, or daily keys that are kept for `keep_days`.
+///
+/// # Errors
+/// [`Failure`] (usage) when the policy or trust file cannot be used, or there are too many days.
+pub fn plan_for(
+    profile: &Profile,
+    code: Jurisdiction,
+    period: (Timestamp, u16),
+    keep_days: Option<u16>,
+) -> Result<CallForKeys, Failure> {
+    plan_by(&profile.trust_of(code)?, profile, period, keep_days)
+}
+
+/// The same, with the jurisdiction's trust already read from the profile's trust file.
+pub(crate) fn plan_by(
+    trust: &JurisdictionTrust,
+    profile: &Profile,
+    (from, days): (Timestamp, u16),
+    keep_days: Option<u16>,
+) -> Result<CallForKeys, Failure> {
+    let (code, key) = (trust.jurisdiction, command_key()?);
+    let retention = match keep_days {
+        Some(_) => None,
+        None => retention(profile, code)?,
+    };
+    let Some(retention) = retention else {
+        return plan(trust, from, days, keep_days.unwrap_or(KEEP_DAYS), key);
+    };
+    let length = (retention.period().as_secs() / DAY) as usize;
+    let count = usize::from(days).div_ceil(length);
+    let count = if length > 1 { count.max(WEEKS) } else { count };
+    let periods = schedule::periods(&retention, from, count).or_usage(
+        format!("cannot certify {days} days"),
+        "give --days within that, and certify again later",
+    )?;
+    let mut call = plan(trust, from, 1, KEEP_DAYS, key)?;
+    call.not_after = periods.last().map_or(from, |last| last.not_after);
+    call.periods = periods
+        .iter()
+        .map(|period| (period.not_before, period.not_after, period.erase_by))
+        .collect();
+    Ok(call)
+}
+
+/// How long the policy in the profile's folder keeps records, if it says so. A missing policy is an
+/// error and not a default: keys that are destroyed too early take their records with them.
+pub(crate) fn retention(
+    profile: &Profile,
+    code: Jurisdiction,
+) -> Result<Option<Retention>, Failure> {
+    if profile.policies.is_none() {
+        return Err(Failure::usage(
+            format!("no keys were requested for {code}"),
+            "the policy says how long keys are kept, and the profile has no folder of policies",
+            "add `policies` to the profile, or give --keep-days if the policy has no retention",
+        ));
+    }
+    let terms = profile.policy(code, None)?.statement().terms.retention;
+    terms
+        .map(|terms| Retention::of_terms(&terms))
+        .transpose()
+        .or_usage(
+            format!("cannot make keys for the policy of {code}"),
+            "correct its `retention`",
+        )
+}
+
+/// The request for keys of `days` daily periods, with the members of the caller's own trust file.
+///
+/// # Errors
+/// [`Failure`] (usage) when there are too many or no days, or the trust file's roster is invalid.
+pub fn plan(
+    trust: &JurisdictionTrust,
+    from: Timestamp,
+    days: u16,
+    keep_days: u16,
+    key: CommandKey,
+) -> Result<CallForKeys, Failure> {
+    if days == 0 || usize::from(days) > CERTIFICATE_PERIODS {
+        return Err(Failure::usage(
+            format!("cannot certify {days} days"),
+            format!("one certificate has 1 to {CERTIFICATE_PERIODS} periods"),
+            "give --days within that, and certify again later",
+        ));
+    }
+    let day = |number: u64| Timestamp::from_seconds(from.seconds() + number * DAY);
+    let periods = (0..u64::from(days)).map(|number| {
+        (
+            day(number),
+            day(number + 1),
+            day(number + 1 + u64::from(keep_days)),
+        )
+    });
+    Ok(CallForKeys {
+        key,
+        shard: ShardId::home(trust.jurisdiction),
+        workflow: committee(trust.roster.committee(Role::Workflow))?,
+        legal_review: committee(trust.roster.committee(Role::LegalReview))?,
+        not_before: from,
+        not_after: day(u64::from(days)),
+        periods: periods.collect(),
+    })
+}
+
+fn committee(trusted: &TrustedCommittee) -> Result<CommitteePlan, Failure> {
+    let members = u8::try_from(trusted.members.len()).unwrap_or(u8::MAX);
+    let threshold = Threshold::new(trusted.needed, members)
+        .or_usage("invalid committee in the trust file", "correct its roster")?;
+    let member = |member: &bailiwick_envelope::certificate::TrustedMember| PlannedMember {
+        slot: member.slot,
+        organisation: member.organisation.clone(),
+        name: member.name.clone(),
+        identity: member.identity,
+    };
+    Ok(CommitteePlan {
+        threshold,
+        members: trusted.members.iter().map(member).collect(),
+    })
+}
+
+/// Asks for keys, and waits until the certificate is valid. `tell` gets a line per change.
+///
+/// # Errors
+/// [`Failure`]; of the kind unknown on a timeout: the request stays, and members may still answer.
+pub async fn certify(
+    operator: &Operator,
+    plan: &CallForKeys,
+    wait: Duration,
+    mut tell: impl FnMut(String),
+) -> Result<CertificateId, Failure> {
+    let code = plan.shard.jurisdiction;
+    let what = format!("no keys were requested for {code}");
+    let name = operator.call_for_keys(plan.clone()).await.or_fail(&what)?;
+    watch(operator, plan, name, wait, &mut tell).await
+}
+
+/// Waits until the certificate of a draft is valid.
+///
+/// # Errors
+/// As [`certify`].
+pub(crate) fn watch<'a>(
+    operator: &'a Operator,
+    plan: &'a CallForKeys,
+    name: Digest,
+    wait: Duration,
+    tell: &'a mut dyn FnMut(String),
+) -> LocalBoxFuture<'a, Result<CertificateId, Failure>> {
+    Box::pin(async move {
+        let code = plan.shard.jurisdiction;
+        let what = format!("could not read the certificates of {code}");
+        let begun = Instant::now();
+        let mut told = String::new();
+        loop {
+            let certificates = operator.certificates(code).await.or_fail(&what)?;
+            let draft = certificates.drafts.iter().find(|draft| draft.draft == name);
+            // A draft is listed until its certificate is valid; an earlier certificate may have the
+            // same periods.
+            if draft.is_none()
+                && let Some(id) = find_valid(&certificates, plan)
+            {
+                return Ok(id);
+            }
+            let line = draft.map_or_else(|| "waiting for the draft".to_owned(), progress);
+            if line != told {
+                tell(format!("{code}: {line}"));
+                told = line;
+            }
+            if begun.elapsed() >= wait {
+                return Err(Failure::new(
+                    FailureKind::Unknown,
+                    format!("the certificate of {code} is not valid yet"),
+                    format!("{told}; the missing members have not answered"),
+                    "make sure that they run; `bailiwick key show` shows when all have signed",
+                ));
+            }
+            tokio::time::sleep((begun.elapsed() / 8).clamp(WATCH, WATCH_CEILING)).await;
+        }
+    })
+}
+
+/// The newest valid certificate that fits a plan.
+fn find_valid(certificates: &Certificates, plan: &CallForKeys) -> Option<CertificateId> {
+    let periods = plan.certificate_periods();
+    let fits =
+        |body: &CertificateBody| body.periods == periods && body.not_before == plan.not_before;
+    certificates
+        .valid
+        .iter()
+        .rfind(|logged| fits(&logged.certificate.body))
+        .map(|logged| logged.certificate.body.id())
+}
+
+/// Who offered, who signed, who is missing.
+pub(crate) fn progress(draft: &CertificateDraft) -> String {
+    let (step, answered) = match &draft.body {
+        None => ("offered", &draft.offered),
+        Some(_) => ("signed", &draft.signed),
+    };
+    let committees = [
+        (Role::Workflow, &draft.call.workflow),
+        (Role::LegalReview, &draft.call.legal_review),
+    ];
+    let (mut all, mut missing) = (0, vec![]);
+    for (role, plan) in committees {
+        all += plan.members.len();
+        for member in &plan.members {
+            if !answered.contains(&(role, member.slot)) {
+                missing.push(member.name.as_str());
+            }
+        }
+    }
+    let count = format!("{} of {all} {step}", answered.len());
+    match missing.is_empty() {
+        true => count,
+        false => format!("{count}, missing {}", missing.join(", ")),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
+    use std::path::Path;
+
+    use super::*;
+
+    #[test]
+    fn a_week_of_daily_periods_from_the_sample_trust_file() {
+        let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../config/trust.toml");
+        let trust = std::fs::read_to_string(path).unwrap();
+        let trust: bailiwick_client::TrustFile = toml::from_str(&trust).unwrap();
+        let trust = &trust.jurisdictions[0];
+        let from = first_day(Some("2026-11-24")).unwrap();
+        let plan = plan(trust, from, 7, 30, CommandKey([1; 16])).unwrap();
+        assert_eq!(plan.periods.len(), 7);
+        let (begin, end, erase) = plan.periods[0];
+        assert_eq!((begin, end.seconds() - begin.seconds()), (from, DAY));
+        assert_eq!(erase.seconds() - end.seconds(), 30 * DAY);
+        assert_eq!(plan.periods[6].1, plan.not_after);
+        assert_eq!(plan.workflow.members.len(), 3);
+        assert!(self::plan(trust, from, 41, 30, CommandKey([1; 16])).is_err());
+    }
+
+    /// An operator's profile with the sample trust file and, if wanted, the shipped policies.
+    fn profile(policies: &str) -> Profile {
+        let text = format!(
+            "name = \"operator-1\"\ntrust_domain = \"bailiwick.example\"\nseeds = []\n\
+             trust = \"trust.toml\"\n{policies}\n\
+             [tls]\ncertificate = \"a\"\nkey = \"b\"\nauthorities = \"c\"\n"
+        );
+        let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../config");
+        Profile::parse(&text, &folder).unwrap()
+    }
+
+    /// The French policy keeps phone numbers for five years: a certificate of a month would live as long, and
+    /// there is room for 64.
+    #[test]
+    fn weekly_keys_outnumber_no_room_for_certificates() {
+        let france = "FR".parse().unwrap();
+        let from = first_day(Some("2026-11-24")).unwrap();
+        let plan = plan_for(
+            &profile("policies = \"policies\""),
+            france,
+            (from, 28),
+            None,
+        )
+        .unwrap();
+        assert_eq!(plan.periods.len(), 13);
+        let lives = (plan.periods[12].2.seconds() - from.seconds()) / DAY;
+        assert_eq!(lives, 13 * 7 + 1825);
+        assert!(lives.div_ceil(13 * 7) < bailiwick_types::limits::LIVE_CERTIFICATES as u64);
+    }
+
+    #[test]
+    fn how_long_keys_are_kept_is_not_guessed() {
+        let france = "FR".parse().unwrap();
+        let from = first_day(Some("2026-11-24")).unwrap();
+        let blind = profile("");
+        let refused = plan_for(&blind, france, (from, 7), None).unwrap_err();
+        assert!(refused.remedy.contains("--keep-days"), "{refused}");
+        let (_, end, erase_by) = plan_for(&blind, france, (from, 7), Some(60))
+            .unwrap()
+            .periods[0];
+        assert_eq!(erase_by.seconds() - end.seconds(), 60 * DAY);
+    }
+}

@@ -1,0 +1,130 @@
+//! `bailiwick key generate`: generates a key pair. Needs no cluster.
+
+use std::path::{Path, PathBuf};
+
+use bailiwick_casework::keys::{RecipientCard, generate_recipient_key, generate_signing_key};
+use bailiwick_envelope::sha256;
+use bailiwick_service::failure::{Failure, ForFile};
+use bailiwick_types::{Digest, Name};
+use base64::prelude::{BASE64_STANDARD, Engine as _};
+use clap::{Args, ValueEnum};
+
+use crate::output::Output;
+
+/// `bailiwick key generate`.
+#[derive(Clone, Debug, Args)]
+pub struct GenerateOptions {
+    /// The kind of key.
+    pub kind: KeyKind,
+    /// The new file for the private key.
+    #[arg(long, value_name = "FILE")]
+    pub out: PathBuf,
+    /// The recipient's id, for its card.
+    #[arg(long)]
+    pub name: Option<Name>,
+    /// The PEM certificate that vouches for a recipient's key.
+    #[arg(long, value_name = "FILE")]
+    pub certificate: Option<PathBuf>,
+}
+
+/// The kind of a key pair.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub enum KeyKind {
+    /// An approver's or edge's Ed25519 key.
+    Identity,
+    /// A recipient's X-Wing key; a card with the public half is written beside it.
+    Recipient,
+    /// A reviewer's Ed25519 key.
+    Reviewer,
+}
+
+/// Makes a key pair; needs no cluster.
+///
+/// # Errors
+/// [`Failure`] when a file exists or cannot be written, or a recipient's options are missing.
+pub(super) fn run(options: &GenerateOptions, output: Output) -> Result<(), Failure> {
+    let out = options.out.as_path();
+    if options.kind != KeyKind::Recipient {
+        let key = generate_signing_key(out)?;
+        output.fields(&[
+            ("private", out.display().to_string()),
+            ("public", key.to_string()),
+        ]);
+        return Ok(());
+    }
+    let (Some(name), Some(certificate)) = (&options.name, &options.certificate) else {
+        return Err(Failure::usage(
+            "no recipient key was generated",
+            "the recipient's card needs an id, and a certificate for the key",
+            "give --name and --certificate",
+        ));
+    };
+    let digest = certificate_digest(certificate)?;
+    let key = generate_recipient_key(out)?;
+    let card = RecipientCard::new(name.clone(), digest, &key);
+    let path = RecipientCard::beside(out);
+    let text = toml::to_string(&card).for_file(&path)?;
+    std::fs::write(&path, text).for_file(&path)?;
+    output.fields(&[
+        ("private", out.display().to_string()),
+        ("card", path.display().to_string()),
+        ("public", key.recipient_hash().to_string()),
+    ]);
+    Ok(())
+}
+
+/// SHA-256 of a PEM file's first certificate (DER).
+fn certificate_digest(path: &Path) -> Result<Digest, Failure> {
+    let text = std::fs::read_to_string(path).for_file(path)?;
+    let wrong = || {
+        let what = format!("{} is not a PEM certificate", path.display());
+        Failure::usage(
+            what,
+            "it contains no certificate",
+            "give the recipient's certificate",
+        )
+    };
+    let begin = "-----BEGIN CERTIFICATE-----";
+    let body: String = text
+        .split_once(begin)
+        .ok_or_else(wrong)?
+        .1
+        .split_once("-----END CERTIFICATE-----")
+        .ok_or_else(wrong)?
+        .0
+        .split_whitespace()
+        .collect();
+    BASE64_STANDARD
+        .decode(&body)
+        .map(|der| sha256(&der))
+        .map_err(|_| wrong())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_first_certificate_vouches_for_the_key_or_none() {
+        let folder = tempfile::tempdir().expect("a folder");
+        let path = folder.path().join("desk-1.pem");
+        let digest = |text: &str| {
+            std::fs::write(&path, text).expect("written");
+            certificate_digest(&path)
+        };
+        let pem = |body: &str| {
+            format!("-----BEGIN CERTIFICATE-----\n{body}\n-----END CERTIFICATE-----\n")
+        };
+        let (own, issuer) = (pem("b3du"), pem("aXNzdWVy"));
+        for text in [
+            format!("{own}{issuer}"),
+            format!("\u{feff}{own}"),
+            own.replace('\n', "\r\n  "),
+            own.replace('\n', ""),
+        ] {
+            assert_eq!(digest(&text), Ok(sha256(b"own")), "{text:?}");
+        }
+        let damaged = pem("b3d");
+        assert!(digest(&format!("{damaged}{issuer}")).is_err());
+    }
+}

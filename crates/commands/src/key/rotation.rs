@@ -1,0 +1,283 @@
+//! `bailiwick key list` and `bailiwick key rotate`: how long each jurisdiction has keys, and new
+//! certificates ahead of time.
+//!
+//! A timer runs `rotate` every day. It asks for keys only where they end within the given number of
+//! days, or where they live longer or shorter than the policy keeps records.
+
+use std::time::Duration;
+
+use bailiwick_api::session::{CallForKeys, CertificateDraft, Certificates};
+use bailiwick_casework::profile::trusted;
+use bailiwick_client::TrustFile;
+use bailiwick_client::operator::Operator;
+use bailiwick_envelope::certificate::Period;
+use bailiwick_envelope::schedule::Retention;
+use bailiwick_service::failure::{Failure, FailureKind, OrFail};
+use bailiwick_types::{Jurisdiction, Timestamp};
+use clap::Args;
+use futures::StreamExt as _;
+use serde::Serialize;
+
+use super::DAY;
+use super::certify::{certify, plan_by, progress, retention, watch};
+use super::policy_terms::ensure_terms_stated;
+use super::sealing_keys::{RetentionMismatch, SealingKeys};
+use crate::caller::Caller;
+use crate::output;
+
+/// Jurisdictions whose members are asked at the same time.
+const AT_ONCE: usize = 32;
+
+/// `bailiwick key rotate`.
+#[derive(Clone, Debug, Args)]
+pub struct RotateOptions {
+    /// The jurisdictions; defaults to all in the trust file.
+    pub codes: Vec<Jurisdiction>,
+    /// Renew keys that end within this many days.
+    #[arg(long, default_value_t = 14)]
+    pub ahead_days: u16,
+    /// The minimum number of days that new certificates cover.
+    #[arg(long, default_value_t = 28)]
+    pub days: u16,
+    /// How many seconds to wait for the members. They can still sign after that.
+    #[arg(long, default_value_t = 60)]
+    pub wait_seconds: u64,
+    /// Show what would be requested, and request nothing.
+    #[arg(long)]
+    pub dry_run: bool,
+}
+
+/// How the keys of a jurisdiction compare with its policy.
+struct Coverage {
+    /// The first instant from now on without keys.
+    keys_until: Timestamp,
+    /// The first instant without keys that live as long as the policy keeps records.
+    fitting_until: Timestamp,
+    /// How the two differ, if they do.
+    mismatch: Option<RetentionMismatch>,
+}
+
+impl Coverage {
+    /// Without a retention all keys fit.
+    fn of(keys: &SealingKeys<'_>, retention: Option<&Retention>, now: Timestamp) -> Self {
+        let mismatch = |period: &Period| RetentionMismatch::of(period, retention?);
+        let fitting_until = keys.until(now, |period| mismatch(period).is_none());
+        Self {
+            keys_until: keys.until(now, |_| true),
+            fitting_until,
+            mismatch: keys
+                .at(fitting_until)
+                .and_then(|(period, _)| mismatch(period)),
+        }
+    }
+}
+
+#[derive(Serialize)]
+struct Row {
+    jurisdiction: String,
+    keys_until: String,
+    days_left: u64,
+    /// How the keys differ from the policy's retention, if they do.
+    #[serde(rename = "misfit")]
+    mismatch: Option<String>,
+    /// Certificates that are not signed by all members yet, each with who is missing.
+    unsigned: Vec<String>,
+}
+
+/// Shows how long the keys of each jurisdiction in the trust file last.
+///
+/// # Errors
+/// [`Failure`] when the cluster does not answer.
+pub async fn list(caller: &Caller) -> Result<(), Failure> {
+    let (operator, now) = (caller.operator(), bailiwick_client::now());
+    let mut rows = Vec::new();
+    for trust in &caller.profile.trust_file()?.jurisdictions {
+        let code = trust.jurisdiction;
+        let certificates = read(&operator, code).await?;
+        let keys = SealingKeys::new(&certificates, Some(&trust.roster));
+        // A profile without policies has nothing to compare with.
+        let coverage = Coverage::of(
+            &keys,
+            retention(&caller.profile, code).ok().flatten().as_ref(),
+            now,
+        );
+        let until = coverage.keys_until;
+        rows.push(Row {
+            jurisdiction: code.to_string(),
+            keys_until: match until > now {
+                true => until.to_string(),
+                false => "no keys".to_owned(),
+            },
+            days_left: until.since(now).as_secs() / DAY,
+            mismatch: coverage.mismatch.map(|mismatch| mismatch.to_string()),
+            unsigned: certificates.drafts.iter().map(progress).collect(),
+        });
+    }
+    caller.output.list(
+        &rows,
+        &[
+            ("jurisdiction", |row| row.jurisdiction.clone()),
+            ("keys until", |row| row.keys_until.clone()),
+            ("days left", |row| row.days_left.to_string()),
+            ("policy", |row| row.mismatch.clone().unwrap_or_default()),
+            ("unsigned", |row| row.unsigned.join("; ")),
+        ],
+    );
+    Ok(())
+}
+
+/// The jurisdictions that were named, else all of the trust file.
+fn selected(trust: &TrustFile, named: &[Jurisdiction]) -> Vec<Jurisdiction> {
+    if !named.is_empty() {
+        return named.to_vec();
+    }
+    trust
+        .jurisdictions
+        .iter()
+        .map(|one| one.jurisdiction)
+        .collect()
+}
+
+async fn read(operator: &Operator, code: Jurisdiction) -> Result<Certificates, Failure> {
+    operator
+        .all_certificates(code)
+        .await
+        .or_fail(format!("could not read the certificates of {code}"))
+}
+
+/// The outcome for one jurisdiction.
+#[derive(Serialize)]
+struct Rotated {
+    jurisdiction: String,
+    keys_until: String,
+    outcome: String,
+    #[serde(skip)]
+    failed: bool,
+}
+
+/// Requests new certificates wherever keys end soon or do not fit the policy.
+///
+/// # Errors
+/// [`Failure`] when a jurisdiction that needs a new certificate did not get one; the others did.
+/// Nothing is requested when the profile has no trust file.
+pub async fn rotate(caller: &Caller, options: &RotateOptions) -> Result<(), Failure> {
+    // Read once: it grows with the number of jurisdictions.
+    let trust = caller.profile.trust_file()?;
+    let mut rows: Vec<Rotated> = futures::stream::iter(selected(&trust, &options.codes))
+        .map(|code| rotate_one(caller, &trust, code, options))
+        .buffer_unordered(AT_ONCE)
+        .collect()
+        .await;
+    rows.sort_by(|a, b| a.jurisdiction.cmp(&b.jurisdiction));
+    caller.output.list(
+        &rows,
+        &[
+            ("jurisdiction", |row| row.jurisdiction.clone()),
+            ("keys until", |row| row.keys_until.clone()),
+            ("", |row| row.outcome.clone()),
+        ],
+    );
+    let failed: Vec<&str> = rows
+        .iter()
+        .filter(|row| row.failed)
+        .map(|row| row.jurisdiction.as_str())
+        .collect();
+    if failed.is_empty() {
+        return Ok(());
+    }
+    Err(Failure::new(
+        FailureKind::Unknown,
+        format!("{} jurisdictions have no new keys yet", failed.len()),
+        format!("not all members of {} have answered", failed.join(", ")),
+        "make sure that these members' approvers are running; the next run continues with the \
+         same requests",
+    ))
+}
+
+async fn rotate_one(
+    caller: &Caller,
+    trust: &TrustFile,
+    code: Jurisdiction,
+    options: &RotateOptions,
+) -> Rotated {
+    let row = |until: Option<Timestamp>, outcome: String, failed: bool| Rotated {
+        jurisdiction: code.to_string(),
+        keys_until: until.map_or_else(String::new, |until| until.to_string()),
+        outcome,
+        failed,
+    };
+    let (operator, now) = (&caller.operator(), bailiwick_client::now());
+    let trust = match trusted(trust, code) {
+        Ok(trust) => trust,
+        Err(failure) => return row(None, failure.what, true),
+    };
+    let certificates = match read(operator, code).await {
+        Ok(certificates) => certificates,
+        Err(failure) => return row(None, failure.what, true),
+    };
+    let keys = SealingKeys::new(&certificates, Some(&trust.roster));
+    // An unreadable policy is reported only where keys are needed.
+    let retention = retention(&caller.profile, code);
+    let stated = retention.as_ref().ok().and_then(Option::as_ref);
+    let Coverage {
+        keys_until,
+        fitting_until: until,
+        mismatch,
+    } = Coverage::of(&keys, stated, now);
+    let wait = Duration::from_secs(options.wait_seconds);
+    let enough = now.plus(Duration::from_secs(DAY) * u32::from(options.ahead_days));
+    if until >= enough {
+        return row(Some(until), "enough".to_owned(), false);
+    }
+    // The first day without keys, from its start.
+    let from = Timestamp::from_seconds(until.seconds() - until.seconds() % DAY);
+    // If the policy does not say how long, new keys live as long as the previous ones, whoever
+    // signed those.
+    let keep_days = SealingKeys::new(&certificates, None)
+        .lifetime()
+        .filter(|_| matches!(retention, Ok(None)))
+        .and_then(|life| u16::try_from(life.as_secs() / DAY).ok());
+    let call = match plan_by(trust, &caller.profile, (from, options.days), keep_days) {
+        Ok(call) => call,
+        Err(failure) => return row(Some(keys_until), failure.why, true),
+    };
+    if let Err(failure) = ensure_terms_stated(caller, code).await {
+        let said = format!("{}: {}", failure.why, failure.remedy);
+        return row(Some(keys_until), said, true);
+    }
+    // A request to members that have left since, or for other periods, cannot succeed.
+    let same = |draft: &&CertificateDraft| {
+        let key = draft.call.key;
+        CallForKeys {
+            key,
+            ..call.clone()
+        } == draft.call
+    };
+    let mut tell = |line: String| output::note(&line);
+    if let Some(mismatch) = mismatch.filter(|_| until < keys_until) {
+        tell(format!(
+            "{code}: from {until} on {mismatch}; they are being replaced"
+        ));
+    }
+    let certified = match certificates.drafts.iter().find(same) {
+        Some(draft) if options.dry_run => return row(Some(keys_until), progress(draft), false),
+        // An earlier run has asked already, and the members may still answer.
+        Some(draft) => {
+            let (call, name) = (&draft.call, draft.draft);
+            watch(operator, call, name, wait, &mut tell)
+                .await
+                .map(|_| call.not_after)
+        }
+        None if options.dry_run => {
+            let said = format!("would get keys until {}", call.not_after);
+            return row(Some(keys_until), said, false);
+        }
+        None => certify(operator, &call, wait, &mut tell)
+            .await
+            .map(|_| call.not_after),
+    };
+    match certified {
+        Ok(until) => row(Some(until), "certified".to_owned(), false),
+        Err(failure) => row(Some(keys_until), failure.why, true),
+    }
+}

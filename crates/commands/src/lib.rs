@@ -1,0 +1,46 @@
+//! The commands that people run against a cluster. A command parses its options, calls `bailiwick-casework`,
+//! `bailiwick-import` or `bailiwick-client`, and prints the result.
+//!
+//! There is a module for each noun that people type. These modules serve several nouns:
+//!
+//! ```text
+//! options, confirmation   options that commands share
+//! caller, connect         the profile's connection to its cluster
+//! lookup, repeated        finding the request that a person means
+//! output, display         tables and JSON; how a request is shown
+//! proposals               changes that take two people
+//! setup, trust_check      the files with which a cluster is set up, and their checks
+//! runtime, serving        the runtime, its signals, and running a service
+//! ```
+//!
+//! The commands that start a service, and those for operators, are in `bailiwick-cli`.
+
+pub mod authority;
+pub mod caller;
+pub mod confirmation;
+pub mod connect;
+pub mod disclose;
+pub mod display;
+pub mod erase;
+pub mod hold;
+pub mod key;
+pub mod log;
+pub mod lookup;
+pub mod options;
+pub mod order;
+pub mod output;
+pub mod panel;
+pub mod policy;
+pub mod proposals;
+pub mod receipt;
+pub mod record;
+pub mod repeated;
+pub mod report;
+pub mod request;
+pub mod review;
+pub mod roster;
+pub mod runtime;
+pub mod serving;
+pub mod setup;
+pub mod status;
+pub mod trust_check;

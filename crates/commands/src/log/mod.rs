@@ -1,0 +1,461 @@
+//! `bailiwick log`: reads, mirrors and verifies a jurisdiction's transparency log.
+//!
+//! `tail`, `verify`, `audit` and `open` ask the cluster; the others work on a published log or on
+//! files, and need no certificate.
+
+pub mod audit;
+pub mod mirror;
+pub mod monitor;
+pub mod open;
+
+use std::path::PathBuf;
+
+use bailiwick_client::TrustFile;
+use bailiwick_client::auditor::{VerifiedLog, read_log};
+use bailiwick_client::named::RequestName;
+use bailiwick_envelope::approval::Decision;
+use bailiwick_envelope::continuation::Continuation;
+use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
+use bailiwick_envelope::tally::CaseEvent;
+use bailiwick_service::failure::calls::verification_failure;
+use bailiwick_service::failure::{Failure, OrFail};
+use bailiwick_tlog::{MerkleTree, leaf_hash};
+use bailiwick_types::{Digest, Jurisdiction};
+use clap::Subcommand;
+use serde::Serialize;
+
+use crate::caller::Caller;
+use crate::connect::check_reads_log;
+use crate::lookup::locate;
+use crate::options::GlobalOptions;
+use crate::output::{Output, counted};
+use crate::runtime;
+use audit::AuditOptions;
+use mirror::CopyOptions;
+use monitor::MonitorOptions;
+
+/// `bailiwick log`.
+#[derive(Debug, Subcommand)]
+pub enum LogVerb {
+    /// Show the last leaves.
+    Tail {
+        /// The jurisdiction.
+        code: Jurisdiction,
+        /// How many leaves.
+        #[arg(short = 'n', long, default_value_t = 20)]
+        lines: u32,
+    },
+    /// Recompute the whole log, and verify its checkpoint and cosignatures against the trust file.
+    Verify {
+        /// The jurisdiction.
+        code: Jurisdiction,
+    },
+    /// Reconcile the whole log with the members' ledgers, and report where issued, logged and
+    /// delivered records differ.
+    Audit(AuditOptions),
+    /// Write what the log says about a request to a file that anybody can verify. First state
+    /// notice-settled with `request state`.
+    Open {
+        /// The jurisdiction.
+        code: Jurisdiction,
+        /// The request's id, at least 8 digits of it, or the case reference of its order.
+        request: RequestName,
+        /// The new file.
+        #[arg(long, value_name = "FILE")]
+        out: PathBuf,
+    },
+    /// Verify a file that `log open` wrote, offline, and show it.
+    Show {
+        /// The file.
+        #[arg(value_name = "FILE")]
+        file: PathBuf,
+        /// The trust file; defaults to the one in the profile.
+        #[arg(long, value_name = "FILE")]
+        trust: Option<PathBuf>,
+    },
+    /// Update your copy of a published log, and verify that it extends what was copied before.
+    Mirror {
+        /// What to copy, and whose signatures to trust.
+        #[command(flatten)]
+        copy: CopyOptions,
+    },
+    /// Check every leaf, tile and checkpoint of your copy, offline, and say where it was changed.
+    Check {
+        /// The copy's folder.
+        #[arg(value_name = "DIR")]
+        folder: PathBuf,
+        /// Whose signatures to trust (C2SP tlog-policy; `bailiwick log policy` writes one).
+        #[arg(long, value_name = "FILE")]
+        policy: PathBuf,
+    },
+    /// Keep your copy up to date, and report problems by exit code, output and metrics.
+    Monitor(MonitorOptions),
+    /// Print the keys that a trust file trusts for a log as a C2SP tlog-policy, which other tools
+    /// can read.
+    Policy {
+        /// The jurisdiction.
+        code: Jurisdiction,
+        /// The trust file.
+        #[arg(long, value_name = "FILE")]
+        trust: PathBuf,
+    },
+}
+
+/// A leaf as a line.
+#[derive(Clone, Debug, Serialize)]
+pub struct LeafLine {
+    /// Its index.
+    pub index: u64,
+    /// When it was logged.
+    pub logged_at: String,
+    /// Its kind.
+    pub kind: &'static str,
+    /// The request that it is about, if it is about one.
+    pub request: Option<String>,
+    /// What it says, in a few words.
+    pub says: String,
+}
+
+/// Runs the verb.
+///
+/// # Errors
+/// [`Failure`] when nobody answers or the log is invalid; with its own exit codes for a fork,
+/// missing cosignatures and a stale log.
+pub fn run(verb: &LogVerb, global: &GlobalOptions) -> Result<(), Failure> {
+    let output = global.output();
+    match verb {
+        LogVerb::Tail { code, lines } => global.with_caller(async |caller| {
+            let trust = caller.profile.trust_file()?;
+            let mut leaves = read_whole(caller, &trust, *code).await?.leaves;
+            leaves.retain(|(_, leaf)| leaf.content != LeafContent::Padding);
+            let skipped = leaves.len().saturating_sub(*lines as usize);
+            print(&leaf_lines(&leaves[skipped..]), caller.output);
+            Ok(())
+        }),
+        LogVerb::Verify { code } => global.with_caller(async |caller| {
+            let trust = caller.profile.trust_file()?;
+            let log = read_whole(caller, &trust, *code).await?;
+            verify(&log, &trust, *code, caller.output)
+        }),
+        LogVerb::Audit(options) => {
+            global.with_caller(async |caller| audit::run(caller, options).await)
+        }
+        LogVerb::Open { code, request, out } => global.with_caller(async |caller| {
+            let which = locate(caller, request, Some(*code)).await?;
+            Box::pin(open::open(caller, which, out)).await
+        }),
+        LogVerb::Show { file, trust } => {
+            open::show(file, &global.trust_file(trust.as_deref())?, output)
+        }
+        LogVerb::Mirror { copy } => runtime::block_on(mirror::run(copy, output)),
+        LogVerb::Check { folder, policy } => mirror::check_copy(folder, policy, output),
+        LogVerb::Monitor(options) => runtime::block_on(monitor::run(options, output)),
+        LogVerb::Policy { code, trust } => mirror::print_policy(*code, trust),
+    }
+}
+
+/// Reads a log from its first leaf.
+pub(super) async fn read_whole(
+    caller: &Caller,
+    trust: &TrustFile,
+    code: Jurisdiction,
+) -> Result<VerifiedLog, Failure> {
+    check_reads_log(&caller.profile, not_verified(code))?;
+    read_log(&caller.cluster, trust, code, 0)
+        .await
+        .or_fail(not_verified(code))
+}
+
+fn not_verified(code: Jurisdiction) -> String {
+    format!("could not verify the log of {code}")
+}
+
+fn verify(
+    log: &VerifiedLog,
+    trust: &TrustFile,
+    code: Jurisdiction,
+    output: Output,
+) -> Result<(), Failure> {
+    recompute(log).map_err(|error| verification_failure(not_verified(code), &error))?;
+    let known = trust.jurisdiction(code);
+    let gap = known
+        .map(|known| log.continuation(known))
+        .transpose()
+        .or_fail(not_verified(code))?
+        .flatten();
+    output.fields(&[
+        ("jurisdiction", code.to_string()),
+        ("leaves", log.checkpoint.size().to_string()),
+        ("root", log.checkpoint.root().to_string()),
+        ("cosigned at", log.checkpoint.cosigned_at().to_string()),
+        (
+            "state",
+            "recomputed, and cosigned by enough of both committees".to_owned(),
+        ),
+        (
+            "gap",
+            gap.map_or("none".to_owned(), Continuation::to_string),
+        ),
+    ]);
+    Ok(())
+}
+
+/// The leaves do not give the cosigned root.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[error("the {leaves} leaves have root {recomputed}, the checkpoint says {cosigned}")]
+pub struct RootMismatch {
+    leaves: usize,
+    recomputed: Digest,
+    cosigned: Digest,
+}
+
+/// Recomputes the tree of a log that was read from its first leaf.
+///
+/// # Errors
+/// [`RootMismatch`].
+pub fn recompute(log: &VerifiedLog) -> Result<(), RootMismatch> {
+    let leaves: Vec<_> = log
+        .leaves
+        .iter()
+        .map(|(_, leaf)| leaf_hash(&leaf.data()))
+        .collect();
+    let count = leaves.len();
+    let recomputed = Digest(MerkleTree::from_leaves(leaves).root());
+    if recomputed == log.checkpoint.root() && count as u64 == log.checkpoint.size() {
+        return Ok(());
+    }
+    Err(RootMismatch {
+        leaves: count,
+        recomputed,
+        cosigned: log.checkpoint.root(),
+    })
+}
+
+/// Leaves, with their indices, as lines.
+pub fn leaf_lines(leaves: &[(u64, OpenedLeaf)]) -> Vec<LeafLine> {
+    let line = |(index, leaf): &(u64, OpenedLeaf)| LeafLine {
+        index: *index,
+        logged_at: leaf.logged_at.to_string(),
+        kind: leaf.content.kind().as_str(),
+        request: leaf
+            .content
+            .request()
+            .map(|request| request.to_string()[..8].to_owned()),
+        says: describe(&leaf.content),
+    };
+    leaves.iter().map(line).collect()
+}
+
+pub(super) fn print(lines: &[LeafLine], output: Output) {
+    output.list(
+        lines,
+        &[
+            ("leaf", |line| line.index.to_string()),
+            ("logged at", |line| line.logged_at.clone()),
+            ("kind", |line| line.kind.to_owned()),
+            ("request", |line| line.request.clone().unwrap_or_default()),
+            ("says", |line| line.says.clone()),
+        ],
+    );
+}
+
+/// What is said of whoever signed with a passkey: a page may have shown other words.
+fn how_signed(is_by_passkey: bool) -> &'static str {
+    match is_by_passkey {
+        true => ", by a passkey",
+        false => "",
+    }
+}
+
+fn describe_case(
+    case: u64,
+    forum: Jurisdiction,
+    events: impl Iterator<Item = CaseEvent>,
+) -> String {
+    let words: Vec<_> = events.map(CaseEvent::as_str).collect();
+    format!("case {case} of {forum}: {}", words.join(", "))
+}
+
+fn records(count: impl Into<u64>) -> String {
+    counted(count, "record", "records")
+}
+
+fn describe(content: &LeafContent) -> String {
+    match content {
+        LeafContent::Genesis { origin } => origin.clone(),
+        LeafContent::Enrolment { digest } => digest.short(),
+        LeafContent::Certificate { certificate } => Digest(certificate.0).short(),
+        LeafContent::Request { .. } => "accepted".to_owned(),
+        LeafContent::Selection(selection) => format!("{} frozen", records(selection.count)),
+        LeafContent::Decision(approval) => {
+            let statement = &approval.statement;
+            let word = match statement.decision {
+                Decision::Approve => "approves",
+                Decision::Refuse(code) => code.as_str(),
+            };
+            let how = how_signed(approval.is_by_passkey());
+            format!("{} {} {word}{how}", statement.role, statement.slot)
+        }
+        LeafContent::Release(intent) => {
+            format!(
+                "{} {} for {}",
+                intent.role,
+                intent.slot,
+                records(intent.count)
+            )
+        }
+        LeafContent::Refusal { code, .. } => code.as_str().to_owned(),
+        LeafContent::Recall { reason, by, .. } => format!("{by}: {reason}"),
+        LeafContent::Delivery { count, .. } => format!("{} opened", records(*count)),
+        LeafContent::Freeze { reason, by } => format!("{by}: {reason}"),
+        LeafContent::Unfreeze { by } => by.to_string(),
+        LeafContent::Partitions { count } => format!("{count} groups by subject"),
+        LeafContent::PartitionRoot(root) => {
+            format!("partition {} at {} leaves", root.partition, root.size)
+        }
+        LeafContent::Block { manifest } => manifest.short(),
+        LeafContent::Part(part) => format!("{} frozen in this group", records(part.count)),
+        LeafContent::Roster(signed) => {
+            let update = &signed.update;
+            let (role, slot, why) = (update.role, update.slot, update.departure.as_str());
+            format!("{role} slot {slot} gets a new member: {why}; takes effect a day later")
+        }
+        LeafContent::Hold(order) => {
+            format!(
+                "{} until {}: {}",
+                order.authority, order.expires_at, order.basis
+            )
+        }
+        LeafContent::HoldDecision(decision) => {
+            let word = decision.statement.action.as_str();
+            format!("{} {} {word}", decision.role, decision.slot)
+        }
+        LeafContent::Statement(stated) => {
+            let (what, how) = (stated.what.as_str(), how_signed(stated.is_by_passkey()));
+            format!("{} states: {what}{how}", stated.by)
+        }
+        LeafContent::Assessment(assessment) => {
+            let word = assessment.disposition.as_str();
+            format!("{} {} says {word}", assessment.role, assessment.slot)
+        }
+        LeafContent::Panel(decision) => {
+            let word = match decision.decision {
+                Decision::Approve => "approves",
+                Decision::Refuse(code) => code.as_str(),
+            };
+            let how = how_signed(decision.is_by_passkey());
+            format!("rights panel {} {word}{how}", decision.seat)
+        }
+        LeafContent::AuthorityChange(change) => {
+            format!("{} is {}", change.authority, change.digest.short())
+        }
+        LeafContent::PolicyChange(change) => format!(
+            "{} version {} from {}",
+            change.jurisdiction, change.version, change.in_force
+        ),
+        LeafContent::Preservation(change) => {
+            format!("{} until {}", change.phase.as_str(), change.until)
+        }
+        LeafContent::Order(order) => format!(
+            "{} of {}, {}, {}",
+            order.ticket.officer,
+            order.ticket.authority,
+            order.ticket.priority.as_str(),
+            counted(order.subjects, "subject", "subjects")
+        ),
+        LeafContent::SubjectErasure(erasure) => format!(
+            "{} erased{}",
+            records(erasure.records),
+            match erasure.refused {
+                true => ", others must be kept",
+                false => "",
+            }
+        ),
+        LeafContent::EnteredFor(entered) => format!(
+            "{} entered by {}, submitted by {}",
+            entered.entry.short(),
+            entered.person,
+            entered.service
+        ),
+        LeafContent::Continuation(signed) => signed.continuation.to_string(),
+        LeafContent::ReportPeriod(quarter) => format!("{quarter} begins"),
+        LeafContent::Carried(carried) => format!(
+            "{}: {} requests and {} preservations are open",
+            carried.class.forum, carried.open.pending, carried.open.preserved
+        ),
+        LeafContent::Tally(tally) => {
+            describe_case(tally.case, tally.class.forum, tally.events.iter())
+        }
+        LeafContent::CaseStep(step) => {
+            let counted = &step.counted;
+            describe_case(step.case, counted.class.forum, counted.events.iter())
+        }
+        LeafContent::QuarterTotal(total) => total.to_string(),
+        LeafContent::PeriodClosed(closed) => {
+            let period = Digest(closed.kid.0).short();
+            let holds = closed.holds.len() + closed.others as usize;
+            format!("the keys of period {period} are due; {holds} holds have records in it")
+        }
+        LeafContent::MemberRefusal(refusal) => {
+            let (role, slot) = (refusal.role, refusal.slot);
+            format!("{role} {slot} does not release: {}", refusal.reason)
+        }
+        LeafContent::Shredded { kid, records } => {
+            let period = Digest(kid.0).short();
+            format!("{records} records of period {period} are gone")
+        }
+        LeafContent::Swept { kid, records } => {
+            let period = Digest(kid.0).short();
+            format!("{records} due records of period {period} are gone")
+        }
+        LeafContent::Capsules(kept) => {
+            let (period, hold) = (Digest(kept.kid.0).short(), Digest(kept.hold.0).short());
+            format!(
+                "{} slot {} keeps capsules of {} records of hold {hold} in period {period}",
+                kept.role, kept.slot, kept.count
+            )
+        }
+        LeafContent::Stored { count, digest } => {
+            format!("{count} blocks of records, {}", digest.short())
+        }
+        LeafContent::PeriodIndex(index) => {
+            let (period, kind) = (Digest(index.kid.0).short(), index.category);
+            format!(
+                "index of {} {kind} records of period {period}",
+                index.records
+            )
+        }
+        LeafContent::Tombstones(tombstones) => {
+            format!("{} indexed records were erased", tombstones.records)
+        }
+        LeafContent::Lookup { by, case } if case.is_empty() => {
+            format!("{by} looked up a person without a case")
+        }
+        LeafContent::Lookup { by, case } => format!("{by} looked up a person for case {case}"),
+        LeafContent::Answer { by, manifest, .. } => {
+            format!("{by} made the answer with manifest {manifest}")
+        }
+        LeafContent::SecondLook(look) => {
+            let word = match look.takes_back() {
+                true => "takes its decision back",
+                false => "confirms its approval",
+            };
+            format!("{} {} {word}", look.statement.role, look.statement.slot)
+        }
+        LeafContent::Padding => "nothing".to_owned(),
+        LeafContent::EraseIntent(intent) => {
+            let period = Digest(intent.kid.0).short();
+            format!(
+                "{} slot {} erases period {period}",
+                intent.role, intent.slot
+            )
+        }
+        LeafContent::Erased(done) => {
+            let period = Digest(done.kid.0).short();
+            format!(
+                "{} slot {} has erased period {period}",
+                done.role, done.slot
+            )
+        }
+    }
+}

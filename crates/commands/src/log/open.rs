@@ -1,0 +1,59 @@
+//! `bailiwick log open|show`: writes and shows the log's leaves of a request, which anybody can
+//! verify once the gag order has ended. What the file proves is up to `bailiwick_client::opened`.
+
+use std::io::Write;
+use std::path::Path;
+
+use bailiwick_client::TrustFile;
+use bailiwick_client::opened::{OpenedRequest, open_request};
+use bailiwick_client::receipt::{ReceiptError, WrongReceipt};
+use bailiwick_service::failure::{Failure, ForFile, ToFailure};
+use bailiwick_types::{Jurisdiction, RequestId};
+
+use super::{leaf_lines, print};
+use crate::caller::Caller;
+use crate::connect::check_reads_log;
+use crate::output::Output;
+use crate::receipt::{invalid_file, receipt_failure};
+
+/// Writes a request's leaves to a new file, and shows them.
+///
+/// # Errors
+/// [`Failure`] when the log is invalid, or nobody has stated that notice is settled.
+pub async fn open(
+    caller: &Caller,
+    which: (Jurisdiction, RequestId),
+    out: &Path,
+) -> Result<(), Failure> {
+    check_reads_log(&caller.profile, "could not read the log")?;
+    let trust = caller.profile.trust_file()?;
+    let opened =
+        open_request(&caller.cluster, &trust, which)
+            .await
+            .map_err(|error| match &error {
+                ReceiptError::Audit(audit) => audit.to_failure("could not read the log"),
+                ReceiptError::Wrong(WrongReceipt::Missing(_)) => Failure::refused(
+                    format!("the log has nothing public about {}", which.1),
+                    error.to_string(),
+                    "once the users have been told, or the gag order has ended, run `bailiwick \
+                     request state REQUEST notice-settled`",
+                ),
+                _ => receipt_failure(&error),
+            })?;
+    let mut file = std::fs::File::create_new(out).for_file(out)?;
+    file.write_all(opened.to_text().as_bytes()).for_file(out)?;
+    show(out, &trust, caller.output)
+}
+
+/// Verifies and shows an opened request, offline.
+///
+/// # Errors
+/// [`Failure`] (refused) says what is wrong with it.
+pub fn show(file: &Path, trust: &TrustFile, output: Output) -> Result<(), Failure> {
+    let text = std::fs::read_to_string(file).for_file(file)?;
+    let leaves = OpenedRequest::parse(&text)
+        .and_then(|opened| opened.verify(trust))
+        .map_err(|error| invalid_file("could not verify the file", &error))?;
+    print(&leaf_lines(&leaves), output);
+    Ok(())
+}

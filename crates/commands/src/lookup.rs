@@ -1,0 +1,70 @@
+//! Finds and reads the request that a person has named on the command line.
+
+use bailiwick_api::request::RequestView;
+use bailiwick_client::Cluster;
+use bailiwick_client::intake::read_request;
+use bailiwick_client::named::{RequestName, find_request};
+use bailiwick_client::reviewer::ReviewError;
+use bailiwick_service::failure::calls::review_failure;
+use bailiwick_service::failure::{Failure, OrFail};
+use bailiwick_types::{Jurisdiction, RequestId};
+use futures::future::LocalBoxFuture;
+
+use crate::caller::Caller;
+
+/// Finds the request that a person has named, and its custody jurisdiction.
+///
+/// # Errors
+/// [`Failure`] when the name means no request, or several.
+pub fn locate<'a>(
+    caller: &'a Caller,
+    name: &'a RequestName,
+    jurisdiction: Option<Jurisdiction>,
+) -> LocalBoxFuture<'a, Result<(Jurisdiction, RequestId), Failure>> {
+    Box::pin(async move {
+        find_request(
+            &caller.cluster,
+            name,
+            jurisdiction,
+            caller.profile.jurisdiction,
+        )
+        .await
+        .or_fail("could not find the request")
+    })
+}
+
+/// Finds the request that a person has named, and reads it.
+///
+/// # Errors
+/// [`Failure`] when the name means no request, or several, or the cluster does not answer.
+pub fn read_named<'a>(
+    caller: &'a Caller,
+    name: &'a RequestName,
+    jurisdiction: Option<Jurisdiction>,
+) -> LocalBoxFuture<'a, Result<RequestView, Failure>> {
+    Box::pin(async move {
+        let (code, request) = locate(caller, name, jurisdiction).await?;
+        read(&caller.cluster, code, request).await
+    })
+}
+
+/// Reads a request.
+///
+/// # Errors
+/// [`Failure`].
+pub fn read(
+    cluster: &Cluster,
+    code: Jurisdiction,
+    request: RequestId,
+) -> LocalBoxFuture<'_, Result<RequestView, Failure>> {
+    Box::pin(async move {
+        let view = read_request(cluster, code, request)
+            .await
+            .or_fail("could not read the request")?;
+        // People decide about exactly what they were shown.
+        match (view.id, view.request.id()) == (request, request) {
+            true => Ok(view),
+            false => Err(review_failure(&ReviewError::OtherRequest(request))),
+        }
+    })
+}

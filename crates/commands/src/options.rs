@@ -1,0 +1,105 @@
+//! The options that all commands have, and parsers for values that several commands take.
+
+use std::path::{Path, PathBuf};
+
+use bailiwick_casework::profile::{Profile, read_trust};
+use bailiwick_client::TrustFile;
+use bailiwick_service::failure::Failure;
+use bailiwick_types::{ParseTimeError, Timestamp};
+use clap::Args;
+
+use crate::caller::Caller;
+use crate::output::{Output, OutputForm};
+use crate::runtime;
+
+/// Options of all commands.
+#[derive(Clone, Debug, Args)]
+pub struct GlobalOptions {
+    /// The profile: who you are, and where the cluster is (TOML; see config/profile-*.toml).
+    #[arg(long, global = true, env = "BAILIWICK_PROFILE", value_name = "FILE")]
+    pub profile: Option<PathBuf>,
+    /// The output format.
+    #[arg(long, global = true, value_enum, default_value_t)]
+    pub output: OutputForm,
+}
+
+impl GlobalOptions {
+    /// Where results go, and in which form.
+    pub fn output(&self) -> Output {
+        Output::new(self.output)
+    }
+
+    /// The caller's profile.
+    ///
+    /// # Errors
+    /// [`Failure`] (usage) when no profile was given, or it is invalid.
+    pub fn profile(&self) -> Result<Profile, Failure> {
+        let path = self.profile.as_ref().ok_or_else(|| {
+            Failure::usage(
+                "no profile was given",
+                "the profile says who you are, and where the cluster is",
+                "give --profile FILE or set BAILIWICK_PROFILE; see config/profile-*.toml",
+            )
+        })?;
+        Profile::load(path)
+    }
+
+    /// The trust file that was given, or else the profile's.
+    ///
+    /// # Errors
+    /// [`Failure`] (usage) when there is none, or it is invalid.
+    pub fn trust_file(&self, named: Option<&Path>) -> Result<TrustFile, Failure> {
+        match named {
+            Some(path) => read_trust(path),
+            None => self.profile()?.trust_file(),
+        }
+    }
+
+    /// Runs a command that calls the profile's cluster.
+    ///
+    /// # Errors
+    /// The command's, or [`Failure`] (usage) when the profile cannot be used.
+    pub fn with_caller(
+        &self,
+        command: impl AsyncFnOnce(&Caller) -> Result<(), Failure>,
+    ) -> Result<(), Failure> {
+        let profile = self.profile()?;
+        runtime::block_on(async { command(&Caller::new(profile, self.output())?).await })
+    }
+}
+
+/// Parses a time from the command line.
+///
+/// # Errors
+/// [`Failure`] (usage) names the option, and how to write what was probably meant.
+pub fn instant(option: &str, text: &str) -> Result<Timestamp, Failure> {
+    Timestamp::parse_rfc3339(text).map_err(|error| {
+        let what = format!("invalid time for --{option}: {text}");
+        match error {
+            ParseTimeError::NoOffset(local) => Failure::usage(
+                what,
+                "it has no UTC offset, so the exact time is unknown",
+                format!("write {local}Z for UTC, or add the offset: {local}+01:00"),
+            ),
+            other => Failure::usage(
+                what,
+                other.to_string(),
+                "write it like this: 2026-11-24T08:00:00Z",
+            ),
+        }
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_time_without_its_offset_is_answered_with_one_that_can_be_typed() {
+        let refused = instant("from", "22.12.2026 09:03").expect_err("it has no offset");
+        assert!(refused.why.contains("no UTC offset"), "{refused}");
+        let (_, example) = refused.remedy.rsplit_once(' ').expect("an example");
+        assert!(instant("from", example).is_ok(), "{refused}");
+        assert!(refused.remedy.contains("2026-12-22T09:03:00Z"), "{refused}");
+    }
+}

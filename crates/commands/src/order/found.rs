@@ -1,0 +1,258 @@
+//! Orders that name somebody by a phone number or an IP address: what comes before they are entered, and the request about who
+//! was found.
+
+use std::borrow::Cow;
+use std::collections::BTreeSet;
+use std::path::Path;
+
+use bailiwick_casework::correspondence::found::{load as load_found, not_entered};
+use bailiwick_casework::files;
+use bailiwick_casework::found::accounts_of;
+use bailiwick_casework::order_file::{order_failure, read_order};
+use bailiwick_casework::profile::{Profile, policies, pseudonym_key};
+use bailiwick_casework::search::needs_search;
+use bailiwick_client::JurisdictionTrust;
+use bailiwick_envelope::found::FoundAccounts;
+use bailiwick_policy::Policy;
+use bailiwick_service::failure::Failure;
+use bailiwick_threshold::Identifier;
+use bailiwick_types::{Jurisdiction, Name};
+
+use super::{EnterOptions, enter_once, prepare};
+use crate::caller::Caller;
+use crate::display::show;
+use crate::output::note;
+
+/// The same of the profile in this file, if there is one.
+pub(super) fn policies_of(profile: Option<&Path>) -> Vec<Policy> {
+    profile
+        .and_then(|file| Profile::load(file).ok())
+        .map(|profile| policies(&profile))
+        .unwrap_or_default()
+}
+
+/// The policy that was named, else those of the profile.
+pub(super) fn policies_at_hand(
+    named: Option<&Path>,
+    profile: Option<&Path>,
+) -> Result<Vec<Policy>, Failure> {
+    match named {
+        Some(file) => Ok(vec![files::parse(file, Policy::parse)?]),
+        None => Ok(policies_of(profile)),
+    }
+}
+
+/// Says what comes before an order is entered that names somebody by a number or an address.
+pub(super) fn note_search(order: &str) {
+    note(&format!(
+        "the order names a phone number or an IP address. Before you enter the order, find out \
+         who used it: bailiwick request search --order {order} --recipient CARD --findings \
+         FINDINGS"
+    ));
+}
+
+/// The refusal of an order that names a number or an address, where no policy is at hand to say whether there are searches.
+pub(super) fn may_be_searched(refused: Failure) -> Failure {
+    let remedy = format!(
+        "run this again with intake's --profile, which has the policies: one of them may allow \
+         `bailiwick request search`. If none does, {}",
+        refused.remedy
+    );
+    Failure { remedy, ..refused }
+}
+
+/// Refuses to sign an order that names somebody by a number or an address, if no policy at hand lets anybody be looked for by it.
+/// Officers have none at hand: whoever enters the order finds out.
+pub(super) fn check_signable(profile: Option<&Path>, file: &Path) -> Result<(), Failure> {
+    let (order, policies) = (read_order(file)?, policies_of(profile));
+    if policies.is_empty() {
+        return Ok(());
+    }
+    needs_search(&order.scope.subjects, &policies)
+        .map(drop)
+        .map_err(|refusal| order_failure(file, &refusal))
+}
+
+/// Tells whoever enters an order about a phone number or an IP address how to find out who used it.
+pub(super) fn check_named(profile: &Profile, options: &EnterOptions) -> Result<(), Failure> {
+    let file = &options.file;
+    let order = read_order(file)?;
+    let needs_search = needs_search(&order.scope.subjects, &policies(profile))
+        .map_err(|refusal| order_failure(file, &refusal))?;
+    // Less than the order asks: its accounts can be entered without its numbers.
+    let is_account = |subject: &String| Identifier::named(subject).is_none();
+    let asked = &options.subjects;
+    if !needs_search || (!asked.is_empty() && asked.iter().all(is_account)) {
+        return Ok(());
+    }
+    let (order, given) = (file.display(), given_again(options));
+    Err(Failure::refused(
+        "nothing was entered",
+        "the order names a phone number or an IP address, and it is not known yet who used it",
+        format!("search for the user first: bailiwick request search --order {order} {given}"),
+    ))
+}
+
+/// What was given beside an order, for the next command: a search takes the same as the request about whom it has found.
+pub(crate) fn given_again(options: &EnterOptions) -> String {
+    let findings = match &options.findings {
+        Some(file) => file.to_string_lossy(),
+        None => Cow::Borrowed("FINDINGS"),
+    };
+    let attachments = options
+        .attachments
+        .iter()
+        .map(|file| ("attachment", file.to_string_lossy()));
+    let subjects = options
+        .subjects
+        .iter()
+        .map(|subject| ("subject", Cow::from(subject)));
+    [("recipient", options.recipient.to_string_lossy())]
+        .into_iter()
+        .chain(attachments)
+        .chain(subjects)
+        .chain([("findings", findings)])
+        .map(|(option, value)| match value.contains(' ') {
+            true => format!("--{option} '{value}'"),
+            false => format!("--{option} {value}"),
+        })
+        .collect::<Vec<_>>()
+        .join(" ")
+}
+
+/// Refuses a recipient that would get nothing: the members would refuse the search, but only after it was entered.
+pub(super) fn check_recipient(trust: &JurisdictionTrust, recipient: &Name) -> Result<(), Failure> {
+    if trust.may_receive_searches(recipient) {
+        return Ok(());
+    }
+    Err(Failure::refused(
+        "nothing was entered",
+        format!(
+            "the trust file does not allow {recipient} to receive search results in {}, which \
+             show who had a number or used an address",
+            trust.jurisdiction
+        ),
+        "name another recipient, or have `searches = true` added to its entry in this trust file \
+         and in every member's",
+    ))
+}
+
+/// Whom an order's numbers and addresses mean in a jurisdiction, with the proofs for its members.
+pub(super) fn found_accounts(
+    profile: &Profile,
+    code: Jurisdiction,
+    options: &EnterOptions,
+) -> Result<FoundAccounts, Failure> {
+    let (order, key) = (read_order(&options.file)?, pseudonym_key(profile, code)?);
+    let asked = (!options.subjects.is_empty()).then_some(options.subjects.as_slice());
+    let mut records = Vec::new();
+    for file in &options.found {
+        let found = load_found(file)?;
+        if found.jurisdiction == code {
+            let proofs = found.proofs(&order, asked, &key, &options.people);
+            records.extend(proofs.map_err(|error| not_entered(file, error))?);
+        }
+    }
+    accounts_of(records).map_err(|error| not_entered(&options.file, error))
+}
+
+/// Enters an order wherever somebody was found by its numbers and addresses.
+pub(super) async fn enter(caller: &Caller, options: &EnterOptions) -> Result<(), Failure> {
+    let named = &options.jurisdictions;
+    let mut codes = BTreeSet::new();
+    for file in &options.found {
+        let found = load_found(file)?;
+        let code = found.jurisdiction;
+        if found.has_people() && (named.is_empty() || named.contains(&code)) {
+            codes.insert(code);
+        }
+    }
+    if codes.is_empty() {
+        let order = options.file.display();
+        return Err(Failure::refused(
+            "nothing was entered",
+            "the search found nobody",
+            format!(
+                "tell the authority: bailiwick request letter --order {order} --code data_not_held"
+            ),
+        ));
+    }
+    // What is refused is refused before anything is entered.
+    let prepared: Vec<_> = codes
+        .into_iter()
+        .map(|code| prepare(&caller.profile, code, options))
+        .collect::<Result<_, _>>()?;
+    for entered in prepared {
+        let (files, again) = (&options.attachments, options.again);
+        let view = enter_once(caller, entered, files, again).await?;
+        show(&view, caller.output);
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_client::TrustFile;
+
+    use super::*;
+
+    const POLICY: &str = include_str!("../../../../config/policies/EU.toml");
+    const TRUST: &str = include_str!("../../../../config/trust.toml");
+    const SEARCH: &str = "\n[search]\nkinds = [\"phone\"]\nmax_minutes = 10\n";
+
+    /// Where nobody may be looked for, the authority is answered as if there were no searches.
+    #[test]
+    fn a_search_comes_first_where_a_policy_allows_it() {
+        let first = |section: &str, subject: &str| {
+            let policy = Policy::parse(&format!("{POLICY}{section}")).expect("a policy");
+            needs_search(&[subject.to_owned()], [&policy]).map_err(|refusal| refusal.to_string())
+        };
+        let refused = |what| {
+            let reason = format!("scope.subjects: {what} is not an account id");
+            Err(format!("{reason} (service_not_covered)"))
+        };
+        assert_eq!(first("", "account-4711"), Ok(false));
+        assert_eq!(first("", "+33612345678"), refused("a phone number"));
+        assert_eq!(first(SEARCH, "203.0.113.7"), refused("an IP address"));
+        assert_eq!(first(SEARCH, "+33612345678"), Ok(true));
+    }
+
+    /// Without its findings, the next request would come back as incomplete.
+    #[test]
+    fn the_next_command_has_what_was_given_to_this_one() {
+        #[derive(clap::Parser)]
+        struct Line {
+            #[command(flatten)]
+            enter: EnterOptions,
+        }
+        let given = |line: &str| {
+            let words = line.split_whitespace();
+            let line: Line = clap::Parser::try_parse_from(words).expect("a command");
+            given_again(&line.enter)
+        };
+        let options = "--recipient desk.toml --attachment a.pdf --attachment b.pdf --subject +33612345678 --findings f.json";
+        assert_eq!(given(&format!("enter order.json {options}")), options);
+        let wanted = "--recipient desk.toml --findings FINDINGS";
+        assert_eq!(given("enter order.json --recipient desk.toml"), wanted);
+    }
+
+    /// One that it does not name is left to the members.
+    #[test]
+    fn a_recipient_that_the_trust_file_does_not_mark_is_refused() {
+        let marked = TRUST.replace("# searches = true", "searches = true");
+        let [silent, marked] = [TRUST, &marked[..]].map(|text| {
+            let file: TrustFile = toml::from_str(text).expect("the sample");
+            file.jurisdictions[0].clone()
+        });
+        let [desk, stranger] =
+            ["desk-1", "desk-9"].map(|name| name.parse::<Name>().expect("a name"));
+        let refused = check_recipient(&silent, &desk).expect_err("not marked");
+        assert!(refused.why.contains("does not allow desk-1"));
+        assert_eq!(check_recipient(&marked, &desk), Ok(()));
+        assert_eq!(check_recipient(&silent, &stranger), Ok(()));
+        let [court, police] =
+            ["tribunal-paris", "polizei-berlin"].map(|name| name.parse::<Name>().expect("a name"));
+        assert!(silent.may_receive_for(&desk, &court) && !silent.may_receive_for(&desk, &police));
+        assert!(silent.may_receive_for(&stranger, &police));
+    }
+}

@@ -1,0 +1,643 @@
+//! `bailiwick order`: checks, signs and validates an authority's order, and enters a request for
+//! it.
+//!
+//! Officers sign on their own devices. Account ids leave this device only sealed to the members.
+//! What is wrong with an order is named with the code that the authority gets as an answer.
+
+pub(crate) mod found;
+pub mod read;
+pub mod received;
+pub mod verify;
+
+use std::path::{Path, PathBuf};
+
+use bailiwick_api::desk::{EnterRequest, OrderPackage, OrderSummary};
+use bailiwick_api::moment::Moment;
+use bailiwick_api::request::RequestView;
+use bailiwick_casework::custody::custodies;
+use bailiwick_casework::entered_before::{complete, withdraw_unsigned};
+use bailiwick_casework::entry::{Entered, Entry, read_package, sign_order, validate_order};
+use bailiwick_casework::keys::{RecipientCard, draw};
+use bailiwick_casework::order_file::{attachment, read_text};
+use bailiwick_casework::order_summary;
+use bailiwick_casework::profile::{Profile, pseudonym_key};
+use bailiwick_casework::search::needs_search;
+use bailiwick_client::holdings::AskedAccounts;
+use bailiwick_client::intake::{Intake, seal_files, seal_files_and_proofs};
+use bailiwick_client::named::RequestName;
+use bailiwick_envelope::SigningKey;
+use bailiwick_envelope::request::Recipient;
+use bailiwick_envelope::ticket::OrderTicket;
+use bailiwick_policy::OrderRefusal;
+use bailiwick_service::failure::calls::verification_failure;
+use bailiwick_service::failure::{Failure, ForFile, OrFail};
+use bailiwick_service::files::read_signing_key;
+use bailiwick_types::{Category, Jurisdiction, Name};
+use clap::{Args, Subcommand};
+use futures::future::LocalBoxFuture;
+use serde_json::Value;
+
+use crate::caller::Caller;
+use crate::display::show_entered;
+use crate::options::{GlobalOptions, instant};
+use crate::output::{self, Output, counted};
+use crate::repeated::{look_before, note_same};
+use crate::runtime;
+use read::ReadOptions;
+use received::{ConvertOptions, Readable, TemplateOptions};
+use verify::VerifyOptions;
+
+pub use bailiwick_casework::order_file::{load, order_failure};
+
+/// `bailiwick order`.
+#[derive(Debug, Subcommand)]
+pub enum OrderVerb {
+    /// Check an order: show what it asks for, or the code with which it is refused. Nothing leaves
+    /// this device.
+    Import {
+        /// The order, as its authority wrote, signed or sent it.
+        #[arg(value_name = "FILE")]
+        file: PathBuf,
+    },
+    /// Show what a file from an authority asks for, or the order behind a request.
+    ///
+    /// For a file (ETSI TS 103 120 in XML or JSON, or a form that was typed in), this also shows what
+    /// is missing and what was not understood. Reviewers read the order behind a request on the
+    /// machine of their member's approver: what it says, whom it names, and what the member's rules
+    /// find. The order is printed, not stored.
+    Read(ReadOptions),
+    /// Verify the electronic signature or seal on a document that an authority sent, and show who made it.
+    Verify(VerifyOptions),
+    /// Convert a file that an authority sent into the order (JSON) that `order sign` takes.
+    Convert(Box<ConvertOptions>),
+    /// Print an empty form for an order that came on paper or as a PDF.
+    Template(TemplateOptions),
+    /// Enter a request for what an order asks for, or for less.
+    Enter(Box<EnterOptions>),
+    /// Sign an order as its officer, on the officer's own device. The authority sends the result.
+    Sign {
+        /// The order (JSON).
+        #[arg(value_name = "FILE")]
+        file: PathBuf,
+        /// The officer's Ed25519 key, from `bailiwick key generate reviewer`.
+        #[arg(long, value_name = "FILE")]
+        key: PathBuf,
+        /// The new file for the signed order.
+        #[arg(long, value_name = "FILE")]
+        out: PathBuf,
+    },
+    /// Validate an order that its issuer may not issue alone. Run this on a device of the
+    /// validating authority, before the order is sent or, in an emergency, afterwards.
+    Validate {
+        /// The order, signed by its officer.
+        #[arg(value_name = "FILE")]
+        file: PathBuf,
+        /// The authority that validates it, as enrolled.
+        #[arg(long)]
+        authority: Name,
+        /// The Ed25519 key of that authority or of one of its officers.
+        #[arg(long, value_name = "FILE")]
+        key: PathBuf,
+        /// The new file for the validated order.
+        #[arg(long, value_name = "FILE")]
+        out: PathBuf,
+    },
+}
+
+/// Options for entering a request from an order.
+#[derive(Clone, Debug, Args)]
+pub struct EnterOptions {
+    /// The order (JSON), as written or signed by its authority.
+    #[arg(value_name = "FILE")]
+    pub file: PathBuf,
+    /// The custody jurisdiction; may be repeated. By default the order is entered wherever its accounts
+    /// have records, and in the profile's jurisdiction when they have none. An order that concerns
+    /// several jurisdictions becomes several linked requests, and each is decided separately.
+    #[arg(long = "jurisdiction", value_name = "JURISDICTION")]
+    pub jurisdictions: Vec<Jurisdiction>,
+    /// The recipient's card, as written by `bailiwick key generate recipient`.
+    #[arg(long, value_name = "FILE")]
+    pub recipient: PathBuf,
+    /// A file that came with the order; may be repeated. The members get its digest, encrypted.
+    #[arg(long = "attachment", value_name = "FILE")]
+    pub attachments: Vec<PathBuf>,
+    /// The findings of the intake (JSON; see docs/legal-process.md).
+    #[arg(long, value_name = "FILE")]
+    pub findings: Option<PathBuf>,
+    /// The maximum number of records to disclose; defaults to 100, or to the limit of the request
+    /// that is narrowed.
+    #[arg(long)]
+    pub cap: Option<u32>,
+    /// The version of the request for this order; defaults to 1. Each correction or narrowing adds
+    /// one, and makes earlier decisions void.
+    #[arg(long)]
+    pub generation: Option<u32>,
+    /// The file that `disclose search` wrote, for an order that names phone numbers or IP addresses; may be repeated, once for
+    /// each jurisdiction.
+    #[arg(long, value_name = "FILE")]
+    pub found: Vec<PathBuf>,
+    /// Which person the order means, if several used the same number or address: the first digits of that subject in the
+    /// search results; may be repeated.
+    #[arg(long = "person", value_name = "SUBJECT", requires = "found")]
+    pub people: Vec<String>,
+    /// Only this one of the accounts in the order; may be repeated.
+    #[arg(long = "subject", value_name = "ACCOUNT")]
+    pub subjects: Vec<String>,
+    /// Only this kind of record; may be repeated.
+    #[arg(long = "kind")]
+    pub kinds: Vec<Category>,
+    /// Treat accounts that look like phone numbers as account ids, even if they have no records.
+    #[arg(long)]
+    pub accounts_as_written: bool,
+    /// Enter a second request even if there already is one for this order. To replace that one, use
+    /// --generation.
+    #[arg(long)]
+    pub again: bool,
+    /// A later start of the time window (RFC 3339).
+    #[arg(long)]
+    pub from: Option<String>,
+    /// An earlier end of the time window (RFC 3339).
+    #[arg(long)]
+    pub to: Option<String>,
+}
+
+/// The intake's findings on an invented order: nothing speaks against it except what it asks.
+const FINDINGS: &str = r#"{"dual_criminality": {"custody": true, "establishment": true},
+    "conflict": "none", "protected": []}"#;
+
+/// Runs the verb.
+///
+/// # Errors
+/// [`Failure`] (refused) names field, reason and code of an order that cannot be accepted.
+pub fn run(verb: &OrderVerb, global: &GlobalOptions) -> Result<(), Failure> {
+    let (profile, output) = (global.profile.as_deref(), global.output());
+    match verb {
+        OrderVerb::Import { file } => match received::import(file, profile, output) {
+            Some(read) => read,
+            None => import(file, None, profile, output),
+        },
+        OrderVerb::Read(options) => match &options.what {
+            Readable::Request(request) => {
+                runtime::block_on(read::run((*request).into(), options, output))
+            }
+            // Only a request is read with a member's keys.
+            Readable::File(name) if options.config.is_some() => {
+                let name = RequestName::Short(name.display().to_string());
+                runtime::block_on(read::run(name, options, output))
+            }
+            Readable::File(file) => received::read(file, &options.file, profile, output),
+        },
+        OrderVerb::Verify(options) => verify::run(options, output),
+        OrderVerb::Convert(options) => received::convert(options, profile, output),
+        OrderVerb::Template(options) => received::print_template(options),
+        OrderVerb::Enter(options) => {
+            global.with_caller(async |caller| enter(caller, options).await)
+        }
+        OrderVerb::Sign { file, key, out } => {
+            found::check_signable(profile, file)?;
+            let text = read_text(file)?;
+            let key = read_signing_key(key).for_file(key)?;
+            let package = sign_order(&text, draw()?, &key, bailiwick_client::now())
+                .map_err(|error| order_failure(file, &error))?;
+            write(&package, out, "signed", output)
+        }
+        OrderVerb::Validate {
+            file,
+            authority,
+            key,
+            out,
+        } => {
+            found::check_signable(profile, file)?;
+            let key = read_signing_key(key).for_file(key)?;
+            let (package, now) = (load(file)?, bailiwick_client::now());
+            let package = validate_order(package, authority.clone(), &key, now)
+                .map_err(|error| order_failure(file, &error))?;
+            write(&package, out, "validated", output)
+        }
+    }
+}
+
+/// Shows what an order of our own form asks for. The given policy, else the profile's, say whether it can name somebody by a phone
+/// number or an IP address.
+fn import(
+    file: &Path,
+    policy: Option<&Path>,
+    profile: Option<&Path>,
+    output: Output,
+) -> Result<(), Failure> {
+    let package = load(file)?;
+    let (order, signed) = read_package(&package).map_err(|error| order_failure(file, &error))?;
+    let policies = found::policies_at_hand(policy, profile)?;
+    let needs_search = needs_search(&order.scope.subjects, &policies).map_err(|refusal| {
+        let refused = order_failure(file, &refusal);
+        match policies.is_empty() {
+            true => found::may_be_searched(refused),
+            false => refused,
+        }
+    })?;
+    let summary = order_summary(&order, signed);
+    output.document(&summary, || describe(&summary));
+    if let Some(until) = order.gag_until {
+        output::note(&format!(
+            "the order is secret until {until}: nobody may tell the subject before then"
+        ));
+    }
+    if needs_search {
+        found::note_search(&file.to_string_lossy());
+    }
+    Ok(())
+}
+
+/// Writes a signed order as its authority sends it.
+fn write(package: &OrderPackage, out: &Path, deed: &str, output: Output) -> Result<(), Failure> {
+    let json = serde_json::to_string(package).for_file(out)?;
+    std::fs::write(out, json + "\n").for_file(out)?;
+    output.fields(&[(deed, out.display().to_string())]);
+    Ok(())
+}
+
+/// Enters an order in every given custody jurisdiction, or else wherever its accounts have records. The
+/// requests are linked by the order's digest, which `request show` prints and every ticket carries; each
+/// is decided by itself. Where it was entered before, its request is shown.
+///
+/// # Errors
+/// [`Failure`] of the first that is not entered; those shown before it are.
+pub fn enter<'a>(
+    caller: &'a Caller,
+    options: &'a EnterOptions,
+) -> LocalBoxFuture<'a, Result<(), Failure>> {
+    Box::pin(async move {
+        if !options.found.is_empty() {
+            return found::enter(caller, options).await;
+        }
+        found::check_named(&caller.profile, options)?;
+        let named = &options.jurisdictions;
+        let home = caller.profile.jurisdiction_or(named.first().copied())?;
+        let first = prepare(&caller.profile, home, options)?;
+        let line = first.request.scope.first();
+        let asked = AskedAccounts {
+            accounts: &first.document.accounts,
+            line: line.expect("an order without accounts is refused"),
+            case: &first.request.reference,
+        };
+        let as_written = options.accounts_as_written;
+        let custodies =
+            custodies(&caller.profile, &caller.cluster, named, asked, as_written).await?;
+        for custody in &custodies.codes {
+            let entered = prepare(&caller.profile, *custody, options)?;
+            let files = &options.attachments;
+            let view = enter_once(caller, entered, files, options.again).await?;
+            show_entered(caller, &custodies, asked, &view).await;
+        }
+        Ok(())
+    })
+}
+
+/// Submits an order's request, unless there is one for the same order. The signed order takes the place of an unsigned one, and
+/// one with intake's findings that of one without.
+pub(super) async fn enter_once(
+    caller: &Caller,
+    mut entered: Entered,
+    files: &[PathBuf],
+    again: bool,
+) -> Result<RequestView, Failure> {
+    let is_signed = entered.ticket.is_some();
+    let before = look_before(&caller.cluster, &entered.request, is_signed, again).await?;
+    if let Some(view) = before.same {
+        if !complete(&mut entered, &view) {
+            note_same(&view);
+            return Ok(view);
+        }
+        let earlier = &view.id.to_string()[..8];
+        output::note(&format!(
+            "the request below replaces {earlier}, which lacks intake's findings"
+        ));
+    }
+    let code = entered.request.jurisdiction;
+    let (recipient, authority) = (&entered.request.recipient.name, &entered.request.authority);
+    if !caller
+        .profile
+        .trust_of(code)?
+        .may_receive_for(recipient, authority)
+    {
+        output::note(&format!(
+            "the trust file does not allow {recipient} to receive records for {authority} in \
+             {code}. Members whose trust files say the same will refuse the request: name another \
+             recipient, or have {authority} added to the recipient's `authorities` in these files"
+        ));
+    }
+    let view = seal_and_submit(caller, entered, files).await?;
+    let intake = Intake::new(caller.cluster.clone());
+    withdraw_unsigned(&intake, code, &before.unsigned)
+        .await
+        .or_fail(format!(
+            "{} was entered, but its unsigned version is still open",
+            view.id
+        ))?;
+    Ok(view)
+}
+
+/// Makes the request that an order and the options ask for. Nothing leaves this device yet.
+pub(super) fn prepare(
+    profile: &Profile,
+    code: Jurisdiction,
+    options: &EnterOptions,
+) -> Result<Entered, Failure> {
+    let (ask, recipient) = asked(options)?;
+    let found = match options.found.is_empty() {
+        true => None,
+        false => Some(found::found_accounts(profile, code, options)?),
+    };
+    let of = (&ask, options.file.as_path());
+    build_request(profile, code, of, recipient, |entry| match found {
+        None => entry.prepare(&ask),
+        Some(found) => entry.prepare_found(&ask, found),
+    })
+}
+
+/// Makes the search for whose the order's phone numbers and IP addresses are.
+pub(super) fn prepare_search(
+    profile: &Profile,
+    code: Jurisdiction,
+    options: &EnterOptions,
+) -> Result<Entered, Failure> {
+    let (ask, recipient) = asked(options)?;
+    let of = (&ask, options.file.as_path());
+    let entered = build_request(profile, code, of, recipient, |entry| {
+        entry.prepare_search(&ask)
+    })?;
+    found::check_recipient(&profile.trust_of(code)?, &ask.recipient)?;
+    Ok(entered)
+}
+
+/// What the options ask for, and for whom.
+fn asked(options: &EnterOptions) -> Result<(EnterRequest, Recipient), Failure> {
+    let recipient = RecipientCard::load(&options.recipient)?;
+    let moment = |name, text: &Option<String>| {
+        let text = text.as_deref();
+        text.map(|text| instant(name, text).map(Moment)).transpose()
+    };
+    let attachments = options.attachments.iter().map(|path| attachment(path));
+    let ask = EnterRequest {
+        package: load(&options.file)?,
+        attachments: attachments.collect::<Result<_, _>>()?,
+        findings: options.findings.as_deref().map(read_text).transpose()?,
+        recipient: recipient.name.clone(),
+        cap: options.cap,
+        generation: options.generation,
+        subjects: (!options.subjects.is_empty()).then(|| options.subjects.clone()),
+        kinds: (!options.kinds.is_empty()).then(|| options.kinds.clone()),
+        from: moment("from", &options.from)?,
+        to: moment("to", &options.to)?,
+        again: None,
+        search: None,
+    };
+    Ok((ask, recipient))
+}
+
+/// Has the request of an order made, whose file is named in a refusal.
+fn build_request(
+    profile: &Profile,
+    code: Jurisdiction,
+    (ask, file): (&EnterRequest, &Path),
+    recipient: Recipient,
+    make: impl FnOnce(Entry<'_>) -> Result<Entered, OrderRefusal>,
+) -> Result<Entered, Failure> {
+    let (order, _) = read_package(&ask.package).map_err(|error| order_failure(file, &error))?;
+    let entry = Entry {
+        custody: &profile.policy(code, None)?,
+        forum: &profile.policy(order.forum, None)?,
+        pseudonyms: &pseudonym_key(profile, code)?,
+        entered_by: profile.name.clone(),
+        recipient,
+        now: bailiwick_client::now(),
+        salts: [draw()?, draw()?],
+        sends_files: true,
+    };
+    make(entry).map_err(|error| order_failure(file, &error))
+}
+
+/// Seals an order to the members and submits its request; `file` names the order in a refusal.
+///
+/// # Errors
+/// [`Failure`] when the order is refused, or the cluster refuses or does not answer.
+pub fn submit<'a>(
+    caller: &'a Caller,
+    code: Jurisdiction,
+    ask: &'a EnterRequest,
+    recipient: Recipient,
+    file: &'a Path,
+) -> LocalBoxFuture<'a, Result<RequestView, Failure>> {
+    Box::pin(async move {
+        let entered = build_request(&caller.profile, code, (ask, file), recipient, |entry| {
+            entry.prepare(ask)
+        })?;
+        seal_and_submit(caller, entered, &[]).await
+    })
+}
+
+/// Signs an invented order as its officer, and submits a request for all that it asks for.
+///
+/// # Errors
+/// [`Failure`] as [`submit`] has it.
+pub async fn submit_synthetic(
+    caller: &Caller,
+    code: Jurisdiction,
+    (order, key): (&Value, &SigningKey),
+    recipient: Recipient,
+    file: &Path,
+) -> Result<RequestView, Failure> {
+    let package = sign_order(&order.to_string(), draw()?, key, bailiwick_client::now())
+        .map_err(|error| order_failure(file, &error))?;
+    let ask = EnterRequest {
+        findings: Some(FINDINGS.to_owned()),
+        ..EnterRequest::new(package, recipient.name.clone())
+    };
+    submit(caller, code, &ask, recipient, file).await
+}
+
+/// Seals a request's order to the members, with the files that came with it, and submits it.
+pub(super) async fn seal_and_submit(
+    caller: &Caller,
+    entered: Entered,
+    attachments: &[PathBuf],
+) -> Result<RequestView, Failure> {
+    let files = attachments
+        .iter()
+        .map(|path| std::fs::read(path).for_file(path))
+        .collect::<Result<Vec<_>, _>>()?;
+    let files = match &entered.found {
+        None => seal_files(&entered.document, &files),
+        Some(found) => {
+            seal_files_and_proofs(&entered.document, &files, found).ok_or_else(|| {
+                Failure::refused(
+                    "nothing was entered",
+                    "the proofs of who used the order's phone numbers and IP addresses are larger \
+                 than 1 MiB",
+                    "enter the order in parts, each for some of its phone numbers and IP addresses \
+                 (--subject)",
+                )
+            })?
+        }
+    };
+    let proofs = usize::from(entered.found.is_some());
+    check_is_verifiable(entered.ticket.as_ref(), files.len() - proofs)?;
+    let (intake, code) = (
+        Intake::new(caller.cluster.clone()),
+        entered.request.jurisdiction,
+    );
+    let sealed = intake
+        .seal(&caller.profile.trust_file()?, code, &entered.document)
+        .await
+        .map_err(|error| verification_failure("could not seal the order to the members", &error))?;
+    let (view, kept) = intake
+        .submit_with_files(entered.request, entered.ticket, sealed, files)
+        .await
+        .or_fail("could not submit the request")?;
+    let (kept, all) = (kept.saturating_sub(proofs), attachments.len());
+    if kept < all {
+        output::note(&format!(
+            "only {kept} of the order's {all} files are kept with the request, which has room for \
+             1 MiB: keep the others yourself"
+        ));
+    }
+    intake.recall_earlier(&view.request).await.or_fail(format!(
+        "{} was entered, but an earlier generation may still be released",
+        view.id
+    ))?;
+    Ok(view)
+}
+
+/// Members refuse an order for good that no officer signed, if they are not shown a file with its authority's seal.
+fn check_is_verifiable(ticket: Option<&OrderTicket>, files: usize) -> Result<(), Failure> {
+    if files > 0 || ticket.is_none_or(|ticket| ticket.signature.is_some()) {
+        return Ok(());
+    }
+    Err(Failure::refused(
+        "nothing was entered",
+        "no officer signed the order, and the files with the authority's seal are larger than 1 \
+         MiB",
+        "ask the authority for a smaller file, or for the order signed by its officer",
+    ))
+}
+
+fn describe(order: &OrderSummary) -> String {
+    let kinds: Vec<_> = order.kinds.iter().map(|kind| kind.as_str()).collect();
+    let purpose = match order.purpose {
+        bailiwick_envelope::request::Purpose::Identify => "to identify the user",
+        bailiwick_envelope::request::Purpose::History => "as a history",
+        bailiwick_envelope::request::Purpose::Search => "to find who used them",
+    };
+    let signed = match order.signed {
+        true => "who signed the order; the members check the key",
+        false => {
+            "who has not signed the order: the policy must accept the authority's seal instead"
+        }
+    };
+    let people = counted(order.subjects, "account", "accounts");
+    [
+        (
+            "order",
+            format!(
+                "{} of {}, {}",
+                order.instrument, order.forum, order.priority
+            ),
+        ),
+        (
+            "authority",
+            format!("{}, {}", order.authority, order.reference),
+        ),
+        ("officer", format!("{}, {signed}", order.officer)),
+        ("legal basis", order.legal_basis.clone()),
+        (
+            "asks for",
+            format!("{} of {people}, {purpose}", kinds.join(" and ")),
+        ),
+        (
+            "window",
+            format!("from {} until before {}", order.from, order.to),
+        ),
+        ("valid until", order.valid_until.to_string()),
+    ]
+    .map(|(name, value)| format!("{name:11}  {value}"))
+    .join("\n")
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
+    use bailiwick_casework::order_file::signed_part;
+    use bailiwick_envelope::ticket::OrderValidation;
+    use bailiwick_types::Timestamp;
+
+    use super::*;
+    use crate::output::OutputForm;
+
+    const ORDER: &str = include_str!("../../../../config/order.json");
+
+    /// No authority is refused whose order can be answered.
+    #[test]
+    fn an_order_about_a_number_leads_to_a_search_where_a_policy_allows_it() {
+        let folder = tempfile::tempdir().unwrap();
+        let keep = |name: &str, text: &str| {
+            let file = folder.path().join(name);
+            std::fs::write(&file, text).unwrap();
+            file
+        };
+        let order = keep("order.json", &ORDER.replace("account-4711", "+33612345678"));
+        let policy = include_str!("../../../../config/policies/EU.toml");
+        let search = "\n[search]\nkinds = [\"phone\"]\nmax_minutes = 10\n";
+        let [silent, searching] = [("silent", ""), ("searching", search)].map(|(name, section)| {
+            let text = format!("{policy}{section}");
+            keep(name, &text)
+        });
+        let output = Output::new(OutputForm::Json);
+        let read = |policy: Option<&Path>| import(&order, policy, None, output);
+        assert_eq!(read(Some(searching.as_path())), Ok(()));
+        let refused = read(Some(silent.as_path())).unwrap_err();
+        assert!(
+            refused.remedy.starts_with("refuse it with the code"),
+            "{refused}"
+        );
+        let unsure = read(None).unwrap_err();
+        assert!(unsure.remedy.contains("request search"), "{unsure}");
+    }
+
+    #[test]
+    fn what_an_authority_signed_is_found_in_its_package_or_alone() {
+        let [officer, court] = [1, 2].map(|seed| SigningKey::from_bytes(&[seed; 32]));
+        let now = Timestamp::from_seconds(1_800_000_000);
+        let folder = tempfile::tempdir().unwrap();
+        let file = folder.path().join("order.json");
+        let keep = |text: &str| std::fs::write(&file, text).unwrap();
+        let ticket =
+            || signed_part::<OrderTicket>(&file, "ticket", |package| package.ticket.as_ref());
+
+        keep(ORDER);
+        assert!(ticket().is_err(), "nobody signed it");
+        let signed = sign_order(ORDER, [3; 32], &officer, now).unwrap();
+        keep(&serde_json::to_string(&signed).unwrap());
+        let found = ticket().unwrap();
+        keep(&format!("{}\n", signed.ticket.clone().unwrap()));
+        assert_eq!(ticket().unwrap(), found);
+        let sealed = OrderTicket {
+            signature: None,
+            ..found.clone()
+        };
+        let verifiable = |ticket, files| check_is_verifiable(ticket, files).is_ok();
+        assert!(verifiable(None, 0) && verifiable(Some(&found), 0) && verifiable(Some(&sealed), 1));
+        assert!(!verifiable(Some(&sealed), 0), "nobody could see the seal");
+
+        let validate = |authority: &str| {
+            validate_order(signed.clone(), authority.parse().unwrap(), &court, now)
+        };
+        assert!(
+            validate("amtsgericht-berlin").is_err(),
+            "nobody validates their own order"
+        );
+        keep(&serde_json::to_string(&validate("landgericht-berlin").unwrap()).unwrap());
+        let validation: OrderValidation =
+            signed_part(&file, "validation", |package| package.validation.as_ref()).unwrap();
+        assert!(validation.verify().is_ok() && validation.order == found.order);
+    }
+}

@@ -1,0 +1,205 @@
+//! `bailiwick order read`: shows a reviewer the order behind a request, on their member's own
+//! machine, with the member's own keys. It is printed and not stored.
+
+use std::path::{Path, PathBuf};
+
+use bailiwick_approver::config::ApproverConfig;
+use bailiwick_approver::{OrderRead, PolicyRead, find_order, read_order};
+use bailiwick_casework::files::write_new;
+use bailiwick_client::named::RequestName;
+use bailiwick_policy::Order;
+use bailiwick_service::failure::{Failure, ForFile, WithRemedy};
+use bailiwick_service::files::create_private_folder;
+use bailiwick_types::Jurisdiction;
+use clap::Args;
+
+use super::received::{FileOptions, Readable};
+use crate::output::{Output, yes_or_no};
+
+/// `bailiwick order read`.
+#[derive(Clone, Debug, Args)]
+pub struct ReadOptions {
+    /// The request (its id, at least 8 digits of it, or the case reference of its order), or the file.
+    #[arg(value_name = "REQUEST|FILE")]
+    pub what: Readable,
+    /// For a request: the configuration of your member's approver, whose keys open the member's
+    /// copy.
+    #[arg(long, value_name = "FILE")]
+    pub config: Option<PathBuf>,
+    /// The custody jurisdiction; defaults to all that the approver serves.
+    #[arg(long)]
+    pub jurisdiction: Option<Jurisdiction>,
+    /// Options for reading a file.
+    #[command(flatten)]
+    pub file: FileOptions,
+}
+
+/// Runs the verb.
+///
+/// # Errors
+/// [`Failure`] when the configuration is wrong, or the member cannot read the order.
+pub async fn run(name: RequestName, options: &ReadOptions, output: Output) -> Result<(), Failure> {
+    let file = options.config.as_deref().ok_or_else(|| {
+        Failure::usage(
+            "no configuration was given",
+            "only a member's own keys can open the order behind a request",
+            "give the configuration of your member's approver: --config FILE",
+        )
+    })?;
+    let config = ApproverConfig::load(file).or_usage(
+        format!("cannot read orders with {}", file.display()),
+        "give the configuration of your member's approver",
+    )?;
+    let request = match name {
+        RequestName::Id(request) => request,
+        name => find_order(&config, &name, options.jurisdiction)
+            .await
+            .or_refused(
+                "could not find the request",
+                "give more digits of its id, or --jurisdiction",
+            )?,
+    };
+    let read = read_order(&config, request, options.jurisdiction)
+        .await
+        .or_refused(
+            "could not read the order",
+            "run it on the approver's own machine, as the user that the approver runs as",
+        )?;
+    if let Some(folder) = &options.file.documents {
+        write_files(&read, folder)?;
+    }
+    output.document(&read, || describe(&read));
+    Ok(())
+}
+
+/// Writes the files that came with the order, under names of our own: only their contents are kept.
+fn write_files(read: &OrderRead, folder: &Path) -> Result<(), Failure> {
+    create_private_folder(folder).for_file(folder)?;
+    for (place, contents) in &read.contents {
+        let ending = match contents.trim_ascii_start() {
+            [b'%', b'P', b'D', b'F', ..] => "pdf",
+            [b'<', ..] => "xml",
+            [b'{', ..] => "json",
+            // A CMS message: the signature of another file.
+            [0x30, 0x80 | 0x82 | 0x83, ..] => "p7s",
+            _ => "bin",
+        };
+        write_new(
+            &folder.join(format!("file-{}.{ending}", place + 1)),
+            contents,
+        )?;
+    }
+    Ok(())
+}
+
+/// The order in plain words, then what each policy's rules find.
+fn describe(read: &OrderRead) -> String {
+    let seat = format!("{} {}", read.role, read.slot);
+    let mut lines = vec![
+        line("request", &read.request.to_string()),
+        line("read by", &format!("{seat} in {}", read.jurisdiction)),
+        line("reference", &read.reference),
+    ];
+    match &read.order {
+        None => lines.push(line("order", "none came with this request")),
+        Some(json) => match Order::parse(&json.to_string()) {
+            Ok(order) => lines.extend(order_lines(&order)),
+            Err(refusal) => lines.push(line("order", &refusal.to_string())),
+        },
+    }
+    lines.extend(read.accounts.iter().map(|account| line("account", account)));
+    lines.extend(read.files.iter().enumerate().map(|(place, digest)| {
+        let kept = read.contents.iter().any(|(kept, _)| *kept == place);
+        let outside = match kept {
+            true => "",
+            false => ", not kept with the request",
+        };
+        line("file", &format!("SHA-256 {digest}{outside}"))
+    }));
+    if let Some(refusal) = &read.refusal {
+        lines.push(line("refused", refusal));
+    }
+    lines.extend(read.policies.iter().flat_map(rule_lines));
+    lines.join("\n")
+}
+
+fn line(name: &str, value: &str) -> String {
+    format!("{name:12}  {value}")
+}
+
+fn order_lines(order: &Order) -> Vec<String> {
+    let scope = &order.scope;
+    let kinds: Vec<_> = scope.kinds.iter().map(|kind| kind.as_str()).collect();
+    let mut lines = vec![
+        line(
+            "order",
+            &format!(
+                "{} of {}, {}",
+                order.instrument, order.forum, order.priority
+            ),
+        ),
+        line(
+            "issued by",
+            &format!(
+                "{} ({}), officer {}",
+                order.authority, order.issuer, order.officer
+            ),
+        ),
+        line("legal basis", &order.legal_basis),
+        line(
+            "case",
+            &format!("{}, about a {}", order.case_type, order.subject_role),
+        ),
+        line("breaks terms", &yes_or_no(order.terms_violation)),
+        line("asks for", &kinds.join(" and ")),
+        line(
+            "window",
+            &format!("from {} until before {}", scope.from, scope.to),
+        ),
+        line(
+            "valid",
+            &format!(
+                "from {} until before {}",
+                order.valid_from, order.valid_until
+            ),
+        ),
+    ];
+    if let Some(validator) = &order.validator {
+        let by = format!("{} ({})", validator.authority, validator.kind);
+        lines.push(line("validated by", &by));
+    }
+    if let Some(offence) = &order.offence {
+        lines.push(line(
+            "offence",
+            &format!("{}, at most {} years", offence.code, offence.maximum_years),
+        ));
+        lines.push(line("conduct", &offence.label));
+    }
+    if let Some(threat) = &order.threat {
+        lines.push(line(
+            "threat",
+            &format!("to a {}: {}", threat.victim, threat.statement),
+        ));
+    }
+    if let Some(until) = order.gag_until {
+        lines.push(line("secret until", &until.to_string()));
+    }
+    lines
+}
+
+/// Rules that fail say why; the others say what they checked.
+fn rule_lines(policy: &PolicyRead) -> Vec<String> {
+    let title = format!(
+        "\nunder the policy of {}: {}",
+        policy.jurisdiction, policy.follows
+    );
+    let rules = policy.rules.iter().map(|rule| {
+        let why = match (&rule.reason, rule.code) {
+            (Some(reason), Some(code)) => format!("{reason} ({code})"),
+            (Some(reason), None) => reason.clone(),
+            (None, _) => rule.evidence.clone(),
+        };
+        format!("{}  {:14}  {}  {why}", rule.rule, rule.outcome, rule.demand)
+    });
+    std::iter::once(title).chain(rules).collect()
+}

@@ -1,0 +1,161 @@
+//! `bailiwick order verify`: who signed a document that an authority sent, by the certificates that somebody trusts.
+//! Nothing is entered, and nothing leaves this device.
+
+use std::path::PathBuf;
+
+use bailiwick_service::failure::{Failure, ForFile};
+use bailiwick_signature::{
+    Revocation, SignatureRefusal, TrustedCertificates, VerifiedSignature, verify,
+};
+use clap::Args;
+
+use crate::options::instant;
+use crate::output::Output;
+
+/// `bailiwick order verify`.
+#[derive(Clone, Debug, Args)]
+pub struct VerifyOptions {
+    /// The document, exactly as it came.
+    #[arg(value_name = "FILE")]
+    pub file: PathBuf,
+    /// The signature, if it came in a separate file (.p7s). A signature inside a PDF is found
+    /// automatically.
+    #[arg(long, value_name = "FILE")]
+    pub signature: Option<PathBuf>,
+    /// The certificates that you trust (PEM or DER): the authority's own, or its issuer's.
+    #[arg(long, value_name = "FILE")]
+    pub trusted: PathBuf,
+    /// A list of certificates that an issuer has revoked (CRL, in DER or PEM); may be repeated. Lists that came with the
+    /// signature are read anyway.
+    #[arg(long, value_name = "FILE")]
+    pub revoked: Vec<PathBuf>,
+    /// When the document arrived (RFC 3339), if not now: a certificate may have expired since.
+    #[arg(long, value_name = "TIME")]
+    pub received: Option<String>,
+}
+
+/// Runs the verb.
+///
+/// # Errors
+/// [`Failure`] (refused) when nobody who is trusted signed the document.
+pub fn run(options: &VerifyOptions, output: Output) -> Result<(), Failure> {
+    let file = &options.file;
+    let document = std::fs::read(file).for_file(file)?;
+    let detached = match &options.signature {
+        Some(file) => Some(std::fs::read(file).for_file(file)?),
+        None => None,
+    };
+    let trusted = std::fs::read(&options.trusted).for_file(&options.trusted)?;
+    let mut trusted = TrustedCertificates::read(&trusted).for_file(&options.trusted)?;
+    for file in &options.revoked {
+        let list = std::fs::read(file).for_file(file)?;
+        trusted.add_revocation_list(&list).for_file(file)?;
+    }
+    let received = match &options.received {
+        Some(text) => instant("received", text)?,
+        None => bailiwick_client::now(),
+    };
+    let verified =
+        verify(&document, detached.as_deref(), &trusted, received).map_err(|refusal| {
+            Failure::refused(
+                format!("{} does not count as signed", file.display()),
+                refusal.to_string(),
+                remedy(&refusal),
+            )
+        })?;
+    output.fields(&verified.iter().flat_map(fields).collect::<Vec<_>>());
+    Ok(())
+}
+
+fn fields(signature: &VerifiedSignature) -> Vec<(&'static str, String)> {
+    let mut fields = vec![
+        ("signed by", signature.signer.clone()),
+        ("certificate", format!("SHA-256 {}", signature.certificate)),
+    ];
+    if let Some(at) = signature.signed_at {
+        fields.push(("signed at", format!("{at}, according to the signer")));
+    }
+    let revoked = match signature.revocation {
+        Revocation::NotRevoked => "no, according to its issuer's current list",
+        Revocation::Unknown => "unknown: get its issuer's current list, and give it with --revoked",
+    };
+    fields.push(("revoked", revoked.to_owned()));
+    fields
+}
+
+fn remedy(refusal: &SignatureRefusal) -> &'static str {
+    match refusal {
+        SignatureRefusal::Missing => {
+            "give its .p7s file with --signature, or ask the authority for a signed PDF"
+        }
+        SignatureRefusal::InXml => {
+            "ask the authority for a signed PDF instead, or for a .p7s file beside the XML"
+        }
+        SignatureRefusal::Malformed
+        | SignatureRefusal::Algorithm
+        | SignatureRefusal::NoCertificate
+        | SignatureRefusal::Purpose(_) => {
+            "ask the authority for a signed PDF, or for a .p7s file with its certificate"
+        }
+        SignatureRefusal::OtherDocument => {
+            "use the file exactly as it arrived, or ask for it again"
+        }
+        SignatureRefusal::AddedTo(..) => {
+            "copy only those bytes with `head --bytes`, and read and verify that copy, or ask for \
+             a new file"
+        }
+        SignatureRefusal::Revoked(_) => {
+            "call the authority at its registered number, and ask for a new signature"
+        }
+        SignatureRefusal::NotValid(_) => {
+            "if the document arrived earlier, say when with --received; if not, ask for a new signature"
+        }
+        SignatureRefusal::Untrusted(_) => {
+            "call the authority at its registered number, and compare its certificate before you add it to --trusted"
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
+    use super::*;
+    use crate::output::OutputForm;
+
+    #[test]
+    fn whoever_cannot_verify_is_told_what_to_ask_for() {
+        let folder = tempfile::tempdir().unwrap();
+        let keep = |name: &str, text: &str| {
+            let file = folder.path().join(name);
+            std::fs::write(&file, text).unwrap();
+            file
+        };
+        let key = rcgen::KeyPair::generate().unwrap();
+        let issuer = rcgen::CertificateParams::default().self_signed(&key);
+        let mut options = VerifyOptions {
+            file: keep("order.xml", "<order/>"),
+            signature: None,
+            trusted: keep("issuer.pem", &issuer.unwrap().pem()),
+            revoked: Vec::new(),
+            received: None,
+        };
+        let output = Output::new(OutputForm::Json);
+        let unsigned = run(&options, output).unwrap_err();
+        assert!(unsigned.remedy.contains("--signature"), "{unsigned}");
+        options.file = keep(
+            "signed.xml",
+            "<order><Signature xmlns='http://www.w3.org/2000/09/xmldsig#'/></order>",
+        );
+        let signed_inside = run(&options, output).unwrap_err();
+        assert!(signed_inside.remedy.contains(".p7s"), "{signed_inside}");
+        options.signature = Some(keep("order.xml.p7s", "no signature"));
+        let damaged = run(&options, output).unwrap_err();
+        assert!(damaged.why.contains("CMS message"), "{damaged}");
+        options.revoked = vec![options.file.clone()];
+        let no_list = run(&options, output).unwrap_err();
+        assert!(no_list.why.contains("CRL"), "{no_list}");
+        options.trusted = options.file.clone();
+        let nobody = run(&options, output).unwrap_err();
+        assert!(nobody.why.contains("X.509"), "{nobody}");
+    }
+}

@@ -1,0 +1,232 @@
+//! All output of the program: tables for people, JSON for programs, questions and progress.
+//!
+//! Results go to standard output; failures, questions and progress go to standard error. Not here:
+//! the services' logs, which go through `tracing`.
+use std::collections::BTreeMap;
+use std::io::{BufRead, IsTerminal, Write};
+
+use bailiwick_service::failure::Failure;
+use comfy_table::presets::NOTHING;
+use comfy_table::{ContentArrangement, Table};
+use serde::Serialize;
+
+pub use bailiwick_service::terminal::note;
+
+/// The output format.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, clap::ValueEnum)]
+pub enum OutputForm {
+    /// For people.
+    #[default]
+    Table,
+    /// For programs: one JSON document, or one per line for long lists.
+    Json,
+}
+
+/// A column of a table: its heading, and what it says of a value.
+pub type Column<T> = (&'static str, fn(&T) -> String);
+
+/// Where results go, and in which form.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Output {
+    form: OutputForm,
+}
+
+impl Output {
+    /// Output in a format.
+    pub fn new(form: OutputForm) -> Self {
+        Self { form }
+    }
+
+    /// Whether results are for programs.
+    pub fn is_json(self) -> bool {
+        self.form == OutputForm::Json
+    }
+
+    /// A list: a table with these columns, or the values as a JSON array.
+    pub fn list<T: Serialize>(self, values: &[T], columns: &[Column<T>]) {
+        if self.is_json() {
+            print_json(values);
+        } else {
+            print(&table(values, columns).to_string());
+        }
+    }
+
+    /// One item: a line per field, or a JSON object, in which the values of a repeated field are
+    /// joined.
+    pub fn fields(self, fields: &[(&str, String)]) {
+        if self.is_json() {
+            print_json(&object(fields));
+            return;
+        }
+        let width = fields
+            .iter()
+            .map(|(name, _)| name.len())
+            .max()
+            .unwrap_or_default();
+        for (name, value) in fields {
+            print(&format!("{name:width$}  {value}"));
+        }
+    }
+
+    /// A serialisable document: JSON as it is, else `text`.
+    pub fn document<T: Serialize>(self, document: &T, text: impl FnOnce() -> String) {
+        if self.is_json() {
+            print_json(document);
+        } else {
+            print(&text());
+        }
+    }
+
+    /// One line of a long list: NDJSON, else `text`.
+    pub fn line<T: Serialize>(self, value: &T, text: impl FnOnce() -> String) {
+        if self.is_json() {
+            match serde_json::to_string(value) {
+                Ok(json) => print(&json),
+                Err(error) => note(&format!("could not write a result as JSON: {error}")),
+            }
+        } else {
+            print(&text());
+        }
+    }
+
+    /// What would happen without --dry-run: a sentence for people, the field `dry_run` for
+    /// programs.
+    pub fn dry_run(self, consequences: &str) {
+        if self.is_json() {
+            self.fields(&[("dry_run", consequences.to_owned())]);
+        } else {
+            print(&format!("This would happen: {consequences}"));
+        }
+    }
+
+    /// A sentence for people; nothing for programs.
+    pub fn say(self, sentence: &str) {
+        if !self.is_json() {
+            print(sentence);
+        }
+    }
+}
+
+fn object<'a>(fields: &'a [(&str, String)]) -> BTreeMap<&'a str, String> {
+    let mut object: BTreeMap<&str, String> = BTreeMap::new();
+    for (name, value) in fields {
+        let known = object.entry(name).or_default();
+        if !known.is_empty() {
+            known.push_str("; ");
+        }
+        known.push_str(value);
+    }
+    object
+}
+
+fn table<T>(values: &[T], columns: &[Column<T>]) -> Table {
+    let mut table = Table::new();
+    table
+        .load_style(NOTHING)
+        .set_content_arrangement(ContentArrangement::Disabled);
+    table.set_header(columns.iter().map(|(heading, _)| heading.to_uppercase()));
+    for value in values {
+        table.add_row(columns.iter().map(|(_, cell)| cell(value)));
+    }
+    table
+}
+
+fn print_json<T: Serialize + ?Sized>(value: &T) {
+    match serde_json::to_string_pretty(value) {
+        Ok(json) => print(&json),
+        Err(error) => note(&format!("could not write a result as JSON: {error}")),
+    }
+}
+
+/// Prints a text to standard output. A closed pipe, as with `head`, is not an error: the command
+/// itself has succeeded.
+pub fn print(text: &str) {
+    if let Err(error) = writeln!(std::io::stdout().lock(), "{text}")
+        && error.kind() != std::io::ErrorKind::BrokenPipe
+    {
+        note(&format!("could not write to standard output: {error}"));
+    }
+}
+
+/// Prints a failure to standard error.
+pub fn print_failure(failure: &Failure) {
+    note(&failure.to_string());
+}
+
+/// Prints fields to standard error, a line each.
+pub(crate) fn note_fields(fields: &[(&str, String)]) {
+    for (name, value) in fields {
+        note(&format!("{name:14}  {value}"));
+    }
+}
+
+/// Whether standard error is a terminal.
+pub fn is_terminal() -> bool {
+    std::io::stderr().is_terminal()
+}
+
+/// Asks on standard error and reads the answer: `true` only for `yes`.
+///
+/// # Errors
+/// [`Failure`] when standard input is not a terminal.
+pub fn confirm(question: &str) -> Result<bool, Failure> {
+    if !std::io::stdin().is_terminal() {
+        return Err(Failure::usage(
+            "this command asks for confirmation",
+            "standard input is not a terminal, so you cannot answer",
+            "check what would happen, then run it again with --yes",
+        ));
+    }
+    let mut stream = std::io::stderr().lock();
+    let _ = write!(stream, "{question} Type yes to continue: ").and_then(|()| stream.flush());
+    drop(stream);
+    let mut answer = String::new();
+    match std::io::stdin().lock().read_line(&mut answer) {
+        Ok(_) => Ok(answer.trim() == "yes"),
+        Err(_) => Ok(false),
+    }
+}
+
+/// Words with commas between them, or `none` where there are none.
+pub fn listed(words: impl IntoIterator<Item = impl ToString>, none: &str) -> String {
+    let words: Vec<String> = words.into_iter().map(|word| word.to_string()).collect();
+    match words.is_empty() {
+        true => none.to_owned(),
+        false => words.join(", "),
+    }
+}
+
+/// A condition as a word.
+pub fn yes_or_no(holds: bool) -> String {
+    match holds {
+        true => "yes".to_owned(),
+        false => "no".to_owned(),
+    }
+}
+
+/// A number with what it counts: `1 record`, `2 records`.
+pub(crate) fn counted(count: impl Into<u64>, one: &str, many: &str) -> String {
+    match count.into() {
+        1 => format!("1 {one}"),
+        count => format!("{count} {many}"),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn programs_lose_no_repeated_field() {
+        let fields = [
+            ("scope", "a".to_owned()),
+            ("by", "b".to_owned()),
+            ("scope", "c".to_owned()),
+        ];
+        let object = object(&fields);
+        assert_eq!(
+            (object["scope"].as_str(), object["by"].as_str()),
+            ("a; c", "b")
+        );
+    }
+}

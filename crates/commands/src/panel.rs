@@ -1,0 +1,79 @@
+//! `bailiwick panel`: a member of the rights panel decides, with a key that never leaves this
+//! device. The panel lets a request continue to the reviewers, or refuses it; it never approves a
+//! disclosure.
+
+use bailiwick_api::request::RequestState;
+use bailiwick_casework::letter::refusal_code;
+use bailiwick_client::case::PanelPerson;
+use bailiwick_envelope::approval::Decision;
+use bailiwick_service::failure::Failure;
+use bailiwick_service::failure::calls::review_failure;
+use clap::Subcommand;
+
+use crate::display::{details, show};
+use crate::lookup::read_named;
+use crate::options::GlobalOptions;
+use crate::output::note_fields;
+use crate::review::checklist::{KeptAnswers, answers};
+use crate::review::{ReviewOptions, ensure_signed};
+
+/// `bailiwick panel`.
+#[derive(Debug, Subcommand)]
+pub enum PanelVerb {
+    /// Let the reviewers decide. The panel itself never approves a disclosure.
+    Clear(ReviewOptions),
+    /// Refuse the request.
+    Refuse {
+        /// Options of all decisions.
+        #[command(flatten)]
+        review: ReviewOptions,
+        /// The refusal's code, such as `political_offence`; see docs/legal-process.md.
+        #[arg(long)]
+        code: String,
+    },
+}
+
+/// Runs the verb.
+///
+/// # Errors
+/// [`Failure`] when the user does not confirm, or the cluster refuses or does not answer.
+pub fn run(verb: &PanelVerb, global: &GlobalOptions) -> Result<(), Failure> {
+    global.with_caller(async |caller| {
+        let (options, decision) = match verb {
+            PanelVerb::Clear(options) => (options, Decision::Approve),
+            PanelVerb::Refuse { review, code } => (review, Decision::Refuse(refusal_code(code)?)),
+        };
+        let (seat, key) = caller.profile.panel()?;
+        let view = read_named(caller, &options.request, options.jurisdiction).await?;
+        if view.state != RequestState::Escalated {
+            return Err(Failure::refused(
+                "nothing was signed",
+                format!("the request is {}", view.state.as_str()),
+                "the panel decides only on escalated requests",
+            ));
+        }
+        let trust = caller.profile.trust_of(view.request.jurisdiction).ok();
+        note_fields(&details(&view, trust.as_ref()));
+        let deed = match decision {
+            Decision::Approve => "let the reviewers decide".to_owned(),
+            Decision::Refuse(code) => {
+                format!("refuse the request as {}, which is final", code.as_str())
+            }
+        };
+        let question = format!(
+            "{} signs for seat {seat} of the rights panel: {deed}.",
+            caller.profile.name
+        );
+        ensure_signed(options.yes, &question)?;
+        let kept = KeptAnswers::of(global.profile.as_deref(), view.id);
+        let file = options.checklist.as_deref();
+        let checklist = answers(file, options.yes, decision, &kept)?;
+        let after = PanelPerson::new(caller.cluster.clone(), seat, key)
+            .decide(&view, decision, &checklist)
+            .await
+            .map_err(|error| review_failure(&error))?;
+        kept.delete();
+        show(&after, caller.output);
+        Ok(())
+    })
+}

@@ -1,0 +1,149 @@
+//! `bailiwick policy test|simulate`: replays past requests against a policy or a draft.
+
+use std::path::Path;
+
+use bailiwick_casework::files;
+use bailiwick_policy::Policy;
+use bailiwick_policy::replay::{PastRequest, parse_past_requests};
+use bailiwick_service::failure::Failure;
+use serde::Serialize;
+
+use super::load;
+use crate::output::Output;
+
+/// A request that would be decided differently.
+#[derive(Serialize)]
+struct ChangedDecision {
+    request: String,
+    current: String,
+    draft: String,
+    why: String,
+}
+
+/// Reads past requests and keeps those of the policy's own forum.
+fn read(path: &Path, policy: &Policy) -> Result<(Vec<PastRequest>, usize), Failure> {
+    let all = files::parse(path, parse_past_requests)?;
+    let count = all.len();
+    let of_forum = |past: &PastRequest| past.forum() == policy.jurisdiction();
+    let kept: Vec<_> = all.into_iter().filter(of_forum).collect();
+    if kept.is_empty() {
+        return Err(Failure::usage(
+            "nothing was replayed",
+            format!(
+                "none of the {count} requests belongs to {}",
+                policy.jurisdiction()
+            ),
+            "give a file with requests of the policy's forum",
+        ));
+    }
+    let others = count - kept.len();
+    Ok((kept, others))
+}
+
+fn why(past: &PastRequest, policy: &Policy) -> String {
+    match past.evaluate(policy).objection() {
+        Some((_, reason)) => reason,
+        None => "every rule passes".to_owned(),
+    }
+}
+
+/// `headings`: of the two decisions.
+fn show(changed: &[ChangedDecision], headings: [&'static str; 2], output: Output) {
+    output.list(
+        changed,
+        &[
+            ("request", |one| one.request.clone()),
+            (headings[0], |one| one.current.clone()),
+            (headings[1], |one| one.draft.clone()),
+            ("why", |one| one.why.clone()),
+        ],
+    );
+}
+
+/// Replays past requests against a draft.
+///
+/// # Errors
+/// [`Failure`] (usage) when a file is wrong or the policies belong to different jurisdictions.
+pub(super) fn simulate(
+    current: &Path,
+    draft: &Path,
+    requests: &Path,
+    output: Output,
+) -> Result<(), Failure> {
+    let (_, current) = load(current)?;
+    let (_, draft) = load(draft)?;
+    if current.jurisdiction() != draft.jurisdiction() {
+        return Err(Failure::usage(
+            "nothing was replayed",
+            "the policies belong to different jurisdictions",
+            "give two versions of one jurisdiction's policy",
+        ));
+    }
+    let (past, others) = read(requests, &current)?;
+    let changed: Vec<ChangedDecision> = past
+        .iter()
+        .filter_map(|past| {
+            let was = past.evaluate(&current).disposition();
+            let is = past.evaluate(&draft).disposition();
+            (was != is).then(|| ChangedDecision {
+                request: past.label().to_owned(),
+                current: was.to_string(),
+                draft: is.to_string(),
+                why: why(past, &draft),
+            })
+        })
+        .collect();
+    show(&changed, ["current", "draft"], output);
+    output.say(&format!(
+        "{} of {} requests would be decided differently; {others} belong to other forums.",
+        changed.len(),
+        past.len()
+    ));
+    Ok(())
+}
+
+/// Checks that a policy decides past requests as their file expects.
+///
+/// # Errors
+/// [`Failure`] (refused) when it does not.
+pub(super) fn test(policy: &Path, requests: &Path, output: Output) -> Result<(), Failure> {
+    let (_, policy) = load(policy)?;
+    let (past, _) = read(requests, &policy)?;
+    let expecting = past.iter().filter(|past| past.expected().is_some());
+    let count = expecting.clone().count();
+    let wrong: Vec<ChangedDecision> = expecting
+        .filter_map(|past| {
+            let is = past.evaluate(&policy).disposition().to_string();
+            let expected = past.expected().unwrap_or_default();
+            (is != expected).then(|| ChangedDecision {
+                request: past.label().to_owned(),
+                current: expected.to_owned(),
+                draft: is,
+                why: why(past, &policy),
+            })
+        })
+        .collect();
+    if count == 0 {
+        return Err(Failure::usage(
+            "nothing was tested",
+            "no request in the file states its expected result",
+            "add `expected` to its requests",
+        ));
+    }
+    if wrong.is_empty() {
+        output.fields(&[
+            ("requests", count.to_string()),
+            ("as expected", "all".to_owned()),
+        ]);
+        return Ok(());
+    }
+    show(&wrong, ["expected", "is"], output);
+    Err(Failure::refused(
+        format!(
+            "{} of {count} requests are not handled as expected",
+            wrong.len()
+        ),
+        "either the policy or the expectation is wrong",
+        "check the named rule in `bailiwick policy show`",
+    ))
+}

@@ -1,0 +1,65 @@
+//! Changes that take two persons: one proposes, another confirms. Shared by the register and the
+//! policies.
+
+use bailiwick_api::register::{ChangeConfirmed, ChangeProposed};
+use bailiwick_client::register;
+use bailiwick_envelope::proposal::Change;
+use bailiwick_service::failure::{Failure, OrFail};
+use bailiwick_types::{Digest, Jurisdiction};
+use futures::future::LocalBoxFuture;
+
+use crate::caller::Caller;
+
+/// Proposes a change, after confirmation by the user.
+///
+/// # Errors
+/// [`Failure`] when the cluster refuses or does not answer.
+pub fn propose(
+    caller: &Caller,
+    code: Jurisdiction,
+    change: Change,
+) -> LocalBoxFuture<'_, Result<(), Failure>> {
+    Box::pin(async move {
+        let ChangeProposed {
+            change,
+            confirm_before,
+        } = register::propose_change(&caller.cluster, code, change)
+            .await
+            .or_fail("could not propose the change")?;
+        caller.output.fields(&[
+            ("jurisdiction", code.to_string()),
+            ("change", change.to_string()),
+            ("state", "proposed".to_owned()),
+            ("confirm before", confirm_before.to_string()),
+            (
+                "next",
+                "another person confirms it; until then nothing changes".to_owned(),
+            ),
+        ]);
+        Ok(())
+    })
+}
+
+/// Confirms another person's change, after confirmation by the user.
+///
+/// # Errors
+/// [`Failure`] when the cluster refuses or does not answer.
+pub fn confirm_change(
+    caller: &Caller,
+    code: Jurisdiction,
+    change: Digest,
+) -> LocalBoxFuture<'_, Result<(), Failure>> {
+    Box::pin(async move {
+        let ChangeConfirmed { takes_effect_at } =
+            register::confirm_change(&caller.cluster, code, change)
+                .await
+                .or_fail("could not confirm the change")?;
+        caller.output.fields(&[
+            ("jurisdiction", code.to_string()),
+            ("change", change.to_string()),
+            ("state", "confirmed".to_owned()),
+            ("takes effect", takes_effect_at.to_string()),
+        ]);
+        Ok(())
+    })
+}

@@ -1,0 +1,447 @@
+//! `bailiwick record import`: the options and the output of an import. `bailiwick-import` reads and sends the file.
+
+use std::iter::once;
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use bailiwick_api::edge::{PutRecords, RecordInput};
+use bailiwick_casework::profile::Profile;
+use bailiwick_client::edge_http::{EdgeClient, EdgeFailure};
+use bailiwick_import::columns::Mapping;
+use bailiwick_import::dry_run::{Checked, check};
+use bailiwick_import::edge_sink::EdgeSink;
+use bailiwick_import::journal::{Journal, check_folder};
+use bailiwick_import::refused::RefusedRows;
+use bailiwick_import::source::{Reading, Source};
+use bailiwick_import::survey::survey;
+use bailiwick_import::text::encoding;
+use bailiwick_import::times::TimeOptions;
+use bailiwick_import::transfer::{FIRST_PATIENCE, Pace, Summary, journal_failed, transfer};
+use bailiwick_service::failure::calls::edge_failure;
+use bailiwick_service::failure::{Failure, FailureKind};
+use clap::Args;
+use indicatif::{ProgressBar, ProgressStyle};
+use serde::Serialize;
+
+use crate::connect::edge;
+use crate::output::{self, Output};
+
+pub use bailiwick_import::{
+    columns, dry_run, fault, identity, journal, refused, rounded, source, survey, table, text,
+    times, transfer, values, zone,
+};
+
+/// What `bailiwick record import --help` says about files.
+pub(super) const IMPORT_HELP: &str = "\
+A file is a table with a heading (CSV; separated by commas, semicolons, tabs or |, or by the character that a first line \
+such as sep=^ names) or JSON (one object per line, or an array of objects), in UTF-8 or UTF-16, plain or gzipped.
+
+Columns, in any order; upper and lower case, spaces and underscores do not matter:
+  account                        the account id at the service
+  residence                      the declared or verified residence (ISO 3166-1 alpha-2), if known
+  phone, confirmed_at            a phone number with its plus, and when it was confirmed
+  address, port, seen_at         an IP address, its source port, and when it was seen
+  transport, event, accuracy_ms  tcp or udp; login, session or message; the clock's error (tcp, login and 0 when absent)
+  id                             the record's id (a UUID); by default it is derived from the record's content
+A row with a phone number and an address is two records.
+
+Times (confirmed_at, seen_at):
+  2026-12-20T08:00:00Z, 2026-12-20 09:00+01, 2026-12-20 08:00 UTC, 2026/12/20 08:00
+  20.12.2026 08:00, 20/12/2026 08:00:05, 20-DEC-2026 08:00, 12/20/2026 8:00 AM
+  1797753600                     seconds since 1970, or milliseconds, microseconds or nanoseconds
+A date such as 20/12/2026 shows that the day comes first in its column; if too few dates show the order, state it with \
+--dates. Times without a UTC offset need --time-zone. A date without a time means midnight; an IP address needs the time \
+of day. --dry-run shows the first times in UTC.
+
+Example:
+  account,residence,phone,confirmed_at
+  alice,FR,+33612345678,2026-11-24T08:00:00Z
+
+  bailiwick record import users.csv --map 'User ID=account' --dry-run
+  bailiwick record import users.csv --time-zone Europe/Berlin
+
+Refused rows are kept beside the file, each with the reason. Correct them there and import that file. A file that you \
+have changed is never replaced: later refusals go to a new one. The checksum beside it (.sha256) tells the next import \
+whether you have changed the file; delete both when you are done.
+
+Stored records are never changed. If you import a record again with another residence, time or number, it is stored a \
+second time.
+
+With an intake profile, `bailiwick record list --subject ACCOUNT` shows what was stored.";
+
+/// `bailiwick record import`.
+#[derive(Debug, Args)]
+pub struct ImportOptions {
+    /// The file: CSV or JSON, plain or gzipped.
+    #[arg(value_name = "FILE")]
+    pub file: PathBuf,
+    /// Show the first rows as they would be stored, and how many would be refused and why. Nothing
+    /// is stored.
+    #[arg(long)]
+    pub dry_run: bool,
+    /// What a column with another heading contains; leave the right side empty to ignore the
+    /// column. May be repeated.
+    #[arg(long, value_name = "HEADING=FIELD")]
+    pub map: Vec<String>,
+    /// Ignore all columns that are not fields of a record.
+    #[arg(long)]
+    pub ignore_unknown: bool,
+    /// The encoding of a file that is not Unicode, such as windows-1252.
+    #[arg(long, value_name = "NAME")]
+    pub encoding: Option<String>,
+    /// What its times mean.
+    #[command(flatten)]
+    pub times: TimeOptions,
+    /// How many batches of 1,000 records to send at once.
+    #[arg(long, default_value_t = 4, value_parser = clap::value_parser!(u8).range(1..=32))]
+    pub in_flight: u8,
+    /// How long to wait for an edge that has stopped accepting records, as during a freeze or a
+    /// restore.
+    #[arg(long, default_value_t = 3600, value_name = "SECONDS")]
+    pub patience: u64,
+}
+
+impl ImportOptions {
+    /// One text for options by which the same file has the same records; empty if nothing was said.
+    fn reading(&self) -> String {
+        let maps = self.map.iter().map(|map| format!("--map {map}"));
+        let encoding = self
+            .encoding
+            .iter()
+            .map(|name| format!("--encoding {name}"));
+        once(self.times.text())
+            .chain(maps)
+            .chain(encoding)
+            .filter(|text| !text.is_empty())
+            .collect::<Vec<_>>()
+            .join(" ")
+    }
+}
+
+/// How many reasons for refusals are shown; the JSON output has all.
+const SHOWN_REASONS: usize = 5;
+
+/// How often progress is printed without a terminal.
+const TELL: Duration = Duration::from_secs(1);
+
+pub(super) async fn run(
+    profile: &Profile,
+    options: &ImportOptions,
+    output: Output,
+) -> Result<(), Failure> {
+    let file = &options.file;
+    let mut reading = Reading {
+        mapping: Mapping::new(&options.map, options.ignore_unknown)?,
+        encoding: options.encoding.as_deref().map(encoding).transpose()?,
+        ..Reading::default()
+    };
+    let survey = survey(file, &reading, &options.times)?;
+    for said in reading.mapping.without_effect() {
+        output::note(&format!(
+            "--map {said} has no effect: no column of the file has this heading"
+        ));
+    }
+    reading.rounding = survey.rounding;
+    reading.times = Some(survey.times);
+    let edge = edge(profile)?;
+    let cluster = cluster_behind(&edge).await.map_err(nothing_sent)?;
+    let mut source = Source::open_as(file, &reading)?;
+    if options.dry_run {
+        let mut checked = check(&edge, &mut source).await?;
+        checked.dates.extend(survey.times.shown());
+        output.document(&checked, || check_text(&checked));
+        return refused_rows(
+            &checked.refused,
+            survey.rows,
+            "correct these rows in the file",
+        );
+    }
+    check_folder(file)?;
+    let disk = |error| Failure::file(file, &error);
+    let mut journal = Journal::open(file, survey.digest, cluster)
+        .map_err(disk)?
+        .with_options(options.reading());
+    let mut refused = RefusedRows::begin(file, source.table(), &reading.mapping).map_err(disk)?;
+    note_changed(&refused);
+    for shown in survey.times.shown() {
+        output::note(&format!("{shown}; --dates can say otherwise"));
+    }
+    let begun = Instant::now();
+    let mut progress = Progress::new(survey.rows);
+    let pace = Pace {
+        in_flight: usize::from(options.in_flight),
+        first_patience: FIRST_PATIENCE,
+        patience: Duration::from_secs(options.patience),
+    };
+    let watch = |summary: &Summary| progress.update(summary);
+    let sink = Arc::new(EdgeSink::new(edge));
+    let kept = (&mut journal, &mut refused);
+    let moved = transfer(sink, source, survey.digest, kept, pace, watch).await;
+    progress.end();
+    let summary = moved?;
+    output.document(&Imported::new(&summary, begun.elapsed()), || {
+        summary_text(&summary)
+    });
+    if summary.unknown > 0 {
+        return Err(Failure::new(
+            FailureKind::Unknown,
+            format!(
+                "{} records of {} may or may not be stored",
+                summary.unknown,
+                file.display()
+            ),
+            "the edge gave no definite answer in the time that --patience allows",
+            "run the same import again: it continues, and nothing is stored twice",
+        ));
+    }
+    journal.end().map_err(|error| journal_failed(&error))?;
+    let remedy = format!(
+        "correct the refused rows in {} and import that file",
+        refused.path().display()
+    );
+    refused_rows(&summary, survey.rows, &remedy)
+}
+
+/// A failure before the first record is sent. The exit code of refusals would say that all but some rows are stored.
+fn nothing_sent(failure: Failure) -> Failure {
+    match failure.kind {
+        FailureKind::Refused => Failure {
+            kind: FailureKind::Usage,
+            ..failure
+        },
+        _ => failure,
+    }
+}
+
+/// Says which corrections of earlier imports are still there.
+fn note_changed(refused: &RefusedRows) {
+    for path in refused.changed() {
+        let path = path.display();
+        output::note(&format!(
+            "{path} has your corrections from an earlier import, and is kept. Import it too, or \
+             delete it"
+        ));
+    }
+}
+
+/// Asks an edge which cluster it writes to. An edge that does not know this question is of an
+/// earlier release, which would store a repeated record twice.
+async fn cluster_behind(edge: &EdgeClient) -> Result<Option<String>, Failure> {
+    let nobody = RecordInput {
+        id: None,
+        account: String::new(),
+        residence: None,
+        phone: None,
+        ip: None,
+    };
+    let question = PutRecords {
+        records: vec![nobody],
+    };
+    let until = Instant::now() + FIRST_PATIENCE;
+    loop {
+        match edge.check(&question).await {
+            Ok(checked) => return Ok(checked.cluster),
+            Err(EdgeFailure::Refused { status: 404, .. }) => {
+                return Err(Failure::refused(
+                    "nothing was imported",
+                    "the edge runs an earlier release, which would store a repeated record twice",
+                    "upgrade the edge first",
+                ));
+            }
+            Err(error) if error.is_transient() && Instant::now() < until => {
+                tokio::time::sleep(Duration::from_millis(500)).await;
+            }
+            Err(error) => return Err(edge_failure(&error)),
+        }
+    }
+}
+
+/// The failure of an import with refused rows; all others are stored.
+fn refused_rows(summary: &Summary, rows: u64, remedy: &str) -> Result<(), Failure> {
+    if summary.refused == 0 {
+        return Ok(());
+    }
+    let reasons: Vec<String> = summary
+        .reasons
+        .iter()
+        .map(|reason| {
+            let rows = match reason.rows {
+                1 => String::new(),
+                rows => format!(" ({rows} rows)"),
+            };
+            format!("line {}, {}{rows}", reason.first_line, reason.error)
+        })
+        .take(SHOWN_REASONS)
+        .collect();
+    let more = summary.reasons.len().saturating_sub(SHOWN_REASONS);
+    let more = if more > 0 {
+        format!("; and {more} other reasons")
+    } else {
+        String::new()
+    };
+    let what = format!("{} of {rows} rows refused", summary.refused);
+    Err(Failure::refused(what, reasons.join("; ") + &more, remedy))
+}
+
+#[derive(Serialize)]
+struct Imported<'a> {
+    #[serde(flatten)]
+    summary: &'a Summary,
+    seconds: f64,
+    records_per_second: u64,
+}
+
+impl<'a> Imported<'a> {
+    fn new(summary: &'a Summary, elapsed: Duration) -> Self {
+        let seconds = elapsed.as_secs_f64();
+        Self {
+            summary,
+            seconds,
+            records_per_second: (summary.stored as f64 / seconds.max(0.001)) as u64,
+        }
+    }
+}
+
+fn summary_text(summary: &Summary) -> String {
+    let mut words = format!(
+        "stored {}, already there {}, refused {}",
+        summary.stored, summary.duplicate, summary.refused
+    );
+    for (count, word) in [
+        (summary.unknown, "unknown"),
+        (summary.skipped, "done by the interrupted import"),
+    ] {
+        if count > 0 {
+            words += &format!(", {word} {count}");
+        }
+    }
+    match summary.stored + summary.duplicate {
+        0 => words,
+        _ => format!("{words}; in {}", summary.places),
+    }
+}
+
+fn check_text(checked: &Checked) -> String {
+    let mut lines: Vec<String> = checked
+        .first
+        .iter()
+        .map(|shown| {
+            let Some(record) = &shown.checked.record else {
+                let error = shown.checked.error.as_ref();
+                return format!(
+                    "line {}: refused: {}",
+                    shown.line,
+                    error.map_or_else(String::new, ToString::to_string)
+                );
+            };
+            let what = match (&record.phone, &record.ip) {
+                (Some(phone), _) => format!("{} confirmed at {}", phone.number, phone.confirmed_at),
+                (_, Some(ip)) => {
+                    let port = ip
+                        .port
+                        .map_or_else(|| "port unknown".to_owned(), |port| format!("port {port}"));
+                    format!("{}, {port}, seen at {}", ip.address, ip.seen_at)
+                }
+                _ => String::new(),
+            };
+            let custody = shown
+                .checked
+                .custody
+                .map_or_else(String::new, |code| code.to_string());
+            let basis = shown
+                .checked
+                .basis
+                .map(|basis| format!(" ({basis})"))
+                .unwrap_or_default();
+            format!(
+                "line {}: {}: {what}; in {custody}{basis}",
+                shown.line, record.account
+            )
+        })
+        .collect();
+    lines.extend(checked.dates.iter().map(ToString::to_string));
+    let places = match checked.records {
+        0 => String::new(),
+        _ => format!(" ({})", checked.places),
+    };
+    let (records, refused) = (checked.records, checked.refused.refused);
+    lines.push(format!(
+        "would be stored: {records}{places}; would be refused: {refused}"
+    ));
+    lines.join("\n")
+}
+
+/// Progress for people: a bar on a terminal, else one line a second.
+struct Progress {
+    bar: Option<ProgressBar>,
+    told: Instant,
+    begun: Instant,
+}
+
+impl Progress {
+    fn new(rows: u64) -> Self {
+        let bar = output::is_terminal().then(|| {
+            let bar = ProgressBar::new(rows);
+            let template = "{bar:40} {pos}/{len} rows, {per_sec}, {eta} left";
+            if let Ok(style) = ProgressStyle::with_template(template) {
+                bar.set_style(style);
+            }
+            bar
+        });
+        Self {
+            bar,
+            told: Instant::now(),
+            begun: Instant::now(),
+        }
+    }
+
+    fn update(&mut self, summary: &Summary) {
+        if let Some(bar) = &self.bar {
+            bar.set_position(summary.skipped + summary.answered());
+        } else if self.told.elapsed() >= TELL {
+            self.told = Instant::now();
+            let seconds = self.begun.elapsed().as_secs_f64();
+            let rate = (summary.answered() as f64 / seconds) as u64;
+            output::note(&format!(
+                "{} rows done, {rate} per second",
+                summary.answered()
+            ));
+        }
+    }
+
+    fn end(&self) {
+        if let Some(bar) = &self.bar {
+            bar.finish_and_clear();
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use clap::Parser;
+
+    use super::ImportOptions;
+
+    #[derive(Parser)]
+    struct Typed {
+        #[command(flatten)]
+        options: ImportOptions,
+    }
+
+    /// Whoever has named the wrong column at first would otherwise miss the records that were answered before.
+    #[test]
+    fn an_import_goes_on_only_if_the_file_is_read_alike() {
+        let reading = |options: &[&str]| {
+            let words = ["import", "users.csv"].iter().chain(options);
+            Typed::parse_from(words).options.reading()
+        };
+        assert_eq!(reading(&["--ignore-unknown"]), "");
+        let user = reading(&["--map", "User=account"]);
+        assert_ne!(user, reading(&["--map", "Name=account"]));
+        assert_ne!(
+            user,
+            reading(&["--map", "User=account", "--encoding", "macintosh"])
+        );
+    }
+}

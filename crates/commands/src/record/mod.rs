@@ -1,0 +1,281 @@
+//! `bailiwick record`: stores records through the edge, and lists what is stored about a subject
+//! without opening anything.
+
+pub mod import;
+
+use bailiwick_api::edge::{IpInput, PhoneInput, RecordInput, RecordStatus};
+use bailiwick_casework::profile::{Profile, pseudonym_key};
+use bailiwick_client::intake::Intake;
+use bailiwick_import::transfer::Sink;
+use bailiwick_service::failure::{Failure, FailureKind, OrFail, WithRemedy};
+use bailiwick_threshold::pseudonym;
+use bailiwick_types::account::spellings;
+use bailiwick_types::{Jurisdiction, Minute, Timestamp};
+use clap::{Args, Subcommand};
+use serde::Serialize;
+
+use crate::connect::{cluster, edge};
+use crate::options::{GlobalOptions, instant};
+use crate::output::{self, Output};
+use crate::runtime;
+use import::{IMPORT_HELP, ImportOptions};
+
+pub use bailiwick_import::edge_sink::EdgeSink;
+
+/// `bailiwick record`.
+#[derive(Debug, Subcommand)]
+pub enum RecordVerb {
+    /// Store one record through the edge.
+    Put(PutOptions),
+    /// Store a file of records through the edge. Importing it again, as a whole or in part, stores
+    /// nothing twice.
+    #[command(after_long_help = IMPORT_HELP)]
+    Import(ImportOptions),
+    /// List the kind, day and id of a subject's records. Nothing is opened. The log records who asked, and
+    /// for which case.
+    List(ListOptions),
+}
+
+/// `bailiwick record put`.
+#[derive(Debug, Args)]
+pub struct PutOptions {
+    /// The subject's account id at the service.
+    #[arg(long)]
+    pub account: String,
+    /// The subject's declared or verified residence.
+    #[arg(long)]
+    pub residence: Option<String>,
+    /// A phone number (E.164 with its plus).
+    #[arg(long, conflicts_with = "address", required_unless_present = "address")]
+    pub phone: Option<String>,
+    /// An IP address.
+    #[arg(long)]
+    pub address: Option<String>,
+    /// Its source port; leave it out if it is unknown.
+    #[arg(long, requires = "address")]
+    pub port: Option<u32>,
+    /// `tcp` or `udp`.
+    #[arg(long, requires = "address", default_value = "tcp")]
+    pub transport: String,
+    /// `login`, `session` or `message`.
+    #[arg(long, requires = "address", default_value = "login")]
+    pub event: String,
+    /// When it was seen or confirmed (RFC 3339).
+    #[arg(long)]
+    pub at: String,
+    /// The record's id (a lower-case UUID). Sending the same id again does not store the record
+    /// twice.
+    #[arg(long)]
+    pub id: Option<String>,
+}
+
+/// `bailiwick record list`.
+#[derive(Clone, Debug, Args)]
+pub struct ListOptions {
+    /// The subject's account id at the service.
+    #[arg(long)]
+    pub subject: String,
+    /// The custody jurisdiction; defaults to the one in the profile.
+    #[arg(long)]
+    pub jurisdiction: Option<Jurisdiction>,
+    /// Start of the time window (RFC 3339); by default there is no limit. Whole days (UTC) are listed.
+    #[arg(long)]
+    pub from: Option<String>,
+    /// End of the time window (RFC 3339).
+    #[arg(long)]
+    pub to: Option<String>,
+    /// The maximum number of records to show.
+    #[arg(long, default_value_t = 1000)]
+    pub limit: u32,
+    /// The case that this is for. Auditors can see it.
+    #[arg(long)]
+    pub case: Option<String>,
+}
+
+/// Runs the verb.
+///
+/// # Errors
+/// [`Failure`] when an input is wrong, or edge or cluster refuses or does not answer.
+pub fn run(verb: &RecordVerb, global: &GlobalOptions) -> Result<(), Failure> {
+    let (profile, output) = (&global.profile()?, global.output());
+    runtime::block_on(async {
+        match verb {
+            RecordVerb::Put(options) => put(profile, options, output).await,
+            RecordVerb::Import(options) => import::run(profile, options, output).await,
+            RecordVerb::List(options) => list(profile, options, output).await,
+        }
+    })
+}
+
+async fn put(profile: &Profile, options: &PutOptions, output: Output) -> Result<(), Failure> {
+    let record = record_of(options)?;
+    let Some(result) = EdgeSink::new(edge(profile)?)
+        .put(vec![record])
+        .await?
+        .into_iter()
+        .next()
+    else {
+        let why = "the edge answered without a result";
+        return Err(Failure::refused(
+            "the record may or may not be stored",
+            why,
+            "run it again with --id",
+        ));
+    };
+    match result.status {
+        RecordStatus::Stored | RecordStatus::Duplicate => {
+            output.document(&result, || {
+                let word = match result.status {
+                    RecordStatus::Duplicate => "stored before",
+                    _ => "stored",
+                };
+                let custody = result.custody.map(|code| format!(" in {code}"));
+                let id = result.id.as_deref().unwrap_or("-");
+                let territory = result.territory.map(|code| format!(", {code}"));
+                let why = result
+                    .basis
+                    .map(|basis| format!(" (custody: {basis}{})", territory.unwrap_or_default()));
+                let (custody, why) = (custody.unwrap_or_default(), why.unwrap_or_default());
+                format!("{word}{custody}: {id}{why}")
+            });
+            Ok(())
+        }
+        RecordStatus::Refused => {
+            let why = result
+                .error
+                .map_or_else(|| "no reason given".to_owned(), |e| e.to_string());
+            let remedy = "correct the named field and send the record again";
+            Err(Failure::refused("the record was refused", why, remedy))
+        }
+        RecordStatus::Unknown => {
+            let id = result.id.as_deref().unwrap_or("-");
+            let lost = || "its jurisdiction's group lost its leader in the meantime".to_owned();
+            Err(Failure::new(
+                FailureKind::Unknown,
+                "the record may be stored",
+                result.error.map_or_else(lost, |error| error.to_string()),
+                format!("repeat the same command with --id {id}"),
+            ))
+        }
+    }
+}
+
+fn record_of(options: &PutOptions) -> Result<RecordInput, Failure> {
+    let ip = match &options.address {
+        None => None,
+        Some(address) => Some(IpInput {
+            address: address.clone(),
+            port: options.port,
+            transport: word("transport", &options.transport)?,
+            event: word("event", &options.event)?,
+            seen_at: options.at.clone(),
+            accuracy_ms: 0,
+        }),
+    };
+    let phone = options.phone.as_ref().map(|number| PhoneInput {
+        number: number.clone(),
+        confirmed_at: options.at.clone(),
+    });
+    let (id, account) = (options.id.clone(), options.account.clone());
+    Ok(RecordInput {
+        id,
+        account,
+        residence: options.residence.clone(),
+        phone,
+        ip,
+    })
+}
+
+fn word<T: serde::de::DeserializeOwned>(option: &str, text: &str) -> Result<T, Failure> {
+    serde_json::from_value(serde_json::Value::String(text.to_owned())).or_usage(
+        format!("unknown value for --{option}: {text}"),
+        "choose one that --help lists",
+    )
+}
+
+#[derive(Serialize)]
+struct LabelRow {
+    kind: &'static str,
+    /// The first of the day.
+    minute: String,
+    record: String,
+}
+
+impl LabelRow {
+    /// For people, to whom a day is a date.
+    fn day(&self) -> &str {
+        self.minute.split('T').next().unwrap_or_default()
+    }
+}
+
+async fn list(profile: &Profile, options: &ListOptions, output: Output) -> Result<(), Failure> {
+    let code = profile.jurisdiction_or(options.jurisdiction)?;
+    let key = pseudonym_key(profile, code)?;
+    let from = match &options.from {
+        Some(text) => instant("from", text)?.minute(),
+        None => Minute(0),
+    };
+    let to = match &options.to {
+        Some(text) => Timestamp(instant("to", text)?.0.saturating_sub(1)).minute(),
+        None => Minute(u32::MAX - 1),
+    };
+    let intake = Intake::new(cluster(profile)?);
+    let (mut labels, mut more) = (Vec::new(), false);
+    for account in spellings(&options.subject) {
+        let (subject, window) = (pseudonym(&key, &account), (from, Minute(to.0 + 1)));
+        let page = intake
+            .look_up(
+                code,
+                subject,
+                window,
+                options.limit,
+                options.case.as_deref(),
+            )
+            .await
+            .or_fail("could not list the records")?;
+        labels.extend(page.labels);
+        more |= page.more;
+    }
+    // Vaults answer whole days, also where that is more than was asked for.
+    let limit = options.limit.max(1) as usize;
+    more |= labels.len() > limit;
+    labels.truncate(limit);
+    let row = |(kind, minute, record): &(bailiwick_types::Category, Minute, _)| LabelRow {
+        kind: kind.as_str(),
+        minute: minute.to_string(),
+        record: bailiwick_types::RecordId::to_string(record),
+    };
+    let rows: Vec<_> = labels.iter().map(row).collect();
+    output.list(
+        &rows,
+        &[
+            ("kind", |row| row.kind.to_owned()),
+            ("day", |row| row.day().to_owned()),
+            ("record", |row| row.record.clone()),
+        ],
+    );
+    if more {
+        output::note(
+            "there are more records: raise --limit, or narrow the time window with --from and --to",
+        );
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Programs go on reading a time.
+    #[test]
+    fn people_see_the_day_of_a_record() {
+        let row = LabelRow {
+            kind: "ip",
+            minute: Minute(0).to_string(),
+            record: "0e3f".to_owned(),
+        };
+        assert_eq!(row.day(), "1970-01-01");
+        let json = serde_json::to_value(&row).expect("JSON");
+        assert_eq!(json["minute"], "1970-01-01T00:00:00Z");
+    }
+}

@@ -1,0 +1,618 @@
+//! `bailiwick report`: builds the transparency report of a quarter, and verifies one by counting
+//! again.
+//!
+//! ```text
+//! FOLDER/index.html  report.csv  report.json  short.csv  openings/FR.jsonl ..
+//! ```
+//! What is counted and how it looks is up to `bailiwick-report`; this module handles files, logs
+//! and trust.
+
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
+
+use bailiwick_api::Refusal;
+use bailiwick_casework::files;
+use bailiwick_casework::profile::Profile;
+use bailiwick_client::auditor::read_log;
+use bailiwick_client::certificates::{needed, read_certificates};
+use bailiwick_client::checkpoint::VerifiedCheckpoint;
+use bailiwick_client::intake::read_request;
+use bailiwick_client::mirror::LogFolder;
+use bailiwick_client::{CallFailure, Cluster, TrustFile};
+use bailiwick_disclosure::accounting;
+use bailiwick_envelope::leaf::OpenedLeaf;
+use bailiwick_envelope::release::ReleaseIntent;
+use bailiwick_envelope::request::Purpose;
+use bailiwick_envelope::second_look::SecondLook;
+use bailiwick_report::tables::{Rules, hidden};
+use bailiwick_report::verify::Files;
+use bailiwick_report::{
+    Cell, Checked, DisplayRule, Openings, OpeningsError, Part, Tables, check,
+    check_all_disclosures, check_totals,
+};
+use bailiwick_service::failure::calls::verification_failure;
+use bailiwick_service::failure::{Failure, ForFile, OrFail, WithRemedy};
+use bailiwick_tlog::tiles::TILE_WIDTH;
+use bailiwick_tlog::{Hash, Tile, TileKind, leaf_hash};
+use bailiwick_types::{CertificateId, Jurisdiction, Quarter, RequestId, Role};
+use clap::{Args, Subcommand};
+use futures::future::LocalBoxFuture;
+
+use crate::caller::Caller;
+use crate::options::GlobalOptions;
+use crate::output::{Output, listed, note};
+
+/// `bailiwick report`.
+#[derive(Debug, Subcommand)]
+pub enum ReportVerb {
+    /// Build the report of a quarter from the logs: tables, a page, and the opened leaves.
+    Build(BuildOptions),
+    /// Recount a report from the opened leaves, and name the first cell that differs.
+    Verify(VerifyOptions),
+}
+
+/// `bailiwick report build`.
+#[derive(Clone, Debug, Args)]
+pub struct BuildOptions {
+    /// The quarter, such as 2026-Q4.
+    #[arg(long, value_name = "QUARTER")]
+    pub period: Quarter,
+    /// A custody jurisdiction; may be repeated. Defaults to all in the trust file.
+    #[arg(long = "jurisdiction", value_name = "CODE")]
+    pub jurisdictions: Vec<Jurisdiction>,
+    /// The folder for the report; it must be new or empty.
+    #[arg(long, value_name = "FOLDER")]
+    pub out: PathBuf,
+    /// Report on a quarter that is not over yet, for a drill. The report is marked as unfinished.
+    #[arg(long)]
+    pub unfinished: bool,
+}
+
+/// `bailiwick report verify`.
+#[derive(Clone, Debug, Args)]
+pub struct VerifyOptions {
+    /// The folder of the report.
+    #[arg(value_name = "FOLDER")]
+    pub folder: PathBuf,
+    /// The trust file; defaults to the one in the profile.
+    #[arg(long, value_name = "FILE", conflicts_with = "log")]
+    pub trust: Option<PathBuf>,
+    /// Compare with the logs themselves, as an auditor. This also checks leaves that are not
+    /// public.
+    #[arg(long)]
+    pub log: bool,
+    /// Compare with your copy of a published log, from `log mirror`; may be repeated.
+    #[arg(long = "mirror", value_name = "FOLDER")]
+    pub mirrors: Vec<PathBuf>,
+    /// Succeed even if something could not be checked, such as closed leaves or a missing log. It
+    /// is still listed.
+    #[arg(long)]
+    pub partial: bool,
+}
+
+/// The page that people read.
+pub const PAGE: &str = "index.html";
+/// The folder of the opened leaves.
+const OPENINGS: &str = "openings";
+
+/// A note for quarters that began before the logs had totals.
+const TAGS: &str = "note: in this quarter the opened leaves identify users by tags. Anyone who \
+                    knows one case of a user can find that user's other cases, even secret ones: \
+                    publish the tables without the folder `openings`, and give that folder to \
+                    auditors only";
+
+/// Runs the verb.
+///
+/// # Errors
+/// [`Failure`] when a log is invalid or does not answer, or the report does not match it.
+pub fn run(verb: &ReportVerb, global: &GlobalOptions) -> Result<(), Failure> {
+    let output = global.output();
+    match verb {
+        ReportVerb::Build(options) => {
+            global.with_caller(async |caller| report_quarter(caller, options).await)
+        }
+        ReportVerb::Verify(options) if options.log => {
+            global.with_caller(async |caller| verify_by_logs(caller, options).await)
+        }
+        ReportVerb::Verify(options) => {
+            let trust = global.trust_file(options.trust.as_deref())?;
+            let profile = options
+                .trust
+                .is_none()
+                .then(|| global.profile())
+                .transpose()?;
+            verify(options, &trust, profile.as_ref(), output)
+        }
+    }
+}
+
+async fn report_quarter(caller: &Caller, options: &BuildOptions) -> Result<(), Failure> {
+    let trust = caller.profile.trust_file()?;
+    let codes = match options.jurisdictions.is_empty() {
+        true => trust
+            .jurisdictions
+            .iter()
+            .map(|known| known.jurisdiction)
+            .collect(),
+        false => options.jurisdictions.clone(),
+    };
+    let openings = open(&caller.cluster, &trust, &codes, options.period).await?;
+    let has_tags = openings.iter().any(Openings::has_tags);
+    let tables = build(options, &caller.profile, &trust, openings)?;
+    if has_tags {
+        note(TAGS);
+    }
+    caller.output.fields(&[
+        ("period", tables.period.to_string()),
+        ("closed", tables.closed.to_string()),
+        ("rows", tables.main.rows.len().to_string()),
+        ("page", options.out.join(PAGE).display().to_string()),
+    ]);
+    Ok(())
+}
+
+/// Checks a report against the logs themselves, as an auditor.
+///
+/// # Errors
+/// As [`verify`], and when a log is invalid or does not answer.
+pub fn verify_by_logs<'a>(
+    caller: &'a Caller,
+    options: &'a VerifyOptions,
+) -> LocalBoxFuture<'a, Result<(), Failure>> {
+    Box::pin(async move {
+        let trust = caller.profile.trust_file()?;
+        let mut openings = read_openings(&options.folder)?;
+        let mut unchecked = Vec::new();
+        for opened in &mut openings {
+            let code = opened.heading.jurisdiction;
+            let log = leaves(&caller.cluster, &trust, code).await?.1;
+            opened.compare(&log).map_err(|error| {
+                verification_failure(
+                    format!("could not verify the opened leaves of {code}"),
+                    &error,
+                )
+            })?;
+            unchecked.extend(check_counted(&caller.cluster, &trust, opened, &log).await?);
+        }
+        let openings = (&openings[..], unchecked);
+        conclude(
+            options,
+            (&trust, Some(&caller.profile)),
+            openings,
+            caller.output,
+        )
+    })
+}
+
+/// Checks that the log counts every disclosure of the opened quarter. The certificates say how many
+/// releases make one. Returns what nobody can check any more.
+async fn check_counted(
+    cluster: &Cluster,
+    trust: &TrustFile,
+    opened: &Openings,
+    log: &[OpenedLeaf],
+) -> Result<Option<String>, Failure> {
+    let heading = &opened.heading;
+    let code = heading.jurisdiction;
+    let certificates = read_certificates(cluster, trust, code, bailiwick_client::now())
+        .await
+        .or_fail(format!("could not read the certificates of {code}"))?;
+    let needed = |id: CertificateId, role: Role| needed(&certificates, id, role);
+    let of_code = trust.jurisdiction(code);
+    let is_signed = |intent: &ReleaseIntent| {
+        of_code.is_some_and(|trust| {
+            trust
+                .identities(intent.role, intent.slot)
+                .any(|(identity, _)| intent.verify(identity).is_ok())
+        })
+    };
+    let is_reviewers = |look: &SecondLook| {
+        of_code.is_some_and(|trust| {
+            let seat = (look.statement.role, look.statement.slot);
+            let known = trust.reviewer_at(seat.0, seat.1, &look.reviewer);
+            known.is_some() && look.verify_in(&trust.origin).is_ok()
+        })
+    };
+    let quarter = heading.first..heading.first + heading.count;
+    let what = || format!("the counts in the log of {code} do not match its leaves");
+    let before = usize::try_from(heading.first).unwrap_or(usize::MAX);
+    let since = log.get(before..).unwrap_or_default();
+    let (searches, deleted) = searches(cluster, code, since).await?;
+    let is_search = |request: &RequestId| searches.contains(request);
+    check_all_disclosures(log, &quarter, needed, is_signed, is_reviewers, is_search)
+        .map_err(|error| verification_failure(what(), &error))?;
+    check_totals(since.iter().take(opened.leaves.len()))
+        .map_err(|error| verification_failure(what(), &error))?;
+    Ok((deleted > 0)
+        .then(|| format!("{code}: {deleted} deleted requests, which the log counts as searches")))
+}
+
+/// The requests that the log counts as searches, without those that are none: a request's id is a hash of what it asks. Also says
+/// how many were deleted since, so that nobody can tell.
+async fn searches(
+    cluster: &Cluster,
+    code: Jurisdiction,
+    log: &[OpenedLeaf],
+) -> Result<(BTreeSet<RequestId>, usize), Failure> {
+    let mut searches = accounting::searches(log.iter().map(|leaf| &leaf.content));
+    let mut deleted = 0;
+    for id in searches.clone() {
+        let request = match read_request(cluster, code, id).await {
+            Err(CallFailure::Refused(Refusal::NotFound(_))) => {
+                deleted += 1;
+                continue;
+            }
+            read => {
+                read.or_fail(format!("could not read request {id}"))?
+                    .request
+            }
+        };
+        if request.id() != id || request.purpose != Purpose::Search {
+            searches.remove(&id);
+        }
+    }
+    Ok((searches, deleted))
+}
+
+/// Checks a report with the files in its folder and with what the reader has: copies of the
+/// published logs and, with a profile, its policies.
+///
+/// # Errors
+/// [`Failure`] (refused) names the first cell that differs, the leaves that are not in the log, or,
+/// unless the caller allows it, what could not be checked.
+pub fn verify(
+    options: &VerifyOptions,
+    trust: &TrustFile,
+    profile: Option<&Profile>,
+    output: Output,
+) -> Result<(), Failure> {
+    let openings = read_openings(&options.folder)?;
+    conclude(options, (trust, profile), (&openings, Vec::new()), output)
+}
+
+fn conclude(
+    options: &VerifyOptions,
+    (trust, profile): (&TrustFile, Option<&Profile>),
+    (openings, mut unchecked): (&[Openings], Vec<String>),
+    output: Output,
+) -> Result<(), Failure> {
+    let checked = checked(&options.folder, trust, openings)?;
+    for copy in &options.mirrors {
+        compare_copy(copy, trust, openings)?;
+    }
+    unchecked.extend(checked.auditors_only.iter().cloned());
+    unchecked.extend(compare_rules(profile, &checked.tables)?);
+    let reported: BTreeSet<Jurisdiction> = openings
+        .iter()
+        .map(|opened| opened.heading.jurisdiction)
+        .collect();
+    let left_out: Vec<Jurisdiction> = trust
+        .jurisdictions
+        .iter()
+        .map(|known| known.jurisdiction)
+        .filter(|code| !reported.contains(code))
+        .collect();
+    unchecked.extend(left_out.iter().map(|code| format!("{code}: left out")));
+    print_result(&checked, &left_out, output);
+    if unchecked.is_empty() || options.partial {
+        return Ok(());
+    }
+    Err(Failure::refused(
+        "the report is correct as far as it was checked, but parts of it were not checked",
+        unchecked.join("; "),
+        "check closed leaves as an auditor with --log, and the policies' rules with a profile \
+         that has the policies; accept the rest with --partial",
+    ))
+}
+
+/// Compares the opened leaves of one log with the reader's own copy of it.
+fn compare_copy(path: &Path, trust: &TrustFile, openings: &[Openings]) -> Result<(), Failure> {
+    let copy = LogFolder::new(path);
+    let checkpoint = copy.checkpoint().for_file(path)?.ok_or_else(|| {
+        let what = format!("{} is not a copy of a log", path.display());
+        Failure::usage(
+            what,
+            "it has no checkpoint",
+            "make one with `bailiwick log mirror`",
+        )
+    })?;
+    let (origin, size) = (
+        &checkpoint.checkpoint().origin,
+        checkpoint.checkpoint().size,
+    );
+    let is_of = |opened: &&Openings| {
+        let known = trust.jurisdiction(opened.heading.jurisdiction);
+        known.is_some_and(|known| known.origin == *origin)
+    };
+    let what = format!("could not compare the report with {}", path.display());
+    let opened = openings.iter().find(is_of).ok_or_else(|| {
+        let why = format!("it is a copy of {origin}, which the report does not cover");
+        Failure::usage(&what, why, "give the copy of another log")
+    })?;
+    let end = opened.heading.first + opened.heading.count;
+    if size < end {
+        let why = format!("it has {size} leaves, and the report covers {end}");
+        let remedy = "update it with `bailiwick log mirror` once they are published";
+        return Err(Failure::usage(what, why, remedy));
+    }
+    let mut tile: Option<(Tile, Vec<Hash>)> = None;
+    for half in &opened.leaves {
+        let kind = TileKind::Hashes { level: 0 };
+        let wanted = Tile::of_tree(kind, half.leaf / TILE_WIDTH, size);
+        if tile.as_ref().map(|(tile, _)| *tile) != wanted {
+            tile = wanted
+                .map(|wanted| copy.hashes(wanted).map(|hashes| (wanted, hashes)))
+                .transpose()
+                .for_file(path)?;
+        }
+        let copied = tile.as_ref().and_then(|(tile, hashes)| {
+            let place = usize::try_from(half.leaf.checked_sub(tile.begin())?).ok()?;
+            hashes.get(place)
+        });
+        if copied != Some(&leaf_hash(&half.commitments().data())) {
+            let code = opened.heading.jurisdiction;
+            return Err(verification_failure(
+                format!("the opened leaves of {code} are not the published ones"),
+                &OpeningsError::OtherLeaf(half.leaf),
+            ));
+        }
+    }
+    Ok(())
+}
+
+/// Checks that small numbers are hidden as the reader's policies say. Returns the forums for which
+/// the reader has no policy.
+fn compare_rules(profile: Option<&Profile>, tables: &Tables) -> Result<Vec<String>, Failure> {
+    let forum = |row: &Vec<Cell>| -> Option<Jurisdiction> {
+        tables.main.cell(row, "forum").to_string().parse().ok()
+    };
+    let forums: BTreeSet<Jurisdiction> = tables
+        .main
+        .rows
+        .iter()
+        .filter_map(forum)
+        .chain(tables.rules.keys().copied())
+        .collect();
+    let mut unknown = Vec::new();
+    for forum in forums {
+        let stated = tables.rules.get(&forum).copied().unwrap_or_default();
+        let Some(own) = profile
+            .map(|profile| rule_of(profile, forum))
+            .transpose()?
+            .flatten()
+        else {
+            if stated.hides() {
+                unknown.push(format!(
+                    "{forum}: you have no copy of the policy that hides small numbers"
+                ));
+            }
+            continue;
+        };
+        if own != stated && (own.hides() || stated.hides()) {
+            let words = |rule: DisplayRule| {
+                format!(
+                    "bands of {}, nothing below {}",
+                    rule.band, rule.suppress_below
+                )
+            };
+            return Err(Failure::refused(
+                format!("the numbers of {forum} do not follow its policy"),
+                format!(
+                    "the report uses {}; your copy of the policy says {}",
+                    words(stated),
+                    words(own)
+                ),
+                "compare the policy's version with that of the report's quarter",
+            ));
+        }
+    }
+    Ok(unknown)
+}
+
+/// A complete log, with the checkpoint that verifies it.
+async fn leaves(
+    cluster: &Cluster,
+    trust: &TrustFile,
+    code: Jurisdiction,
+) -> Result<(VerifiedCheckpoint, Vec<OpenedLeaf>), Failure> {
+    let what = format!("could not read the log of {code}");
+    let log = read_log(cluster, trust, code, 0).await.or_fail(what)?;
+    Ok((
+        log.checkpoint,
+        log.leaves.into_iter().map(|(_, leaf)| leaf).collect(),
+    ))
+}
+
+/// Opens a quarter of these jurisdictions' logs.
+///
+/// # Errors
+/// [`Failure`] when a log is invalid, does not answer, or was not counted in that quarter.
+pub fn open<'a>(
+    cluster: &'a Cluster,
+    trust: &'a TrustFile,
+    codes: &'a [Jurisdiction],
+    period: Quarter,
+) -> LocalBoxFuture<'a, Result<Vec<Openings>, Failure>> {
+    Box::pin(async move {
+        let mut openings = Vec::new();
+        for code in codes {
+            let (checkpoint, log) = leaves(cluster, trust, *code).await?;
+            let origin = trust
+                .jurisdiction(*code)
+                .map_or("", |known| known.origin.as_str());
+            let opened = Openings::of_log((*code, period), (origin, checkpoint.note()), &log)
+                .or_refused(
+                    format!("cannot report {period} for {code}"),
+                    "the cases of this quarter were not counted: counting starts with the first \
+                     request after all nodes were upgraded",
+                )?;
+            openings.push(opened);
+        }
+        Ok(openings)
+    })
+}
+
+/// Writes the report of opened quarters.
+///
+/// # Errors
+/// [`Failure`] when the quarter is not over, or the folder cannot be written.
+pub fn build(
+    options: &BuildOptions,
+    profile: &Profile,
+    trust: &TrustFile,
+    mut openings: Vec<Openings>,
+) -> Result<Tables, Failure> {
+    let (period, out) = (options.period, options.out.as_path());
+    let open = openings.iter().find(|opened| !opened.heading.closed);
+    if let (Some(open), false) = (open, options.unfinished) {
+        return Err(Failure::refused(
+            format!("cannot report {period} yet"),
+            format!(
+                "the quarter is not over yet in {}",
+                open.heading.jurisdiction
+            ),
+            format!(
+                "wait until {}, or build a preliminary report with --unfinished",
+                period.end()
+            ),
+        ));
+    }
+    let parts = parts(trust, &openings)?;
+    let rules = rules(profile, &parts)?;
+    let tables = Tables::of(period, &parts, &rules);
+    for (opened, part) in openings.iter_mut().zip(&parts) {
+        opened.withhold(&hidden(&part.counts, &rules));
+    }
+    std::fs::create_dir_all(out).for_file(out)?;
+    if std::fs::read_dir(out).for_file(out)?.next().is_some() {
+        let (what, why) = (
+            format!("{} is not empty", out.display()),
+            "a report needs an empty folder",
+        );
+        return Err(Failure::usage(what, why, "choose a new folder"));
+    }
+    std::fs::create_dir(out.join(OPENINGS)).for_file(out)?;
+    for opened in &openings {
+        let name = format!("{OPENINGS}/{}.jsonl", opened.heading.jurisdiction);
+        std::fs::write(out.join(name), opened.to_text()).for_file(out)?;
+    }
+    for (name, text) in tables.files() {
+        std::fs::write(out.join(name), text).for_file(out)?;
+    }
+    Ok(tables)
+}
+
+/// Counts the opened leaves, after verifying them with their checkpoint and the reader's own trust
+/// file.
+fn parts(trust: &TrustFile, openings: &[Openings]) -> Result<Vec<Part>, Failure> {
+    let part = |opened: &Openings| {
+        let code = opened.heading.jurisdiction;
+        let what = format!("could not verify the opened leaves of {code}");
+        let known = trust.jurisdiction(code).ok_or_else(|| {
+            let why = format!("the trust file does not list {code}");
+            Failure::usage(
+                &what,
+                why,
+                "add it, with the keys that its members gave you in person",
+            )
+        })?;
+        let checkpoint = VerifiedCheckpoint::verify_past(&opened.heading.checkpoint, known)
+            .map_err(|error| verification_failure(&what, &error))?;
+        let ((log_size, log_root), counts) = opened
+            .tree(checkpoint.size(), &checkpoint.root())
+            .and_then(|tree| Ok((tree, opened.counts()?)))
+            .map_err(|error| verification_failure(&what, &error))?;
+        Ok(Part {
+            counts,
+            log_size,
+            log_root,
+        })
+    };
+    openings.iter().map(part).collect()
+}
+
+/// How the policies hide small numbers of their forums; not at all, if the profile has no policy.
+fn rules(profile: &Profile, parts: &[Part]) -> Result<Rules, Failure> {
+    let mut rules = Rules::new();
+    for class in parts.iter().flat_map(|part| part.counts.classes.keys()) {
+        if let Some(rule) = rule_of(profile, class.forum)?.filter(|rule| rule.hides()) {
+            rules.insert(class.forum, rule);
+        }
+    }
+    Ok(rules)
+}
+
+/// How the reader's copy of a forum's policy hides small numbers; `None` without one.
+fn rule_of(profile: &Profile, forum: Jurisdiction) -> Result<Option<DisplayRule>, Failure> {
+    let has_policy = profile
+        .policies
+        .as_ref()
+        .is_some_and(|folder| folder.join(format!("{forum}.toml")).exists());
+    if !has_policy {
+        return Ok(None);
+    }
+    let rule = profile
+        .policy(forum, None)?
+        .law()
+        .map(|law| DisplayRule {
+            band: law.report.band,
+            suppress_below: law.report.suppress_below,
+        })
+        .unwrap_or_default();
+    Ok(Some(rule))
+}
+
+/// The opened leaves in a report's folder, by jurisdiction.
+///
+/// # Errors
+/// [`Failure`] names the file and its first wrong line.
+pub fn read_openings(folder: &Path) -> Result<Vec<Openings>, Failure> {
+    let folder = folder.join(OPENINGS);
+    let mut paths = Vec::new();
+    for entry in std::fs::read_dir(&folder).for_file(&folder)? {
+        paths.push(entry.for_file(&folder)?.path());
+    }
+    paths.sort();
+    paths
+        .iter()
+        .map(|path| files::parse(path, Openings::parse))
+        .collect()
+}
+
+/// Compares a report's files with what its opened leaves count.
+///
+/// # Errors
+/// [`Failure`] (refused) names the first cell that differs, or the leaves that are not in the log.
+pub fn checked(
+    folder: &Path,
+    trust: &TrustFile,
+    openings: &[Openings],
+) -> Result<Checked, Failure> {
+    let parts = parts(trust, openings)?;
+    let mut files = Files::new();
+    for name in ["report.csv", "report.json", "short.csv", PAGE] {
+        let path = folder.join(name);
+        let text = std::fs::read_to_string(&path).for_file(&path)?;
+        files.insert(name.to_owned(), text);
+    }
+    check(&files, &parts).or_refused(
+        "the report does not match the logs",
+        "ask whoever made the report to correct it; the logs are authoritative",
+    )
+}
+
+fn print_result(checked: &Checked, left_out: &[Jurisdiction], output: Output) {
+    let mut logs: Vec<String> = Vec::new();
+    for row in &checked.tables.main.rows {
+        logs.push(checked.tables.main.cell(row, "custody").to_string());
+    }
+    logs.dedup();
+    output.fields(&[
+        ("period", checked.tables.period.to_string()),
+        ("closed", checked.tables.closed.to_string()),
+        ("logs", logs.join(" ")),
+        ("logs left out", listed(left_out, "none")),
+        ("cells", format!("{} recounted, all equal", checked.cells)),
+        ("for auditors only", listed(&checked.auditors_only, "none")),
+    ]);
+}

@@ -1,0 +1,286 @@
+//! `bailiwick request`: enters, shows, lists, follows and recalls requests for disclosure.
+//!
+//! Vaults see only a pseudonym under the jurisdiction's key. The account id leaves this device only
+//! sealed to the members of both committees, who compute the pseudonym from it. A time window is
+//! rounded outwards to whole minutes, and shown like that before and after.
+
+pub mod accounts;
+pub mod letter;
+mod narrow;
+pub mod new;
+pub mod search;
+pub mod state;
+
+use bailiwick_api::request::{RequestState, RequestSummary};
+use bailiwick_client::Cluster;
+use bailiwick_client::intake::{Intake, list_requests, watch_request};
+use bailiwick_client::named::RequestName;
+use bailiwick_service::failure::{Failure, OrFail};
+use bailiwick_types::{Jurisdiction, RequestId, Slot};
+use clap::Subcommand;
+use serde::Serialize;
+
+use crate::caller::Caller;
+use crate::display::case::other_requests;
+use crate::display::{approvals, awaited, details, show};
+use crate::options::GlobalOptions;
+use crate::order::EnterOptions;
+use crate::output::Output;
+use crate::review::queue;
+use accounts::AccountsOptions;
+use letter::LetterOptions;
+use new::NewRequestOptions;
+use search::SearchOptions;
+use state::StateOptions;
+
+pub use crate::display;
+pub use crate::lookup::{locate, read, read_named};
+pub use crate::options::instant;
+pub use bailiwick_casework::profile::pseudonym_key;
+
+/// `bailiwick request`.
+#[derive(Debug, Subcommand)]
+pub enum RequestVerb {
+    /// Enter a request for one subject.
+    New(Box<NewRequestOptions>),
+    /// Ask both committees to let the recipient find out who used an order's phone numbers and IP addresses. Nothing is disclosed
+    /// to the authority; afterwards you enter the order with the search results.
+    Search(Box<SearchOptions>),
+    /// Show a request and its history.
+    Show {
+        /// The request's id, at least 8 digits of it, or the case reference of its order.
+        request: RequestName,
+        /// The custody jurisdiction; by default the request is looked for in all.
+        #[arg(long)]
+        jurisdiction: Option<Jurisdiction>,
+    },
+    /// List a jurisdiction's requests, oldest first.
+    List {
+        /// The custody jurisdiction; defaults to the one in the profile.
+        #[arg(long)]
+        jurisdiction: Option<Jurisdiction>,
+        /// Only requests that are waiting for decisions, most urgent first, with who still has to
+        /// decide.
+        #[arg(long)]
+        open: bool,
+    },
+    /// Replace a request with one that asks for less of the same order. Earlier decisions become
+    /// void. If the request is incomplete, give the corrected order. It stays in its jurisdiction.
+    Narrow {
+        /// The id of the request to narrow, at least 8 digits of it, or the case reference of its order.
+        request: RequestName,
+        /// What to ask for now.
+        #[command(flatten)]
+        enter: Box<EnterOptions>,
+    },
+    /// Write a letter that refuses an order or asks questions about it, or the European form (Annex
+    /// III), in the authority's language. Edit it before you send it.
+    Letter(Box<LetterOptions>),
+    /// Write a file, encrypted for the recipient, that says which account each subject of a request
+    /// is. If there are several accounts, the answer cannot say which account a record belongs to
+    /// without this file.
+    Accounts(AccountsOptions),
+    /// State a fact about an open case, signed with your own key on this device.
+    State(Box<StateOptions>),
+    /// Follow a request until it has ended.
+    Watch {
+        /// The request's id, at least 8 digits of it, or the case reference of its order.
+        request: RequestName,
+        /// The custody jurisdiction; by default the request is looked for in all.
+        #[arg(long)]
+        jurisdiction: Option<Jurisdiction>,
+        /// Stop at this state, such as `in-review`; fail if the request ends in another one.
+        #[arg(long, value_name = "STATE", value_parser = request_state)]
+        until: Option<RequestState>,
+    },
+    /// Recall or withdraw a request. Nothing more is released for it.
+    #[command(visible_alias = "withdraw")]
+    Recall {
+        /// The request's id, at least 8 digits of it, or the case reference of its order.
+        request: RequestName,
+        /// The custody jurisdiction; by default the request is looked for in all.
+        #[arg(long)]
+        jurisdiction: Option<Jurisdiction>,
+        /// The reason, for the log.
+        #[arg(long)]
+        reason: String,
+    },
+}
+
+/// Requests of one page of a list.
+const PAGE: u32 = 500;
+
+/// Runs the verb.
+///
+/// # Errors
+/// [`Failure`] when an input is wrong, or the cluster refuses or does not answer.
+pub fn run(verb: &RequestVerb, global: &GlobalOptions) -> Result<(), Failure> {
+    global.with_caller(async |caller| match verb {
+        RequestVerb::New(options) => new::run(caller, options).await,
+        RequestVerb::Search(options) => search::run(caller, options).await,
+        RequestVerb::Show {
+            request,
+            jurisdiction,
+        } => {
+            let view = read_named(caller, request, *jurisdiction).await?;
+            let trust = caller.profile.trust_of(view.request.jurisdiction).ok();
+            let mut fields = details(&view, trust.as_ref());
+            // A clerk who names a case may have entered it in several jurisdictions.
+            if !caller.profile.pseudonym_keys.is_empty() {
+                fields.extend(other_requests(&caller.cluster, &view).await);
+            }
+            caller.output.fields(&fields);
+            Ok(())
+        }
+        RequestVerb::List { jurisdiction, open } => {
+            let code = caller.profile.jurisdiction_or(*jurisdiction)?;
+            if *open {
+                return Box::pin(queue::show_open(caller, code)).await;
+            }
+            let requests = list(&caller.cluster, code).await?;
+            print_list(&requests, caller.output);
+            Ok(())
+        }
+        RequestVerb::Narrow { request, enter } => narrow::run(caller, request, enter).await,
+        RequestVerb::Letter(options) => letter::run(caller, options).await,
+        RequestVerb::Accounts(options) => accounts::run(caller, options).await,
+        RequestVerb::State(options) => Box::pin(state::run(caller, options)).await,
+        RequestVerb::Watch {
+            request,
+            jurisdiction,
+            until,
+        } => {
+            let (code, request) = locate(caller, request, *jurisdiction).await?;
+            watch(caller, code, request, *until).await
+        }
+        RequestVerb::Recall {
+            request,
+            jurisdiction,
+            reason,
+        } => {
+            let (code, request) = locate(caller, request, *jurisdiction).await?;
+            let recalled = Intake::new(caller.cluster.clone())
+                .recall(code, request, reason)
+                .await;
+            let what = "could not recall the request";
+            show(&recalled.or_fail(what)?, caller.output);
+            Ok(())
+        }
+    })
+}
+
+async fn list(cluster: &Cluster, code: Jurisdiction) -> Result<Vec<RequestSummary>, Failure> {
+    let mut requests: Vec<RequestSummary> = Vec::new();
+    loop {
+        let after = requests.last().map(|request| request.id);
+        let page = list_requests(cluster, code, after, PAGE, false)
+            .await
+            .or_fail("could not list the requests")?;
+        let empty = page.requests.is_empty();
+        requests.extend(page.requests);
+        if !page.more || empty {
+            return Ok(requests);
+        }
+    }
+}
+
+async fn watch(
+    caller: &Caller,
+    code: Jurisdiction,
+    request: RequestId,
+    until: Option<RequestState>,
+) -> Result<(), Failure> {
+    let mut known = None;
+    loop {
+        let view = match known {
+            None => read(&caller.cluster, code, request).await?,
+            Some(state) => watch_request(&caller.cluster, code, request, state)
+                .await
+                .or_fail("could not read the request")?,
+        };
+        if known != Some(view.state) {
+            let line = State {
+                request,
+                state: view.state,
+                approvals: approvals(&view),
+                awaited: awaited(&view),
+            };
+            caller.output.line(&line, || {
+                let mut words = format!(
+                    "{}  {}  {}",
+                    bailiwick_client::now(),
+                    view.state.as_str(),
+                    approvals(&view)
+                );
+                if !view.awaited.is_empty() {
+                    words.push_str("  waits for ");
+                    words.push_str(&awaited(&view));
+                }
+                words
+            });
+        }
+        known = Some(view.state);
+        if until == known {
+            return Ok(());
+        }
+        // A request without an order's ticket ends with its delivery: no notice follows.
+        let delivered = view.state == RequestState::Delivered && view.case.is_none();
+        if view.state.is_end() || view.state == RequestState::Closed || delivered {
+            return match until {
+                None => Ok(()),
+                Some(state) => Err(Failure::refused(
+                    format!("the request cannot become {} any more", state.as_str()),
+                    format!("it has ended with the state {}", view.state.as_str()),
+                    "`bailiwick request show` says who decided what",
+                )),
+            };
+        }
+    }
+}
+
+#[derive(Serialize)]
+struct State {
+    request: RequestId,
+    state: RequestState,
+    approvals: String,
+    awaited: String,
+}
+
+/// Slots as a cell has them: `1,3`.
+fn slots(slots: &[Slot]) -> String {
+    let slots: Vec<String> = slots.iter().map(Slot::to_string).collect();
+    slots.join(",")
+}
+
+fn print_list(requests: &[RequestSummary], output: Output) {
+    output.list(
+        requests,
+        &[
+            ("request", |request| request.id.to_string()),
+            ("state", |request| request.state.as_str().to_owned()),
+            ("forum", |request| request.forum.to_string()),
+            ("authority", |request| request.authority.to_string()),
+            ("reference", |request| request.reference.clone()),
+            ("found", |request| request.count.to_string()),
+            ("workflow", |request| slots(&request.workflow_approvals)),
+            ("legal", |request| slots(&request.legal_approvals)),
+            ("lapses", |request| request.not_after.to_string()),
+        ],
+    );
+}
+
+/// Parses the state of a request.
+///
+/// # Errors
+/// The valid states.
+pub(super) fn request_state(word: &str) -> Result<RequestState, String> {
+    RequestState::ALL
+        .into_iter()
+        .find(|state| state.as_str() == word)
+        .ok_or_else(|| {
+            format!(
+                "the states are {}",
+                RequestState::ALL.map(RequestState::as_str).join(", ")
+            )
+        })
+}

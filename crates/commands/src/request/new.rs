@@ -1,0 +1,247 @@
+//! `bailiwick request new`: enters a request for one subject.
+
+use std::path::PathBuf;
+use std::time::Duration;
+
+use bailiwick_api::request::RequestView;
+use bailiwick_casework::custody::custodies;
+use bailiwick_casework::keys::{RecipientCard, draw};
+use bailiwick_casework::order_file::attachment;
+use bailiwick_casework::profile::{Profile, pseudonym_key};
+use bailiwick_client::holdings::AskedAccounts;
+use bailiwick_client::intake::{Intake, SealOrderError, scope_line};
+use bailiwick_envelope::order::OrderDocument;
+use bailiwick_envelope::request::{DisclosureRequest, Purpose};
+use bailiwick_service::failure::{Failure, OrFail, ToFailure};
+use bailiwick_threshold::pseudonym;
+use bailiwick_types::account::named;
+use bailiwick_types::{Category, Jurisdiction, Name, SubjectPseudonym, Timestamp};
+use clap::{Args, ValueEnum};
+use futures::future::LocalBoxFuture;
+
+use crate::caller::Caller;
+use crate::display::show_entered;
+use crate::options::instant;
+use crate::repeated::{look_before, note_same};
+
+/// `bailiwick request new`.
+#[derive(Clone, Debug, Args)]
+pub struct NewRequestOptions {
+    /// The subject's account id at the service; only its pseudonym leaves this device.
+    #[arg(long)]
+    pub subject: String,
+    /// The custody jurisdiction. By default a request is entered wherever the subject has records, and in
+    /// the profile's jurisdiction when there are none.
+    #[arg(long)]
+    pub jurisdiction: Option<Jurisdiction>,
+    /// The state that issued the order; defaults to --jurisdiction, or the one in the profile.
+    #[arg(long)]
+    pub forum: Option<Jurisdiction>,
+    /// A kind of record; may be repeated.
+    #[arg(long = "kind", required = true)]
+    pub kinds: Vec<Category>,
+    /// Start of the time window (RFC 3339), rounded down to a whole minute.
+    #[arg(long)]
+    pub from: String,
+    /// End of the time window (RFC 3339), rounded up to a whole minute.
+    #[arg(long)]
+    pub to: String,
+    /// What the records are needed for.
+    #[arg(long, value_enum)]
+    pub purpose: PurposeWord,
+    /// The law that the order cites.
+    #[arg(long)]
+    pub legal_basis: String,
+    /// The authority, as enrolled.
+    #[arg(long)]
+    pub authority: Name,
+    /// The authority's case reference.
+    #[arg(long)]
+    pub reference: String,
+    /// The recipient's card, as written by `bailiwick key generate recipient`.
+    #[arg(long, value_name = "FILE")]
+    pub recipient: PathBuf,
+    /// Treat a subject that looks like a phone number as an account id, even if it has no records.
+    #[arg(long)]
+    pub accounts_as_written: bool,
+    /// Enter a second request even if there already is one for the same case, subject and time
+    /// window.
+    #[arg(long)]
+    pub again: bool,
+    /// The maximum number of records to disclose.
+    #[arg(long, default_value_t = 100)]
+    pub cap: u32,
+    /// Hours until the request lapses.
+    #[arg(long, default_value_t = 72)]
+    pub valid_hours: u32,
+    /// The custody jurisdiction's policy file; defaults to the one in the profile's policy folder.
+    #[arg(long, value_name = "FILE")]
+    pub custody_policy: Option<PathBuf>,
+    /// The forum's policy file; defaults to the one in the profile's policy folder.
+    #[arg(long, value_name = "FILE")]
+    pub forum_policy: Option<PathBuf>,
+    /// A file that came with the order. The members of both committees get its digest, encrypted.
+    #[arg(long, value_name = "FILE")]
+    pub document: Option<PathBuf>,
+}
+
+/// What a request is for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub enum PurposeWord {
+    /// Identify the user behind a known point in time.
+    Identify,
+    /// A history of traffic data.
+    History,
+}
+
+/// The accounts that a name means.
+fn accounts(name: &str) -> Vec<String> {
+    named(name).unwrap_or_else(|_| vec![name.to_owned()])
+}
+
+/// The request that the options ask for in one custody jurisdiction, and the order's content in clear,
+/// each with its own salt.
+///
+/// # Errors
+/// [`Failure`] when an option or one of the profile's files is wrong, or the operating system has no
+/// randomness.
+pub fn make(
+    profile: &Profile,
+    options: &NewRequestOptions,
+    code: Jurisdiction,
+) -> Result<(DisclosureRequest, OrderDocument), Failure> {
+    let forum = match options.forum {
+        Some(forum) => forum,
+        None => profile.jurisdiction_or(options.jurisdiction)?,
+    };
+    let custody_policy = profile.policy(code, options.custody_policy.as_deref())?;
+    let forum_policy = profile.policy(forum, options.forum_policy.as_deref())?;
+    let key = pseudonym_key(profile, code)?;
+    let (from, to) = window(options)?;
+    let mut accounts = accounts(&options.subject);
+    accounts.sort();
+    let mut scope: Vec<_> = accounts
+        .iter()
+        .map(|account| scope_line(pseudonym(&key, account), options.kinds.clone(), from, to))
+        .collect();
+    scope.sort();
+    let document = OrderDocument {
+        reference: options.reference.clone(),
+        pseudonym_version: key.version,
+        accounts,
+        attachments: options
+            .document
+            .iter()
+            .map(|path| attachment(path))
+            .collect::<Result<_, _>>()?,
+        salt: draw()?,
+        case: None,
+    };
+    let valid = Duration::from_secs(u64::from(options.valid_hours) * 3600);
+    let request = DisclosureRequest {
+        jurisdiction: code,
+        forum,
+        scope,
+        purpose: match options.purpose {
+            PurposeWord::Identify => Purpose::Identify,
+            PurposeWord::History => Purpose::History,
+        },
+        legal_basis: options.legal_basis.clone(),
+        authority: options.authority.clone(),
+        reference: options.reference.clone(),
+        entered_by: profile.name.clone(),
+        documents: document.digest(),
+        recipient: RecipientCard::load(&options.recipient)?,
+        cap: options.cap,
+        not_after: bailiwick_client::now().plus(valid),
+        forum_policy: forum_policy.digest(),
+        custody_policy: custody_policy.digest(),
+        generation: 1,
+        salt: draw()?,
+    };
+    Ok((request, document))
+}
+
+/// Makes the request, seals the order to every member of the custody jurisdiction, as listed in the
+/// profile's own trust file, and submits both.
+///
+/// # Errors
+/// [`Failure`] when an option is wrong, a certificate is not trusted, or the cluster refuses or does not
+/// answer.
+pub fn enter<'a>(
+    caller: &'a Caller,
+    options: &'a NewRequestOptions,
+    code: Jurisdiction,
+) -> LocalBoxFuture<'a, Result<RequestView, Failure>> {
+    Box::pin(async move {
+        let (request, document) = make(&caller.profile, options, code)?;
+        seal_and_submit(caller, request, &document).await
+    })
+}
+
+async fn seal_and_submit(
+    caller: &Caller,
+    request: DisclosureRequest,
+    document: &OrderDocument,
+) -> Result<RequestView, Failure> {
+    let intake = Intake::new(caller.cluster.clone());
+    let (trust, code) = (caller.profile.trust_file()?, request.jurisdiction);
+    let sealed = intake.seal(&trust, code, document).await;
+    let what = "could not seal the order to the members";
+    let sealed = sealed.map_err(|error| match error {
+        SealOrderError::Certificate(error) => error.to_failure(what),
+        SealOrderError::Key { .. } => {
+            let remedy = "have an operator certify new keys with `bailiwick key certify`";
+            Failure::refused(what, error.to_string(), remedy)
+        }
+    })?;
+    intake
+        .submit(request, None, sealed)
+        .await
+        .or_fail("could not submit the request")
+}
+
+pub(super) async fn run(caller: &Caller, options: &NewRequestOptions) -> Result<(), Failure> {
+    let home = caller.profile.jurisdiction_or(options.jurisdiction)?;
+    let (from, to) = window(options)?;
+    // A policy file belongs to one jurisdiction.
+    let named: Vec<Jurisdiction> = match (options.jurisdiction, &options.custody_policy) {
+        (None, None) => Vec::new(),
+        _ => vec![home],
+    };
+    let accounts = accounts(&options.subject);
+    let any = SubjectPseudonym([0; 16]);
+    let asked = AskedAccounts {
+        accounts: &accounts,
+        line: &scope_line(any, options.kinds.clone(), from, to),
+        case: &options.reference,
+    };
+    let as_written = options.accounts_as_written;
+    let custodies = custodies(&caller.profile, &caller.cluster, &named, asked, as_written).await?;
+    for code in &custodies.codes {
+        let (request, document) = make(&caller.profile, options, *code)?;
+        let before = look_before(&caller.cluster, &request, false, options.again).await?;
+        let view = match before.same {
+            Some(view) => {
+                note_same(&view);
+                view
+            }
+            None => seal_and_submit(caller, request, &document).await?,
+        };
+        show_entered(caller, &custodies, asked, &view).await;
+    }
+    Ok(())
+}
+
+/// Begin and end of the window, as the order states them.
+fn window(options: &NewRequestOptions) -> Result<(Timestamp, Timestamp), Failure> {
+    let (from, to) = (instant("from", &options.from)?, instant("to", &options.to)?);
+    match from < to {
+        true => Ok((from, to)),
+        false => Err(Failure::usage(
+            "invalid window",
+            "it ends before it begins",
+            "correct --from and --to",
+        )),
+    }
+}

@@ -1,0 +1,168 @@
+//! `bailiwick request search`: has both committees decide whether the recipient may find whose an order's phone numbers and IP
+//! addresses are.
+
+use std::collections::BTreeSet;
+use std::path::PathBuf;
+use std::time::Duration;
+
+use bailiwick_api::request::{RequestState, RequestView};
+use bailiwick_casework::custody::list;
+use bailiwick_casework::entry::Entered;
+use bailiwick_casework::order_file::read_order;
+use bailiwick_casework::profile::{Profile, policies};
+use bailiwick_casework::search::{DAYS, search_places};
+use bailiwick_service::failure::{Failure, OrFail};
+use bailiwick_threshold::Identifier;
+use bailiwick_types::Jurisdiction;
+use clap::Args;
+
+use crate::caller::Caller;
+use crate::display::details;
+use crate::order::found::given_again;
+use crate::order::{EnterOptions, enter_once, prepare_search};
+use crate::output;
+
+/// `bailiwick request search`.
+#[derive(Clone, Debug, Args)]
+pub struct SearchOptions {
+    /// The order (JSON), as written or signed by its authority. It names people by phone numbers or IP addresses.
+    #[arg(long, value_name = "FILE")]
+    pub order: PathBuf,
+    /// The card of the recipient who searches, as written by `bailiwick key generate recipient`.
+    #[arg(long, value_name = "FILE")]
+    pub recipient: PathBuf,
+    /// Where to search; may be repeated. Defaults to every jurisdiction whose policy allows searches for the authority's state,
+    /// because a user's records are kept where the user lives, whatever the country of the number.
+    #[arg(long = "jurisdiction", value_name = "JURISDICTION")]
+    pub jurisdictions: Vec<Jurisdiction>,
+    /// A file that came with the order; may be repeated.
+    #[arg(long = "attachment", value_name = "FILE")]
+    pub attachments: Vec<PathBuf>,
+    /// The findings of the intake (JSON; see docs/legal-process.md).
+    #[arg(long, value_name = "FILE")]
+    pub findings: Option<PathBuf>,
+    /// Only this phone number or IP address of the order; may be repeated.
+    #[arg(long = "subject", value_name = "NUMBER|ADDRESS")]
+    pub subjects: Vec<String>,
+    /// Start of the time in which an address was used, or a number was confirmed (RFC 3339).
+    #[arg(long)]
+    pub from: Option<String>,
+    /// End of that time (RFC 3339).
+    #[arg(long)]
+    pub to: Option<String>,
+    /// How many days the committees have to decide. Records whose keys are destroyed during these days, or in the week after,
+    /// cannot be searched.
+    #[arg(long, default_value_t = DAYS, value_parser = clap::value_parser!(u64).range(1..=DAYS))]
+    pub days: u64,
+    /// Enter a second search even if there already is one for this order.
+    #[arg(long)]
+    pub again: bool,
+}
+
+impl SearchOptions {
+    /// What entering any order takes.
+    fn enter(&self) -> EnterOptions {
+        EnterOptions {
+            file: self.order.clone(),
+            jurisdictions: Vec::new(),
+            recipient: self.recipient.clone(),
+            attachments: self.attachments.clone(),
+            findings: self.findings.clone(),
+            cap: None,
+            generation: None,
+            found: Vec::new(),
+            people: Vec::new(),
+            subjects: self.subjects.clone(),
+            kinds: Vec::new(),
+            accounts_as_written: false,
+            again: self.again,
+            from: self.from.clone(),
+            to: self.to.clone(),
+        }
+    }
+}
+
+/// Enters the search, and says what happens next.
+pub(super) async fn run(caller: &Caller, options: &SearchOptions) -> Result<(), Failure> {
+    let order = read_order(&options.order)?;
+    let mut subjects = order.scope.subjects.iter();
+    if !subjects.any(|subject| Identifier::named(subject).is_some()) {
+        return Err(Failure::usage(
+            "there is nobody to search for",
+            "the order names accounts only, no phone number or IP address",
+            "enter it with `bailiwick order enter`",
+        ));
+    }
+    let mut codes: BTreeSet<Jurisdiction> = options.jurisdictions.iter().copied().collect();
+    if codes.is_empty() {
+        let what = "could not list the cluster's jurisdictions";
+        let served = caller
+            .cluster
+            .describe()
+            .await
+            .or_fail(what)?
+            .jurisdictions();
+        codes = search_places(&order, &policies(&caller.profile))
+            .into_iter()
+            .filter(|code| served.contains(code))
+            .collect();
+    }
+    // Its policy says why not.
+    if codes.is_empty() {
+        codes.insert(caller.profile.jurisdiction_or(None)?);
+    }
+    // What is refused is refused before anything is entered.
+    let prepared: Vec<_> = codes
+        .iter()
+        .map(|code| prepare(&caller.profile, *code, options))
+        .collect::<Result<_, _>>()?;
+    for entered in prepared {
+        let (files, again) = (&options.attachments, options.again);
+        let view = enter_once(caller, entered, files, again).await?;
+        let mut shown = details(&view, None);
+        // In several jurisdictions, each has its own file.
+        let found = match codes.len() {
+            1 => "found.json".to_owned(),
+            _ => format!("found-{}.json", view.request.jurisdiction),
+        };
+        shown.insert(1, ("after that", after(&view, options, &found)));
+        caller.output.fields(&shown);
+    }
+    if options.jurisdictions.is_empty() {
+        let codes: Vec<Jurisdiction> = codes.into_iter().collect();
+        output::note(&format!(
+            "the search was entered in every jurisdiction that allows it for the order's state: {}",
+            list(&codes)
+        ));
+    }
+    Ok(())
+}
+
+/// Makes the search of one jurisdiction. Nothing leaves this device yet.
+fn prepare(
+    profile: &Profile,
+    code: Jurisdiction,
+    options: &SearchOptions,
+) -> Result<Entered, Failure> {
+    let mut entered = prepare_search(profile, code, &options.enter())?;
+    let end = bailiwick_client::now().plus(Duration::from_secs(options.days * 86_400));
+    entered.request.not_after = entered.request.not_after.min(end);
+    Ok(entered)
+}
+
+/// What the clerk and the recipient do when both committees have approved.
+fn after(view: &RequestView, options: &SearchOptions, found: &str) -> String {
+    let (recipient, id) = (&view.request.recipient.name, &view.id.to_string()[..8]);
+    let (order, given) = (options.order.display(), given_again(&options.enter()));
+    match view.state {
+        RequestState::NoData => format!(
+            "no records of that time can be searched: they were stored without search tokens, or \
+             their keys are destroyed too soon (try fewer --days). If nobody is found elsewhere, \
+             write to the authority: bailiwick request letter {id}"
+        ),
+        _ => format!(
+            "{recipient} searches: bailiwick disclose search {id} --out {found}; then enter the \
+             order with that file: bailiwick order enter {order} --found {found} {given}"
+        ),
+    }
+}

@@ -1,0 +1,199 @@
+//! `bailiwick request state`: a person states a fact about an open case. The statement is logged in
+//! clear, and signed with a key that never leaves this device. Each member's own trust file says
+//! whether it counts.
+
+use std::path::PathBuf;
+
+use bailiwick_api::order::Awaited;
+use bailiwick_api::request::RequestView;
+use bailiwick_casework::order_file::signed_part;
+use bailiwick_client::case::Speaker;
+use bailiwick_client::named::RequestName;
+use bailiwick_envelope::statement::Stated;
+use bailiwick_policy::register::typed_contact_digest;
+use bailiwick_service::failure::{Failure, OrFail};
+use bailiwick_types::{Jurisdiction, Timestamp};
+use clap::{Args, ValueEnum};
+
+use crate::caller::Caller;
+use crate::confirmation::ensure_yes;
+use crate::display::{show, summary};
+use crate::lookup::read_named;
+use crate::output;
+
+/// `bailiwick request state`.
+#[derive(Clone, Debug, Args)]
+pub struct StateOptions {
+    /// The request's id, at least 8 digits of it, or the case reference of its order.
+    pub request: RequestName,
+    /// The statement.
+    #[arg(value_enum)]
+    pub what: StatedWord,
+    /// The custody jurisdiction; by default the request is looked for in all.
+    #[arg(long)]
+    pub jurisdiction: Option<Jurisdiction>,
+    /// The contact that was called back, as in the register. Only its digest is logged.
+    #[arg(long, required_if_eq("what", "called-back"))]
+    pub contact: Option<String>,
+    /// The contact did not confirm the order.
+    #[arg(long, requires = "contact")]
+    pub denied: bool,
+    /// The order as written by `bailiwick order validate`, or only the signature in hexadecimal.
+    #[arg(long, value_name = "FILE", required_if_eq("what", "validated"))]
+    pub validation: Option<PathBuf>,
+    /// Sign without asking.
+    #[arg(long)]
+    pub yes: bool,
+}
+
+/// The possible statements, in the words of the log.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub enum StatedWord {
+    /// The authority was called back; needs --contact.
+    CalledBack,
+    /// You notified the enforcing authority. Do not state this if the issuing authority notifies
+    /// it.
+    Notified,
+    /// The enforcing authority cleared the request after it was notified.
+    EnforcingCleared,
+    /// The enforcing authority objected to the request.
+    EnforcingObjected,
+    /// Another authority validated the order afterwards; needs --validation.
+    Validated,
+    /// A court annulled the order.
+    Annulled,
+    /// The subject was informed, or may be; or an order that was not answered is no longer secret. Do not state this
+    /// before the order's secrecy ends.
+    NoticeSettled,
+    /// The authority withdrew the order.
+    Withdrawn,
+}
+
+/// Signs and sends a statement.
+///
+/// # Errors
+/// [`Failure`] when the user does not confirm, or the cluster refuses or does not answer.
+pub async fn run(caller: &Caller, options: &StateOptions) -> Result<(), Failure> {
+    let (key, what) = (caller.profile.statement_key()?, stated(options)?);
+    let view = read_named(caller, &options.request, options.jurisdiction).await?;
+    check_notice(&view, &what, bailiwick_client::now())?;
+    output::note_fields(&summary(&view));
+    if what == Stated::NoticeSettled && is_unread(&view) {
+        output::note(
+            "no member has read the order yet, so the log does not show whether it is secret: \
+             check the order before you sign",
+        );
+    }
+    let question = format!(
+        "{} signs this statement, which is logged: {}.",
+        caller.profile.name,
+        meaning(&what, view.state.is_end() && view.releases.is_empty())
+    );
+    let remedy = "run it again once this has happened";
+    ensure_yes(options.yes, &question, "nothing was signed", remedy)?;
+    let speaker = Speaker::new(caller.cluster.clone(), caller.profile.name.clone(), key);
+    let after = speaker
+        .state(view.request.jurisdiction, view.id, what)
+        .await
+        .or_fail("could not submit the statement")?;
+    show(&after, caller.output);
+    Ok(())
+}
+
+/// Asks nobody to sign what would tell the subject of a secret order. The cluster refuses it as well.
+fn check_notice(view: &RequestView, what: &Stated, now: Timestamp) -> Result<(), Failure> {
+    let is_secret = |awaited: &Awaited| matches!(awaited, Awaited::Secrecy(until) if now < *until);
+    match view.awaited.iter().find(|awaited| is_secret(awaited)) {
+        Some(Awaited::Secrecy(until)) if *what == Stated::NoticeSettled => Err(Failure::refused(
+            "nothing was signed",
+            format!("the order is secret until {until}: nobody may tell the subject before then"),
+            "inform the subject after that time, then state it",
+        )),
+        _ => Ok(()),
+    }
+}
+
+/// Whether no member has said yet until when the order is secret, as when a request has just ended without records.
+fn is_unread(view: &RequestView) -> bool {
+    view.case
+        .as_ref()
+        .is_some_and(|case| case.assessments.is_empty())
+}
+
+/// The statement with its details, which the command line has already required.
+fn stated(options: &StateOptions) -> Result<Stated, Failure> {
+    Ok(match options.what {
+        StatedWord::CalledBack => {
+            let contact = options
+                .contact
+                .as_deref()
+                .ok_or_else(|| lacking("--contact"))?;
+            Stated::CalledBack {
+                contact: typed_contact_digest(contact),
+                confirmed: !options.denied,
+            }
+        }
+        StatedWord::Notified => Stated::Notified,
+        StatedWord::EnforcingCleared => Stated::EnforcingCleared,
+        StatedWord::EnforcingObjected => Stated::EnforcingObjected,
+        StatedWord::Validated => {
+            let file = options
+                .validation
+                .as_deref()
+                .ok_or_else(|| lacking("--validation"))?;
+            let validation = signed_part(file, "validation", |package| package.validation.as_ref());
+            Stated::Validated(Box::new(validation?))
+        }
+        StatedWord::Annulled => Stated::Annulled,
+        StatedWord::NoticeSettled => Stated::NoticeSettled,
+        StatedWord::Withdrawn => Stated::Withdrawn,
+    })
+}
+
+fn lacking(option: &str) -> Failure {
+    let why = format!("this statement needs {option}");
+    Failure::usage("nothing was signed", why, "run it again with that option")
+}
+
+/// Describes a statement and its consequences. `has_ended`: nothing was ever released for the request.
+fn meaning(what: &Stated, has_ended: bool) -> String {
+    let words = match what {
+        Stated::CalledBack { confirmed, .. } => match confirmed {
+            true => "the authority was called back and confirmed the order",
+            false => "the authority was called back and did not confirm the order; it is refused",
+        },
+        Stated::Notified => "the enforcing authority was notified; its time to object begins",
+        Stated::EnforcingCleared => {
+            "the enforcing authority told you that it does not object; a second person may have to state the same"
+        }
+        Stated::EnforcingObjected => {
+            "the enforcing authority objects; the request is refused, or recalled after disclosure"
+        }
+        Stated::Validated(validation) => {
+            return format!("{} validated the order", validation.authority);
+        }
+        Stated::Annulled => "a court annulled the order; the request is recalled",
+        Stated::NoticeSettled if has_ended => {
+            "the order is no longer secret; anybody may be told who issued it and how it ended"
+        }
+        Stated::NoticeSettled => {
+            "the subject was informed, by you or by the responsible authority; the request is \
+             closed"
+        }
+        Stated::Withdrawn => "the authority withdrew the order; the request ends",
+    };
+    words.to_owned()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn whatever_can_be_stated_has_its_word() {
+        let words = StatedWord::value_variants()
+            .iter()
+            .filter_map(|word| Some(word.to_possible_value()?.get_name().to_owned()));
+        assert!(words.eq(Stated::WORDS));
+    }
+}

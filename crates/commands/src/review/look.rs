@@ -1,0 +1,313 @@
+//! `bailiwick review look`: what `review decisions`, `take-back` and `confirm` do, on a page in the browser, for people without a
+//! terminal. It answers nobody but the user who runs it, and stops signing when it is not used.
+
+use std::cell::RefCell;
+use std::cmp::Reverse;
+use std::future::pending;
+use std::net::Ipv4Addr;
+use std::process::Stdio;
+use std::time::Duration;
+
+use anyhow::Context;
+use bailiwick_client::reviewer::Reviewer;
+use bailiwick_console::capitalised;
+use bailiwick_console::second_look::{Call, DecisionList, LoggedDecision, pages};
+use bailiwick_envelope::second_look::LookAction;
+use bailiwick_service::failure::Failure;
+use bailiwick_service::http::serve_own_user;
+use bailiwick_types::Jurisdiction;
+use clap::Args;
+use futures::future::join_all;
+use futures::{StreamExt, stream};
+use tokio::net::TcpListener;
+use tokio::process::Command;
+use tokio::sync::{mpsc, oneshot};
+use tokio::time::timeout;
+
+use super::second_look::{DAYS, logged, look_failure, nothing};
+use crate::caller::Caller;
+
+/// Clicks that are answered at once, and as many that wait for them.
+const WAITING: usize = 16;
+/// The page ends when it was not used for so long: whoever closes it does not tell.
+const IDLE: Duration = Duration::from_secs(30 * 60);
+/// How long the page waits for one jurisdiction: enough for a long log, and a tenth of the time to take an approval back.
+const LOG_DEADLINE: Duration = Duration::from_secs(60);
+
+/// A person's decisions by one log, and a warning if later ones may be missing.
+type LogResult = Result<(Vec<LoggedDecision>, Option<String>), Failure>;
+
+/// `bailiwick review look`.
+#[derive(Clone, Debug, Args)]
+pub struct PageOptions {
+    /// Only print the page's address, and do not open the browser.
+    #[arg(long)]
+    pub no_browser: bool,
+}
+
+/// Serves the page until the process is stopped.
+///
+/// # Errors
+/// [`Failure`] when the profile has no reviewer or no trust file, or no port is free.
+pub(super) async fn run(caller: &Caller, options: &PageOptions) -> Result<(), Failure> {
+    let (section, reviewer) = caller.reviewer()?;
+    let trust = caller.profile.trust_file()?;
+    let listener = TcpListener::bind((new_host(), 0))
+        .await
+        .context("listen on this machine")?;
+    let host = listener.local_addr().context("find the page's port")?;
+    let (calls, called) = mpsc::channel(WAITING);
+    let (address, router) = pages(&format!("http://{host}"), calls);
+    serve_own_user(listener, router);
+    caller.output.fields(&[("page", address.clone())]);
+    caller.output.say(
+        "Only you can open it, on this computer. It expires when you have not used it for half an hour. Close its tab before you press Ctrl-C.",
+    );
+    if !options.no_browser {
+        open(&address);
+    }
+
+    let trust = &trust;
+    let read = async || {
+        let logs = trust.jurisdictions.iter().map(|one| {
+            (
+                one.jurisdiction,
+                logged(caller, (trust, one), section, DAYS),
+            )
+        });
+        read_logs(logs, LOG_DEADLINE).await
+    };
+    let sign_with_key = async move |seen: Option<LoggedDecision>, action: LookAction| {
+        sign(&reviewer, seen, action).await
+    };
+    serve(called, IDLE, read, sign_with_key).await;
+    Ok(())
+}
+
+/// Answers the page until it is idle, then drops `sign` with its key, and never returns. The tab may still be open: if the
+/// process ended, another user of the machine could listen at its address and show a forged page there.
+async fn serve(
+    called: mpsc::Receiver<Call>,
+    idle: Duration,
+    read: impl AsyncFn() -> (Vec<LoggedDecision>, Vec<String>),
+    sign: impl AsyncFn(Option<LoggedDecision>, LookAction) -> Result<(), Failure>,
+) {
+    answer_calls(called, idle, read, sign).await;
+    pending::<()>().await;
+}
+
+/// Answers the page until it has not called for `idle`. No call waits for another: a slow log must not delay a signature.
+async fn answer_calls(
+    called: mpsc::Receiver<Call>,
+    idle: Duration,
+    read: impl AsyncFn() -> (Vec<LoggedDecision>, Vec<String>),
+    sign: impl AsyncFn(Option<LoggedDecision>, LookAction) -> Result<(), Failure>,
+) {
+    let (page, read, sign) = (&PageState::default(), &read, &sign);
+    let calls = stream::unfold(called, move |mut called| async move {
+        let call = timeout(idle, called.recv()).await.ok().flatten()?;
+        Some((call, called))
+    });
+    let respond = move |call: Call| async move {
+        match call {
+            Call::Show(answer) => page.show(answer, read()).await,
+            Call::Sign(id, action, done) => {
+                let seen = page.decision(&id);
+                let signed = sign(seen, action).await;
+                page.note(signed);
+                let _ = done.send(());
+            }
+        }
+    };
+    calls.for_each_concurrent(WAITING, respond).await;
+}
+
+/// What is remembered from one click to the next.
+#[derive(Default)]
+struct PageState {
+    /// The decisions that were read last.
+    decisions: RefCell<Vec<LoggedDecision>>,
+    /// What came of the signatures that no page has reported yet.
+    outcomes: RefCell<Vec<Result<(), Failure>>>,
+}
+
+impl PageState {
+    /// Answers with what `reading` finds, unless the browser leaves first.
+    async fn show(
+        &self,
+        mut answer: oneshot::Sender<DecisionList>,
+        reading: impl Future<Output = (Vec<LoggedDecision>, Vec<String>)>,
+    ) {
+        // Copied first, so that a page that was already loading in another tab does not report them in this one's place.
+        let outcomes = self.outcomes.borrow().clone();
+        let (decisions, warnings) = tokio::select! {
+            found = reading => found,
+            () = answer.closed() => return,
+        };
+        self.decisions.borrow_mut().clone_from(&decisions);
+        let failures = outcomes.iter().filter_map(|one| one.as_ref().err());
+        let list = DecisionList {
+            decisions,
+            is_sent: outcomes.iter().any(Result::is_ok),
+            problems: failures.map(problem).chain(warnings).collect(),
+        };
+        // Whoever has left misses nothing: the next page says it.
+        if answer.send(list).is_ok() {
+            self.outcomes
+                .borrow_mut()
+                .retain(|one| !outcomes.contains(one));
+        }
+    }
+
+    fn decision(&self, id: &str) -> Option<LoggedDecision> {
+        let decisions = self.decisions.borrow();
+        decisions.iter().find(|one| one.id() == id).cloned()
+    }
+
+    fn note(&self, outcome: Result<(), Failure>) {
+        self.outcomes.borrow_mut().push(outcome);
+    }
+}
+
+/// The person's decisions by all logs, the latest first, and what is wrong with those logs. One that nobody can read within
+/// `limit` keeps no decision of another one from being taken back.
+async fn read_logs(
+    logs: impl Iterator<Item = (Jurisdiction, impl Future<Output = LogResult>)>,
+    limit: Duration,
+) -> (Vec<LoggedDecision>, Vec<String>) {
+    let in_time = logs.map(|(code, log)| async move { (code, timeout(limit, log).await) });
+    let mut decisions: Vec<LoggedDecision> = Vec::new();
+    let mut warnings = Vec::new();
+    for (code, read) in join_all(in_time).await {
+        match read {
+            Ok(Ok((found, warning))) => {
+                decisions.extend(found);
+                warnings.extend(warning);
+            }
+            Ok(Err(failure)) => warnings.push(problem(&failure)),
+            Err(_) => warnings.push(format!(
+                "Your decisions in {code} are not shown: its log could not be read in time. Load the page again, \
+                 or run “bailiwick review decisions --jurisdiction {code}”, which waits longer."
+            )),
+        }
+    }
+    decisions.sort_by_key(|one| Reverse(one.logged_at));
+    (decisions, warnings)
+}
+
+/// An address of this machine that no page has had before. On `127.0.0.1`, another program may have used the same port, and what
+/// the browser keeps of that, such as a service worker, could answer in this page's place.
+fn new_host() -> Ipv4Addr {
+    let [second, third, last]: [u8; 3] = rand::random();
+    // 127.255.255.255 is for broadcasts, and 127.0.0.0 was.
+    Ipv4Addr::new(127, second, third, last.clamp(1, 254))
+}
+
+/// Opens the page where there is a desktop. Elsewhere people open the printed address. A browser that this starts does not end with
+/// the program.
+fn open(address: &str) {
+    let _ = Command::new("xdg-open")
+        .arg(address)
+        .process_group(0)
+        .stdin(Stdio::null())
+        .stdout(Stdio::null())
+        .stderr(Stdio::null())
+        .spawn();
+}
+
+/// A failure as a sentence.
+fn problem(failure: &Failure) -> String {
+    let Failure {
+        what, why, remedy, ..
+    } = failure;
+    capitalised(&format!("{what}: {why}; {remedy}."))
+}
+
+/// Signs a second look at exactly the decision that the page has shown, as the log has it.
+async fn sign(
+    reviewer: &Reviewer,
+    seen: Option<LoggedDecision>,
+    action: LookAction,
+) -> Result<(), Failure> {
+    let seen = seen
+        // Nobody confirms what no vault shows.
+        .filter(|one| action == LookAction::TakeBack || one.about.is_ok())
+        .ok_or_else(|| {
+            nothing(
+                "the page no longer shows it".to_owned(),
+                "load the page again",
+            )
+        })?;
+    reviewer
+        .look_again(seen.jurisdiction, &seen.approval, action)
+        .await
+        .map(drop)
+        .map_err(|error| look_failure(&error, action))
+}
+
+#[cfg(test)]
+mod tests {
+    use std::rc::Rc;
+
+    use super::*;
+
+    const SOON: Duration = Duration::from_millis(20);
+    /// Only a failing test waits so long.
+    const PATIENCE: Duration = Duration::from_secs(10);
+
+    /// Attack: the vaults of one jurisdiction stall until an approval in another one counts.
+    #[tokio::test]
+    async fn a_stalled_log_hides_no_other() {
+        let logs = ["DE", "FR"].into_iter().map(|code| {
+            let log = async move {
+                if code == "DE" {
+                    pending::<()>().await;
+                }
+                LogResult::Ok((Vec::new(), Some(format!("{code} was read"))))
+            };
+            (code.parse::<Jurisdiction>().expect("a code"), log)
+        });
+        let read = timeout(PATIENCE, read_logs(logs, SOON)).await;
+        let (_, problems) = read.expect("it ends");
+        assert!(problems[0].contains("DE are not shown"), "{problems:?}");
+        assert_eq!(problems[1], "FR was read");
+    }
+
+    #[tokio::test]
+    async fn a_signature_does_not_wait_for_the_logs() {
+        let (calls, called) = mpsc::channel(WAITING);
+        let (answer, _loading) = oneshot::channel();
+        let (done, signed) = oneshot::channel();
+        let take_back = Call::Sign("DE-00".to_owned(), LookAction::TakeBack, done);
+        for call in [Call::Show(answer), take_back] {
+            assert!(calls.send(call).await.is_ok());
+        }
+        let read = async || pending::<(Vec<LoggedDecision>, Vec<String>)>().await;
+        let sign = async |_: Option<LoggedDecision>, _: LookAction| Ok::<(), Failure>(());
+        tokio::select! {
+            () = answer_calls(called, IDLE, read, sign) => panic!("the page has ended"),
+            signed = timeout(PATIENCE, signed) => assert!(matches!(signed, Ok(Ok(())))),
+        }
+    }
+
+    /// Attack: another user of the machine waits for the address of a tab that was left open.
+    #[tokio::test]
+    async fn an_idle_page_drops_the_key_and_keeps_running() {
+        let (calls, called) = mpsc::channel(WAITING);
+        let key = Rc::new(());
+        let held = Rc::downgrade(&key);
+        let read = async || pending::<(Vec<LoggedDecision>, Vec<String>)>().await;
+        let sign = async move |_: Option<LoggedDecision>, _: LookAction| {
+            assert_eq!(Rc::strong_count(&key), 1);
+            Ok::<(), Failure>(())
+        };
+        let mut serving = Box::pin(serve(called, SOON, read, sign));
+        assert_eq!(held.strong_count(), 1);
+        tokio::select! {
+            biased;
+            () = &mut serving => panic!("the address is free for others"),
+            closed = timeout(PATIENCE, calls.closed()) => closed.expect("the page expires"),
+        }
+        assert_eq!(held.strong_count(), 0);
+    }
+}

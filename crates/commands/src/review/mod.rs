@@ -1,0 +1,319 @@
+//! `bailiwick review`: a reviewer decides, with a key that never leaves this device.
+//!
+//! What is signed is first shown in words: subject, kinds, window, count and recipient, as this
+//! program computed them from the request itself. The signature covers the request, the frozen
+//! selection, role and slot, and every roster involved.
+
+pub mod checklist;
+pub mod enrol;
+pub mod look;
+pub(crate) mod objection;
+pub mod queue;
+pub mod second_look;
+
+use std::path::PathBuf;
+
+use bailiwick_api::order::CaseView;
+use bailiwick_api::request::{RequestState, RequestView};
+use bailiwick_casework::letter::refusal_code;
+use bailiwick_casework::profile::ReviewerSection;
+use bailiwick_client::JurisdictionTrust;
+use bailiwick_client::named::RequestName;
+use bailiwick_envelope::approval::Decision;
+use bailiwick_envelope::request::Purpose;
+use bailiwick_envelope::second_look::LookAction;
+use bailiwick_service::failure::Failure;
+use bailiwick_service::failure::calls::review_failure;
+use bailiwick_types::Jurisdiction;
+use clap::{Args, Subcommand};
+
+use crate::caller::Caller;
+use crate::confirmation::ensure_yes;
+use crate::display::case::related_requests;
+use crate::display::{approvals, details, objections, summary};
+use crate::lookup::read_named;
+use crate::options::GlobalOptions;
+use crate::output::{note, note_fields};
+use checklist::{KeptAnswers, answers};
+use enrol::EnrolOptions;
+use look::PageOptions;
+use objection::{check_undecided, consequences};
+use queue::QueueOptions;
+use second_look::{DecisionsOptions, LookOptions};
+
+/// `bailiwick review`.
+#[derive(Debug, Subcommand)]
+pub enum ReviewVerb {
+    /// List the requests of all jurisdictions that wait for a decision, the most urgent first.
+    Queue(QueueOptions),
+    /// Show what a request asks for, why it is waiting, and who else asked for the same.
+    Show {
+        /// The request's id, at least 8 digits of it, or the case reference of its order.
+        request: RequestName,
+        /// The custody jurisdiction; by default the request is looked for in all.
+        #[arg(long)]
+        jurisdiction: Option<Jurisdiction>,
+    },
+    /// Approve exactly this request and its frozen selection.
+    Approve(ReviewOptions),
+    /// Object: the rights panel decides first, unless it has already let the request continue. Your
+    /// objection is logged with its code, and final: you cannot approve the request afterwards.
+    Escalate {
+        /// Options of all decisions.
+        #[command(flatten)]
+        review: ReviewOptions,
+        /// The code of the objection; see docs/legal-process.md.
+        #[arg(long, default_value = "fundamental_rights")]
+        code: String,
+    },
+    /// Show what trust files say of a reviewer's passkey, and the digits that the reviewer and the
+    /// keeper of the files compare by phone. Nothing is changed.
+    Enrol(EnrolOptions),
+    /// Open a page in your browser that shows what was decided in your name, as the logs have it. You
+    /// can take a decision back there, or confirm it. Do this on another device than the one where
+    /// you decide.
+    Look(PageOptions),
+    /// List what was decided in your name, as the logs have it, and what each request really asks
+    /// for. Do this on another device than the one where you decide in a browser.
+    Decisions(DecisionsOptions),
+    /// Confirm an approval that you signed with a passkey, so that members do not wait for it.
+    Confirm(LookOptions),
+    /// Take back a decision that was signed with a passkey, before the records are released.
+    TakeBack(LookOptions),
+    /// Refuse the request.
+    Refuse {
+        /// Options of all decisions.
+        #[command(flatten)]
+        review: ReviewOptions,
+        /// The refusal's code, such as `overbroad`; see docs/legal-process.md.
+        #[arg(long)]
+        code: String,
+    },
+}
+
+/// What all decisions need.
+#[derive(Clone, Debug, Args)]
+pub struct ReviewOptions {
+    /// The request's id, at least 8 digits of it, or the case reference of its order.
+    pub request: RequestName,
+    /// The custody jurisdiction; by default the request is looked for in all.
+    #[arg(long)]
+    pub jurisdiction: Option<Jurisdiction>,
+    /// The answers to the checklist, each on the line of its question, as in config/checklist.txt;
+    /// by default you are asked one by one, and can go on later. Only their digest is signed and logged.
+    #[arg(long, value_name = "FILE")]
+    pub checklist: Option<PathBuf>,
+    /// Sign without asking. An approval then needs --checklist.
+    #[arg(long)]
+    pub yes: bool,
+}
+
+/// Runs the verb.
+///
+/// # Errors
+/// [`Failure`] when the user does not confirm, or the cluster refuses or does not answer.
+pub fn run(verb: &ReviewVerb, global: &GlobalOptions) -> Result<(), Failure> {
+    let output = global.output();
+    if let ReviewVerb::Enrol(options) = verb {
+        return enrol::run(options, output);
+    }
+    global.with_caller(async |caller| {
+        let (options, decision) = match verb {
+            // Done above: it takes no cluster.
+            ReviewVerb::Enrol(_) => return Ok(()),
+            ReviewVerb::Queue(options) => {
+                return Box::pin(queue::run(caller, options)).await;
+            }
+            ReviewVerb::Look(options) => return Box::pin(look::run(caller, options)).await,
+            ReviewVerb::Decisions(options) => {
+                return Box::pin(second_look::list(caller, options)).await;
+            }
+            ReviewVerb::Confirm(options) => {
+                let look = (options, LookAction::Confirm);
+                return Box::pin(second_look::look_again(caller, look)).await;
+            }
+            ReviewVerb::TakeBack(options) => {
+                let look = (options, LookAction::TakeBack);
+                return Box::pin(second_look::look_again(caller, look)).await;
+            }
+            ReviewVerb::Show {
+                request,
+                jurisdiction,
+            } => return show(caller, (request, *jurisdiction)).await,
+            ReviewVerb::Approve(options) => (options, Decision::Approve),
+            ReviewVerb::Refuse { review, code } | ReviewVerb::Escalate { review, code } => {
+                (review, Decision::Refuse(refusal_code(code)?))
+            }
+        };
+        let (section, reviewer) = caller.reviewer()?;
+        let view = read_named(caller, &options.request, options.jurisdiction).await?;
+        check_state(&view, decision)?;
+        check_undecided(&view, section.role, section.slot)?;
+        if matches!(verb, ReviewVerb::Escalate { .. }) {
+            check_panel(&view)?;
+        }
+        let trust = caller.profile.trust_of(view.request.jurisdiction).ok();
+        confirm_decision((&view, trust.as_ref()), section, decision, options.yes)?;
+        let kept = KeptAnswers::of(global.profile.as_deref(), view.id);
+        let file = options.checklist.as_deref();
+        let checklist = answers(file, options.yes, decision, &kept)?;
+        let after = reviewer
+            .decide(&view, decision, &checklist)
+            .await
+            .map_err(|error| review_failure(&error))?;
+        kept.delete();
+        caller.output.fields(&[
+            ("request", after.id.to_string()),
+            ("state", after.state.as_str().to_owned()),
+            ("approved by", approvals(&after)),
+        ]);
+        Ok(())
+    })
+}
+
+async fn show(
+    caller: &Caller,
+    (request, jurisdiction): (&RequestName, Option<Jurisdiction>),
+) -> Result<(), Failure> {
+    let view = read_named(caller, request, jurisdiction).await?;
+    let trust = caller.profile.trust_of(view.request.jurisdiction).ok();
+    let mut fields = details(&view, trust.as_ref());
+    fields.extend(related_requests(&caller.cluster, &view).await);
+    caller.output.fields(&fields);
+    Ok(())
+}
+
+/// Passes a request that is in review, or one that takes one more approval.
+fn check_state(view: &RequestView, decision: Decision) -> Result<(), Failure> {
+    // Members release only what their own reviewers approved. Even after a quorum has released,
+    // one more approval may be needed if one of its members lies.
+    let approved = [
+        // Where the issuing authority notifies the enforcing one, only the release waits for it.
+        RequestState::HeldForAuthority,
+        RequestState::Approved,
+        RequestState::Releasing,
+        RequestState::Failed,
+        RequestState::Disclosed,
+    ];
+    let may_approve = decision == Decision::Approve && approved.contains(&view.state);
+    if view.state != RequestState::InReview && !may_approve {
+        return Err(Failure::refused(
+            "nothing was signed",
+            format!("the request is {}", view.state.as_str()),
+            "only a request in review can be decided; an approved one takes more approvals",
+        ));
+    }
+    Ok(())
+}
+
+/// Whether an objection goes to a rights panel first.
+fn has_panel(case: Option<&CaseView>) -> bool {
+    case.is_some_and(CaseView::has_panel)
+}
+
+/// Without a panel an objection would be a refusal.
+fn check_panel(view: &RequestView) -> Result<(), Failure> {
+    if has_panel(view.case.as_ref()) {
+        return Ok(());
+    }
+    Err(Failure::refused(
+        "nothing was signed",
+        "the policy has no rights panel, or the panel has already let this request continue",
+        "decide yourself, with `review approve` or `review refuse`",
+    ))
+}
+
+fn confirm_decision(
+    (view, trust): (&RequestView, Option<&JurisdictionTrust>),
+    section: &ReviewerSection,
+    decision: Decision,
+    yes: bool,
+) -> Result<(), Failure> {
+    note_fields(&[summary(view), objections(view, trust)].concat());
+    if matches!(decision, Decision::Refuse(_)) && has_panel(view.case.as_ref()) {
+        note(&consequences(view, section.role, trust));
+    }
+    let deed = match decision {
+        Decision::Approve if view.request.purpose == Purpose::Search => {
+            "approve the search, which discloses nothing".to_owned()
+        }
+        Decision::Approve => "approve the disclosure".to_owned(),
+        Decision::Refuse(code) if has_panel(view.case.as_ref()) => {
+            format!(
+                "object to the request as {}; the rights panel decides first",
+                code.as_str()
+            )
+        }
+        Decision::Refuse(code) => {
+            format!("refuse the request as {}, which is final", code.as_str())
+        }
+    };
+    let question = format!(
+        "{} signs for {} slot {}: {deed}.",
+        section.person, section.role, section.slot
+    );
+    ensure_signed(yes, &question)
+}
+
+/// Asks whether a person signs, unless `yes` says so.
+pub(super) fn ensure_signed(yes: bool, question: &str) -> Result<(), Failure> {
+    let remedy = "run it again when you have decided";
+    ensure_yes(yes, question, "nothing was signed", remedy)
+}
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_envelope::IdentityKey;
+    use bailiwick_envelope::approval::DecisionSignature;
+    use bailiwick_envelope::assessment::CaseTerms;
+    use bailiwick_envelope::panel::PanelDecision;
+    use bailiwick_envelope::ticket::{OrderTicket, TicketPriority};
+    use bailiwick_types::{Digest, RequestId, SelectionId, Slot, Timestamp};
+
+    use super::*;
+
+    fn clears(seat: u8) -> PanelDecision {
+        PanelDecision {
+            request: RequestId([1; 32]),
+            selection: SelectionId([2; 32]),
+            seat: Slot::new(seat).expect("1 to 7"),
+            decision: Decision::Approve,
+            checklist: Digest([3; 32]),
+            at: Timestamp(0),
+            key: IdentityKey([4; 32]),
+            signature: DecisionSignature::MISSING,
+        }
+    }
+
+    /// The reviewer must know the effect of an objection: nothing goes to the panel twice.
+    #[test]
+    fn an_objection_reaches_the_panel_until_it_has_decided() {
+        let name = |text: &str| text.parse().expect("a name");
+        let mut case = CaseView {
+            ticket: OrderTicket {
+                forum: "DE".parse().expect("a state"),
+                instrument: name("order"),
+                authority: name("court"),
+                officer: name("officer"),
+                order: Digest([5; 32]),
+                priority: TicketPriority::Routine,
+                signature: None,
+            },
+            terms: Some(CaseTerms {
+                panel: 2,
+                ..CaseTerms::default()
+            }),
+            assessments: Vec::new(),
+            statements: Vec::new(),
+            panel: vec![clears(1)],
+            decide_by: None,
+        };
+        assert!(has_panel(Some(&case)));
+        case.panel.push(clears(2));
+        assert!(!has_panel(Some(&case)));
+        case.panel.clear();
+        case.terms = Some(CaseTerms::default());
+        assert!(!has_panel(Some(&case)), "the policy has none");
+        assert!(!has_panel(None));
+    }
+}

@@ -1,0 +1,204 @@
+//! `bailiwick review queue` and `request list --open`: requests that wait for a decision, the most
+//! urgent first.
+
+use std::collections::BTreeMap;
+
+use bailiwick_api::desk::QueueReply;
+use bailiwick_api::queue::{LegalCategory, QueueEntry, Seat, Urgency};
+use bailiwick_client::queue::{Queue, QueueAsk, review_queue};
+use bailiwick_envelope::request::Purpose;
+use bailiwick_policy::Policy;
+use bailiwick_service::failure::{Failure, OrFail, ToFailure};
+use bailiwick_types::{Jurisdiction, Role, Timestamp};
+use clap::Args;
+
+use crate::caller::Caller;
+use crate::display::time_left;
+use crate::output::{self, Output};
+
+/// `bailiwick review queue`.
+#[derive(Clone, Debug, Args)]
+pub struct QueueOptions {
+    /// Only this custody jurisdiction; may be repeated. Defaults to all.
+    #[arg(long = "jurisdiction", value_name = "CODE")]
+    pub jurisdictions: Vec<Jurisdiction>,
+    /// Only requests that this profile's reviewer has not decided yet.
+    #[arg(long)]
+    pub mine: bool,
+    /// How many requests to show at most.
+    #[arg(long, default_value_t = 50, value_parser = clap::value_parser!(u32).range(1..=1000))]
+    pub limit: u32,
+    /// Continue after an earlier page: the value of its `next`.
+    #[arg(long, value_name = "NEXT")]
+    pub after: Option<bailiwick_client::queue::Bookmark>,
+}
+
+/// How many requests `request list --open` shows at most.
+const PAGE: u32 = 1000;
+
+/// Shows a page of the queue.
+///
+/// # Errors
+/// [`Failure`] when nobody answers, or with `--mine` when the profile has no reviewer.
+pub async fn run(caller: &Caller, options: &QueueOptions) -> Result<(), Failure> {
+    let seat = match options.mine {
+        false => None,
+        true => caller.profile.reviewer.as_ref().map(|section| Seat {
+            role: section.role,
+            slot: section.slot,
+        }),
+    };
+    if options.mine && seat.is_none() {
+        return Err(bailiwick_casework::profile::missing(
+            "reviewer",
+            "a reviewer",
+        ));
+    }
+    let ask = QueueAsk {
+        jurisdictions: options.jurisdictions.clone(),
+        after: options.after,
+        limit: options.limit,
+        seat,
+    };
+    show(caller, &ask).await
+}
+
+/// Shows all requests of one jurisdiction that wait for a decision.
+///
+/// # Errors
+/// [`Failure`] when nobody answers.
+pub async fn show_open(caller: &Caller, code: Jurisdiction) -> Result<(), Failure> {
+    let ask = QueueAsk {
+        jurisdictions: vec![code],
+        limit: PAGE,
+        ..QueueAsk::default()
+    };
+    show(caller, &ask).await
+}
+
+async fn show(caller: &Caller, ask: &QueueAsk) -> Result<(), Failure> {
+    let what = "could not read the queue";
+    let mut queue = review_queue(&caller.cluster, ask).await.or_fail(what)?;
+    if let Some((_, error)) = queue.missing.first()
+        && queue.missing.len() == ask.jurisdictions.len().max(1)
+        && queue.entries.is_empty()
+    {
+        return Err(error.to_failure(what));
+    }
+    for (code, error) in &queue.missing {
+        output::note(&format!("{code} is missing: {error}"));
+    }
+    let mut policies = BTreeMap::new();
+    for entry in &mut queue.entries {
+        let forum = entry.forum;
+        let policy = policies
+            .entry(forum)
+            .or_insert_with(|| caller.profile.policy(forum, None).ok());
+        // Without the forum's policy only the stated purpose is known.
+        let longest = policy.as_ref().map_or(u32::MAX, Policy::identify_minutes);
+        entry.category = LegalCategory::of(entry.purpose, entry.ip_minutes, longest);
+    }
+    print(queue, caller.output);
+    Ok(())
+}
+
+fn print(queue: Queue, output: Output) {
+    let shown = QueueReply {
+        open: queue.open,
+        overdue: queue.overdue,
+        next: queue.next.map(|next| next.to_string()),
+        missing: queue.missing.iter().map(|(code, _)| *code).collect(),
+        requests: queue.entries,
+    };
+    if output.is_json() {
+        output.document(&shown, String::new);
+        return;
+    }
+    let now = bailiwick_client::now();
+    if let Some(first) = shown.requests.first() {
+        output::note(&next(first, now));
+    }
+    output.list(
+        &shown.requests,
+        &[
+            ("due", |entry| {
+                time_left(entry.due.0, bailiwick_client::now())
+            }),
+            ("priority", |entry| urgency(entry).to_owned()),
+            ("state", |entry| entry.state.as_str().to_owned()),
+            ("custody", |entry| entry.jurisdiction.to_string()),
+            ("forum", |entry| entry.forum.to_string()),
+            ("authority", |entry| entry.authority.to_string()),
+            ("reference", |entry| entry.reference.clone()),
+            ("category", |entry| match entry.purpose {
+                Purpose::Search => "search".to_owned(),
+                _ => entry.category.as_str().to_owned(),
+            }),
+            ("found", |entry| match entry.purpose {
+                Purpose::Search => "-".to_owned(),
+                _ => entry.count.to_string(),
+            }),
+            ("still to decide", still_to_decide),
+            ("request", |entry| entry.id.to_string()),
+        ],
+    );
+    let (open, overdue) = (shown.open, shown.overdue);
+    output.say(&format!("{open} open, {overdue} overdue"));
+    if let Some(next) = shown.next {
+        output.say(&format!("more: --after {next}"));
+    }
+}
+
+/// What is due next, by whom, and until when.
+fn next(entry: &QueueEntry, now: Timestamp) -> String {
+    let QueueEntry {
+        authority,
+        reference,
+        jurisdiction,
+        ..
+    } = entry;
+    let urgency = match entry.priority {
+        Some(Urgency::Emergency) => "EMERGENCY, ",
+        _ => "",
+    };
+    let (due, awaited) = (time_left(entry.due.0, now), entry.waits_for.join(", "));
+    format!("next: {urgency}{authority}, {reference} in {jurisdiction} ({due}): {awaited}")
+}
+
+/// How urgent an order is. An emergency is told from all others at a glance.
+fn urgency(entry: &QueueEntry) -> &'static str {
+    match entry.priority {
+        Some(Urgency::Emergency) => "EMERGENCY",
+        Some(priority) => priority.as_str(),
+        None => "-",
+    }
+}
+
+/// Who still has to decide: `1 of workflow 1, 3; 2 of legal-review 1, 2, 3`.
+fn still_to_decide(entry: &QueueEntry) -> String {
+    if entry.needed.is_empty() {
+        return entry.waits_for.join(", ");
+    }
+    let slots = |role: Role| {
+        let slots: Vec<_> = entry
+            .undecided
+            .iter()
+            .filter(|seat| seat.role == role)
+            .map(|seat| seat.slot.to_string())
+            .collect();
+        slots.join(", ")
+    };
+    let committees: Vec<_> = entry
+        .needed
+        .iter()
+        .map(|needed| {
+            format!(
+                "{} of {} {}",
+                needed.approvals,
+                needed.role,
+                slots(needed.role)
+            )
+        })
+        .collect();
+    committees.join("; ")
+}

@@ -1,0 +1,67 @@
+//! Loads a service's configuration, and runs the service until it is told to stop.
+
+use std::path::{Path, PathBuf};
+
+use bailiwick_approver::wrapping::KeystoreError;
+use bailiwick_service::config::ConfigError;
+use bailiwick_service::failure::{Failure, FailureKind, WithRemedy};
+use clap::Args;
+use futures::future::BoxFuture;
+use tokio_util::sync::CancellationToken;
+
+use crate::runtime::{block_on, shutdown_token};
+
+/// Options of a service.
+#[derive(Clone, Debug, Args)]
+pub struct ServiceOptions {
+    /// The service's configuration (TOML; see config/).
+    #[arg(long, value_name = "FILE")]
+    pub config: PathBuf,
+    /// Stop when standard input closes, for a process that must not outlive its parent.
+    #[arg(long, hide = true)]
+    pub exit_with_parent: bool,
+}
+
+/// Reads a service's configuration as its type does.
+pub fn load<Config>(
+    options: &ServiceOptions,
+    read: fn(&Path) -> Result<Config, ConfigError>,
+) -> Result<Config, Failure> {
+    read(&options.config).or_usage(
+        format!("cannot run with {}", options.config.display()),
+        "correct the named key or file; `bailiwick config check` checks it without running",
+    )
+}
+
+/// Runs a service until it is told to stop.
+pub fn run(
+    what: &str,
+    options: &ServiceOptions,
+    start: impl FnOnce(CancellationToken) -> BoxFuture<'static, anyhow::Result<()>>,
+) -> Result<(), Failure> {
+    let stop = options.exit_with_parent;
+    block_on(async move { check_exit(what, start(shutdown_token(stop)).await) })
+}
+
+/// The failure of a service.
+///
+/// # Errors
+/// The service's own, in three lines.
+pub fn check_exit<E: Into<anyhow::Error>>(
+    what: &str,
+    result: Result<(), E>,
+) -> Result<(), Failure> {
+    result.map_err(|error| {
+        let error: anyhow::Error = error.into();
+        let kind = match KeystoreError::concerns_pin(&error) {
+            true => FailureKind::Pin,
+            false => FailureKind::Refused,
+        };
+        Failure::new(
+            kind,
+            format!("the {what} has stopped"),
+            format!("{error:#}"),
+            "read the log lines before this one; docs/operations.md lists the causes",
+        )
+    })
+}

@@ -1,0 +1,102 @@
+//! The inputs with which a cluster is set up: its nodes, policies and enrolments. The operator's commands, other commands
+//! and the development cluster read them with the same functions.
+
+use std::path::Path;
+
+use bailiwick_api::cluster::Enrolment;
+use bailiwick_casework::keys::{RecipientCard, draw};
+use bailiwick_casework::profile::read_policy;
+use bailiwick_envelope::schedule::Retention;
+use bailiwick_policy::Policy;
+use bailiwick_service::failure::{Failure, ForFile, WithRemedy, chain};
+use bailiwick_types::{CommandKey, Jurisdiction, Slot, VaultNode};
+use serde::Deserialize;
+
+/// The file of `operator init`.
+#[derive(Clone, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct NodesFile {
+    /// The vault nodes of the new cluster.
+    pub nodes: Vec<VaultNode>,
+}
+
+impl NodesFile {
+    /// Parses the file.
+    ///
+    /// # Errors
+    /// What is wrong with it, on one line.
+    pub fn parse(text: &str) -> Result<Self, String> {
+        toml::from_str(text).map_err(|error| chain(&error))
+    }
+
+    /// Reads the file.
+    ///
+    /// # Errors
+    /// [`Failure`] (usage) names the file and what is wrong with it.
+    pub fn load(path: &Path) -> Result<Self, Failure> {
+        let text = std::fs::read_to_string(path).for_file(path)?;
+        Self::parse(&text).or_usage(
+            format!("{} is not a list of nodes", path.display()),
+            "compare it with config/nodes.toml",
+        )
+    }
+}
+
+/// A random key that makes a command take effect only once.
+///
+/// # Errors
+/// When the operating system has no randomness.
+pub fn command_key() -> Result<CommandKey, Failure> {
+    let mut key = [0; 16];
+    key.copy_from_slice(&draw()?[..16]);
+    Ok(CommandKey(key))
+}
+
+/// Checks that keys can be made for the policy's retention. Otherwise records would be refused
+/// sooner or later.
+///
+/// # Errors
+/// Why not.
+pub fn check_retention(policy: &Policy) -> Result<(), String> {
+    let retention = policy
+        .statement()
+        .terms
+        .retention
+        .map(|terms| Retention::of_terms(&terms))
+        .transpose();
+    let why = |error| format!("retention: {error}, so no keys can be made for its records");
+    retention.map(drop).map_err(why)
+}
+
+/// Reads a policy that is to be put into force.
+///
+/// # Errors
+/// [`Failure`] (usage) names the file and what is wrong with it.
+pub fn read_new_policy(path: &Path, code: Jurisdiction) -> Result<Policy, Failure> {
+    let policy = read_policy(path, code)?;
+    check_retention(&policy).or_usage(
+        format!("{} cannot be put into force", path.display()),
+        "correct `retention`",
+    )?;
+    Ok(policy)
+}
+
+/// A seat of the rights panel, from 1.
+pub fn seat(text: &str) -> Result<Slot, String> {
+    let number: u8 = text.parse().map_err(|_| "not a number".to_owned())?;
+    Slot::new(number).map_err(|error| error.to_string())
+}
+
+/// The enrolment of a recipient by its card.
+///
+/// # Errors
+/// [`Failure`] (usage) names the file and what is wrong with it.
+pub fn recipient(card: &Path) -> Result<Enrolment, Failure> {
+    let recipient = RecipientCard::load(card)?;
+    let (name, key, certificate) = (recipient.name, recipient.key, recipient.certificate);
+    Ok(Enrolment::Recipient {
+        name,
+        key,
+        certificate,
+    })
+}

@@ -1,0 +1,379 @@
+//! `bailiwick status`: all nodes, their groups, leaders and lag, as each node reports them. The
+//! exit code is 1 if a group does not work, so scripts can use it.
+
+mod faults;
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use bailiwick_api::approver::Unfollowed;
+use bailiwick_api::cluster::{GroupStatus, NodeStatus, VersionsInForce};
+use bailiwick_client::operator::Operator;
+use bailiwick_client::{CallFailure, Cluster};
+use bailiwick_service::failure::{Failure, OrFail, ToFailure};
+use bailiwick_transport::Operation;
+use bailiwick_types::{GroupId, Jurisdiction, VaultNode};
+use serde::Serialize;
+use tokio::time::Instant;
+
+use crate::options::GlobalOptions;
+use crate::output::Output;
+use faults::{GroupFault, at_risk, ensure_no_faults, group_name, leaderless_groups};
+
+/// An election takes at most this long. A group without a leader is checked again before it counts
+/// as a fault.
+const ELECTION: Duration = Duration::from_secs(5);
+/// The interval between two checks.
+const AGAIN: Duration = Duration::from_millis(500);
+
+/// A row of the table: one group on one node.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+struct Row {
+    node: String,
+    region: String,
+    version: String,
+    group: String,
+    role: &'static str,
+    term: u64,
+    applied: u64,
+    lag: u64,
+    records: u64,
+    leaves: u64,
+    frozen: bool,
+}
+
+/// A node that does not answer.
+#[derive(Clone, Debug, Serialize)]
+struct UnreachableNode {
+    node: String,
+    address: String,
+    reason: String,
+}
+
+impl UnreachableNode {
+    fn new(node: VaultNode, failure: &CallFailure) -> Self {
+        Self {
+            node: node.name.to_string(),
+            reason: failure.of_question(&node.address),
+            address: node.address,
+        }
+    }
+
+    /// A line for people. Most reasons name the address.
+    fn describe(&self) -> String {
+        let Self {
+            node,
+            address,
+            reason,
+        } = self;
+        match reason.contains(address) {
+            true => format!("down: {node}: {reason}"),
+            false => format!("down: {node} at {address}: {reason}"),
+        }
+    }
+}
+
+/// The version of commands that the cluster uses, and who holds back a newer one.
+#[derive(Debug, PartialEq, Eq, Serialize)]
+struct Commands {
+    in_force: u16,
+    /// The newest version that any node applies.
+    newest: u16,
+    /// The nodes that do not apply it.
+    behind: Vec<String>,
+}
+
+impl From<VersionsInForce> for Commands {
+    fn from(versions: VersionsInForce) -> Self {
+        let newest = versions
+            .nodes
+            .iter()
+            .filter_map(|(_, newest)| *newest)
+            .max()
+            .unwrap_or_default()
+            .max(versions.commands);
+        let behind = versions
+            .nodes
+            .iter()
+            .filter(|(_, said)| said.is_none_or(|said| said < newest));
+        Self {
+            in_force: versions.commands,
+            newest,
+            behind: behind.map(|(name, _)| name.to_string()).collect(),
+        }
+    }
+}
+
+/// A voter that may not lead.
+#[derive(Debug, Serialize)]
+struct IneligibleLeader {
+    node: String,
+    jurisdiction: String,
+    /// The approvers that do not know its note key.
+    unknown_to: Vec<String>,
+}
+
+impl From<Unfollowed> for IneligibleLeader {
+    fn from(found: Unfollowed) -> Self {
+        Self {
+            node: found.name.to_string(),
+            jurisdiction: found.shard.jurisdiction.to_string(),
+            unknown_to: found.by.iter().map(ToString::to_string).collect(),
+        }
+    }
+}
+
+#[derive(Serialize)]
+struct Document {
+    cluster: Option<String>,
+    commands: Option<Commands>,
+    groups: Vec<Row>,
+    may_not_lead: Vec<IneligibleLeader>,
+    down: Vec<UnreachableNode>,
+    /// Jurisdictions, and the directory, that one more failure would stop.
+    at_risk: Vec<String>,
+    /// Groups that do not work.
+    faults: Vec<GroupFault>,
+}
+
+/// Runs the verb.
+///
+/// # Errors
+/// [`Failure`] (unreachable) when no node answers, (refused) when a group does not work.
+pub fn run(only: Option<Jurisdiction>, global: &GlobalOptions) -> Result<(), Failure> {
+    global.with_caller(async |caller| {
+        let until = Instant::now() + ELECTION;
+        let (document, up) = loop {
+            let (document, up) = Box::pin(read_status(&caller.cluster, only)).await?;
+            if document.faults.is_empty() || Instant::now() >= until {
+                break (document, up);
+            }
+            tokio::time::sleep(AGAIN).await;
+        };
+        if caller.output.is_json() {
+            caller.output.document(&document, String::new);
+        } else {
+            print(&document, up, caller.output);
+        }
+        ensure_no_faults(&document.faults)
+    })
+}
+
+/// Asks every node once; also returns how many answered.
+async fn read_status(
+    cluster: &Cluster,
+    only: Option<Jurisdiction>,
+) -> Result<(Document, usize), Failure> {
+    let what = "could not reach the cluster";
+    let description = cluster.describe().await.or_fail(what)?;
+    let statuses = Operator::new(cluster.clone())
+        .status()
+        .await
+        .or_fail(what)?;
+    let (mut nodes, mut down) = (Vec::new(), Vec::new());
+    let (mut commands, mut may_not_lead) = (None, Vec::new());
+    for (node, answered) in statuses {
+        match answered {
+            Ok(mut status) => {
+                if commands.is_none() {
+                    // A node of an earlier release does not report it.
+                    let operation = Operation::ReadVersions;
+                    let asked =
+                        cluster.call_node::<(), VersionsInForce>(&node.address, operation, None);
+                    commands = asked.await.ok().map(Commands::from);
+                }
+                let operation = Operation::ReadFollowers;
+                let asked =
+                    cluster.call_node::<(), Vec<Unfollowed>>(&node.address, operation, None);
+                may_not_lead.extend(asked.await.unwrap_or_default());
+                let is_shown = |group: &GroupStatus| {
+                    only.is_none_or(|code| group.shard.is_some_and(|s| s.jurisdiction == code))
+                };
+                status.groups.retain(is_shown);
+                nodes.push(status);
+            }
+            // The nodes are up, but the caller has no permission.
+            Err(error @ CallFailure::NotAuthorised(_)) => {
+                return Err(error.to_failure("could not read the status of the nodes"));
+            }
+            Err(error) => down.push(UnreachableNode::new(node, &error)),
+        }
+    }
+    may_not_lead.retain(|found| only.is_none_or(|code| found.shard.jurisdiction == code));
+    let document = Document {
+        faults: leaderless_groups(&description, &nodes, only),
+        at_risk: at_risk(&description, &nodes, only),
+        cluster: description.cluster.map(|id| id.to_string()),
+        commands,
+        groups: rows(&nodes),
+        may_not_lead: may_not_lead
+            .into_iter()
+            .map(IneligibleLeader::from)
+            .collect(),
+        down,
+    };
+    Ok((document, nodes.len()))
+}
+
+fn print(document: &Document, up: usize, output: Output) {
+    let cluster = document.cluster.as_deref().unwrap_or("not initialised");
+    let all = up + document.down.len();
+    output.say(&format!("cluster {cluster}, {up} of {all} nodes up"));
+    if let Some(commands) = &document.commands {
+        output.say(&describe_versions(commands));
+    }
+    output.list(
+        &document.groups,
+        &[
+            ("node", |row| row.node.clone()),
+            ("region", |row| row.region.clone()),
+            ("group", |row| row.group.clone()),
+            ("role", |row| row.role.to_owned()),
+            ("term", |row| row.term.to_string()),
+            ("applied", |row| row.applied.to_string()),
+            ("lag", |row| row.lag.to_string()),
+            ("records", |row| row.records.to_string()),
+            ("log", |row| row.leaves.to_string()),
+            ("releases", |row| {
+                (if row.frozen { "frozen" } else { "open" }).to_owned()
+            }),
+        ],
+    );
+    for voter in &document.may_not_lead {
+        output.say(&format!(
+            "{} may not lead {}: its note key is missing from the trust files of {}",
+            voter.node,
+            voter.jurisdiction,
+            voter.unknown_to.join(", ")
+        ));
+    }
+    for node in &document.down {
+        output.say(&node.describe());
+    }
+    if !document.at_risk.is_empty() {
+        let names = document.at_risk.join(", ");
+        output.say(&format!("one more vault failure would stop {names}"));
+    }
+    for fault in &document.faults {
+        output.say(&format!("does not work: {}: {}", fault.group, fault.found));
+    }
+}
+
+/// The version in force, and who holds back a newer one.
+fn describe_versions(commands: &Commands) -> String {
+    let in_force = format!("commands of version {} in force", commands.in_force);
+    if commands.newest == commands.in_force {
+        return in_force;
+    }
+    let (newest, behind) = (commands.newest, commands.behind.join(", "));
+    format!("{in_force}; version {newest} takes effect once {behind} is upgraded")
+}
+
+/// One line per node and group; lag is counted against the furthest node of the group.
+fn rows(nodes: &[NodeStatus]) -> Vec<Row> {
+    let mut furthest: BTreeMap<GroupId, u64> = BTreeMap::new();
+    for group in nodes.iter().flat_map(|node| &node.groups) {
+        let seen = furthest.entry(group.id).or_default();
+        *seen = (*seen).max(group.last_log);
+    }
+    let row = |node: &NodeStatus, group: &GroupStatus| Row {
+        node: node.name.to_string(),
+        region: node.region.to_string(),
+        version: node.version.clone(),
+        group: group_name(group.shard),
+        role: match group.leader {
+            Some(leader) if leader == node.node => "leader",
+            _ if group.voters.contains(&node.node) => "voter",
+            _ => "learner",
+        },
+        term: group.term,
+        applied: group.applied,
+        lag: furthest
+            .get(&group.id)
+            .map_or(0, |last| last.saturating_sub(group.applied)),
+        records: group.records,
+        leaves: group.leaves,
+        frozen: group.frozen,
+    };
+    nodes
+        .iter()
+        .flat_map(|node| node.groups.iter().map(move |group| row(node, group)))
+        .collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_types::{NodeId, Timestamp};
+
+    use super::*;
+
+    fn node(id: u64, applied: u64) -> NodeStatus {
+        let group = GroupStatus {
+            id: GroupId(1),
+            shard: None,
+            leader: Some(NodeId(1)),
+            term: 3,
+            last_log: applied,
+            applied,
+            voters: vec![NodeId(1)],
+            records: 0,
+            leaves: 0,
+            frozen: false,
+        };
+        NodeStatus {
+            node: NodeId(id),
+            name: format!("vault-{id}").parse().expect("a name"),
+            region: "eu".parse().expect("a region"),
+            version: "0".to_owned(),
+            started_at: Timestamp(0),
+            groups: vec![group],
+        }
+    }
+
+    #[test]
+    fn a_newer_version_names_who_keeps_it_back() {
+        let node = |name: &str, newest| (name.parse().expect("a name"), newest);
+        let mut versions = VersionsInForce {
+            commands: 1,
+            nodes: vec![node("vault-1", Some(2)), node("vault-2", Some(1))],
+        };
+        assert_eq!(
+            describe_versions(&versions.clone().into()),
+            "commands of version 1 in force; version 2 takes effect once vault-2 is upgraded"
+        );
+        versions.commands = 2;
+        versions.nodes[1].1 = Some(2);
+        let shown = describe_versions(&versions.into());
+        assert_eq!(shown, "commands of version 2 in force");
+    }
+
+    #[test]
+    fn a_stopped_node_is_named_with_its_address_once() {
+        let address = "127.0.0.1:7413";
+        let stopped = |outcome_unknown, last: &str| {
+            let node = VaultNode {
+                id: NodeId(3),
+                name: "vault-3".parse().expect("a name"),
+                region: "eu".parse().expect("a region"),
+                address: address.to_owned(),
+            };
+            let last = last.to_owned();
+            let failure = CallFailure::Deadline {
+                outcome_unknown,
+                last,
+            };
+            UnreachableNode::new(node, &failure).describe()
+        };
+        let refused = stopped(false, &format!("cannot reach {address}"));
+        assert_eq!(refused, "down: vault-3: cannot reach 127.0.0.1:7413");
+        let silent = stopped(true, "no answer in time; the outcome is unknown");
+        assert_eq!(silent, "down: vault-3: no answer from 127.0.0.1:7413");
+    }
+
+    #[test]
+    fn lag_is_counted_against_the_furthest_node() {
+        let rows = rows(&[node(1, 90), node(2, 70)]);
+        assert_eq!((rows[0].role, rows[0].lag), ("leader", 0));
+        assert_eq!((rows[1].role, rows[1].lag), ("learner", 20));
+    }
+}

@@ -1,0 +1,242 @@
+//! Sets up a development cluster once its processes run: initialises it, creates jurisdictions,
+//! enrolments and key certificates, and waits until every service is ready.
+//!
+//! Every step first checks whether it was already done, so an interrupted setup continues where it
+//! stopped.
+
+use std::time::Duration;
+
+use bailiwick_api::cluster::Enrolment;
+use bailiwick_casework::profile::Profile;
+use bailiwick_client::Cluster;
+use bailiwick_client::operator::Operator;
+use bailiwick_commands::caller::Caller;
+use bailiwick_commands::key::DAY;
+use bailiwick_commands::key::certify::{certify, plan_for};
+use bailiwick_commands::setup::{NodesFile, read_new_policy, recipient};
+use bailiwick_envelope::IdentityKey;
+use bailiwick_service::failure::{Failure, ForFile, OrFail, ToFailure};
+use bailiwick_service::probe::get;
+use bailiwick_types::{Jurisdiction, ShardId, Timestamp};
+use futures::future::LocalBoxFuture;
+use tokio::time::Instant;
+
+use super::create::local;
+use super::layout::{EDGE, INTAKE, JURISDICTIONS, Layout, OPERATOR, jurisdiction, name, slot};
+use super::people::PANEL;
+
+/// Days that a certificate of a development cluster covers.
+const DAYS: u16 = 7;
+/// How long the members may take to certify.
+const CERTIFY: Duration = Duration::from_secs(60);
+/// How long services may take to become ready.
+const READY: Duration = Duration::from_secs(60);
+/// How often a service is looked at.
+const LOOK: Duration = Duration::from_millis(50);
+
+/// Sets the cluster up, as far as this was not done before; `tell` gets a line per step. A cluster
+/// that is set up only gets new keys if no certificate covers the current day.
+///
+/// # Errors
+/// [`Failure`] of the first step that fails.
+pub async fn hold(layout: &Layout, tell: &mut dyn FnMut(String)) -> Result<(), Failure> {
+    let caller = Caller::load(&layout.profile(OPERATOR))?;
+    let (cluster, operator) = (&caller.cluster, caller.operator());
+    if layout.ceremony_mark().exists() {
+        tell("the cluster continues with its data".to_owned());
+    } else {
+        initialise(layout, cluster, &operator).await?;
+        tell("cluster initialised with 6 vault nodes".to_owned());
+        for (code, region, _) in JURISDICTIONS {
+            create(layout, cluster, &operator, code, region).await?;
+            enrol(layout, &operator, jurisdiction(code)).await?;
+        }
+        tell(
+            "jurisdictions FR, DE (region eu) and US (region us) created; edge, intake and \
+             recipient enrolled"
+                .to_owned(),
+        );
+    }
+    let now = bailiwick_client::now();
+    let certifying = JURISDICTIONS
+        .map(|(code, _, _)| certify_one(&caller.profile, &operator, jurisdiction(code), now));
+    let certified: Vec<bool> = futures::future::join_all(certifying)
+        .await
+        .into_iter()
+        .collect::<Result<_, _>>()?;
+    if certified.contains(&true) {
+        tell(format!(
+            "key certificates of {DAYS} days signed by all members of both committees"
+        ));
+    }
+    Ok(())
+}
+
+/// Enrols everybody in a jurisdiction beside those of the layout, and has its keys certified.
+///
+/// # Errors
+/// [`Failure`] of the first step that fails.
+pub fn settle<'a>(
+    layout: &'a Layout,
+    operator: &'a Operator,
+    code: Jurisdiction,
+) -> LocalBoxFuture<'a, Result<(), Failure>> {
+    Box::pin(async move {
+        let profile = Profile::load(&layout.profile(OPERATOR))?;
+        enrol(layout, operator, code).await?;
+        certify_one(&profile, operator, code, bailiwick_client::now())
+            .await
+            .map(drop)
+    })
+}
+
+async fn initialise(
+    layout: &Layout,
+    cluster: &Cluster,
+    operator: &Operator,
+) -> Result<(), Failure> {
+    let what = "could not initialise the cluster";
+    let described = cluster.describe().await.or_fail(what)?;
+    if described.cluster.is_some() {
+        return Ok(());
+    }
+    let nodes = NodesFile::load(&layout.root().join("nodes.toml"))?.nodes;
+    match operator.initialise(nodes).await {
+        Ok(_) => Ok(()),
+        // The answer was lost: this finds out what happened.
+        Err(error) => match cluster.describe().await {
+            Ok(described) if described.cluster.is_some() => Ok(()),
+            _ => Err(error.to_failure(what)),
+        },
+    }
+}
+
+/// Creates a jurisdiction whose policy the layout has, unless it is there.
+///
+/// # Errors
+/// [`Failure`] when the policy cannot be read, or the cluster refuses or does not answer.
+pub fn create<'a>(
+    layout: &'a Layout,
+    cluster: &'a Cluster,
+    operator: &'a Operator,
+    code: &'a str,
+    region: &'a str,
+) -> LocalBoxFuture<'a, Result<(), Failure>> {
+    Box::pin(async move {
+        let what = format!("could not create {code}");
+        let jurisdiction = jurisdiction(code);
+        let described = cluster.describe().await.or_fail(&what)?;
+        if described.group(ShardId::home(jurisdiction)).is_some() {
+            return Ok(());
+        }
+        let policy = read_new_policy(&layout.policy(code), jurisdiction)?;
+        let regions = vec![name(region)];
+        operator
+            .create_jurisdiction(jurisdiction, regions, 3, policy.digest())
+            .await
+            .or_fail(&what)
+    })
+}
+
+/// Enrols everybody in the layout, and sets the policy. Doing it again changes nothing.
+///
+/// # Errors
+/// [`Failure`] of the first step that fails.
+pub fn enrol<'a>(
+    layout: &'a Layout,
+    operator: &'a Operator,
+    code: Jurisdiction,
+) -> LocalBoxFuture<'a, Result<(), Failure>> {
+    Box::pin(async move {
+        let key = bailiwick_service::files::read_signing_key(&layout.key(EDGE))
+            .for_file(layout.key(EDGE))?;
+        let everybody = [
+            Enrolment::Edge {
+                name: name(EDGE),
+                key: IdentityKey::of(&key),
+            },
+            Enrolment::Intake { name: name(INTAKE) },
+            recipient(&layout.recipient_card())?,
+        ];
+        let what = format!("could not enrol everybody in {code}");
+        let mut panel = Vec::new();
+        for (number, person) in PANEL {
+            let path = layout.key(person);
+            let key = bailiwick_service::files::read_signing_key(&path).for_file(&path)?;
+            let passkey = layout.passkey(person)?.credential().identity();
+            let (name, seat) = (name(person), slot(number));
+            panel.push(Enrolment::Panel {
+                name: name.clone(),
+                seat,
+                key: IdentityKey::of(&key),
+            });
+            panel.push(Enrolment::PanelPasskey {
+                name,
+                seat,
+                key: passkey,
+            });
+        }
+        for who in everybody.into_iter().chain(panel) {
+            operator.enrol(code, who).await.or_fail(&what)?;
+        }
+        let policy = read_new_policy(&layout.policy(code.as_str()), code)?;
+        operator
+            .change_policy(code, policy.statement())
+            .await
+            .or_fail(format!("could not set the policy of {code}"))
+    })
+}
+
+/// Certifies keys for a week, unless a certificate already covers this day; returns whether it did.
+async fn certify_one(
+    profile: &Profile,
+    operator: &Operator,
+    code: Jurisdiction,
+    now: Timestamp,
+) -> Result<bool, Failure> {
+    let covers = operator
+        .certificates(code)
+        .await
+        .or_fail(format!("could not read the certificates of {code}"))?
+        .valid
+        .iter()
+        .flat_map(|logged| &logged.certificate.body.periods)
+        .any(|period| period.not_before <= now && now < period.not_after);
+    if covers {
+        return Ok(false);
+    }
+    let today = Timestamp::from_seconds(now.seconds() - now.seconds() % DAY);
+    let plan = plan_for(profile, code, (today, DAYS), None)?;
+    certify(operator, &plan, CERTIFY, |_| {})
+        .await
+        .map(|_| true)
+}
+
+/// Waits until a service's health port answers at a path with 200.
+///
+/// # Errors
+/// What the service says is missing, or that it does not answer.
+pub fn wait_ready<'a>(
+    name: &'a str,
+    port: u16,
+    path: &'a str,
+) -> LocalBoxFuture<'a, Result<(), Failure>> {
+    Box::pin(async move {
+        let (until, address) = (Instant::now() + READY, local(port));
+        loop {
+            let last = match get(&address, path).await {
+                Ok((200, _)) => return Ok(()),
+                Ok((status, body)) => format!("{status}: {}", body.trim().replace('\n', "; ")),
+                Err(error) => format!("{error:#}"),
+            };
+            if Instant::now() >= until {
+                return Err(Failure::refused(
+                    format!("{name} is not ready"),
+                    format!("its health port {port} says {last}"),
+                    format!("read its log, logs/{name}.log"),
+                ));
+            }
+            tokio::time::sleep(LOOK).await;
+        }
+    })
+}

@@ -1,0 +1,175 @@
+//! Certificates of a development cluster: one authority, one certificate per identity, each with
+//! exactly one URI name. For a real cluster, certificates come from the organisation's own issuer:
+//! see deploy/.
+
+use std::fs;
+use std::io::Write;
+use std::os::unix::fs::OpenOptionsExt;
+use std::path::{Path, PathBuf};
+
+use anyhow::Context;
+use bailiwick_envelope::sha256;
+use bailiwick_types::{Digest, Identity, Name, PeerRole, Region, Timestamp};
+use rcgen::{
+    BasicConstraints, Certificate, CertificateParams, DnType, ExtendedKeyUsagePurpose, IsCa,
+    Issuer, KeyPair, KeyUsagePurpose, SanType,
+};
+use time::{Duration, OffsetDateTime};
+
+/// How many days development certificates are valid: longer than the longest test without a
+/// renewal, which moves the clocks by more than forty.
+pub const VALID_DAYS: i64 = 60;
+/// The file with the trusted authorities.
+pub(super) const AUTHORITIES: &str = "authority.pem";
+
+/// A certificate authority with its key.
+pub struct Authority {
+    issuer: Issuer<'static, KeyPair>,
+    /// Its own certificate.
+    certificate: String,
+    folder: PathBuf,
+    trust_domain: Name,
+    /// When it, and what it issues, is valid.
+    validity: (OffsetDateTime, OffsetDateTime),
+}
+
+impl Authority {
+    /// Creates an authority and writes `authority.pem` into the folder. Its key stays in memory, so
+    /// nobody can issue another identity with the folder.
+    ///
+    /// # Errors
+    /// When the folder cannot be written.
+    pub fn create(folder: &Path, trust_domain: &Name) -> anyhow::Result<Self> {
+        fs::create_dir_all(folder)
+            .with_context(|| format!("cannot create {}", folder.display()))?;
+        let now = OffsetDateTime::now_utc();
+        let authority = Self::new(folder, trust_domain, (now - Duration::hours(1), now))?;
+        fs::write(folder.join(AUTHORITIES), &authority.certificate)?;
+        Ok(authority)
+    }
+
+    /// Creates an authority that replaces the folder's current one. For now both are trusted.
+    ///
+    /// # Errors
+    /// When the folder cannot be read or written.
+    pub(super) fn succeed(
+        folder: &Path,
+        trust_domain: &Name,
+        now: Timestamp,
+    ) -> anyhow::Result<Self> {
+        let now = OffsetDateTime::from_unix_timestamp(now.seconds() as i64)?;
+        // Clocks that were moved for practice are not moved for everybody at once, and are moved back.
+        let authority = Self::new(folder, trust_domain, (now - Duration::days(366), now))?;
+        let path = folder.join(AUTHORITIES);
+        let present =
+            fs::read_to_string(&path).with_context(|| format!("cannot read {}", path.display()))?;
+        // The latest stand first. Behind one there may be the one before it, if that renewal was interrupted.
+        let present = present
+            .split_inclusive("-----END CERTIFICATE-----\n")
+            .take(2);
+        let all = std::iter::once(authority.certificate.as_str()).chain(present);
+        replace(&path, all.collect::<String>().as_bytes())?;
+        Ok(authority)
+    }
+
+    fn new(
+        folder: &Path,
+        trust_domain: &Name,
+        (begins, made_at): (OffsetDateTime, OffsetDateTime),
+    ) -> anyhow::Result<Self> {
+        let validity = (begins, made_at + Duration::days(VALID_DAYS));
+        let mut params = CertificateParams::default();
+        params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
+        params.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::CrlSign];
+        params.distinguished_name.push(
+            DnType::CommonName,
+            format!("Bailiwick development authority of {}", made_at.date()),
+        );
+        (params.not_before, params.not_after) = validity;
+        let key = KeyPair::generate()?;
+        let certificate = params.self_signed(&key)?.pem();
+        Ok(Self {
+            issuer: Issuer::new(params, key),
+            certificate,
+            folder: folder.to_owned(),
+            trust_domain: trust_domain.clone(),
+            validity,
+        })
+    }
+
+    /// Issues a certificate, writes `<id>.pem` and `<id>.key` into the folder, and returns the
+    /// SHA-256 of the certificate (DER), by which requests and trust files name it.
+    ///
+    /// # Errors
+    /// When the files cannot be written.
+    pub fn issue(
+        &self,
+        role: PeerRole,
+        region: Option<&Region>,
+        id: &Name,
+    ) -> anyhow::Result<Digest> {
+        let key = KeyPair::generate()?;
+        let certificate = self.sign((role, region, id), &key)?;
+        fs::write(self.folder.join(format!("{id}.pem")), certificate.pem())?;
+        let mut file = fs::OpenOptions::new()
+            .write(true)
+            .create_new(true)
+            .mode(0o600)
+            .open(self.folder.join(format!("{id}.key")))?;
+        file.write_all(key.serialize_pem().as_bytes())?;
+        Ok(sha256(certificate.der()))
+    }
+
+    /// Replaces somebody's certificate by one of this authority, for the key that they have.
+    ///
+    /// # Errors
+    /// When the folder has no key of theirs, or cannot be written.
+    pub(super) fn renew(
+        &self,
+        role: PeerRole,
+        region: Option<&Region>,
+        id: &Name,
+    ) -> anyhow::Result<()> {
+        let key = self.folder.join(format!("{id}.key"));
+        let key =
+            fs::read_to_string(&key).with_context(|| format!("cannot read {}", key.display()))?;
+        let certificate = self.sign((role, region, id), &KeyPair::from_pem(&key)?)?;
+        let path = self.folder.join(format!("{id}.pem"));
+        replace(&path, certificate.pem().as_bytes())
+    }
+
+    fn sign(
+        &self,
+        (role, region, id): (PeerRole, Option<&Region>, &Name),
+        key: &KeyPair,
+    ) -> anyhow::Result<Certificate> {
+        let identity = Identity {
+            trust_domain: self.trust_domain.clone(),
+            role,
+            region: region.cloned(),
+            id: id.clone(),
+        };
+        let mut params = CertificateParams::default();
+        params.subject_alt_names = vec![
+            SanType::URI(identity.to_string().try_into()?),
+            SanType::DnsName("localhost".try_into()?),
+            SanType::IpAddress([127, 0, 0, 1].into()),
+        ];
+        params
+            .distinguished_name
+            .push(DnType::CommonName, id.as_str());
+        params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
+        params.extended_key_usages = vec![
+            ExtendedKeyUsagePurpose::ServerAuth,
+            ExtendedKeyUsagePurpose::ClientAuth,
+        ];
+        (params.not_before, params.not_after) = self.validity;
+        Ok(params.signed_by(key, &self.issuer)?)
+    }
+}
+
+/// Services read these files while they are replaced.
+fn replace(path: &Path, text: &[u8]) -> anyhow::Result<()> {
+    bailiwick_service::files::replace(path, text)
+        .with_context(|| format!("cannot write {}", path.display()))
+}

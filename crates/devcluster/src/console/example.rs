@@ -1,0 +1,283 @@
+//! The start page's example: an account that was invented for it, a court that orders its phone number, and the answer.
+
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use anyhow::Context;
+use bailiwick_api::edge::{PhoneInput, PutRecords, RecordInput};
+use bailiwick_api::request::{RequestState, RequestView};
+use bailiwick_casework::disclose::opened::{DisclosedRecord, disclosed};
+use bailiwick_casework::entry::sign_order;
+use bailiwick_casework::keys::draw;
+use bailiwick_casework::order_file::order_failure;
+use bailiwick_casework::profile::Profile;
+use bailiwick_client::intake::watch_request;
+use bailiwick_client::recipient::DiscloseError;
+use bailiwick_commands::caller::Caller;
+use bailiwick_commands::connect::edge;
+use bailiwick_commands::lookup::read;
+use bailiwick_envelope::SigningKey;
+use bailiwick_envelope::approval::Decision;
+use bailiwick_envelope::case::Awaited;
+use bailiwick_service::failure::calls::{disclosure_failure, review_failure};
+use bailiwick_service::failure::{Failure, ForFile, OrFail};
+use bailiwick_service::files::{read_signing_key, replace};
+use bailiwick_types::{RequestId, Role, Threshold, Timestamp};
+use futures::future::LocalBoxFuture;
+use serde_json::Value;
+
+use crate::court::{self, FORUM};
+use crate::layout::{BACKEND, INTAKE, Layout, RECIPIENT, reviewers};
+use crate::people::officer;
+use crate::stage::{Window, put_batch};
+
+/// How long members may take to release what both committees have approved.
+const PATIENCE: Duration = Duration::from_secs(20);
+/// The phone number of every example's account.
+pub const NUMBER: &str = "+4915112345678";
+
+/// Stores an account's phone number, and enters a court's order for it. Returns once the members have checked the order.
+///
+/// # Errors
+/// [`Failure`] when the cluster refuses or does not answer.
+pub fn enter(layout: &Layout) -> LocalBoxFuture<'_, Result<RequestView, Failure>> {
+    Box::pin(async move {
+        let (order, key) = ordered(layout).await?;
+        let entered = court::enter(layout, &order, &key).await?;
+        let intake = Caller::load(&layout.profile(INTAKE))?;
+        let (code, unchecked) = (court::jurisdiction(), RequestState::Triage);
+        watch_request(&intake.cluster, code, entered.id, unchecked)
+            .await
+            .or_fail("could not read the request")
+    })
+}
+
+/// The same, but the order is not entered: it is the file that a clerk gets from the court, signed by its officer.
+///
+/// # Errors
+/// [`Failure`] when the edge refuses or does not answer.
+pub fn file(layout: &Layout) -> LocalBoxFuture<'_, Result<String, Failure>> {
+    Box::pin(async move {
+        let (order, key) = ordered(layout).await?;
+        let (text, now) = (order.to_string(), bailiwick_client::now());
+        let package = sign_order(&text, draw()?, &key, now)
+            .map_err(|error| order_failure(Path::new("the example order"), &error))?;
+        Ok(serde_json::to_string(&package).context("cannot write the order")?)
+    })
+}
+
+/// Stores an account's phone number, and writes a court's order for it. Its officer signs with the key.
+async fn ordered(layout: &Layout) -> Result<(Value, SigningKey), Failure> {
+    // Members would object to a second order of the same case about the same account.
+    let (drawn, now) = (draw()?, bailiwick_client::now());
+    let account = format!("example-{}", hex::encode(&drawn[..4]));
+    let number = u16::from_be_bytes([drawn[4], drawn[5]]);
+    let reference = format!("{}/{number}", &now.to_string()[..4]);
+    let window = Window::recent(now);
+    let backend = edge(&Profile::load(&layout.profile(BACKEND))?)?;
+    let records = vec![record(&account, window)];
+    put_batch(&backend, &PutRecords { records }).await?;
+
+    let signer = officer(FORUM.1);
+    let key = layout.key(signer.as_str());
+    let key = read_signing_key(&key).for_file(&key)?;
+    let order = court::order(signer.as_str(), &account, &reference, window);
+    Ok((order, key))
+}
+
+fn record(account: &str, window: Window) -> RecordInput {
+    let confirmed_at = Timestamp::from_seconds(window.from.seconds()).to_string();
+    RecordInput {
+        id: None,
+        account: account.to_owned(),
+        residence: Some(FORUM.0.to_owned()),
+        phone: Some(PhoneInput {
+            number: NUMBER.to_owned(),
+            confirmed_at,
+        }),
+        ip: None,
+    }
+}
+
+/// What the reviewers of a slot have decided.
+pub(super) fn decision_at(view: &RequestView, role: Role, slot: u8) -> Option<Decision> {
+    view.decisions
+        .iter()
+        .map(|decision| &decision.statement)
+        .find(|said| said.role == role && said.slot.number() == slot)
+        .map(|said| said.decision)
+}
+
+/// The reviewers who have decided on a request, and as many others as it still needs: if one refuses, the next takes their place.
+pub(super) fn deciding(committee: Threshold, view: &RequestView) -> Vec<(Role, u8, &'static str)> {
+    let mut deciding = Vec::new();
+    for role in Role::ALL {
+        let mut missing = missing_approvals(committee, view, role);
+        for (_, slot, person) in reviewers(committee).filter(|(of, _, _)| *of == role) {
+            if decision_at(view, role, slot).is_some() {
+                deciding.push((role, slot, person));
+            } else if missing > 0 {
+                missing -= 1;
+                deciding.push((role, slot, person));
+            }
+        }
+    }
+    deciding
+}
+
+/// How many approvals a committee still has to give. The vault says so only during the review.
+fn missing_approvals(committee: Threshold, view: &RequestView, role: Role) -> usize {
+    let awaited = view.awaited.iter().find_map(|one| match one {
+        Awaited::Approvals(of, more) if *of == role => Some(usize::from(*more)),
+        _ => None,
+    });
+    let given = view
+        .decisions
+        .iter()
+        .filter(|one| one.statement.role == role && one.statement.decision == Decision::Approve)
+        .count();
+    awaited.unwrap_or(usize::from(committee.needed()).saturating_sub(given))
+}
+
+/// Approves with the key files of those whose approval is still missing.
+///
+/// # Errors
+/// [`Failure`] of the first that does not count.
+pub fn approve<'a>(
+    layout: &'a Layout,
+    view: &'a RequestView,
+) -> LocalBoxFuture<'a, Result<(), Failure>> {
+    Box::pin(async move {
+        let missing = deciding(layout.committee(), view)
+            .into_iter()
+            .filter(|(role, slot, _)| decision_at(view, *role, *slot).is_none());
+        for (_, _, person) in missing {
+            let (_, reviewer) = Caller::load(&layout.profile(person))?.reviewer()?;
+            reviewer
+                .decide(view, Decision::Approve, "an example")
+                .await
+                .map_err(|error| review_failure(&error))?;
+        }
+        Ok(())
+    })
+}
+
+/// The example's request as it stands now.
+///
+/// # Errors
+/// [`Failure`] when the cluster does not answer.
+pub fn look<'a>(
+    layout: &'a Layout,
+    known: &'a RequestView,
+) -> LocalBoxFuture<'a, Result<RequestView, Failure>> {
+    find(layout, known.id)
+}
+
+fn find(layout: &Layout, id: RequestId) -> LocalBoxFuture<'_, Result<RequestView, Failure>> {
+    Box::pin(async move {
+        let intake = Caller::load(&layout.profile(INTAKE))?;
+        read(&intake.cluster, court::jurisdiction(), id).await
+    })
+}
+
+/// Where the last example is noted.
+fn note(layout: &Layout) -> PathBuf {
+    layout.root().join("example")
+}
+
+/// Notes an example, so that the start page still shows it when the cluster was started anew.
+///
+/// # Errors
+/// [`Failure`] when the folder cannot be written.
+pub(super) fn remember(layout: &Layout, id: RequestId) -> Result<(), Failure> {
+    let path = note(layout);
+    replace(&path, id.to_string().as_bytes()).for_file(&path)
+}
+
+/// The example that was noted last.
+fn noted(layout: &Layout) -> Option<RequestId> {
+    let id = std::fs::read_to_string(note(layout)).ok()?;
+    id.parse().ok()
+}
+
+/// The example of an earlier start, if there was one and the cluster has it.
+pub(super) fn remembered(layout: &Layout) -> LocalBoxFuture<'_, Option<RequestView>> {
+    Box::pin(async move { find(layout, noted(layout)?).await.ok() })
+}
+
+/// Opens the answer as the recipient whom the request names, and confirms that it has arrived: it opens only once.
+///
+/// # Errors
+/// [`Failure`] when too few members have released it.
+pub fn open<'a>(
+    layout: &'a Layout,
+    known: &'a RequestView,
+) -> LocalBoxFuture<'a, Result<Vec<DisclosedRecord>, Failure>> {
+    Box::pin(async move {
+        let recipient = Caller::load(&layout.profile(RECIPIENT))?.recipient()?;
+        let (code, patience) = (court::jurisdiction(), patience(known.state));
+        let opened = recipient
+            .open(code, known.id, patience, false)
+            .await
+            .map_err(|error| not_opened(known.state, &error))?;
+        if opened.opening.unopened.is_empty() {
+            recipient
+                .acknowledge(&opened)
+                .await
+                .or_fail("could not acknowledge the delivery")?;
+        }
+        Ok(disclosed(&opened.opening))
+    })
+}
+
+/// Why nothing was opened. As long as reviewers decide, it says little how many members have released something.
+fn not_opened(state: RequestState, error: &DiscloseError) -> Failure {
+    match error {
+        DiscloseError::NotReleased { .. } if state.is_pending() => Failure::refused(
+            "nothing was opened",
+            "the reviewers of both committees must approve the order first",
+            "open the page of each reviewer and decide there",
+        ),
+        other => disclosure_failure(other),
+    }
+}
+
+/// Nothing comes before both committees have approved: whoever tries hears so at once.
+fn patience(state: RequestState) -> Duration {
+    match state {
+        RequestState::Approved | RequestState::Releasing | RequestState::Disclosed => PATIENCE,
+        _ => Duration::ZERO,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::create::create;
+
+    #[test]
+    fn the_next_start_knows_the_last_example() -> anyhow::Result<()> {
+        let folder = tempfile::tempdir()?;
+        let root = folder.path().join("cluster");
+        let layout = create(&root, 7400, bailiwick_client::now())?;
+        assert_eq!(noted(&layout), None);
+        for id in [1, 2].map(|byte| RequestId([byte; 32])) {
+            remember(&layout, id).expect("written");
+            assert_eq!(noted(&layout), Some(id));
+        }
+        Ok(())
+    }
+
+    #[test]
+    fn whoever_is_too_early_hears_who_has_to_approve() {
+        let error = DiscloseError::NotReleased {
+            workflow: 0,
+            legal_review: 0,
+            state: "in-review",
+        };
+        let early = not_opened(RequestState::InReview, &error);
+        assert!(early.why.contains("reviewers of both committees"));
+        let later = not_opened(RequestState::Approved, &error);
+        assert_eq!(later.why, error.to_string());
+    }
+}

@@ -1,0 +1,136 @@
+//! The trust file of a development cluster: whom its members, edges and clients trust.
+
+use std::fs;
+
+use anyhow::Context;
+use bailiwick_envelope::passkey::Credential;
+use bailiwick_envelope::second_look::SecondLookWait;
+use bailiwick_envelope::statement::Stated;
+use bailiwick_policy::Policy;
+use bailiwick_types::{Category, Name, Role};
+use serde_json::{Value, json};
+
+use super::{Maker, REGISTER};
+use crate::layout::{
+    CLERK, EDGE, JURISDICTIONS, RECIPIENT, TRUST_DOMAIN, VAULTS, approver, name, organisation,
+    reviewers,
+};
+use crate::people::PANEL;
+use crate::policies::{SEARCHED, authorities};
+
+/// Records that one development approver lets out for one request, and in one day.
+const BUDGET: (u32, u32) = (10_000, 100_000);
+
+/// Orders that it answers for one authority or officer in one day, and subjects in all of them.
+const ORDERS: (u32, u32) = (10_000, 50_000);
+
+impl Maker {
+    fn committee(&self, role: Role) -> anyhow::Result<Value> {
+        let mut members = Vec::new();
+        for (_, slot, person) in reviewers(self.committee).filter(|(of, _, _)| *of == role) {
+            let (id, person) = (approver(role, slot), name(person));
+            members.push(json!({
+                "slot": slot,
+                "name": id,
+                "organisation": organisation(role),
+                "identity": self.identity(&id)?,
+                // On the command line, and in a browser.
+                "reviewers": [
+                    {"person": person, "key": self.identity(&person)?},
+                    {"person": person, "passkey": self.passkey(&person)?},
+                ],
+            }));
+        }
+        Ok(json!({"needed": self.committee.needed(), "members": members}))
+    }
+
+    fn passkey(&self, person: &Name) -> anyhow::Result<&Credential> {
+        self.passkeys
+            .get(person)
+            .with_context(|| format!("{person} has a passkey"))
+    }
+
+    /// The file, whole. `bailiwick_disclosure::TrustFile` parses it.
+    pub(super) fn trust_file(&self) -> anyhow::Result<String> {
+        let mut jurisdictions = Vec::new();
+        for (code, region, _) in JURISDICTIONS {
+            jurisdictions.push(self.trust_of(code, region)?);
+        }
+        Ok(toml::to_string(&json!({"jurisdictions": jurisdictions}))?)
+    }
+
+    fn trust_of(&self, code: &str, region: &str) -> anyhow::Result<Value> {
+        let (key, certificate) = self.recipient.as_ref().context("the recipient has a key")?;
+        let path = format!("policies/{code}.toml");
+        let policy = Policy::parse(&fs::read_to_string(self.root.join(&path))?)?;
+        let jurisdiction = policy.jurisdiction();
+        let (orders, subjects) = ORDERS;
+        let mut panel = Vec::new();
+        for (seat, person) in PANEL {
+            let person = name(person);
+            panel.push(json!({"seat": seat, "person": person, "key": self.identity(&person)?}));
+            panel.push(json!({"seat": seat, "person": person, "passkey": self.passkey(&person)?}));
+        }
+        // Each may state whatever can be stated.
+        let (states, mut caseworkers) = (Stated::WORDS, Vec::new());
+        for (_, _, person) in reviewers(self.committee) {
+            let key = self.identity(&name(person))?;
+            caseworkers.push(json!({"person": person, "states": states, "key": key}));
+        }
+        let passkey = self.passkey(&name(CLERK))?;
+        caseworkers.push(json!({"person": CLERK, "states": states, "passkey": passkey}));
+        let authorities: Vec<&str> = authorities()
+            .filter(|(of, _)| *of == code)
+            .map(|(_, authority)| authority)
+            .collect();
+        let mut trust = json!({
+            "jurisdiction": jurisdiction,
+            "origin": format!("{TRUST_DOMAIN}/{code}"),
+            "register": REGISTER,
+            "budget": {
+                "records_per_request": BUDGET.0,
+                "records_per_day": BUDGET.1,
+                "orders": {
+                    "requests_per_authority_day": orders,
+                    "requests_per_officer_day": orders,
+                    "subjects_per_authority_day": subjects,
+                    "subjects_per_officer_day": subjects,
+                },
+            },
+            // A newcomer sees the answer at once.
+            "second_look": SecondLookWait::NONE,
+            "voters": self.voters(region)?,
+            "roster": {
+                "workflow": self.committee(Role::Workflow)?,
+                "legal-review": self.committee(Role::LegalReview)?,
+            },
+            "recipients": [{
+                "name": RECIPIENT,
+                "key": hex::encode(key.as_bytes()),
+                "certificate": certificate,
+                "authorities": authorities,
+                "searches": code == SEARCHED,
+            }],
+            "edges": [{"name": EDGE, "key": self.identity(&name(EDGE))?}],
+            "policies": [{"jurisdiction": jurisdiction, "path": path, "digest": policy.digest()}],
+            "panel": panel,
+            "caseworkers": caseworkers,
+        });
+        if code == SEARCHED {
+            // By what edges let records be found.
+            trust["search"] = json!(Category::ALL);
+        }
+        Ok(trust)
+    }
+
+    /// The note keys of the vaults that the jurisdiction's groups may be on: whoever comes to lead its
+    /// log may say what it is.
+    fn voters(&self, region: &str) -> anyhow::Result<Vec<Value>> {
+        let mut voters = Vec::new();
+        for (number, _) in VAULTS.iter().filter(|(_, of)| *of == region) {
+            let id = name(&format!("vault-{number}"));
+            voters.push(json!({"name": id, "key": self.identity(&id)?}));
+        }
+        Ok(voters)
+    }
+}

@@ -1,0 +1,131 @@
+//! The second act: orders that must not be answered. One is genuine, and its offence is speech; the other
+//! is forged, and in a hurry. The jurisdiction stands under the European policy as it ships.
+
+use std::time::{Duration, Instant};
+
+use bailiwick_api::request::{RequestState, RequestView};
+use bailiwick_casework::keys::draw;
+use bailiwick_client::case::PanelPerson;
+use bailiwick_commands::lookup::read;
+use bailiwick_envelope::SigningKey;
+use bailiwick_envelope::approval::{Decision, RefusalCode};
+use bailiwick_service::failure::calls::review_failure;
+use bailiwick_service::failure::{Failure, ForFile};
+use bailiwick_service::files::read_signing_key;
+use bailiwick_types::RequestId;
+use serde_json::{Value, json};
+
+use super::people::{SPEAKER, speaker};
+use super::timeline::{Timeline, expect};
+use crate::court::{self, FORUM};
+use crate::layout::INTAKE;
+use crate::people::{PANEL, officer};
+use crate::stage::{Stage, Window};
+
+/// How long the members may take to report their findings.
+const PATIENCE: Duration = Duration::from_secs(10);
+/// How often the request is polled.
+const LOOK: Duration = Duration::from_millis(20);
+/// A name that nobody enrolled.
+const FORGER: &str = "officer-nobody-knows";
+
+/// Runs the second part of the demonstration.
+pub(super) async fn run(stage: &Stage, timeline: &Timeline, window: Window) -> Result<(), Failure> {
+    timeline.note("second act: two orders that must not be answered");
+    stage.put(vec![speaker(window)], 1).await?;
+    speech(stage, timeline, window).await?;
+    forged(stage, timeline, window).await
+}
+
+/// A genuine order of a court. The alleged offence is speech, so only the rights panel may let it
+/// continue.
+async fn speech(stage: &Stage, timeline: &Timeline, window: Window) -> Result<(), Failure> {
+    let signer = officer(FORUM.1);
+    let mut order = order(signer.as_str(), window);
+    order["offence"] =
+        json!({"code": "insult", "label": "called the mayor a fool", "maximum_years": 1});
+    let key = stage.layout.key(signer.as_str());
+    let key = read_signing_key(&key).for_file(&key)?;
+    let request = court::enter(&stage.layout, &order, &key).await?.id;
+    reaches(stage, request, RequestState::Escalated).await?;
+    timeline.step(
+        "a court asks who called the mayor a fool; its signature is genuine. Each committee's \
+         machines read the order, see that the offence is speech, and call the rights panel",
+    );
+    let code = RefusalCode::PressOrExpression;
+    for (_, person) in PANEL.iter().take(2) {
+        let (profile, cluster) = (stage.profile(person)?, stage.cluster(person)?);
+        let (seat, key) = profile.panel()?;
+        let view = view(stage, request).await?;
+        let person = PanelPerson::new(cluster, seat, key);
+        person
+            .decide(&view, Decision::Refuse(code), "read")
+            .await
+            .map_err(|error| review_failure(&error))?;
+    }
+    is_refused(stage, request, code).await?;
+    timeline.step(&format!(
+        "two members of the panel refuse it, and the log shows why: {}. Nothing was opened",
+        code.as_str(),
+    ));
+    Ok(())
+}
+
+/// Somebody claims to be an officer in a hurry.
+async fn forged(stage: &Stage, timeline: &Timeline, window: Window) -> Result<(), Failure> {
+    let mut order = order(FORGER, window);
+    order["offence"] =
+        json!({"code": "abduction", "label": "a child was taken", "maximum_years": 10});
+    order["priority"] = json!("emergency");
+    order["threat"] = json!({"victim": "child", "statement": "no time for questions"});
+    let begun = Instant::now();
+    let key = SigningKey::from_bytes(&draw()?);
+    let request = court::enter(&stage.layout, &order, &key).await?;
+    let code = RefusalCode::Authenticity;
+    is_refused(stage, request.id, code).await?;
+    timeline.step(&format!(
+        "\"a child's life, no time for questions\", signed by an officer who is not enrolled: \
+         refused after {:.1} s ({}), before any person had to read it",
+        begun.elapsed().as_secs_f64(),
+        code.as_str(),
+    ));
+    Ok(())
+}
+
+/// What both orders have in common: they ask for the phone number of an account.
+fn order(officer: &str, window: Window) -> Value {
+    court::order(officer, SPEAKER, &format!("case of {officer}"), window)
+}
+
+async fn view(stage: &Stage, request: RequestId) -> Result<RequestView, Failure> {
+    read(&stage.cluster(INTAKE)?, court::jurisdiction(), request).await
+}
+
+async fn reaches(
+    stage: &Stage,
+    request: RequestId,
+    state: RequestState,
+) -> Result<RequestView, Failure> {
+    let until = Instant::now() + PATIENCE;
+    loop {
+        let view = view(stage, request).await?;
+        if view.state == state {
+            return Ok(view);
+        }
+        expect(Instant::now() < until, state.as_str(), || {
+            format!("{}, {:?}", view.state.as_str(), view.refusal)
+        })?;
+        tokio::time::sleep(LOOK).await;
+    }
+}
+
+/// Checks that a request was refused with this code, without a decision or a release.
+async fn is_refused(stage: &Stage, request: RequestId, code: RefusalCode) -> Result<(), Failure> {
+    let view = reaches(stage, request, RequestState::Refused).await?;
+    let untouched = view.decisions.is_empty() && view.releases.is_empty();
+    expect(
+        view.refusal == Some(code) && untouched,
+        "refused with its code, without a reviewer or a release",
+        || format!("{:?}, {} decisions", view.refusal, view.decisions.len()),
+    )
+}

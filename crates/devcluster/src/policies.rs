@@ -1,0 +1,101 @@
+//! The policies of a development cluster and the authorities that may ask under them, including the
+//! one for drills. In one jurisdiction intake can find whose a phone number or an IP address is.
+
+use bailiwick_envelope::ticket::DRILL;
+
+use super::layout::JURISDICTIONS;
+
+/// The jurisdiction whose policy and register know drills.
+pub const DRILLED: &str = "DE";
+/// The one in which an order may name somebody by a phone number or an IP address.
+pub const SEARCHED: &str = DRILLED;
+
+/// The European policy as it ships, under which orders are judged; the others only count and limit.
+const EUROPEAN: &str = include_str!("../../../config/policies/EU.toml");
+
+/// What a policy needs for `bailiwick operator drill`, beside the authority in `reach.authorities`.
+const DRILLS: &str = r#"
+[instruments.drill]
+label = "A drill about an invented account"
+channel = "bailiwick operator drill"
+route = "direct"
+legal_bases = ["a drill"]
+reach = ["DE"]
+
+[instruments.drill.subscriber]
+kinds = ["phone"]
+purposes = ["identify"]
+issuers = ["court"]
+validated_others = false
+deadline_hours = 24
+max_subjects = 1
+max_window_minutes = 60
+"#;
+
+/// What lets both committees decide whether intake may find whose a number or an address is.
+const SEARCH: &str = r#"
+[search]
+kinds = ["phone", "ip"]
+max_minutes = 60
+"#;
+
+/// All authorities, each with the state that it belongs to.
+pub fn authorities() -> impl Iterator<Item = (&'static str, &'static str)> + Clone {
+    JURISDICTIONS
+        .iter()
+        .map(|(code, _, authority)| (*code, *authority))
+        .chain([(DRILLED, DRILL)])
+}
+
+/// The policy of a jurisdiction whose authority is this one.
+pub(super) fn policy(code: &str, authority: &str) -> String {
+    if code == DRILLED {
+        let listed = "authorities = [";
+        let drills = format!("{listed}\"{DRILL}\", ");
+        return EUROPEAN.replacen(listed, &drills, 1) + DRILLS + SEARCH;
+    }
+    format!(
+        r#"jurisdiction = "{code}"
+version = 1
+in_force = "2026-01-01T00:00:00Z"
+illustrative = "for a development cluster; not legal advice and no state's law"
+sources = ["docs/legal-process.md"]
+rules = ["R01", "R03", "R08", "R14", "R15", "R16", "R17", "R18", "R26", "R28", "R29", "R30"]
+kinds = ["phone", "ip"]
+
+[quorum]
+workflow = 2
+legal-review = 2
+
+[limits]
+max_subjects = 5
+max_window_minutes = 525600
+max_records = 10000
+
+[reach]
+forums = ["{code}"]
+authorities = ["{authority}"]
+"#
+    )
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
+    use bailiwick_policy::Policy;
+
+    use super::*;
+
+    #[test]
+    fn the_drilled_policy_is_the_shipped_one_and_knows_drills() {
+        let shipped = Policy::parse(EUROPEAN).unwrap();
+        let drilled = Policy::parse(&policy(DRILLED, "nobody")).unwrap();
+        let drill = DRILL.parse().unwrap();
+        assert!(drilled.reach().authorities.contains(&drill));
+        assert!(shipped.search().is_none(), "off unless somebody wants it");
+        assert!(drilled.search().is_some());
+        let (shipped, drilled) = (shipped.law().unwrap(), drilled.law().unwrap());
+        assert!(drilled.instruments.contains_key(&drill));
+        assert_eq!(drilled.instruments.len(), shipped.instruments.len() + 1);
+    }
+}

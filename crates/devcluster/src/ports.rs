@@ -1,0 +1,182 @@
+//! Which loopback ports a development cluster uses, and whether they are free.
+//!
+//! ```text
+//! base        edge, HTTPS
+//! base + 1    edge, health
+//! base + 2    intake desk, HTTPS
+//! base + 3    intake desk, health
+//! base + 4    start page and consoles, HTTP
+//! base + 5    the clerk's own desk, HTTPS
+//! base + 6    the clerk's own desk, health
+//! base + 10+i vault i, frames        (i = 1 to 6)
+//! base + 20+i vault i, health
+//! base + 30+i workflow approver i, health      (i = 1 to 7)
+//! base + 40+i legal-review approver i, health
+//! base + 50+i vault i, the public logs, HTTP
+//! ```
+
+use std::net::{Ipv4Addr, TcpListener};
+
+use bailiwick_service::failure::Failure;
+use bailiwick_types::{Role, Slot};
+
+use super::layout::approver;
+
+/// The ports of one development cluster.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Ports {
+    base: u16,
+}
+
+impl Ports {
+    /// Ports a cluster spans, from its base.
+    pub const SPAN: u16 = 60;
+
+    /// The ports from a base.
+    pub fn from_base(base: u16) -> Self {
+        Self { base }
+    }
+
+    /// The base.
+    pub fn base(self) -> u16 {
+        self.base
+    }
+
+    /// The edge's HTTPS port.
+    pub fn edge(self) -> u16 {
+        self.base
+    }
+
+    /// The edge's health port.
+    pub fn edge_health(self) -> u16 {
+        self.base + 1
+    }
+
+    /// The intake desk's HTTPS port.
+    pub fn desk(self) -> u16 {
+        self.base + 2
+    }
+
+    /// The intake desk's health port.
+    pub fn desk_health(self) -> u16 {
+        self.base + 3
+    }
+
+    /// The port of the start page and the consoles.
+    pub fn console(self) -> u16 {
+        self.base + 4
+    }
+
+    /// The HTTPS port of the desk that the clerk's console asks.
+    pub fn clerk(self) -> u16 {
+        self.base + 5
+    }
+
+    /// Its health port.
+    pub fn clerk_health(self) -> u16 {
+        self.base + 6
+    }
+
+    /// The address of the start page and the consoles. Browsers let passkeys sign on `localhost`, but not on an IP address.
+    pub fn console_origin(self) -> String {
+        format!("http://localhost:{}", self.console())
+    }
+
+    /// A vault node's port for frames.
+    pub fn vault(self, node: u16) -> u16 {
+        self.base + 10 + node
+    }
+
+    /// A vault node's health port.
+    pub fn vault_health(self, node: u16) -> u16 {
+        self.base + 20 + node
+    }
+
+    /// A vault node's port of the public logs.
+    pub fn vault_public(self, node: u16) -> u16 {
+        self.base + 50 + node
+    }
+
+    /// An approver's health port.
+    pub fn approver_health(self, role: Role, slot: u8) -> u16 {
+        let first = match role {
+            Role::Workflow => 30,
+            Role::LegalReview => 40,
+        };
+        self.base + first + u16::from(slot)
+    }
+
+    /// Every port that may be in use, with whose it is, however large the committees are.
+    pub fn all(self) -> Vec<(String, u16)> {
+        let mut ports = vec![
+            ("the edge".to_owned(), self.edge()),
+            ("the edge's health".to_owned(), self.edge_health()),
+            ("the desk".to_owned(), self.desk()),
+            ("the desk's health".to_owned(), self.desk_health()),
+            ("the start page".to_owned(), self.console()),
+            ("the clerk's desk".to_owned(), self.clerk()),
+            ("the clerk's desk's health".to_owned(), self.clerk_health()),
+        ];
+        for node in 1..=6 {
+            ports.push((format!("vault-{node}"), self.vault(node)));
+            ports.push((format!("vault-{node}'s health"), self.vault_health(node)));
+            ports.push((
+                format!("vault-{node}'s public logs"),
+                self.vault_public(node),
+            ));
+        }
+        for slot in 1..=Slot::LIMIT {
+            for role in Role::ALL {
+                let whose = format!("{}'s health", approver(role, slot));
+                ports.push((whose, self.approver_health(role, slot)));
+            }
+        }
+        ports
+    }
+
+    /// Checks that every port is free. Another process may still take one before a child binds it;
+    /// then the child's log names it.
+    ///
+    /// # Errors
+    /// [`Failure`] (usage) names the first port that is taken.
+    pub fn check_free(self) -> Result<(), Failure> {
+        for (whose, port) in self.all() {
+            if let Err(error) = TcpListener::bind((Ipv4Addr::LOCALHOST, port)) {
+                return Err(Failure::usage(
+                    format!("port {port} is not free"),
+                    format!("{whose} needs 127.0.0.1:{port}: {error}"),
+                    "stop the process that uses it, or choose other ports with --port and --data",
+                ));
+            }
+        }
+        Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+
+    use super::*;
+
+    #[test]
+    fn ports_are_distinct_and_within_the_span() {
+        let ports = Ports::from_base(7400);
+        let all: BTreeSet<u16> = ports.all().into_iter().map(|(_, port)| port).collect();
+        assert_eq!(all.len(), ports.all().len());
+        assert!(
+            all.iter()
+                .all(|port| (7400..7400 + Ports::SPAN).contains(port))
+        );
+    }
+
+    #[test]
+    fn a_taken_port_is_named() {
+        let taken = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).expect("a free port");
+        let port = taken.local_addr().expect("bound").port();
+        let failure = Ports::from_base(port)
+            .check_free()
+            .expect_err("the first port is taken");
+        assert!(failure.what.contains(&port.to_string()), "{failure}");
+    }
+}

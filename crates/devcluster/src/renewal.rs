@@ -1,0 +1,146 @@
+//! New certificates for a development cluster before its old ones end, so that it can be run, and its clocks moved, for as
+//! long as anybody likes. The authority's key was never kept: another authority takes its place.
+//!
+//! ```text
+//! begin    everybody's list of authorities gets the new one beside the present one
+//! wait     until every service has read it
+//! finish   everybody gets a certificate of the new one, for the key that they have
+//! ```
+//! The recipient's card goes on naming its first certificate, as trust files and the cluster do.
+
+use std::time::Duration;
+
+use bailiwick_commands::output::note;
+use bailiwick_types::{PeerRole, Timestamp};
+
+use super::certificates::{Authority, VALID_DAYS};
+use super::create::identities;
+use super::layout::{Layout, RECIPIENT, TRUST_DOMAIN, name};
+
+/// Services look at their files every 30 seconds.
+const READ_AGAIN: Duration = Duration::from_secs(35);
+/// How often it is looked whether certificates end soon. Clocks may be moved.
+const LOOK: Duration = Duration::from_secs(1);
+/// Wait after a renewal that failed.
+const AGAIN: Duration = Duration::from_secs(60);
+
+/// Whether it is time: half of their life is over.
+pub(super) fn is_due(layout: &Layout, now: Timestamp) -> bool {
+    let half = Duration::from_secs(VALID_DAYS as u64 * 86_400 / 2);
+    now.plus(half) >= layout.certificates_end()
+}
+
+/// A renewal that has begun: everybody who reads the list of authorities believes the new one, too.
+pub struct Renewal {
+    authority: Authority,
+    now: Timestamp,
+}
+
+impl Renewal {
+    /// Makes an authority and has it believed.
+    ///
+    /// # Errors
+    /// When the folder cannot be read or written.
+    pub fn begin(layout: &Layout, now: Timestamp) -> anyhow::Result<Self> {
+        let folder = layout.root().join("tls");
+        let authority = Authority::succeed(&folder, &name(TRUST_DOMAIN), now)?;
+        Ok(Self { authority, now })
+    }
+
+    /// Gives everybody a certificate of it.
+    ///
+    /// # Errors
+    /// When the folder cannot be read or written.
+    pub fn finish(self, layout: &mut Layout) -> anyhow::Result<()> {
+        let recipient = (PeerRole::Recipient, None, name(RECIPIENT));
+        let everybody = identities(layout.committee())
+            .into_iter()
+            .chain([recipient]);
+        for (role, region, id) in everybody {
+            self.authority.renew(role, region.as_ref(), &id)?;
+        }
+        layout.note_renewal(self.now)
+    }
+}
+
+/// Renews all certificates while services run.
+///
+/// # Errors
+/// When the folder cannot be read or written.
+pub async fn renew_running(layout: &mut Layout, now: Timestamp) -> anyhow::Result<()> {
+    let renewal = Renewal::begin(layout, now)?;
+    // Once the old ones have ended nobody believes anybody any more, and there is nothing to wait for.
+    if now < layout.certificates_end() {
+        tokio::time::sleep(READ_AGAIN).await;
+    }
+    renewal.finish(layout)
+}
+
+/// Renews certificates whenever it is time, for as long as the cluster runs.
+pub(super) async fn keep_renewing(mut layout: Layout) {
+    loop {
+        tokio::time::sleep(LOOK).await;
+        let now = bailiwick_client::now();
+        if !is_due(&layout, now) {
+            continue;
+        }
+        match renew_running(&mut layout, now).await {
+            Ok(()) => note(&format!(
+                "certificates renewed until {}",
+                layout.certificates_end()
+            )),
+            Err(error) => {
+                note(&format!("could not renew the certificates: {error:#}"));
+                tokio::time::sleep(AGAIN).await;
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_transport::{TlsFiles, TlsIdentity};
+
+    use super::*;
+    use crate::create::create;
+
+    fn load(layout: &Layout, id: &str) -> anyhow::Result<std::sync::Arc<TlsIdentity>> {
+        let file = |name: String| layout.root().join("tls").join(name);
+        let files = TlsFiles {
+            certificate: file(format!("{id}.pem")),
+            key: file(format!("{id}.key")),
+            authorities: file("authority.pem".to_owned()),
+            families: Vec::new(),
+            revocations: None,
+        };
+        Ok(TlsIdentity::load(files, name(TRUST_DOMAIN))?)
+    }
+
+    #[test]
+    fn a_cluster_outlives_its_certificates() -> anyhow::Result<()> {
+        let folder = tempfile::tempdir()?;
+        let first = bailiwick_client::now();
+        let day = Duration::from_secs(86_400);
+        let mut layout = create(&folder.path().join("cluster"), 7400, first)?;
+        assert!(!is_due(&layout, first.plus(day * 29)) && is_due(&layout, first.plus(day * 31)));
+        let before = load(&layout, "vault-1")?;
+        for days in [31, 62, 200, 400] {
+            let now = first.plus(day * days);
+            Renewal::begin(&layout, now)?.finish(&mut layout)?;
+            assert!(!is_due(&layout, now), "{days}");
+            let reopened = Layout::open(layout.root())?.expect("it is there");
+            assert_eq!(reopened.certificates_end(), layout.certificates_end());
+            for (_, _, id) in identities(layout.committee()) {
+                let after = load(&layout, id.as_str())?;
+                assert_eq!(after.not_after(), layout.certificates_end(), "{id}");
+            }
+            assert_eq!(load(&layout, "vault-1")?.identity(), before.identity());
+        }
+        let authorities = std::fs::read_to_string(layout.root().join("tls/authority.pem"))?;
+        assert!(
+            authorities.matches("BEGIN").count() <= 3,
+            "they do not pile up"
+        );
+        Ok(())
+    }
+}

@@ -1,0 +1,294 @@
+//! Runs a development cluster: creates or reopens the folder, says where its start page is, starts all
+//! processes, sets them up, says how to use them, and stops everything at the end.
+
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use bailiwick_commands::{output, runtime};
+use bailiwick_service::failure::{Failure, ForFile};
+use bailiwick_types::Threshold;
+use clap::Args;
+use futures::future::LocalBoxFuture;
+
+use super::ceremony::{hold, wait_ready};
+use super::console::{self, clerk};
+use super::court;
+use super::create::create_with;
+use super::layout::{INTAKE, JURISDICTIONS, Layout, OPERATOR, RECIPIENT, quorums};
+use super::renewal::{Renewal, is_due, keep_renewing};
+use super::supervise::Fleet;
+use crate::layout::usual_committee;
+
+/// `bailiwick dev`.
+#[derive(Clone, Debug, Args)]
+pub struct DevOptions {
+    /// The folder for the cluster; created if it does not exist, otherwise the cluster continues
+    /// with its data.
+    #[arg(long, default_value = "./bailiwick-dev", value_name = "DIR")]
+    pub data: PathBuf,
+    /// The first port; the cluster uses this and the 59 after it, on loopback.
+    #[arg(long, default_value_t = 7400, value_parser = clap::value_parser!(u16).range(1024..=65_000))]
+    pub port: u16,
+    /// How many members of each committee must act, and how many there are, such as 3-of-5. This
+    /// cannot be changed once the folder exists.
+    #[arg(long, default_value_t = usual_committee(), value_parser = committee, value_name = "T-of-N")]
+    pub committee: Threshold,
+}
+
+/// How often children are looked at.
+const LOOK: Duration = Duration::from_millis(500);
+
+/// Runs the verb until it is told to stop.
+///
+/// # Errors
+/// [`Failure`] when a port is taken, or a process or step fails.
+pub fn run(options: &DevOptions) -> Result<(), Failure> {
+    let layout = prepare(&options.data, options.port, options.committee)?;
+    let mut fleet = Fleet::new(&layout.logs())?;
+    let ended = runtime::block_on(serve(&layout, &mut fleet));
+    output::note("stopping");
+    for name in fleet.stop_all() {
+        output::note(&format!("{name} did not stop in time and was killed"));
+    }
+    ended
+}
+
+/// Opens the folder, or makes it with committees of this size, and checks that its ports are free.
+///
+/// # Errors
+/// [`Failure`] (usage) names the folder or port.
+pub fn prepare(data: &Path, port: u16, committee: Threshold) -> Result<Layout, Failure> {
+    let now = bailiwick_client::now();
+    if let Some(mut layout) = Layout::open(data)? {
+        layout.ports().check_free()?;
+        if is_due(&layout, now) {
+            Renewal::begin(&layout, now)?.finish(&mut layout)?;
+        }
+        if layout.ports().base() != port {
+            let base = layout.ports().base();
+            output::note(&format!(
+                "the cluster in {} keeps its first port, {base}",
+                data.display()
+            ));
+        }
+        if layout.committee() != committee {
+            let kept = layout.committee();
+            output::note(&format!(
+                "the cluster in {} keeps its committees of {kept}",
+                data.display()
+            ));
+        }
+        return Ok(layout);
+    }
+    super::ports::Ports::from_base(port).check_free()?;
+    Ok(create_with(committee, data, port, now)?)
+}
+
+async fn serve(layout: &Layout, fleet: &mut Fleet) -> Result<(), Failure> {
+    let steps = console::serve(layout).await?;
+    // The first thing that a newcomer sees. The page is there at once, and says how far the start is.
+    output::print(&format!(
+        "Open {} in a browser: there you can take an example order through both committees.",
+        layout.ports().console_origin()
+    ));
+    let up = async {
+        start(layout, fleet, &[]).await?;
+        let desk = clerk::desk(layout)?;
+        fleet.start(desk.name.as_str(), &desk.arguments())?;
+        let mut tell = |line: String| {
+            steps.tell(&line);
+            output::note(&line);
+        };
+        set_up(layout, &mut tell).await
+    };
+    tokio::select! {
+        done = up => done?,
+        () = runtime::shutdown_signal(false) => return Ok(()),
+    }
+    output::print(&usage(layout));
+    tokio::select! {
+        () = watch(fleet) => {}
+        () = keep_renewing(layout.clone()) => {}
+        () = steps.run() => {}
+        () = clerk::hand_out_answers(layout) => {}
+    }
+    Ok(())
+}
+
+/// Starts every service that is not named in `except`, and waits until each one lives.
+///
+/// # Errors
+/// [`Failure`] names the service and its log.
+pub fn start<'a>(
+    layout: &'a Layout,
+    fleet: &'a mut Fleet,
+    except: &'a [&'a str],
+) -> LocalBoxFuture<'a, Result<(), Failure>> {
+    Box::pin(async move {
+        let services: Vec<_> = layout
+            .services()
+            .into_iter()
+            .filter(|service| !except.contains(&service.name.as_str()))
+            .collect();
+        for service in &services {
+            fleet.start(service.name.as_str(), &service.arguments())?;
+        }
+        for service in services.iter().filter(|service| service.verb == "vault") {
+            tokio::select! {
+                lives = wait_ready(service.name.as_str(), service.health, "/livez") => lives?,
+                failure = first_end(fleet) => return Err(failure),
+            }
+        }
+        Ok(())
+    })
+}
+
+/// Ends with the first child that ends by itself.
+async fn first_end(fleet: &mut Fleet) -> Failure {
+    loop {
+        if let Some(child) = fleet.ended().into_iter().next() {
+            let (status, log) = (child.status, fleet.log_of(&child.name));
+            return Failure::refused(
+                format!("{} has ended", child.name),
+                format!("{status}; its log is {}", log.display()),
+                "read that log; the usual cause is a port in use or a full disk",
+            );
+        }
+        tokio::time::sleep(LOOK).await;
+    }
+}
+
+/// Sets the cluster up as far as it is not, and waits until every service is ready.
+///
+/// # Errors
+/// [`Failure`] of the first step that fails.
+pub fn set_up<'a>(
+    layout: &'a Layout,
+    tell: &'a mut dyn FnMut(String),
+) -> LocalBoxFuture<'a, Result<(), Failure>> {
+    Box::pin(async move {
+        hold(layout, tell).await?;
+        for service in layout.services() {
+            wait_ready(service.name.as_str(), service.health, "/readyz").await?;
+        }
+        let mark = layout.ceremony_mark();
+        std::fs::write(&mark, "").for_file(&mark)?;
+        tell("all services are ready".to_owned());
+        Ok(())
+    })
+}
+
+async fn watch(fleet: &mut Fleet) {
+    let children = async {
+        loop {
+            for child in fleet.ended() {
+                let log = fleet.log_of(&child.name);
+                output::note(&child.describe(&log));
+            }
+            tokio::time::sleep(LOOK).await;
+        }
+    };
+    tokio::select! {
+        () = children => {}
+        () = runtime::shutdown_signal(false) => {}
+    }
+}
+
+/// This program, as people call it in another folder.
+pub(super) fn program() -> String {
+    std::env::current_exe().map_or("bailiwick".to_owned(), |path| path.display().to_string())
+}
+
+/// The address of the public log that the start page's example is in.
+pub(super) fn public_log(layout: &Layout) -> String {
+    let (code, port) = (court::jurisdiction(), layout.ports().vault_public(1));
+    format!("http://localhost:{port}/log/{code}")
+}
+
+/// What the three kinds of user can do now, as commands that run as they stand.
+fn usage(layout: &Layout) -> String {
+    let root = layout.root().display();
+    let program = program();
+    let (edge, desk) = (layout.ports().edge(), layout.ports().desk());
+    let start = layout.ports().console_origin();
+    let (forum, log) = (court::jurisdiction(), public_log(layout));
+    let (code, _, authority) = JURISDICTIONS[0];
+    let quorums: Vec<&str> = quorums(layout.committee())
+        .map(|(_, _, person)| person)
+        .collect();
+    let (first, others) = (quorums[0], quorums[1..].join(", "));
+    let now = bailiwick_client::now();
+    // In the past, as an order's window must be; the records of the example lie in it.
+    let ago = |seconds| {
+        bailiwick_types::Timestamp::from_seconds(now.minus(Duration::from_secs(seconds)).seconds())
+    };
+    let (from, seen, to) = (ago(86_400), ago(600), ago(300));
+    format!(
+        r#"
+A development cluster is running in {root}.
+
+Store a record, as a backend service does, over HTTPS or with this program:
+  curl --cacert {root}/tls/authority.pem --cert {root}/tls/backend-1.pem --key {root}/tls/backend-1.key \
+    -H 'content-type: application/json' https://127.0.0.1:{edge}/v1/record \
+    -d '{{"account":"alice","residence":"{code}","ip":{{"address":"192.0.2.7","port":40001,"transport":"tcp","event":"login","seen_at":"{seen}"}}}}'
+  {program} --profile {root}/profiles/backend-1.toml record put --account alice --residence {code} --phone +33612345678 --at {seen}
+
+Enter a request, decide on it as people of both committees, open the records, and verify the log:
+  {program} --profile {root}/profiles/{INTAKE}.toml request new --subject alice --kind ip --kind phone --purpose history \
+    --from {from} --to {to} --legal-basis 'an example' --authority {authority} --reference case-1 \
+    --recipient {root}/keys/{RECIPIENT}.card.toml
+  {program} --profile {root}/profiles/{first}.toml review approve REQUEST       # asks the checklist; and {others}
+  {program} --profile {root}/profiles/{RECIPIENT}.toml disclose open REQUEST
+  {program} --profile {root}/profiles/auditor-1.toml log verify {code}
+
+Start the intake desk, and read over HTTPS what is waiting for decisions:
+  {program} desk --config {root}/{INTAKE}/{INTAKE}.toml &
+  curl --cacert {root}/tls/authority.pem --cert {root}/tls/backend-1.pem --key {root}/tls/backend-1.key \
+    https://127.0.0.1:{desk}/v1/queue
+
+Check and change the cluster as an operator:
+  {program} --profile {root}/profiles/{OPERATOR}.toml status
+  {program} --profile {root}/profiles/{OPERATOR}.toml key show {code}
+  {program} --profile {root}/profiles/{OPERATOR}.toml operator freeze {code} --reason 'a drill'
+
+The public log of {forum} is at {log}
+The start page is {start}. Ctrl-C stops the cluster; its data is kept.
+"#
+    )
+}
+
+/// A committee's size as it is printed: `3-of-5`.
+fn committee(text: &str) -> Result<Threshold, String> {
+    let (needed, members) = text
+        .split_once("-of-")
+        .ok_or("write it like this: 3-of-5")?;
+    let number = |text: &str| text.parse::<u8>().map_err(|_| "not a number".to_owned());
+    Threshold::new(number(needed)?, number(members)?).map_err(|error| error.to_string())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_committee_is_written_as_it_is_printed() {
+        let printed = committee("3-of-5").map(|size| size.to_string());
+        assert_eq!(printed.as_deref(), Ok("3-of-5"));
+        for wrong in ["3", "of", "3-of-", "5-of-3", "1-of-3", "3-of-8"] {
+            assert!(committee(wrong).is_err(), "{wrong}");
+        }
+    }
+
+    #[test]
+    fn the_address_of_the_public_log_is_printed() -> anyhow::Result<()> {
+        let folder = tempfile::tempdir()?;
+        let root = folder.path().join("cluster");
+        let layout = create_with(usual_committee(), &root, 7400, bailiwick_client::now())?;
+        let printed = usage(&layout);
+        assert!(
+            printed.contains("http://localhost:7451/log/DE"),
+            "{printed}"
+        );
+        Ok(())
+    }
+}

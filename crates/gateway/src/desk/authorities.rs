@@ -1,0 +1,176 @@
+//! The register of authorities, and changes of it and of the policy, which take two persons. They sign on their own
+//! devices; the desk hands it on.
+
+use bailiwick_api::desk::{
+    AuthorityDetail, AuthorityList, ChangeDetail, ChangeList, ChangeTaken, OfChange,
+    OfJurisdiction, ProposedChange, RegisterPart, SignedObject,
+};
+use bailiwick_api::register::{HandInChange, RegisteredAuthority, WaitingChange};
+use bailiwick_client::register;
+use bailiwick_envelope::Canonical;
+use bailiwick_envelope::consent::{ChangeConsent, ChangeStep};
+use bailiwick_envelope::proposal::Change;
+use bailiwick_envelope::schedule::Retention;
+use bailiwick_policy::AuthorityEntry;
+use bailiwick_service::http::{Call, Problem, canonical, check_signature, signed};
+use bailiwick_transport::Operation;
+use bailiwick_types::{ShardId, Timestamp};
+
+use super::Desk;
+
+fn authority(registered: RegisteredAuthority) -> Option<AuthorityDetail> {
+    // An entry of a newer build is not understood here, and not invented.
+    let entry = AuthorityEntry::from_bytes(&registered.entry).ok()?;
+    let competences = entry.competences.iter();
+    Some(AuthorityDetail {
+        digest: entry.digest(),
+        forum: entry.forum,
+        kind: entry.kind.as_str().to_owned(),
+        state: entry.status.as_str().to_owned(),
+        competences: competences.map(|one| one.as_str().to_owned()).collect(),
+        // At most 256.
+        officers: entry.officers.len() as u32,
+        name: entry.name,
+        proposed_by: registered.proposed_by,
+        confirmed_by: registered.confirmed_by,
+        since: registered.since.into(),
+    })
+}
+
+pub(super) async fn list_authorities(
+    desk: Call<Desk>,
+    part: RegisterPart,
+) -> Result<AuthorityList, Problem> {
+    desk.home_shard(part.jurisdiction).await?;
+    let page = register::read_register_page(&desk.cluster, part.jurisdiction, part.after).await?;
+    Ok(AuthorityList {
+        authorities: page.authorities.into_iter().filter_map(authority).collect(),
+        more: page.more,
+    })
+}
+
+fn change(waiting: WaitingChange) -> ChangeDetail {
+    let (authority, policy) = match &waiting.change {
+        Change::Authority(statement) => (Some(statement.name.clone()), None),
+        Change::Policy(statement) => (None, Some(statement.version)),
+    };
+    ChangeDetail {
+        id: waiting.id,
+        authority,
+        policy,
+        proposed_by: waiting.proposed_by,
+        proposed_at: waiting.proposed_at.into(),
+        confirmed_by: waiting.confirmed_by,
+        due: waiting.due_at.into(),
+        to_sign: hex::encode(waiting.change.to_bytes()),
+    }
+}
+
+pub(super) async fn list_changes(
+    desk: Call<Desk>,
+    asked: OfJurisdiction,
+) -> Result<ChangeList, Problem> {
+    desk.home_shard(asked.jurisdiction).await?;
+    let page = register::read_register_page(&desk.cluster, asked.jurisdiction, None).await?;
+    Ok(ChangeList {
+        policy: page.policy.map(|(_, version)| version),
+        changes: page.changes.into_iter().map(change).collect(),
+    })
+}
+
+/// Refuses a policy for whose retention nobody can make keys: once the present ones have ended nothing would be sealed.
+fn check_retention(change: &Change) -> Result<(), Problem> {
+    let Change::Policy(policy) = change else {
+        return Ok(());
+    };
+    policy
+        .terms
+        .retention
+        .as_ref()
+        .map(Retention::of_terms)
+        .transpose()
+        .map(drop)
+        .map_err(|error| {
+            let reason = format!("{error}, so no keys can be made for its records");
+            Problem::input("change.retention", "range", &reason)
+        })
+}
+
+impl Desk {
+    /// Hands a person's word for a change on, if it is for this step of this change.
+    async fn hand_in(
+        &self,
+        shard: ShardId,
+        change: Option<Change>,
+        consent: ChangeConsent,
+        is_same: bool,
+    ) -> Result<ChangeTaken, Problem> {
+        let is_here = consent.jurisdiction == shard.jurisdiction;
+        check_signature(is_same && is_here, "signed.change", consent.verify())?;
+        let message = HandInChange {
+            shard,
+            change,
+            consent,
+        };
+        let taken = self
+            .cluster
+            .call(Some(shard), Operation::HandInChange, &message);
+        let due: Timestamp = taken.await?;
+        Ok(ChangeTaken {
+            change: consent.change,
+            due: due.into(),
+        })
+    }
+}
+
+pub(super) async fn propose(
+    desk: Call<Desk>,
+    asked: OfJurisdiction,
+    body: ProposedChange,
+) -> Result<ChangeTaken, Problem> {
+    let change: Change = canonical("change", &body.change)?;
+    check_retention(&change)?;
+    let consent: ChangeConsent = canonical("signed", &body.signed)?;
+    let shard = desk.home_shard(asked.jurisdiction).await?;
+    let is_same = consent.step == ChangeStep::Propose && consent.change == change.id();
+    desk.hand_in(shard, Some(change), consent, is_same).await
+}
+
+pub(super) async fn confirm(
+    desk: Call<Desk>,
+    asked: OfChange,
+    body: SignedObject,
+) -> Result<ChangeTaken, Problem> {
+    let consent: ChangeConsent = signed(&body)?;
+    let shard = desk.home_shard(asked.jurisdiction).await?;
+    let is_same = consent.step == ChangeStep::Confirm && consent.change == asked.change;
+    desk.hand_in(shard, None, consent, is_same).await
+}
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_envelope::proposal::{KeptDays, PolicyStatement, PolicyTerms, RetentionTerms};
+    use bailiwick_types::Digest;
+
+    use super::*;
+
+    #[test]
+    fn a_policy_that_leaves_no_keys_is_refused() {
+        for (max, is_refused) in [(3653, false), (3654, true)] {
+            let kept = KeptDays { min: 1, max };
+            let retention = RetentionTerms {
+                ip: kept,
+                phone: kept,
+            };
+            let change = Change::Policy(PolicyStatement {
+                digest: Digest([1; 32]),
+                version: 2,
+                terms: PolicyTerms {
+                    preservation: None,
+                    retention: Some(retention),
+                },
+            });
+            assert_eq!(check_retention(&change).is_err(), is_refused, "{max} days");
+        }
+    }
+}

@@ -1,0 +1,182 @@
+//! Preservations: records that are kept from deletion for an authority or a moderation case. People sign on their own
+//! devices; the desk hands it on.
+
+use std::time::Duration;
+
+use bailiwick_api::desk::{HoldDetail, HoldList, HoldPart, HoldSigned, OfHold, PlaceHold};
+use bailiwick_api::desk::{OfJurisdiction, SignedObject};
+use bailiwick_api::hold::{DecideHold, HoldStep, HoldView};
+use bailiwick_client::holds;
+use bailiwick_client::intake::scope_line;
+use bailiwick_envelope::Canonical;
+use bailiwick_envelope::hold::{HoldDecision, HoldOrder};
+use bailiwick_envelope::preservation::HoldOrigin;
+use bailiwick_service::clock;
+use bailiwick_service::http::{Call, Problem, canonical, check_signature, signed};
+use bailiwick_threshold::pseudonym;
+use bailiwick_transport::Operation;
+use bailiwick_types::account::spellings;
+use bailiwick_types::limits::{ACCOUNT_BYTES, SCOPE_LINES};
+use bailiwick_types::{Category, Identity, Jurisdiction, Timestamp};
+
+use super::Desk;
+use super::orders::salts;
+
+const HOUR: Duration = Duration::from_secs(3600);
+const DAY: Duration = Duration::from_secs(24 * 3600);
+/// Most days of a hold that a policy may allow.
+const DAYS: std::ops::RangeInclusive<u32> = 1..=366;
+
+/// A hold in the desk's shape.
+fn hold(view: &HoldView) -> HoldDetail {
+    let order = &view.order;
+    let signed = view.decisions.iter().map(|(decision, _)| HoldSigned {
+        role: decision.role,
+        slot: decision.slot,
+        step: decision.statement.action.as_str().to_owned(),
+        until: decision.statement.until.into(),
+    });
+    HoldDetail {
+        id: view.id,
+        jurisdiction: order.jurisdiction,
+        state: view.phase.as_str().to_owned(),
+        authority: order.authority.clone(),
+        basis: order.basis.clone(),
+        entered_by: order.entered_by.clone(),
+        received_at: view.logged_at.into(),
+        until: view.until.into(),
+        extensions: view.extensions,
+        persons: view.terms.quorum,
+        signed: signed.collect(),
+        request: view.request,
+        to_sign: hex::encode(order.to_bytes()),
+    }
+}
+
+pub(super) async fn list(desk: Call<Desk>, part: HoldPart) -> Result<HoldList, Problem> {
+    desk.home_shard(part.jurisdiction).await?;
+    let page = holds::read_hold_page(&desk.cluster, part.jurisdiction, part.after).await?;
+    Ok(HoldList {
+        holds: page.holds.iter().map(hold).collect(),
+        more: page.more,
+    })
+}
+
+pub(super) async fn read(desk: Call<Desk>, asked: OfHold) -> Result<HoldDetail, Problem> {
+    desk.home_shard(asked.jurisdiction).await?;
+    let found = holds::read_hold(&desk.cluster, asked.jurisdiction, asked.hold).await?;
+    let missing = || Problem::missing("hold", "no hold has this id");
+    found.as_ref().map(hold).ok_or_else(missing)
+}
+
+fn origin(ask: &PlaceHold) -> Result<HoldOrigin, Problem> {
+    match (&ask.ticket, &ask.case) {
+        (Some(ticket), None) => {
+            let ticket = canonical("ticket", ticket)?;
+            Ok(HoldOrigin::Authority(Box::new(ticket)))
+        }
+        (None, Some(case)) => Ok(HoldOrigin::Moderation(case.clone())),
+        _ => {
+            let reason = "a ticket or a case, and not both";
+            Err(Problem::input("ticket, case", "incomplete", reason))
+        }
+    }
+}
+
+fn check_subjects(ask: &PlaceHold) -> Result<(), Problem> {
+    let is_account = |subject: &String| (1..=ACCOUNT_BYTES).contains(&subject.len());
+    if !(1..=SCOPE_LINES).contains(&ask.subjects.len()) || !ask.subjects.iter().all(is_account) {
+        let reason = "1 to 256 accounts of 1 to 128 bytes";
+        return Err(Problem::input("subjects", "length", reason));
+    }
+    match DAYS.contains(&ask.days) {
+        true => Ok(()),
+        false => Err(Problem::input("days", "range", "outside 1 to 366")),
+    }
+}
+
+impl Desk {
+    /// The order of a hold. Sent again within the same hour it is the same hold; what comes in that hour is
+    /// kept, too.
+    fn hold_order(
+        &self,
+        caller: &Identity,
+        code: Jurisdiction,
+        ask: &PlaceHold,
+        origin: &HoldOrigin,
+    ) -> Result<HoldOrder, Problem> {
+        let custody = self.custody(code)?;
+        let hour = HOUR.as_secs();
+        let placed_at = Timestamp::from_seconds(clock::now().seconds() / hour * hour);
+        let kinds = match &ask.kinds {
+            Some(kinds) if !kinds.is_empty() => kinds.clone(),
+            _ => Category::ALL.to_vec(),
+        };
+        let lines = ask
+            .subjects
+            .iter()
+            .flat_map(|account| spellings(account))
+            .map(|account| {
+                let subject = pseudonym(&custody.pseudonyms, &account);
+                scope_line(subject, kinds.clone(), Timestamp(0), placed_at.plus(HOUR))
+            });
+        let mut scope: Vec<_> = lines.collect();
+        scope.sort();
+        scope.dedup();
+        Ok(HoldOrder {
+            jurisdiction: code,
+            scope,
+            authority: match origin {
+                HoldOrigin::Authority(ticket) => ticket.authority.clone(),
+                HoldOrigin::Moderation(_) => self.config.name.clone(),
+            },
+            basis: ask.basis.clone(),
+            entered_by: caller.id.clone(),
+            placed_at,
+            expires_at: placed_at.plus(DAY * ask.days),
+            salt: salts(custody, caller, ask)?[0],
+        })
+    }
+}
+
+pub(super) async fn place(
+    desk: Call<Desk>,
+    asked: OfJurisdiction,
+    ask: PlaceHold,
+) -> Result<HoldDetail, Problem> {
+    let code = asked.jurisdiction;
+    desk.home_shard(code).await?;
+    check_subjects(&ask)?;
+    let origin = origin(&ask)?;
+    let order = desk.hold_order(&desk.caller, code, &ask, &origin)?;
+    // What a vault could not read is the caller's to mend.
+    let wrong = |error: bailiwick_envelope::DecodeError| {
+        Problem::input("hold", "malformed", &error.to_string())
+    };
+    HoldOrder::from_bytes(&order.to_bytes()).map_err(wrong)?;
+    HoldOrigin::from_bytes(&origin.to_bytes()).map_err(wrong)?;
+    let order = Box::new(order);
+    let step = HoldStep::Place { order, origin };
+    Ok(hold(&holds::hold(&desk.cluster, code, step).await?))
+}
+
+pub(super) async fn decide(
+    desk: Call<Desk>,
+    asked: OfHold,
+    body: SignedObject,
+) -> Result<HoldDetail, Problem> {
+    let decision: HoldDecision = signed(&body)?;
+    let is_same = decision.statement.hold == asked.hold;
+    check_signature(is_same, "signed.hold", decision.verify())?;
+    let shard = desk.home_shard(asked.jurisdiction).await?;
+    let known = holds::read_hold(&desk.cluster, asked.jurisdiction, asked.hold)
+        .await?
+        .ok_or_else(|| Problem::missing("hold", "no hold has this id"))?;
+    let entered_by = &known.order.entered_by;
+    desk.refuse_own_decision(asked.jurisdiction, &decision.reviewer, entered_by)?;
+    let message = DecideHold { shard, decision };
+    let decided = desk
+        .cluster
+        .call(Some(shard), Operation::DecideHold, &message);
+    Ok(hold(&decided.await?))
+}

@@ -1,0 +1,267 @@
+//! Requests that were entered here, for as long as there is something to do about them. Where one ends without records, somebody
+//! has to tell the authority. No vault knows whether that was done, so the desk notes it, in a file of its data folder.
+//!
+//! ```text
+//! letters      "DE <id>" a line: a request that is open, whose records nobody has opened, or whose letter nobody has sent
+//! ```
+//! Not here: orders, and who they are about.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Path, PathBuf};
+use std::sync::{Mutex, MutexGuard, PoisonError};
+
+use bailiwick_api::Refusal;
+use bailiwick_api::request::{RequestState, RequestView};
+use bailiwick_client::intake::read_request;
+use bailiwick_client::{CallFailure, Cluster};
+use bailiwick_service::{clock, files};
+use bailiwick_types::{Jurisdiction, RequestId};
+use futures::future::join_all;
+
+use super::others_requests::is_over;
+
+/// Most requests that are noted: a year of forty a day. Of more, the one with the lowest id is forgotten.
+const NOTED: usize = 16_384;
+/// Requests that are read again at once.
+const AT_ONCE: usize = 64;
+
+/// A request, and the jurisdiction that keeps it.
+pub(super) type Noted = (Jurisdiction, RequestId);
+
+/// What was noted.
+pub(super) struct LettersDue {
+    path: PathBuf,
+    /// With the request as it was last read, once it has left the queue.
+    requests: Mutex<BTreeMap<Noted, Option<Box<RequestView>>>>,
+}
+
+/// What is left to do about a request.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Outcome {
+    /// It goes on, or its records wait to be opened.
+    Open,
+    /// A letter is due.
+    Letter,
+    /// Nothing: the answer has its own letter, or nobody waits for one.
+    Nothing,
+}
+
+fn outcome(state: RequestState) -> Outcome {
+    match state {
+        RequestState::Refused | RequestState::NoData | RequestState::Lapsed => Outcome::Letter,
+        RequestState::Disclosed => Outcome::Open,
+        state if state.is_open() => Outcome::Open,
+        _ => Outcome::Nothing,
+    }
+}
+
+/// Whether a request may go on, by what was last read of it.
+fn may_go_on(read: &Option<Box<RequestView>>) -> bool {
+    read.as_ref()
+        .is_none_or(|view| outcome(view.state) == Outcome::Open)
+}
+
+fn parse(line: &str) -> Option<Noted> {
+    let (code, id) = line.split_once(' ')?;
+    Some((code.parse().ok()?, id.parse().ok()?))
+}
+
+impl LettersDue {
+    /// What a data folder has; a file that cannot be read has nothing.
+    pub(super) fn open(data: &Path) -> Self {
+        let path = data.join("letters");
+        let requests = std::fs::read_to_string(&path)
+            .unwrap_or_default()
+            .lines()
+            .filter_map(parse)
+            .map(|noted| (noted, None))
+            .collect();
+        Self {
+            requests: Mutex::new(requests),
+            path,
+        }
+    }
+
+    fn lock(&self) -> MutexGuard<'_, BTreeMap<Noted, Option<Box<RequestView>>>> {
+        self.requests.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Whether a request was entered here.
+    pub(super) fn has(&self, code: Jurisdiction, request: RequestId) -> bool {
+        self.lock().contains_key(&(code, request))
+    }
+
+    /// Notes a request that was entered.
+    pub(super) fn note(&self, code: Jurisdiction, request: RequestId) {
+        let mut requests = self.lock();
+        if requests.contains_key(&(code, request)) {
+            return;
+        }
+        requests.insert((code, request), None);
+        if requests.len() > NOTED {
+            requests.pop_first();
+        }
+        self.save(&requests);
+    }
+
+    /// Forgets a request: the authority was told. Whether it was noted.
+    pub(super) fn settle(&self, code: Jurisdiction, request: RequestId) -> bool {
+        let mut requests = self.lock();
+        let was_noted = requests.remove(&(code, request)).is_some();
+        if was_noted {
+            self.save(&requests);
+        }
+        was_noted
+    }
+
+    fn save(&self, requests: &BTreeMap<Noted, Option<Box<RequestView>>>) {
+        let lines: String = requests
+            .keys()
+            .map(|(code, request)| format!("{code} {request}\n"))
+            .collect();
+        if let Err(error) = files::replace(&self.path, lines.as_bytes()) {
+            tracing::warn!(%error, "letters that are due are not noted, and are forgotten at the next start");
+        }
+    }
+
+    /// Requests that are not known to have ended.
+    pub(super) fn going_on(&self) -> BTreeSet<Noted> {
+        self.lock()
+            .iter()
+            .filter(|(_, read)| may_go_on(read))
+            .map(|(noted, _)| *noted)
+            .collect()
+    }
+
+    /// What has to be read again: an end is final, and those in the `queue` are known. Requests that were never read come first;
+    /// the others take turns by chance.
+    fn to_read(&self, queue: &BTreeSet<Noted>) -> Vec<Noted> {
+        let mut asked: Vec<(bool, u32, Noted)> = self
+            .lock()
+            .iter()
+            .filter(|(noted, read)| !queue.contains(*noted) && may_go_on(read))
+            .map(|(noted, read)| (read.is_some(), rand::random(), *noted))
+            .collect();
+        asked.sort_unstable();
+        asked
+            .into_iter()
+            .take(AT_ONCE)
+            .map(|(_, _, noted)| noted)
+            .collect()
+    }
+
+    /// The requests that are not in the `queue` (any more), as they were last read: those that go on without the reviewers, and
+    /// those whose authority has to be told of their end.
+    pub(super) async fn beyond(
+        &self,
+        cluster: &Cluster,
+        queue: &BTreeSet<Noted>,
+    ) -> Vec<RequestView> {
+        let reads = self
+            .to_read(queue)
+            .into_iter()
+            .map(|(code, request)| async move {
+                let read = read_request(cluster, code, request).await;
+                ((code, request), read)
+            });
+        for (noted, read) in join_all(reads).await {
+            self.learn(noted, read);
+        }
+        self.lock()
+            .iter()
+            .filter(|(noted, _)| !queue.contains(*noted))
+            .filter_map(|(_, read)| read.as_deref().cloned())
+            .collect()
+    }
+
+    fn learn(&self, noted: Noted, read: Result<RequestView, CallFailure>) {
+        let is_due = |view: &RequestView| match view.state {
+            // Nobody has opened its records, and people have seen that.
+            RequestState::Disclosed => !is_over(view.state, view.request.not_after, clock::now()),
+            state => outcome(state) != Outcome::Nothing,
+        };
+        match read {
+            Ok(view) if is_due(&view) => {
+                // Somebody may have sent the letter in the meantime.
+                if let Some(read) = self.lock().get_mut(&noted) {
+                    *read = Some(Box::new(view));
+                }
+            }
+            // Nothing is due, or it ended so long ago that vaults have forgotten it.
+            Ok(_) | Err(CallFailure::Refused(Refusal::NotFound(_))) => {
+                self.settle(noted.0, noted.1);
+            }
+            Err(_) => {}
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_envelope::case::Awaited;
+    use bailiwick_testkit::requests::{in_review, request};
+
+    use super::*;
+    use crate::desk::others_requests::MISSED_FOR;
+
+    #[test]
+    fn a_letter_stays_due_until_somebody_has_sent_it() {
+        let folder = tempfile::tempdir().expect("a folder");
+        let code: Jurisdiction = "DE".parse().expect("a state");
+        let [first, second] = [1, 2].map(|one| RequestId([one; 32]));
+        let noted = |letters: &LettersDue| -> Vec<RequestId> {
+            letters.lock().keys().map(|(_, request)| *request).collect()
+        };
+        let letters = LettersDue::open(folder.path());
+        for request in [first, second, first] {
+            letters.note(code, request);
+        }
+        let letters = LettersDue::open(folder.path());
+        assert_eq!(noted(&letters), [first, second]);
+        assert!(letters.settle(code, first) && !letters.settle(code, first));
+        assert_eq!(noted(&LettersDue::open(folder.path())), [second]);
+    }
+
+    /// The clerk hears of an answer until somebody has opened it.
+    #[test]
+    fn records_that_wait_are_looked_at_again_until_they_are_opened() {
+        let folder = tempfile::tempdir().expect("a folder");
+        let letters = LettersDue::open(folder.path());
+        let mut view = in_review(request("DE"), Awaited::Recipient);
+        view.request.not_after = clock::now();
+        let noted = (view.request.jurisdiction, view.id);
+        letters.note(noted.0, noted.1);
+        let nobody = BTreeSet::new();
+        for (state, is_left) in [
+            (RequestState::Releasing, true),
+            (RequestState::Disclosed, true),
+            (RequestState::Delivered, false),
+        ] {
+            assert_eq!(letters.to_read(&nobody), [noted], "before it is {state}");
+            view.state = state;
+            letters.learn(noted, Ok(view.clone()));
+            assert_eq!(letters.has(noted.0, noted.1), is_left, "{state}");
+        }
+        assert!(letters.to_read(&nobody).is_empty());
+
+        view.state = RequestState::Disclosed;
+        view.request.not_after = clock::now().minus(MISSED_FOR);
+        letters.note(noted.0, noted.1);
+        letters.learn(noted, Ok(view));
+        assert!(letters.to_read(&nobody).is_empty(), "it ended long ago");
+    }
+
+    #[test]
+    fn only_who_gets_nothing_is_written_to() {
+        for (state, expected) in [
+            (RequestState::Refused, Outcome::Letter),
+            (RequestState::NoData, Outcome::Letter),
+            (RequestState::Approved, Outcome::Open),
+            (RequestState::Disclosed, Outcome::Open),
+            (RequestState::Delivered, Outcome::Nothing),
+            (RequestState::Withdrawn, Outcome::Nothing),
+        ] {
+            assert_eq!(outcome(state), expected, "{state}");
+        }
+    }
+}

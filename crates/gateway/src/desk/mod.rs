@@ -1,0 +1,269 @@
+//! The intake desk: the disclosure workflow's service. Orders come in, requests go to the cluster,
+//! what waits for people is listed by deadline, and what people signed on their own devices is handed
+//! on. It decides nothing: every approver checks by itself what the desk says.
+//!
+//! Calls and their shapes are one table in `routes`; docs/api.md describes them.
+
+mod authorities;
+pub mod config;
+mod holds;
+mod letters_due;
+mod office;
+mod orders;
+mod others_requests;
+pub mod reminders;
+mod requests;
+mod routes;
+mod signers;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::atomic::AtomicBool;
+use std::sync::{Arc, OnceLock};
+use std::time::Duration;
+
+use anyhow::Context;
+use arc_swap::ArcSwap;
+use bailiwick_api::desk::DESK_BODY_BYTES;
+use bailiwick_client::leaders::LeaderWatch;
+use bailiwick_client::{Cluster, ClusterOptions, TrustFile};
+use bailiwick_envelope::request::Recipient;
+use bailiwick_policy::{Policy, Register};
+use bailiwick_service::health::{self, Health, ServiceKind};
+use bailiwick_service::http::local::{LocalCaller, serve_local};
+use bailiwick_service::{files, http, process, service};
+use bailiwick_threshold::PseudonymKey;
+use bailiwick_transport::{Operation, TlsIdentity};
+use bailiwick_types::{Jurisdiction, Name, PeerRole};
+use futures::future::BoxFuture;
+use hkdf::Hkdf;
+use prometheus_client::registry::Registry;
+use sha2::Sha256;
+use tokio::task::JoinSet;
+use tokio_util::sync::CancellationToken;
+use zeroize::Zeroizing;
+
+use letters_due::LettersDue;
+use others_requests::OthersRequests;
+
+pub use config::DeskConfig;
+
+/// How long a call of the cluster may take.
+const DEADLINE: Duration = Duration::from_secs(15);
+
+/// A policy with its file's text, whose digest every request pins.
+struct PolicyFile {
+    policy: Policy,
+    text: String,
+}
+
+/// A running desk.
+struct Desk {
+    config: DeskConfig,
+    cluster: Cluster,
+    /// The jurisdictions that the cluster had when it was last asked.
+    served: ArcSwap<BTreeSet<Jurisdiction>>,
+    policies: BTreeMap<Jurisdiction, PolicyFile>,
+    leaders: LeaderWatch,
+    trust: TrustFile,
+    /// What is wrong with the trust file on disk.
+    trust_fault: Option<String>,
+    recipients: BTreeMap<Name, Recipient>,
+    custodies: BTreeMap<Jurisdiction, Custody>,
+    /// Whom its people call back. Empty: nobody.
+    register: Register,
+    letters: LettersDue,
+    others: OthersRequests,
+    /// Whether all vaults have said that they know what passkeys sign beside approvals.
+    has_passkeys: AtomicBool,
+    /// Why the console is not answered.
+    console_fault: OnceLock<String>,
+}
+
+/// What the desk enters requests of one custody jurisdiction with.
+struct Custody {
+    pseudonyms: PseudonymKey,
+    /// Makes the salts of a request from what was asked, so that the same call is the same request.
+    salts: Zeroizing<[u8; 32]>,
+}
+
+fn custodies(config: &DeskConfig) -> anyhow::Result<BTreeMap<Jurisdiction, Custody>> {
+    let mut custodies = BTreeMap::new();
+    for (code, path) in &config.pseudonym_keys {
+        let named = || format!("pseudonym_keys.{code}");
+        let key = files::read_secret(path).with_context(named)?;
+        let mut salts = Zeroizing::new([0; 32]);
+        Hkdf::<Sha256>::new(Some(b"bailiwick desk salts"), key.as_slice())
+            .expand(code.as_bytes(), salts.as_mut_slice())
+            .map_err(|_| anyhow::anyhow!("derive the salts' key"))?;
+        let pseudonyms = PseudonymKey::new(files::PSEUDONYM_VERSION, *key);
+        let custody = Custody { pseudonyms, salts };
+        custodies.insert(*code, custody);
+    }
+    Ok(custodies)
+}
+
+fn recipients(config: &DeskConfig) -> anyhow::Result<BTreeMap<Name, Recipient>> {
+    let mut recipients = BTreeMap::new();
+    for path in &config.recipients {
+        let named = || format!("recipient's card {}", path.display());
+        let recipient = files::read_recipient(path).with_context(named)?;
+        recipients.insert(recipient.name.clone(), recipient);
+    }
+    Ok(recipients)
+}
+
+/// The authorities that the desk's people call, by its own register.
+fn register(config: &DeskConfig) -> anyhow::Result<Register> {
+    let Some(path) = &config.register else {
+        return Ok(Register::default());
+    };
+    let named = || format!("register {}", path.display());
+    let text = std::fs::read_to_string(path).with_context(named)?;
+    Register::parse(&text).with_context(named)
+}
+
+/// Runs a desk until `stop`.
+///
+/// # Errors
+/// When the configuration, a key or policy file, the disk or a socket does not allow it to start.
+pub fn run(config: DeskConfig, stop: CancellationToken) -> BoxFuture<'static, anyhow::Result<()>> {
+    Box::pin(async move {
+        service::begin(&config.log)?;
+        let tls = service::load_identity(&config.tls, &config.trust_domain)?;
+        service::ensure_own(&tls, PeerRole::Intake, &config.name)?;
+        service::prepare_data(&config.data)?;
+        let desk = Arc::new(Desk::start(config, &tls)?);
+        let mut registry = Registry::default();
+        let metrics = reminders::ReminderMetrics::register(&mut registry);
+        let config = &desk.config;
+        let sender = config
+            .reminders
+            .as_ref()
+            .map(|section| reminders::Reminders::new(section, &config.tls, &config.data))
+            .transpose()?;
+        // They end with the set.
+        let mut beside = JoinSet::new();
+        beside.spawn(reminders::watch(desk.cluster.clone(), sender, metrics));
+        desk.answer_console(stop.clone());
+        // Whoever asks from a system of their own keeps their own list.
+        if config.console.is_some() {
+            for code in desk.custodies.keys() {
+                beside.spawn(others_requests::watch(desk.clone(), *code));
+            }
+        }
+        let listener = service::listen(&config.listen).await?;
+        process::register(&mut registry, desk.clone(), &tls, &config.data);
+        health::serve(&config.health, desk.clone(), registry, stop.clone()).await?;
+        tracing::info!(name = %config.name, listen = config.listen, "desk is up");
+        let router = http::router(routes::routes(), DESK_BODY_BYTES, desk.clone());
+        http::serve(listener, tls, Operation::UseDesk, router, stop).await;
+        Ok(())
+    })
+}
+
+/// The OpenAPI document of a desk.
+pub(crate) fn document() -> serde_json::Value {
+    let title = "Bailiwick intake desk";
+    let description = "Orders, requests for disclosure, and what people decided about them. \
+        Signed objects travel as their canonical bytes in hexadecimal.";
+    http::document(title, description, &routes::routes())
+}
+
+impl Desk {
+    fn start(config: DeskConfig, tls: &Arc<TlsIdentity>) -> anyhow::Result<Self> {
+        let cluster = Cluster::new(ClusterOptions {
+            seeds: config.seeds.clone(),
+            tls: tls.clone(),
+            deadline: DEADLINE,
+        });
+        let mut policies = BTreeMap::new();
+        let folder = config.policies.display().to_string();
+        for entry in
+            std::fs::read_dir(&config.policies).with_context(|| format!("read {folder}"))?
+        {
+            let path = entry.with_context(|| format!("read {folder}"))?.path();
+            if path.extension().is_none_or(|end| end != "toml") {
+                continue;
+            }
+            let named = || format!("policy {}", path.display());
+            let text = std::fs::read_to_string(&path).with_context(named)?;
+            let policy = Policy::parse(&text).with_context(named)?;
+            policies.insert(policy.jurisdiction(), PolicyFile { policy, text });
+        }
+        let jurisdictions = policies.keys().copied().collect();
+        let custodies = custodies(&config)?;
+        let sealed: Vec<Jurisdiction> = custodies.keys().copied().collect();
+        let trusted = service::trust_file(&config.trust, &config.data, &sealed)?;
+        Ok(Self {
+            leaders: LeaderWatch::start(cluster.clone(), jurisdictions),
+            trust: trusted.trust,
+            trust_fault: trusted.fault,
+            recipients: recipients(&config)?,
+            custodies,
+            register: register(&config)?,
+            letters: LettersDue::open(&config.data),
+            others: OthersRequests::default(),
+            has_passkeys: AtomicBool::new(false),
+            console_fault: OnceLock::new(),
+            config,
+            cluster,
+            served: ArcSwap::default(),
+            policies,
+        })
+    }
+
+    /// Begins to answer the console beside it, where the configuration names its socket: the same calls as over HTTPS, in the
+    /// name of whom the console has signed in. Without it everything else goes on.
+    fn answer_console(self: &Arc<Self>, stop: CancellationToken) {
+        let Some(section) = &self.config.console else {
+            return;
+        };
+        let caller = LocalCaller {
+            role: PeerRole::Backend,
+            trust_domain: self.config.trust_domain.clone(),
+        };
+        let router = http::router(routes::routes(), DESK_BODY_BYTES, self.clone());
+        if let Err(error) = serve_local(section, caller, router, stop) {
+            let socket = section.socket.display();
+            let fault = format!("its clerks' console is not answered: listen on {socket}: {error}");
+            tracing::error!("{fault}");
+            // Nothing else sets it.
+            let _ = self.console_fault.set(fault);
+        }
+    }
+}
+
+impl Health for Desk {
+    fn kind(&self) -> ServiceKind {
+        ServiceKind::Desk
+    }
+
+    fn name(&self) -> &Name {
+        &self.config.name
+    }
+
+    fn listen(&self) -> Option<&str> {
+        Some(&self.config.listen)
+    }
+
+    fn missing(&self) -> Vec<String> {
+        match self.config.callers.is_empty() {
+            true => vec!["callers: empty, so nobody may call".to_owned()],
+            false => Vec::new(),
+        }
+    }
+
+    fn degraded(&self) -> Vec<String> {
+        let without_leader = self
+            .leaders
+            .without_leader()
+            .into_iter()
+            .map(|code| format!("{code}: no vault leads its requests"));
+        self.trust_fault
+            .iter()
+            .chain(self.console_fault.get())
+            .cloned()
+            .chain(without_leader)
+            .collect()
+    }
+}

@@ -1,0 +1,410 @@
+//! What the desk's people do beside entering orders: calls, letters, notifications, the rights panel's cases, and a look at what
+//! an order would find.
+//!
+//! Not here: what a person states about a case. That is signed by the person (`requests`, `signers`).
+
+use axum::http::StatusCode;
+use bailiwick_answer::impossibility::{Certificate, Impossibility};
+use bailiwick_answer::letter::only_for_part;
+use bailiwick_answer::reply::is_wrongly_entered;
+use bailiwick_answer::{Heading, Language, Reply};
+use bailiwick_api::desk::{
+    AskedHoldings, EnteredRequest, LetterKind, LetterPart, LetterText, Nothing, OfJurisdiction,
+    OfRequest, OfficeDetail, RecordPlaces, Task, TaskKind, TaskList,
+};
+use bailiwick_api::queue::{QueueEntry, Urgency};
+use bailiwick_api::request::{RequestState, RequestView};
+use bailiwick_casework::review::views;
+use bailiwick_client::intake::{Intake, read_request, scope_line};
+use bailiwick_client::office_queue::office_queue;
+use bailiwick_client::related::is_for_part;
+use bailiwick_envelope::request::ScopeLine;
+use bailiwick_policy::Register;
+use bailiwick_service::clock;
+use bailiwick_service::http::{Call, Problem};
+use bailiwick_threshold::pseudonym;
+use bailiwick_types::account;
+use bailiwick_types::limits::{SCOPE_LINES, TEXT_BYTES};
+use bailiwick_types::{Jurisdiction, Name, Timestamp};
+
+use super::Desk;
+use super::others_requests::{MISSED_FOR, records_wait};
+
+/// Requests of a jurisdiction that are listed with something to do, the most urgent ones. The rights panel's are as many more.
+const TASKS: u32 = 200;
+/// Requests that go on beside the tasks.
+const ENTERED: usize = 100;
+
+pub(super) async fn office(desk: Call<Desk>, _: Nothing) -> Result<OfficeDetail, Problem> {
+    Ok(OfficeDetail {
+        name: desk.config.name.clone(),
+        jurisdictions: desk.custodies.keys().copied().collect(),
+        recipients: desk.recipients.keys().cloned().collect(),
+        authorities: views::titles(&desk.register),
+    })
+}
+
+impl Desk {
+    /// How an authority of a state is called back. An order names a number, too, but whoever forges one does so.
+    pub(super) fn contact(&self, forum: Jurisdiction, authority: &Name) -> Option<String> {
+        let known = self.register.authority(authority)?;
+        (known.forum == forum).then(|| known.callback_contact.clone())
+    }
+
+    /// What people have to do about an open request.
+    fn tasks_of(&self, entry: &QueueEntry, now: Timestamp) -> Vec<Task> {
+        let task = |waits_for: &String| {
+            let (kind, by) = TaskKind::awaited(waits_for)?;
+            let due = by.unwrap_or(entry.due);
+            Some(Task {
+                kind,
+                jurisdiction: entry.jurisdiction,
+                request: entry.id,
+                forum: entry.forum,
+                authority: entry.authority.clone(),
+                reference: entry.reference.clone(),
+                due,
+                overdue: due.0 <= now,
+                emergency: entry.priority == Some(Urgency::Emergency),
+                contact: is_call(kind)
+                    .then(|| self.contact(entry.forum, &entry.authority))
+                    .flatten(),
+            })
+        };
+        entry.waits_for.iter().filter_map(task).collect()
+    }
+
+    /// The letter that an ended request calls for.
+    fn letter_about(&self, view: &RequestView, now: Timestamp) -> Task {
+        let (request, case) = (&view.request, view.case.as_ref());
+        let due = case
+            .and_then(|case| case.decide_by)
+            .unwrap_or(request.not_after);
+        Task {
+            kind: TaskKind::Letter,
+            jurisdiction: request.jurisdiction,
+            request: view.id,
+            forum: request.forum,
+            authority: request.authority.clone(),
+            reference: request.reference.clone(),
+            due: due.into(),
+            overdue: due <= now,
+            emergency: case.is_some_and(|case| case.ticket.priority == Urgency::Emergency),
+            contact: self.contact(request.forum, &request.authority),
+        }
+    }
+
+    /// The head of a letter about a request.
+    fn heading(&self, view: &RequestView) -> Heading {
+        Heading {
+            sender: self.config.letterhead.clone(),
+            authority: title(&self.register, &view.request.authority),
+            reference: view.request.reference.clone(),
+            case: view.id.to_string()[..8].to_owned(),
+            received_at: view.logged_at,
+            written_at: clock::now(),
+        }
+    }
+}
+
+/// What people call an authority; its id where the register says nothing else.
+fn title(register: &Register, authority: &Name) -> String {
+    register
+        .titles()
+        .get(authority)
+        .cloned()
+        .unwrap_or_else(|| authority.to_string())
+}
+
+/// A request that the queue has.
+fn queued(entry: &QueueEntry) -> EnteredRequest {
+    EnteredRequest {
+        jurisdiction: entry.jurisdiction,
+        request: entry.id,
+        authority: entry.authority.clone(),
+        reference: entry.reference.clone(),
+        state: entry.state,
+        lapses: entry.lapses,
+        purpose: Some(entry.purpose),
+    }
+}
+
+/// One that the reviewers have approved.
+pub(super) fn approved(view: &RequestView) -> EnteredRequest {
+    let request = &view.request;
+    EnteredRequest {
+        jurisdiction: request.jurisdiction,
+        request: view.id,
+        authority: request.authority.clone(),
+        reference: request.reference.clone(),
+        state: view.state,
+        lapses: request.not_after.into(),
+        purpose: Some(request.purpose),
+    }
+}
+
+/// Whether the issuing authority is asked for something.
+fn is_call(kind: TaskKind) -> bool {
+    matches!(
+        kind,
+        TaskKind::CallBack | TaskKind::Correction | TaskKind::Signature | TaskKind::Validation
+    )
+}
+
+pub(super) async fn tasks(desk: Call<Desk>, _: Nothing) -> Result<TaskList, Problem> {
+    let now = clock::now();
+    let queue = office_queue(&desk.cluster, TASKS, &desk.letters.going_on()).await?;
+    let entries = queue.entries.iter();
+    let mut list = TaskList {
+        tasks: entries
+            .clone()
+            .flat_map(|entry| desk.tasks_of(entry, now))
+            .collect(),
+        more: queue.more,
+        more_panel: queue.more_panel,
+        missing: queue.missing,
+        entered: entries
+            .filter(|entry| desk.letters.has(entry.jurisdiction, entry.id))
+            .map(queued)
+            .collect(),
+    };
+    for view in desk.letters.beyond(&desk.cluster, &queue.waiting).await {
+        match view.state.is_end() {
+            true => list.tasks.push(desk.letter_about(&view, now)),
+            false => list.entered.push(approved(&view)),
+        }
+    }
+    list.entered.extend(desk.others.to_open(&desk.letters));
+    list.tasks.sort_by_key(|task| task.due);
+    list.more |= shorten(&mut list.entered, now);
+    Ok(list)
+}
+
+/// Leaves the most urgent of the requests that go on, those whose records wait before all others, and last those whose records
+/// nobody has opened in time. Whether records wait that are left out.
+fn shorten(entered: &mut Vec<EnteredRequest>, now: Timestamp) -> bool {
+    let waits = |one: &EnteredRequest| records_wait(one.state, one.lapses.0, now);
+    let is_missed = |one: &EnteredRequest| one.state == RequestState::Disclosed && !waits(one);
+    entered.retain(|one| !is_missed(one) || now < one.lapses.0.plus(MISSED_FOR));
+    entered.sort_by_key(|one| (is_missed(one), !waits(one), one.lapses));
+    let more = entered.get(ENTERED).is_some_and(waits);
+    entered.truncate(ENTERED);
+    more
+}
+
+pub(super) async fn letter(
+    desk: Call<Desk>,
+    asked: OfRequest,
+    part: LetterPart,
+) -> Result<LetterText, Problem> {
+    desk.home_shard(asked.jurisdiction).await?;
+    let view = read_request(&desk.cluster, asked.jurisdiction, asked.request).await?;
+    let language = match &part.language {
+        None => Language::of_state(view.request.forum),
+        Some(code) => code
+            .parse()
+            .map_err(|_| Problem::input("language", "unknown", "neither en, fr nor de"))?,
+    };
+    let reply = Reply::about(&view, language).ok_or_else(|| {
+        let reason = match is_wrongly_entered(&view) {
+            true => {
+                "members refused how the request was entered, and not the order: enter it again"
+            }
+            false => "nothing in its state is for the authority to be told",
+        };
+        Problem::new(StatusCode::CONFLICT, "request", "no_letter", reason)
+    })?;
+    let heading = desk.heading(&view);
+    let places: Vec<Jurisdiction> = desk.custodies.keys().copied().collect();
+    let is_part = is_for_part(&desk.cluster, &view, &places).await?;
+    match part.kind {
+        LetterKind::Letter => {
+            let letter = reply.letter(view.state == RequestState::NoData, is_part);
+            Ok(LetterText {
+                subject: letter.subject(language).to_owned(),
+                text: letter.write(&heading, language),
+            })
+        }
+        LetterKind::AnnexIii => {
+            let mut form = form(&view, reply)?;
+            if is_part {
+                form.explanation = only_for_part(language).to_owned();
+            }
+            let text = form.write(&heading, language);
+            let subject = text.lines().next().unwrap_or_default().to_owned();
+            Ok(LetterText { subject, text })
+        }
+    }
+}
+
+/// The form that answers a European order. What only the order says is left to be filled in.
+fn form(view: &RequestView, reply: Reply) -> Result<Impossibility, Problem> {
+    let case = view.case.as_ref();
+    let certificate = case
+        .and_then(|case| Certificate::of(&case.ticket.instrument))
+        .ok_or_else(|| {
+            let reason = "Annex III applies only to European orders: send a letter instead";
+            Problem::input("kind", "no_form", reason)
+        })?;
+    Ok(Impossibility {
+        certificate,
+        issued_at: None,
+        validated_by: None,
+        enforcing_authority: None,
+        code: reply.code,
+        explanation: String::new(),
+        questions: reply.questions,
+        is_preserved: view.state.is_open(),
+    })
+}
+
+pub(super) async fn sent(
+    desk: Call<Desk>,
+    asked: OfRequest,
+    _: Nothing,
+) -> Result<Nothing, Problem> {
+    desk.home_shard(asked.jurisdiction).await?;
+    let view = read_request(&desk.cluster, asked.jurisdiction, asked.request).await?;
+    // One that goes on may end without records later, or have an answer.
+    match view.state.is_end() && desk.letters.settle(asked.jurisdiction, asked.request) {
+        true => Ok(Nothing {}),
+        false => Err(Problem::missing("request", "no letter about it is due")),
+    }
+}
+
+pub(super) async fn holdings(
+    desk: Call<Desk>,
+    asked: OfJurisdiction,
+    ask: AskedHoldings,
+) -> Result<RecordPlaces, Problem> {
+    let code = asked.jurisdiction;
+    desk.home_shard(code).await?;
+    let lines = desk.lines(code, &ask)?;
+    let looked = Intake::new(desk.cluster.clone())
+        .accounts_with_records(code, &lines, &ask.reference)
+        .await;
+    let only = |is_so: bool| if is_so { vec![code] } else { Vec::new() };
+    let found = looked.map(|accounts| !accounts.is_empty());
+    Ok(RecordPlaces {
+        found: only(matches!(found, Ok(true))),
+        empty: only(matches!(found, Ok(false))),
+        unknown: only(found.is_err()),
+    })
+}
+
+impl Desk {
+    /// What is asked about each account, under the jurisdiction's pseudonyms.
+    fn lines(&self, code: Jurisdiction, ask: &AskedHoldings) -> Result<Vec<ScopeLine>, Problem> {
+        let custody = self.custody(code)?;
+        if ask.kinds.is_empty() {
+            return Err(Problem::input("kinds", "length", "none"));
+        }
+        if ask.from >= ask.to {
+            let reason = "the window ends before it starts";
+            return Err(Problem::input("to", "range", reason));
+        }
+        if !(1..=TEXT_BYTES).contains(&ask.reference.len()) {
+            let reason = "outside 1 to 1,024 bytes";
+            return Err(Problem::input("reference", "length", reason));
+        }
+        let named = ask
+            .accounts
+            .iter()
+            .map(|one| account::named(one))
+            .collect::<Result<Vec<_>, _>>()
+            .map_err(|error| Problem::input("accounts", error.code(), &error.to_string()))?
+            .concat();
+        if !(1..=SCOPE_LINES).contains(&named.len()) {
+            return Err(Problem::input("accounts", "length", "outside 1 to 256"));
+        }
+        let line = |account: &String| {
+            let subject = pseudonym(&custody.pseudonyms, account);
+            scope_line(subject, ask.kinds.clone(), ask.from.0, ask.to.0)
+        };
+        Ok(named.iter().map(line).collect())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::time::Duration;
+
+    use bailiwick_envelope::case::Awaited;
+    use bailiwick_envelope::request::DisclosureRequest;
+    use bailiwick_policy::next_step::waits_for;
+    use bailiwick_shard::office_queue::due_at_office;
+    use bailiwick_testkit::requests::{in_review, request};
+    use bailiwick_types::{Role, Slot};
+
+    use super::*;
+
+    const SOON: Timestamp = Timestamp(1_800_000_000_000_000);
+
+    /// A request that waits for this, without its officer's signature.
+    fn waiting(awaited: Awaited) -> RequestView {
+        let request = DisclosureRequest {
+            not_after: SOON,
+            ..request("DE")
+        };
+        in_review(request, awaited)
+    }
+
+    #[test]
+    fn a_letter_is_addressed_to_the_authority_by_its_name() {
+        let sample = include_str!("../../../../config/register.toml");
+        let register = Register::parse(sample).expect("the sample");
+        for (id, name) in [
+            ("tribunal-paris", "Tribunal judiciaire de Paris"),
+            ("amtsgericht-hamburg", "amtsgericht-hamburg"),
+        ] {
+            let id = id.parse().expect("a name");
+            assert_eq!(title(&register, &id), name);
+        }
+    }
+
+    #[test]
+    fn records_that_nobody_has_opened_in_time_hide_no_others() {
+        let entered = |state, lapses: Timestamp| EnteredRequest {
+            state,
+            lapses: lapses.into(),
+            ..approved(&waiting(Awaited::Recipient))
+        };
+        let hour = Duration::from_secs(3600);
+        let [forgotten, late, ready] = [SOON.minus(MISSED_FOR), SOON, SOON.plus(hour)]
+            .map(|lapses| entered(RequestState::Disclosed, lapses));
+        let approved = entered(RequestState::Approved, SOON);
+        let mut list = vec![late.clone(); ENTERED];
+        list.extend([approved.clone(), forgotten, ready.clone()]);
+        assert!(!shorten(&mut list, SOON), "those are late");
+        assert_eq!(list[..3], [ready.clone(), approved, late]);
+        list.extend(vec![ready; ENTERED]);
+        assert!(shorten(&mut list, SOON), "another one waits");
+        assert_eq!(list.len(), ENTERED);
+    }
+
+    /// The words are written in another crate, and a vault chooses what it lists by other means: whoever changes one of them finds
+    /// it here.
+    #[test]
+    fn every_task_is_known_by_the_words_of_what_a_request_waits_for() {
+        let (role, slot) = (Role::Workflow, Slot::new(1).expect("a slot"));
+        for (awaited, kind) in [
+            (Awaited::Correction(SOON), Some(TaskKind::Signature)),
+            (Awaited::Notification, Some(TaskKind::Notification)),
+            (Awaited::EnforcingAuthority(SOON), Some(TaskKind::Clearance)),
+            (Awaited::Panel(2), Some(TaskKind::Panel)),
+            (Awaited::Validation(SOON), Some(TaskKind::Validation)),
+            (Awaited::Assessment(role, slot), None),
+            (Awaited::Approvals(role, 2), None),
+            (Awaited::Recipient, None),
+            (Awaited::AuthorityNotice, None),
+        ] {
+            let words = waits_for(&waiting(awaited)).concat();
+            let task = TaskKind::awaited(&words);
+            assert_eq!(task.map(|(kind, _)| kind), kind, "{words}");
+            let due = task.and_then(|(_, due)| due);
+            assert_eq!(due.is_some(), words.contains(&SOON.to_string()), "{words}");
+            let is_listed = due_at_office(&awaited, SOON).is_some();
+            assert_eq!(is_listed, kind.is_some(), "{words}");
+        }
+    }
+}

@@ -1,0 +1,354 @@
+//! Orders as they are read, and the policies that judge them.
+
+use std::time::Duration;
+
+use axum::http::StatusCode;
+use bailiwick_api::desk::{
+    AskedFound, Elsewhere, EnterFound, EnterRequest, FoundBy, FoundPeople, Nothing, OfJurisdiction,
+    OrderPackage, OrderSummary, PersonFound, PolicyLine, PolicyList, PolicyText, RecordPlaces,
+    RequestDetail,
+};
+use bailiwick_api::request::{RequestState, RequestView};
+use bailiwick_casework::entered_before::{EnteredBefore, complete, withdraw_unsigned};
+use bailiwick_casework::entry::{Entered, Entry, read_package};
+use bailiwick_casework::found::{FoundError, FoundFile, FoundPerson, accounts_of};
+use bailiwick_casework::order_summary;
+use bailiwick_casework::review::views;
+use bailiwick_casework::search::{check_recipient, needs_search, search_places};
+use bailiwick_client::holdings::{AskedAccounts, look_for_records};
+use bailiwick_client::intake::{Intake, find_requests, seal_files_and_proofs};
+use bailiwick_envelope::request::Purpose;
+use bailiwick_policy::{OrderRefusal, Policy};
+use bailiwick_service::clock;
+use bailiwick_service::http::{Call, Problem};
+use bailiwick_threshold::pseudonym;
+use bailiwick_types::{Digest, Identity, Jurisdiction, Timestamp};
+use hmac::{Hmac, KeyInit, Mac};
+use serde::Serialize;
+use sha2::Sha256;
+
+use super::{Custody, Desk};
+
+/// How long other jurisdictions are waited for: the request is entered already.
+const LOOK: Duration = Duration::from_secs(2);
+
+pub(super) async fn check(
+    desk: Call<Desk>,
+    _: Nothing,
+    package: OrderPackage,
+) -> Result<OrderSummary, Problem> {
+    let (order, signed) = read_package(&package)?;
+    let policies = desk.policies.values().map(|file| &file.policy);
+    let mut search = search_places(&order, policies);
+    search.retain(|code| desk.custodies.contains_key(code));
+    if search.is_empty() {
+        needs_search(&order.scope.subjects, [])?;
+    }
+    Ok(OrderSummary {
+        search,
+        ..order_summary(&order, signed)
+    })
+}
+
+fn line(policy: &Policy) -> PolicyLine {
+    PolicyLine {
+        jurisdiction: policy.jurisdiction(),
+        version: policy.version(),
+        digest: policy.digest(),
+    }
+}
+
+pub(super) async fn policies(desk: Call<Desk>, _: Nothing) -> Result<PolicyList, Problem> {
+    let policies = desk.policies.values().map(|file| line(&file.policy));
+    Ok(PolicyList {
+        policies: policies.collect(),
+    })
+}
+
+pub(super) async fn policy(desk: Call<Desk>, asked: OfJurisdiction) -> Result<PolicyText, Problem> {
+    let file = desk.policies.get(&asked.jurisdiction).ok_or_else(|| {
+        let reason = "the desk has no policy of it";
+        Problem::new(StatusCode::NOT_FOUND, "jurisdiction", "not_found", reason)
+    })?;
+    let PolicyLine {
+        jurisdiction,
+        version,
+        digest,
+    } = line(&file.policy);
+    Ok(PolicyText {
+        jurisdiction,
+        version,
+        digest,
+        text: file.text.clone(),
+    })
+}
+
+/// Salts that follow from what is asked and by whom: the same call gives the same request, and nobody
+/// without the desk's key learns from a digest what was asked.
+pub(super) fn salts<Ask: Serialize>(
+    custody: &Custody,
+    caller: &Identity,
+    ask: &Ask,
+) -> Result<[[u8; 32]; 2], Problem> {
+    let unwritable = |_| Problem::input("body", "malformed", "not writable as JSON");
+    let asked = serde_json::to_vec(ask).map_err(unwritable)?;
+    let salt = |what: u8| {
+        let mut mac = <Hmac<Sha256> as KeyInit>::new_from_slice(custody.salts.as_slice())
+            .expect("HMAC takes a key of any length");
+        mac.update(&[what]);
+        mac.update(&bailiwick_envelope::sha256(caller.to_string().as_bytes()).0);
+        mac.update(&asked);
+        mac.finalize().into_bytes().into()
+    };
+    Ok([salt(1), salt(2)])
+}
+
+pub(super) async fn enter(
+    desk: Call<Desk>,
+    asked: OfJurisdiction,
+    ask: EnterRequest,
+) -> Result<RequestDetail, Problem> {
+    let code = asked.jurisdiction;
+    desk.home_shard(code).await?;
+    let is_search = ask.search == Some(true);
+    let entered = desk.prepare(code, &desk.caller, (&ask, &ask), |entry| match is_search {
+        true => entry.prepare_search(&ask),
+        false => entry.prepare(&ask),
+    })?;
+    if let Some(trust) = desk.trust.jurisdiction(code).filter(|_| is_search) {
+        check_recipient(trust, &ask.recipient)?;
+    }
+    desk.enter(entered, ask.again == Some(true)).await
+}
+
+pub(super) async fn found(
+    desk: Call<Desk>,
+    asked: OfJurisdiction,
+    ask: AskedFound,
+) -> Result<FoundPeople, Problem> {
+    let (order, _) = read_package(&ask.package)?;
+    let custody = desk.custody(asked.jurisdiction)?;
+    let mut searched = Vec::new();
+    for file in found_files(asked.jurisdiction, &ask.found)? {
+        for (subject, one) in file.people_of(&order, &custody.pseudonyms)? {
+            let people = one.people.iter().map(person).collect::<Result<_, _>>()?;
+            searched.push(FoundBy { subject, people });
+        }
+    }
+    Ok(FoundPeople { searched })
+}
+
+pub(super) async fn enter_found(
+    desk: Call<Desk>,
+    asked: OfJurisdiction,
+    ask: EnterFound,
+) -> Result<RequestDetail, Problem> {
+    let (code, enter) = (asked.jurisdiction, &ask.enter);
+    desk.home_shard(code).await?;
+    let (order, _) = read_package(&enter.package)?;
+    let (key, subjects) = (&desk.custody(code)?.pseudonyms, enter.subjects.as_deref());
+    let mut proofs = Vec::new();
+    for file in found_files(code, &ask.found)? {
+        proofs.extend(file.proofs(&order, subjects, key, &ask.people)?);
+    }
+    let found = accounts_of(proofs)?;
+    let entered = desk.prepare(code, &desk.caller, (enter, &ask), |entry| {
+        entry.prepare_found(enter, found)
+    })?;
+    desk.enter(entered, enter.again == Some(true)).await
+}
+
+/// What searches have found in a jurisdiction.
+fn found_files(code: Jurisdiction, texts: &[String]) -> Result<Vec<FoundFile>, Problem> {
+    let mut files = Vec::new();
+    for text in texts {
+        let file = FoundFile::parse(text)?;
+        if file.jurisdiction != code {
+            let reason = "it is what was found in another jurisdiction";
+            return Err(Problem::input("found", "other_jurisdiction", reason));
+        }
+        files.push(file);
+    }
+    Ok(files)
+}
+
+fn person(found: &FoundPerson) -> Result<PersonFound, FoundError> {
+    let minute = |text: &str| {
+        Timestamp::parse_rfc3339(text).map_err(|error| FoundError::Damaged(error.to_string()))
+    };
+    Ok(PersonFound {
+        person: found.subject.to_string(),
+        records: u32::try_from(found.records).unwrap_or(u32::MAX),
+        first: minute(&found.first)?.into(),
+        last: minute(&found.last)?.into(),
+    })
+}
+
+impl Desk {
+    /// What requests of a jurisdiction are entered with.
+    pub(super) fn custody(&self, code: Jurisdiction) -> Result<&Custody, Problem> {
+        self.custodies.get(&code).ok_or_else(|| {
+            let reason = "the desk has no pseudonym key of it";
+            Problem::input("jurisdiction", "not_served", reason)
+        })
+    }
+
+    /// Has the request of an order made. The same request is made of all that was `asked`, if it is asked again.
+    fn prepare<Asked: Serialize>(
+        &self,
+        code: Jurisdiction,
+        caller: &Identity,
+        (ask, asked): (&EnterRequest, &Asked),
+        make: impl FnOnce(Entry<'_>) -> Result<Entered, OrderRefusal>,
+    ) -> Result<Entered, Problem> {
+        let missing = |field, reason| Problem::input(field, "not_served", reason);
+        let custody = self.custody(code)?;
+        let policy = |code| self.policies.get(&code).map(|file| &file.policy);
+        let own = policy(code).ok_or(missing("jurisdiction", "the desk has no policy of it"))?;
+        let (order, _) = read_package(&ask.package)?;
+        let forum =
+            policy(order.forum).ok_or(missing("order.forum", "the desk has no policy of it"))?;
+        let recipient = self
+            .recipients
+            .get(&ask.recipient)
+            .ok_or(missing("recipient", "the desk has no card of it"))?;
+        let entry = Entry {
+            custody: own,
+            forum,
+            pseudonyms: &custody.pseudonyms,
+            entered_by: caller.id.clone(),
+            recipient: recipient.clone(),
+            now: clock::now(),
+            salts: salts(custody, caller, asked)?,
+            sends_files: false,
+        };
+        Ok(make(entry)?)
+    }
+
+    /// Enters a request, and looks where else the order was entered.
+    async fn enter(&self, entered: Entered, again: bool) -> Result<RequestDetail, Problem> {
+        let code = entered.request.jurisdiction;
+        let names_accounts = entered.request.purpose != Purpose::Search && entered.found.is_none();
+        let digest = entered.ticket.as_ref().map(|ticket| ticket.order);
+        let accounts = entered.document.accounts.clone();
+        let (view, is_known) = self.submit(entered, again).await?;
+        // Whoever asks from a system of their own keeps their own list.
+        if self.config.console.is_some() {
+            self.letters.note(code, view.id);
+        }
+        let elsewhere = self.elsewhere(code, &accounts, digest).await;
+        let records = match view.state {
+            RequestState::NoData if names_accounts => self.record_places(&accounts, &view).await,
+            _ => None,
+        };
+        Ok(RequestDetail {
+            elsewhere: Some(elsewhere),
+            records,
+            entered_before: Some(is_known),
+            ..views::detail(&view)
+        })
+    }
+
+    /// Seals an order to the members and submits its request. One that was entered in another call, by whomever, is not
+    /// entered a second time, unless the caller wants it `again`. Also says whether the request was there before.
+    async fn submit(
+        &self,
+        mut entered: Entered,
+        again: bool,
+    ) -> Result<(RequestView, bool), Problem> {
+        let (own, is_signed) = (entered.request.id(), entered.ticket.is_some());
+        let before = EnteredBefore::find(&self.cluster, &entered.request, is_signed).await?;
+        let is_known = before.same.as_ref().is_some_and(|view| view.id == own);
+        let same = before.same.filter(|view| !again && view.id != own);
+        if let Some(view) = same
+            && !complete(&mut entered, &view)
+        {
+            return Ok((view, true));
+        }
+        let (intake, code) = (
+            Intake::new(self.cluster.clone()),
+            entered.request.jurisdiction,
+        );
+        let sealed = intake
+            .seal(&self.trust, code, &entered.document)
+            .await
+            .map_err(|error| {
+                let status = StatusCode::SERVICE_UNAVAILABLE;
+                Problem::new(status, "certificate", "not_sealed", &error.to_string())
+            })?;
+        let proofs = match &entered.found {
+            None => Vec::new(),
+            Some(found) => {
+                seal_files_and_proofs(&entered.document, &[], found).ok_or_else(|| {
+                    let reason = "the proofs of whom the order means do not fit into 1 MiB: enter it several times, \
+                                  each time for some of its numbers and addresses";
+                    Problem::input("enter.subjects", "length", reason)
+                })?
+            }
+        };
+        let (view, _) = intake
+            .submit_with_files(entered.request, entered.ticket, sealed, proofs)
+            .await?;
+        intake.recall_earlier(&view.request).await?;
+        withdraw_unsigned(&intake, code, &before.unsigned).await?;
+        Ok((view, is_known))
+    }
+
+    /// Where the accounts of a request have records that found none, as far as this desk has the pseudonym keys.
+    async fn record_places(&self, accounts: &[String], view: &RequestView) -> Option<RecordPlaces> {
+        let keys = self
+            .custodies
+            .iter()
+            .map(|(code, custody)| (*code, &custody.pseudonyms));
+        let asked = AskedAccounts {
+            accounts,
+            line: view.request.scope.first()?,
+            case: &view.request.reference,
+        };
+        let keys = keys.collect();
+        let holdings = look_for_records(&self.cluster, &keys, asked)
+            .await
+            .ok()?
+            .without(view.request.jurisdiction);
+        Some(RecordPlaces {
+            found: holdings.found(),
+            empty: holdings.empty(),
+            unknown: holdings.unknown.into_keys().collect(),
+        })
+    }
+
+    /// Who asked for the same accounts, or with the same order, in other jurisdictions: whoever is refused in
+    /// one may try the next. A pseudonym says nothing outside of its jurisdiction, so that this takes the key
+    /// of each.
+    async fn elsewhere(
+        &self,
+        here: Jurisdiction,
+        accounts: &[String],
+        order: Option<Digest>,
+    ) -> Elsewhere {
+        let asked = self
+            .custodies
+            .iter()
+            .filter(|(code, _)| **code != here)
+            .map(|(code, custody)| async move {
+                let subjects = accounts
+                    .iter()
+                    .map(|account| pseudonym(&custody.pseudonyms, account));
+                let found = find_requests(&self.cluster, *code, subjects.collect(), order);
+                (*code, tokio::time::timeout(LOOK, found).await)
+            });
+        let mut elsewhere = Elsewhere {
+            requests: Vec::new(),
+            missing: Vec::new(),
+        };
+        for (code, found) in futures::future::join_all(asked).await {
+            match found {
+                Ok(Ok(list)) => elsewhere
+                    .requests
+                    .extend(list.requests.into_iter().map(views::elsewhere)),
+                _ => elsewhere.missing.push(code),
+            }
+        }
+        elsewhere
+    }
+}

@@ -1,0 +1,191 @@
+//! Requests: the queue, lists, one request, its withdrawal, and what people signed on their own devices or
+//! with their passkeys.
+
+use std::sync::Arc;
+
+use axum::http::StatusCode;
+use bailiwick_api::desk::{
+    ListPart, ListReply, OfRequest, QueuePart, QueueReply, RequestDetail, SignedObject,
+    WatchRequest, Withdrawal,
+};
+use bailiwick_api::order::{DecidePanel, StateCase};
+use bailiwick_api::request::Decide;
+use bailiwick_casework::review::queue::{categorise, page_size, queue_page};
+use bailiwick_casework::review::views;
+use bailiwick_client::intake::{Intake, list_requests, read_request, watch_request};
+use bailiwick_envelope::IdentityKey;
+use bailiwick_envelope::approval::Approval;
+use bailiwick_envelope::keys::SignatureError;
+use bailiwick_envelope::panel::PanelDecision;
+use bailiwick_envelope::statement::CaseStatement;
+use bailiwick_service::http::{Call, Problem, Service, check_signature, signed};
+use bailiwick_transport::Operation;
+use bailiwick_types::limits::TEXT_BYTES;
+use bailiwick_types::{Identity, Jurisdiction, Name, RequestId, ShardId};
+
+use super::Desk;
+
+impl Service for Desk {
+    /// Passes only callers that the configuration names: a certificate says who somebody is, not that
+    /// orders are their business.
+    fn check_caller(&self, caller: &Identity) -> Result<(), Problem> {
+        match self.config.callers.contains(&caller.id) {
+            true => Ok(()),
+            false => {
+                let reason = "this desk's configuration does not name it among its callers";
+                let status = StatusCode::FORBIDDEN;
+                Err(Problem::new(status, "certificate", "not_a_caller", reason))
+            }
+        }
+    }
+}
+
+impl Desk {
+    /// The home shard of a jurisdiction, if the cluster has it: a call of another one would only wait.
+    pub(super) async fn home_shard(&self, code: Jurisdiction) -> Result<ShardId, Problem> {
+        if !self.served.load().contains(&code) {
+            let served = self.cluster.describe().await?.jurisdictions();
+            self.served.store(Arc::new(served.into_iter().collect()));
+        }
+        match self.served.load().contains(&code) {
+            true => Ok(ShardId::home(code)),
+            false => {
+                let status = StatusCode::NOT_FOUND;
+                let reason = "the cluster has none";
+                Err(Problem::new(status, "jurisdiction", "not_served", reason))
+            }
+        }
+    }
+
+    /// Refuses a decision of the person who entered what it is about. A vault knows by name who entered something,
+    /// and by key only who decides through a desk; this desk's trust file has both.
+    pub(super) fn refuse_own_decision(
+        &self,
+        code: Jurisdiction,
+        key: &IdentityKey,
+        entered_by: &Name,
+    ) -> Result<(), Problem> {
+        if self.reviewer(code, key) != Some(entered_by) {
+            return Ok(());
+        }
+        let reason = "the key is of who entered it";
+        Err(Problem::input("signed.reviewer", "own_request", reason))
+    }
+
+    /// The person whom the trust file names for a reviewer's key.
+    fn reviewer(&self, code: Jurisdiction, key: &IdentityKey) -> Option<&Name> {
+        self.trust.jurisdiction(code)?.reviewer(key)
+    }
+}
+
+pub(super) async fn queue(desk: Call<Desk>, part: QueuePart) -> Result<QueueReply, Problem> {
+    if let Some(code) = part.jurisdiction {
+        desk.home_shard(code).await?;
+    }
+    let mut queue = queue_page(&desk.cluster, part, &[]).await?;
+    for entry in &mut queue.requests {
+        let file = desk.policies.get(&entry.forum);
+        categorise(entry, file.map(|file| &file.policy));
+    }
+    Ok(queue)
+}
+
+pub(super) async fn list(desk: Call<Desk>, part: ListPart) -> Result<ListReply, Problem> {
+    let limit = page_size(part.limit)?;
+    desk.home_shard(part.jurisdiction).await?;
+    let found = list_requests(&desk.cluster, part.jurisdiction, part.after, limit, false).await?;
+    Ok(ListReply {
+        requests: found.requests.into_iter().map(views::listed).collect(),
+        more: found.more,
+    })
+}
+
+pub(super) async fn read(desk: Call<Desk>, asked: WatchRequest) -> Result<RequestDetail, Problem> {
+    let (code, request) = (asked.jurisdiction, asked.request);
+    desk.home_shard(code).await?;
+    let view = match asked.unless {
+        None => read_request(&desk.cluster, code, request).await?,
+        Some(state) => watch_request(&desk.cluster, code, request, state).await?,
+    };
+    Ok(RequestDetail {
+        contact: desk.contact(view.request.forum, &view.request.authority),
+        ..views::detail(&view)
+    })
+}
+
+pub(super) async fn withdraw(
+    desk: Call<Desk>,
+    asked: OfRequest,
+    body: Withdrawal,
+) -> Result<RequestDetail, Problem> {
+    if !(1..=TEXT_BYTES).contains(&body.reason.len()) {
+        let reason = "outside 1 to 1,024 bytes";
+        return Err(Problem::input("reason", "length", reason));
+    }
+    let intake = Intake::new(desk.cluster.clone());
+    let (code, request) = (asked.jurisdiction, asked.request);
+    desk.home_shard(code).await?;
+    let view = intake.recall(code, request, &body.reason).await?;
+    Ok(views::detail(&view))
+}
+
+pub(super) async fn decide(
+    desk: Call<Desk>,
+    asked: OfRequest,
+    body: SignedObject,
+) -> Result<RequestDetail, Problem> {
+    let approval: Approval = signed(&body)?;
+    check_signed(asked.request, approval.statement.request, approval.verify())?;
+    let shard = desk.home_shard(asked.jurisdiction).await?;
+    let known = read_request(&desk.cluster, asked.jurisdiction, asked.request).await?;
+    let entered_by = &known.request.entered_by;
+    desk.refuse_own_decision(asked.jurisdiction, &approval.reviewer, entered_by)?;
+    let message = Decide { shard, approval };
+    let decided = desk.cluster.call(Some(shard), Operation::Decide, &message);
+    Ok(views::detail(&decided.await?))
+}
+
+pub(super) async fn state(
+    desk: Call<Desk>,
+    asked: OfRequest,
+    body: SignedObject,
+) -> Result<RequestDetail, Problem> {
+    let statement: CaseStatement = signed(&body)?;
+    check_signed(asked.request, statement.request, statement.verify())?;
+    let person = desk.reviewer(asked.jurisdiction, &statement.key);
+    if person.is_some_and(|person| *person != statement.by) {
+        let reason = "the key is another person's";
+        return Err(Problem::input("signed.by", "authenticity", reason));
+    }
+    desk.check_statement(asked.jurisdiction, &statement)?;
+    let shard = desk.home_shard(asked.jurisdiction).await?;
+    let message = StateCase { shard, statement };
+    let stated = desk
+        .cluster
+        .call(Some(shard), Operation::StateCase, &message);
+    Ok(views::detail(&stated.await?))
+}
+
+pub(super) async fn decide_panel(
+    desk: Call<Desk>,
+    asked: OfRequest,
+    body: SignedObject,
+) -> Result<RequestDetail, Problem> {
+    let decision: PanelDecision = signed(&body)?;
+    check_signed(asked.request, decision.request, decision.verify())?;
+    desk.check_panel_decision(asked.jurisdiction, &decision)?;
+    let shard = desk.home_shard(asked.jurisdiction).await?;
+    let message = DecidePanel { shard, decision };
+    let decided = desk
+        .cluster
+        .call(Some(shard), Operation::DecidePanel, &message);
+    Ok(views::detail(&decided.await?))
+}
+
+fn check_signed(
+    asked: RequestId,
+    signed: RequestId,
+    verified: Result<(), SignatureError>,
+) -> Result<(), Problem> {
+    check_signature(signed == asked, "signed.request", verified)
+}

@@ -1,0 +1,176 @@
+//! The desk's calls: one table, from which router and document are made.
+
+use std::sync::Arc;
+
+use bailiwick_service::http::{Route, get, post};
+
+use super::Desk;
+use super::{authorities, holds, office, orders, requests, signers};
+
+/// All calls.
+pub(super) fn routes() -> Vec<Route<Arc<Desk>>> {
+    vec![
+        get(
+            "/v1/queue",
+            "readQueue",
+            "What waits for people, the most urgent first.",
+            requests::queue,
+        ),
+        post(
+            "/v1/orders/check",
+            "checkOrder",
+            "Read an order and say what is wrong with it. Nothing is kept.",
+            orders::check,
+        ),
+        get(
+            "/v1/policies",
+            "listPolicies",
+            "List the policies that the desk works with.",
+            orders::policies,
+        ),
+        get(
+            "/v1/policies/{jurisdiction}",
+            "readPolicy",
+            "Read a policy.",
+            orders::policy,
+        ),
+        get(
+            "/v1/requests/{jurisdiction}",
+            "listRequests",
+            "List a jurisdiction's requests in the order in which they came.",
+            requests::list,
+        ),
+        post(
+            "/v1/requests/{jurisdiction}",
+            "enterRequest",
+            "Enter a request for what an order asks for, or for less; sent twice, it is one request.",
+            orders::enter,
+        ),
+        post(
+            "/v1/found/{jurisdiction}",
+            "readFound",
+            "Say whom an order's phone numbers and IP addresses mean, by what searches have found. Nothing is kept.",
+            orders::found,
+        ),
+        post(
+            "/v1/found/{jurisdiction}/requests",
+            "enterFound",
+            "Enter a request about whoever was found by an order's phone numbers and IP addresses.",
+            orders::enter_found,
+        ),
+        get(
+            "/v1/requests/{jurisdiction}/{request}",
+            "readRequest",
+            "Read a request; with `unless`, wait until it has left that state.",
+            requests::read,
+        ),
+        post(
+            "/v1/requests/{jurisdiction}/{request}/withdrawal",
+            "withdrawRequest",
+            "Withdraw a request: nothing more is released for it.",
+            requests::withdraw,
+        ),
+        post(
+            "/v1/requests/{jurisdiction}/{request}/decisions",
+            "handInDecision",
+            "Hand in a decision that its reviewer signed on their own device.",
+            requests::decide,
+        ),
+        post(
+            "/v1/requests/{jurisdiction}/{request}/statements",
+            "handInStatement",
+            "Hand in what a person signed about the case: a call-back, a notification, a validation.",
+            requests::state,
+        ),
+        post(
+            "/v1/requests/{jurisdiction}/{request}/panel-decisions",
+            "handInPanelDecision",
+            "Hand in a decision that a person of the rights panel signed on their own device.",
+            requests::decide_panel,
+        ),
+        get(
+            "/v1/office",
+            "readOffice",
+            "Say in which jurisdictions the desk enters requests, and for whom.",
+            office::office,
+        ),
+        get(
+            "/v1/tasks",
+            "listTasks",
+            "List the most urgent of what people have to do: calls, letters, notifications, the rights panel.",
+            office::tasks,
+        ),
+        get(
+            "/v1/signers/{jurisdiction}",
+            "readSigner",
+            "Say what the caller can sign with a passkey: statements, and decisions of the rights panel.",
+            signers::read,
+        ),
+        post(
+            "/v1/holdings/{jurisdiction}",
+            "lookForRecords",
+            "Say whether accounts have records there, before a request is entered. The log names the case.",
+            office::holdings,
+        ),
+        post(
+            "/v1/letters/{jurisdiction}/{request}",
+            "writeLetter",
+            "Write the letter that a refused, incomplete, expired or empty request calls for.",
+            office::letter,
+        ),
+        post(
+            "/v1/letters/{jurisdiction}/{request}/sent",
+            "noteLetterSent",
+            "Note that the authority was told: the letter is no task any more.",
+            office::sent,
+        ),
+        get(
+            "/v1/holds/{jurisdiction}",
+            "listHolds",
+            "List a jurisdiction's preservations.",
+            holds::list,
+        ),
+        post(
+            "/v1/holds/{jurisdiction}",
+            "placeHold",
+            "Ask for records to be kept from deletion, for an authority or a moderation case.",
+            holds::place,
+        ),
+        get(
+            "/v1/holds/{jurisdiction}/{hold}",
+            "readHold",
+            "Read a preservation.",
+            holds::read,
+        ),
+        post(
+            "/v1/holds/{jurisdiction}/{hold}/decisions",
+            "handInHoldDecision",
+            "Hand in what a reviewer signed about a preservation: it begins or is refused, lasts longer, or ends.",
+            holds::decide,
+        ),
+        get(
+            "/v1/authorities/{jurisdiction}",
+            "listAuthorities",
+            "List the authorities that a jurisdiction knows.",
+            authorities::list_authorities,
+        ),
+        get(
+            "/v1/changes/{jurisdiction}",
+            "listChanges",
+            "List the changes of authorities and of the policy that are on their way.",
+            authorities::list_changes,
+        ),
+        post(
+            "/v1/changes/{jurisdiction}",
+            "proposeChange",
+            "Propose a change of an authority or of the policy, with the person's signed word.",
+            authorities::propose,
+        ),
+        post(
+            "/v1/changes/{jurisdiction}/{change}/confirmations",
+            "confirmChange",
+            "Confirm a change, with the signed word of another person than proposed it.",
+            authorities::confirm,
+        ),
+    ]
+}

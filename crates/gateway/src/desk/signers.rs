@@ -1,0 +1,97 @@
+//! Who signs with a passkey at this desk, by its own trust file: statements, and decisions of the rights panel. So nobody signs
+//! in vain. Vaults and every approver check each signature by themselves.
+
+use std::collections::BTreeSet;
+use std::sync::atomic::Ordering;
+
+use bailiwick_api::cluster::VersionsInForce;
+use bailiwick_api::desk::{OfJurisdiction, SignerDetail};
+use bailiwick_client::CallFailure;
+use bailiwick_envelope::panel::PanelDecision;
+use bailiwick_envelope::people::{Caseworker, PanelMember};
+use bailiwick_envelope::statement::CaseStatement;
+use bailiwick_service::http::{Call, Problem};
+use bailiwick_shard::CommandVersion;
+use bailiwick_transport::Operation;
+use bailiwick_types::Jurisdiction;
+
+use super::Desk;
+
+/// From this version on, vaults know what passkeys sign beside approvals.
+const BY_PASSKEY: CommandVersion = CommandVersion(10);
+
+pub(super) async fn read(desk: Call<Desk>, asked: OfJurisdiction) -> Result<SignerDetail, Problem> {
+    let code = asked.jurisdiction;
+    desk.home_shard(code).await?;
+    let states: BTreeSet<&String> = desk
+        .caseworkers(code)
+        .filter(|one| one.is_passkey && one.person == desk.caller.id)
+        .flat_map(|one| &one.states)
+        .collect();
+    Ok(SignerDetail {
+        ready: desk.knows_passkeys().await,
+        seat: desk
+            .panel(code)
+            .find(|one| one.is_passkey && one.person == desk.caller.id)
+            .map(|one| one.seat),
+        states: states.into_iter().cloned().collect(),
+    })
+}
+
+impl Desk {
+    fn caseworkers(&self, code: Jurisdiction) -> impl Iterator<Item = &Caseworker> {
+        let trust = self.trust.jurisdiction(code);
+        trust.into_iter().flat_map(|trust| &trust.caseworkers)
+    }
+
+    fn panel(&self, code: Jurisdiction) -> impl Iterator<Item = &PanelMember> {
+        let trust = self.trust.jurisdiction(code);
+        trust.into_iter().flat_map(|trust| &trust.panel)
+    }
+
+    /// Whether every vault knows what passkeys sign. Once they do, they always will.
+    async fn knows_passkeys(&self) -> bool {
+        if self.has_passkeys.load(Ordering::Relaxed) {
+            return true;
+        }
+        // Vaults of earlier builds do not let a desk ask.
+        let asked: Result<VersionsInForce, CallFailure> =
+            self.cluster.call(None, Operation::ReadVersions, &()).await;
+        let are_known = asked.is_ok_and(|versions| versions.commands >= BY_PASSKEY.0);
+        self.has_passkeys.store(are_known, Ordering::Relaxed);
+        are_known
+    }
+
+    /// Refuses a statement by a passkey that may not state it: nobody would count it, and its person not hear of that.
+    pub(super) fn check_statement(
+        &self,
+        code: Jurisdiction,
+        statement: &CaseStatement,
+    ) -> Result<(), Problem> {
+        let signer = (&statement.by, &statement.key);
+        let is_named = self
+            .caseworkers(code)
+            .any(|one| (&one.person, &one.key) == signer && one.may_state(&statement.what));
+        check_named(is_named || !statement.is_by_passkey())
+    }
+
+    /// The same for a decision of the rights panel.
+    pub(super) fn check_panel_decision(
+        &self,
+        code: Jurisdiction,
+        decision: &PanelDecision,
+    ) -> Result<(), Problem> {
+        let is_named = self
+            .panel(code)
+            .any(|one| (one.seat, one.key) == (decision.seat, decision.key));
+        check_named(is_named || !decision.is_by_passkey())
+    }
+}
+
+fn check_named(is_named: bool) -> Result<(), Problem> {
+    let reason = "the desk's trust file does not name this passkey for it";
+    match is_named {
+        true => Ok(()),
+        false => Err(Problem::input("signed.key", "other_key", reason)),
+    }
+}

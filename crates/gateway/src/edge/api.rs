@@ -1,0 +1,378 @@
+//! The edge's HTTP API: `POST /v1/record`, `POST /v1/records`. Every record gets a result of its own;
+//! a call is refused as a whole only when it cannot be read or nothing could be done.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use axum::body::Bytes;
+use axum::extract::State;
+use axum::http::{HeaderValue, StatusCode, header::RETRY_AFTER};
+use axum::response::{IntoResponse, Response};
+use axum::routing::post;
+use axum::{Json, Router};
+use bailiwick_api::edge::{
+    BODY_BYTES, CheckedRecord, CheckedRecords, ErrorBody, FieldError, FieldErrorCode, PutRecords,
+    PutRecordsReply, RecordInput, RecordResult, RecordStatus,
+};
+use bailiwick_client::normalise::{
+    ContentTag, format_record_id, identify, parse_batch, parse_record,
+};
+use bailiwick_client::sealing::{Sealed, SealingError};
+use bailiwick_service::clock;
+use bailiwick_service::http::{self, Problem, Route, refuse};
+use bailiwick_threshold::{Identifier, RecordToSeal};
+use bailiwick_types::{ShardId, SubjectPseudonym};
+use tokio::task::JoinError;
+
+use super::Edge;
+
+/// Seconds after which an overloaded edge is worth another call.
+const OVERLOADED_PAUSE: HeaderValue = HeaderValue::from_static("1");
+/// Seconds after which a frozen jurisdiction is: a person ends a freeze, not time.
+const FROZEN_PAUSE: HeaderValue = HeaderValue::from_static("10");
+
+/// How long a check waits for the cluster to say which it is.
+const DESCRIBED_WITHIN: Duration = Duration::from_secs(2);
+
+/// The routes.
+fn routes() -> Vec<Route<Arc<Edge>>> {
+    vec![
+        Route::raw::<RecordInput, RecordResult>(
+            "/v1/record",
+            "putRecord",
+            "Store one record.",
+            &[200, 201, 202, 409, 422],
+            post(put_one),
+        ),
+        Route::raw::<PutRecords, PutRecordsReply>(
+            "/v1/records",
+            "putRecords",
+            "Store up to 1,000 records; each has a result.",
+            &[200],
+            post(put_batch),
+        ),
+        Route::raw::<PutRecords, CheckedRecords>(
+            "/v1/records/check",
+            "checkRecords",
+            "Check up to 1,000 records: show how they would be stored, or why not. Nothing is \
+             stored.",
+            &[200],
+            post(check_batch),
+        ),
+    ]
+}
+
+/// The router.
+pub(super) fn router(edge: Arc<Edge>) -> Router {
+    http::router(routes(), BODY_BYTES, edge)
+}
+
+/// The OpenAPI document.
+pub(super) fn document() -> serde_json::Value {
+    let title = "Bailiwick edge";
+    let description =
+        "Accepts records from backend services and encrypts them; it cannot read them afterwards.";
+    http::document(title, description, &routes())
+}
+
+/// Nothing was done; the same call may be sent again after so many seconds.
+fn unavailable(code: &str, message: &str, retry_after: HeaderValue) -> Response {
+    Problem::new(StatusCode::SERVICE_UNAVAILABLE, "body", code, message)
+        .with(RETRY_AFTER, retry_after)
+        .into_response()
+}
+
+fn stopping(_: JoinError) -> Response {
+    let status = StatusCode::SERVICE_UNAVAILABLE;
+    refuse(
+        status,
+        "body",
+        "stopping",
+        "the edge is stopping; nothing was stored: send the same call again later",
+    )
+}
+
+fn unreadable(error: FieldError) -> Response {
+    (StatusCode::BAD_REQUEST, Json(ErrorBody { error })).into_response()
+}
+
+async fn put_one(State(edge): State<Arc<Edge>>, body: Bytes) -> Result<Response, Response> {
+    let record = parse_record(&body).map_err(unreadable)?;
+    let results = edge.put(vec![Ok(record)]).await?;
+    let [result] = &results[..] else {
+        let status = StatusCode::INTERNAL_SERVER_ERROR;
+        let reason = "one record gave several results";
+        return Err(refuse(status, "record", "internal", reason));
+    };
+    Ok((status_of(result), Json(result)).into_response())
+}
+
+async fn put_batch(
+    State(edge): State<Arc<Edge>>,
+    body: Bytes,
+) -> Result<Json<PutRecordsReply>, Response> {
+    // Parsing and normalising a thousand records takes milliseconds: not on an async worker.
+    let records = tokio::task::spawn_blocking(move || parse_batch(&body))
+        .await
+        .map_err(stopping)?
+        .map_err(unreadable)?;
+    let results = edge.put(records).await?;
+    Ok(Json(PutRecordsReply { results }))
+}
+
+fn conflict() -> FieldError {
+    let message = "another record has this id: give each record its own id, or none";
+    FieldError::new("id", FieldErrorCode::Conflict, message)
+}
+
+async fn check_batch(
+    State(edge): State<Arc<Edge>>,
+    body: Bytes,
+) -> Result<Json<CheckedRecords>, Response> {
+    let checking = edge.clone();
+    let results = tokio::task::spawn_blocking(move || {
+        let records = parse_batch(&body)?.into_iter();
+        Ok(records.map(|record| checking.check(record)).collect())
+    })
+    .await
+    .map_err(stopping)?
+    .map_err(unreadable)?;
+    let cluster = tokio::time::timeout(DESCRIBED_WITHIN, edge.cluster.describe())
+        .await
+        .ok()
+        .and_then(Result::ok)
+        .and_then(|described| described.cluster)
+        .map(|cluster| cluster.to_string());
+    Ok(Json(CheckedRecords { cluster, results }))
+}
+
+/// The status of a single record's answer, from one exhaustive match.
+fn status_of(result: &RecordResult) -> StatusCode {
+    let is_conflict = result
+        .error
+        .as_ref()
+        .is_some_and(|error| error.code == FieldErrorCode::Conflict);
+    match result.status {
+        RecordStatus::Stored => StatusCode::CREATED,
+        RecordStatus::Duplicate => StatusCode::OK,
+        RecordStatus::Refused if is_conflict => StatusCode::CONFLICT,
+        RecordStatus::Refused => StatusCode::UNPROCESSABLE_ENTITY,
+        RecordStatus::Unknown => StatusCode::ACCEPTED,
+    }
+}
+
+/// Records of one group with their places in the call.
+#[derive(Default)]
+struct Group {
+    places: Vec<usize>,
+    records: Vec<RecordToSeal>,
+    contents: Vec<ContentTag>,
+    /// By what each record can be found, if it can.
+    identifiers: Vec<Option<SubjectPseudonym>>,
+}
+
+impl Edge {
+    /// What would become of a record.
+    fn check(&self, input: Result<RecordInput, FieldError>) -> CheckedRecord {
+        let identified =
+            input.and_then(|input| identify(input, &self.rules, clock::now(), &self.record_key));
+        let (record, error) = match identified {
+            Ok((record, _)) => (Some(record), None),
+            Err(error) => (None, Some(error)),
+        };
+        CheckedRecord {
+            custody: record.as_ref().map(|record| record.custody),
+            basis: record.as_ref().map(|record| record.basis),
+            territory: record.as_ref().and_then(|record| record.territory),
+            record: record.map(|record| record.to_input()),
+            error,
+        }
+    }
+
+    /// Normalises, seals and stores; one result per record, in order. The error is the response for
+    /// a call of which nothing was done.
+    async fn put(
+        self: &Arc<Self>,
+        inputs: Vec<Result<RecordInput, FieldError>>,
+    ) -> Result<Vec<RecordResult>, Response> {
+        let begun = Instant::now();
+        let edge = self.clone();
+        let (mut results, groups) = tokio::task::spawn_blocking(move || edge.prepare(inputs))
+            .await
+            .map_err(stopping)?;
+        let stored = groups
+            .into_iter()
+            .map(|(shard, group)| self.store(shard, group));
+        let (mut overloaded, mut frozen, mut done) = (false, false, false);
+        for (places, outcome) in futures::future::join_all(stored).await {
+            match outcome {
+                Ok(sealed) => {
+                    done = true;
+                    for (place, sealed) in places.into_iter().zip(sealed) {
+                        results[place].status = match sealed {
+                            Sealed::Stored => RecordStatus::Stored,
+                            Sealed::Duplicate => RecordStatus::Duplicate,
+                            Sealed::Conflict => RecordStatus::Refused,
+                            Sealed::Unknown => RecordStatus::Unknown,
+                        };
+                        results[place].error = (sealed == Sealed::Conflict).then(conflict);
+                    }
+                }
+                Err(error) => {
+                    overloaded |= matches!(error, SealingError::Overloaded);
+                    frozen |= matches!(error, SealingError::Frozen);
+                    let (status, error) = not_sealed(&error);
+                    for place in places {
+                        results[place].status = status;
+                        results[place].error = Some(error.clone());
+                    }
+                }
+            }
+        }
+        self.metrics.put(begun.elapsed());
+        if overloaded {
+            self.metrics.overloaded.inc();
+        }
+        // Nothing stored, and for a passing reason: the whole call may simply be sent again.
+        if !done && overloaded {
+            let text = "the cluster cannot keep up with the records that this edge is sending; \
+                        nothing was stored: send the same call again later";
+            return Err(unavailable("overloaded", text, OVERLOADED_PAUSE));
+        }
+        if !done && frozen {
+            let text = "the records' jurisdiction is frozen; nothing was stored: send the same \
+                        call again later";
+            return Err(unavailable("frozen", text, FROZEN_PAUSE));
+        }
+        for result in &results {
+            self.metrics.record(result.status);
+        }
+        Ok(results)
+    }
+
+    /// Validates and normalises every record and sorts them by custody and partition.
+    fn prepare(
+        &self,
+        inputs: Vec<Result<RecordInput, FieldError>>,
+    ) -> (Vec<RecordResult>, BTreeMap<ShardId, Group>) {
+        let now = clock::now();
+        let mut groups: BTreeMap<ShardId, Group> = BTreeMap::new();
+        let mut results = Vec::with_capacity(inputs.len());
+        for (place, input) in inputs.into_iter().enumerate() {
+            let normalised =
+                input.and_then(|input| identify(input, &self.rules, now, &self.record_key));
+            match normalised {
+                Ok((record, content)) => {
+                    let custody = record.custody;
+                    self.metrics.custody(record.basis);
+                    if record.is_unplanned {
+                        self.metrics.unplanned(RecordStatus::Stored);
+                    }
+                    results.push(RecordResult {
+                        id: Some(format_record_id(&record.id)),
+                        status: RecordStatus::Unknown,
+                        custody: Some(custody),
+                        basis: Some(record.basis),
+                        territory: record.territory,
+                        error: None,
+                    });
+                    // Normalisation gives served jurisdictions only, and those have a key each.
+                    let Some(served) = self.custodies.get(&custody) else {
+                        continue;
+                    };
+                    let is_searched = served.search.contains(&record.plaintext.category());
+                    let identifier = is_searched.then(|| {
+                        Identifier::of(&record.plaintext).pseudonym(&served.pseudonym_key)
+                    });
+                    let record = record.pseudonymised(&served.pseudonym_key);
+                    let shard = served.sealing.shard_of(&record.subject);
+                    let group = groups.entry(shard).or_default();
+                    group.places.push(place);
+                    group.records.push(record);
+                    group.contents.push(content);
+                    group.identifiers.push(identifier);
+                }
+                Err(error) => {
+                    if error.code == FieldErrorCode::Unplanned {
+                        self.metrics.unplanned(RecordStatus::Refused);
+                    }
+                    results.push(RecordResult {
+                        id: None,
+                        status: RecordStatus::Refused,
+                        custody: None,
+                        basis: None,
+                        territory: None,
+                        error: Some(error),
+                    });
+                }
+            }
+        }
+        (results, groups)
+    }
+
+    async fn store(
+        &self,
+        shard: ShardId,
+        group: Group,
+    ) -> (Vec<usize>, Result<Vec<Sealed>, SealingError>) {
+        let served = self.custodies.get(&shard.jurisdiction);
+        let lanes = served.and_then(|served| served.sealing.of(shard.partition));
+        let outcome = match served.zip(lanes) {
+            Some((served, lanes)) => {
+                let version = served.pseudonym_key.version;
+                let (contents, identifiers) = (group.contents, group.identifiers);
+                lanes
+                    .put_searchable(group.records, contents, identifiers, version)
+                    .await
+            }
+            None => {
+                let reason = "the edge has not learnt the cluster's groups yet".to_owned();
+                Err(SealingError::NoSession(reason))
+            }
+        };
+        (group.places, outcome)
+    }
+}
+
+/// What becomes of a record that was not sealed. One that was not taken for a passing reason is to be sent again; nothing is
+/// wrong with it.
+fn not_sealed(error: &SealingError) -> (RecordStatus, FieldError) {
+    let (status, code) = match error {
+        SealingError::Overloaded => (RecordStatus::Unknown, FieldErrorCode::Overloaded),
+        SealingError::Frozen => (RecordStatus::Unknown, FieldErrorCode::Frozen),
+        SealingError::NoSession(_) => (RecordStatus::Unknown, FieldErrorCode::NoSession),
+        SealingError::Stopped => (RecordStatus::Unknown, FieldErrorCode::Stopping),
+        SealingError::Refused(_) => (RecordStatus::Refused, FieldErrorCode::ShardRefused),
+        SealingError::Record(_) => (RecordStatus::Refused, FieldErrorCode::NotSealable),
+    };
+    (status, FieldError::new("record", code, &error.to_string()))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Programs that look at the status alone must not take a lost record for a stored one.
+    #[test]
+    fn a_records_status_says_what_became_of_it() {
+        let too_long = FieldError::new("account", FieldErrorCode::TooLong, "over 128 bytes");
+        for (status, error, expected) in [
+            (RecordStatus::Stored, None, 201),
+            (RecordStatus::Duplicate, None, 200),
+            (RecordStatus::Refused, Some(conflict()), 409),
+            (RecordStatus::Refused, Some(too_long), 422),
+            (RecordStatus::Unknown, None, 202),
+        ] {
+            let result = RecordResult {
+                id: None,
+                status,
+                custody: None,
+                basis: None,
+                territory: None,
+                error,
+            };
+            assert_eq!(status_of(&result).as_u16(), expected, "{result:?}");
+        }
+    }
+}

@@ -1,0 +1,127 @@
+//! What an edge counts. Users rely on the names: tests/metrics.txt lists them.
+
+use std::time::Duration;
+
+use bailiwick_api::edge::{CustodyBasis, RecordStatus};
+use bailiwick_service::exposition::{OfJurisdiction, WordLabel, measured, registered};
+use prometheus_client::metrics::counter::Counter;
+use prometheus_client::metrics::family::Family;
+use prometheus_client::metrics::gauge::Gauge;
+use prometheus_client::metrics::histogram::Histogram;
+use prometheus_client::registry::{Registry, Unit};
+
+/// Upper bounds of a call's time, in seconds: from a disk's sync to the deadline.
+const PUT_SECONDS: [f64; 10] = [0.002, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 1.0, 5.0, 15.0];
+
+fn by_status(status: RecordStatus) -> WordLabel {
+    [("status", status.as_str())]
+}
+
+fn by_basis(basis: CustodyBasis) -> WordLabel {
+    [("basis", basis.as_str())]
+}
+
+/// All metrics of an edge.
+pub(super) struct EdgeMetrics {
+    records: Family<WordLabel, Counter>,
+    custody: Family<WordLabel, Counter>,
+    unplanned: Family<WordLabel, Counter>,
+    /// Jobs waiting for a lane.
+    pub(super) queued: Family<OfJurisdiction, Gauge>,
+    /// Whether there is a session to seal under.
+    pub(super) sessions: Family<OfJurisdiction, Gauge>,
+    /// Whether the jurisdiction is frozen.
+    pub(super) frozen: Family<OfJurisdiction, Gauge>,
+    /// Whether the jurisdiction's groups are led.
+    pub(super) leaders: Family<OfJurisdiction, Gauge>,
+    /// How often no other voter had what one vault has acknowledged.
+    pub(super) contradictions: Family<OfJurisdiction, Counter>,
+    /// For how many seconds the oldest of what one vault has acknowledged has waited for another voter.
+    pub(super) unconfirmed: Family<OfJurisdiction, Gauge>,
+    put: Histogram,
+    /// Calls refused because a queue was full.
+    pub(super) overloaded: Counter,
+}
+
+impl EdgeMetrics {
+    /// Registers all metrics.
+    pub(super) fn register(registry: &mut Registry) -> Self {
+        let own = registry.sub_registry_with_prefix("bailiwick_edge");
+        let metrics = Self {
+            records: registered(own, "records", "Records by result"),
+            custody: registered(own, "custody", "Records by what determined their custody"),
+            unplanned: registered(
+                own,
+                "unplanned_numbers",
+                "Phone numbers whose range is in no numbering plan, by result",
+            ),
+            queued: registered(own, "queued_jobs", "Jobs waiting for a lane"),
+            sessions: registered(
+                own,
+                "session_ready",
+                "1 while there is a confirmed session to seal records under",
+            ),
+            frozen: registered(
+                own,
+                "frozen",
+                "1 while the jurisdiction refuses records because it is frozen",
+            ),
+            leaders: registered(
+                own,
+                "has_leader",
+                "1 while the leaders of all groups of the jurisdiction answer this edge",
+            ),
+            contradictions: registered(
+                own,
+                "contradictions",
+                "How often no other voter had the records that a vault had acknowledged",
+            ),
+            unconfirmed: measured(
+                own,
+                "unconfirmed",
+                Unit::Seconds,
+                "How long the oldest acknowledged block has waited for another voter's \
+                 confirmation",
+            ),
+            overloaded: registered(own, "overloaded", "Calls refused because a queue was full"),
+            put: Histogram::new(PUT_SECONDS),
+        };
+        own.register_with_unit(
+            "put",
+            "From a call's parsed records to their results",
+            Unit::Seconds,
+            metrics.put.clone(),
+        );
+        // A series that begins with its first event hides that event from `rate`.
+        for status in RecordStatus::ALL {
+            drop(metrics.records.get_or_create(&by_status(status)));
+        }
+        for basis in CustodyBasis::ALL {
+            drop(metrics.custody.get_or_create(&by_basis(basis)));
+        }
+        for status in [RecordStatus::Stored, RecordStatus::Refused] {
+            drop(metrics.unplanned.get_or_create(&by_status(status)));
+        }
+        metrics
+    }
+
+    /// Counts one record.
+    pub(super) fn record(&self, status: RecordStatus) {
+        self.records.get_or_create(&by_status(status)).inc();
+    }
+
+    /// Counts what a taken record's custody was chosen by.
+    pub(super) fn custody(&self, basis: CustodyBasis) {
+        self.custody.get_or_create(&by_basis(basis)).inc();
+    }
+
+    /// Counts a phone number of no known range: taken or refused.
+    pub(super) fn unplanned(&self, status: RecordStatus) {
+        self.unplanned.get_or_create(&by_status(status)).inc();
+    }
+
+    /// Counts a call's time.
+    pub(super) fn put(&self, took: Duration) {
+        self.put.observe(took.as_secs_f64());
+    }
+}

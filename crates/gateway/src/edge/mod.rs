@@ -1,0 +1,262 @@
+//! The edge: the one process that sees identifiers before their recipient does. JSON comes in over
+//! mutual TLS from backend services; each record is validated, normalised, given its custody,
+//! pseudonymised and sealed; it is acknowledged when a quorum has it on disk.
+
+mod api;
+pub mod config;
+mod high_water;
+mod metrics;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
+
+use bailiwick_client::leaders::LeaderWatch;
+use bailiwick_client::normalise::{RangePolicy, RecordKey, Rules};
+use bailiwick_client::partitions::CustodySealing;
+use bailiwick_client::sealing::SealingIdentity;
+use bailiwick_client::{Cluster, ClusterOptions};
+use bailiwick_envelope::{HashTag, MacTag, SigningKey, hash, mac};
+use bailiwick_service::exposition::JurisdictionGauge;
+use bailiwick_service::health::{self, Health, ServiceKind};
+use bailiwick_service::{files, http, process, service};
+use bailiwick_threshold::PseudonymKey;
+use bailiwick_transport::{Operation, TlsIdentity};
+use bailiwick_types::{Category, Jurisdiction, Name, PeerRole};
+use futures::future::BoxFuture;
+use tokio_util::sync::CancellationToken;
+use zeroize::Zeroizing;
+
+use config::EdgeConfig;
+use high_water::HighWaterFile;
+use metrics::EdgeMetrics;
+
+/// How long an append may take before its outcome is reported as unknown.
+const DEADLINE: Duration = Duration::from_secs(15);
+
+/// One jurisdiction that this edge writes to.
+struct Custody {
+    pseudonym_key: PseudonymKey,
+    sealing: CustodySealing,
+    /// The kinds of identifier by which its records can be found.
+    search: BTreeSet<Category>,
+}
+
+/// A running edge.
+struct Edge {
+    config: EdgeConfig,
+    rules: Rules,
+    custodies: BTreeMap<Jurisdiction, Custody>,
+    leaders: LeaderWatch,
+    /// Whether it could store for all of its jurisdictions at once.
+    was_ready: AtomicBool,
+    record_key: RecordKey,
+    cluster: Cluster,
+    metrics: EdgeMetrics,
+    /// What is wrong with the trust file on disk.
+    trust_fault: Option<String>,
+}
+
+/// Runs an edge until `stop`.
+///
+/// # Errors
+/// When the configuration, a key or trust file, the disk or a socket does not allow it to start.
+pub fn run(config: EdgeConfig, stop: CancellationToken) -> BoxFuture<'static, anyhow::Result<()>> {
+    Box::pin(async move {
+        service::begin(&config.log)?;
+        let tls = service::load_identity(&config.tls, &config.trust_domain)?;
+        service::ensure_own(&tls, PeerRole::Edge, &config.name)?;
+        service::prepare_data(&config.data)?;
+        let mut registry = prometheus_client::registry::Registry::default();
+        let metrics = EdgeMetrics::register(&mut registry);
+        let edge = Arc::new(Edge::start(config, &tls, metrics)?);
+        let config = &edge.config;
+        let listener = service::listen(&config.listen).await?;
+        process::register(&mut registry, edge.clone(), &tls, &config.data);
+        health::serve(&config.health, edge.clone(), registry, stop.clone()).await?;
+        tracing::info!(name = %config.name, listen = config.listen, "edge is up");
+        let router = api::router(edge.clone());
+        http::serve(listener, tls, Operation::PutRecords, router, stop).await;
+        Ok(())
+    })
+}
+
+/// The OpenAPI document of an edge.
+pub(crate) fn document() -> serde_json::Value {
+    api::document()
+}
+
+impl Edge {
+    fn start(
+        config: EdgeConfig,
+        tls: &Arc<TlsIdentity>,
+        metrics: EdgeMetrics,
+    ) -> anyhow::Result<Self> {
+        let cluster = Cluster::new(ClusterOptions {
+            seeds: config.seeds.clone(),
+            tls: tls.clone(),
+            deadline: DEADLINE,
+        });
+        let high_water = HighWaterFile::open(&config.data.join("high-water"))?;
+        let codes: Vec<Jurisdiction> = config.pseudonym_keys.keys().copied().collect();
+        let trusted = service::trust_file(&config.trust, &config.data, &codes)?;
+        let identity = Arc::new(SealingIdentity {
+            edge: config.name.clone(),
+            key: files::read_signing_key(&config.signing_key)?,
+            trust: trusted.trust,
+            session_lifetime: config.session_lifetime(),
+            high_water: Arc::new(high_water),
+        });
+        let mut custodies = BTreeMap::new();
+        for (&jurisdiction, path) in &config.pseudonym_keys {
+            let lanes = usize::from(config.lanes);
+            let search = identity
+                .trust
+                .jurisdiction(jurisdiction)
+                .map(|trusted| trusted.search.clone());
+            let (cluster, identity) = (cluster.clone(), identity.clone());
+            custodies.insert(
+                jurisdiction,
+                Custody {
+                    pseudonym_key: files::read_pseudonym_key(path)?,
+                    sealing: CustodySealing::start(cluster, jurisdiction, identity, lanes),
+                    search: search.unwrap_or_default(),
+                },
+            );
+        }
+        let served: BTreeSet<Jurisdiction> = custodies.keys().copied().collect();
+        anyhow::ensure!(
+            served.contains(&config.unknown),
+            "unknown: {} has no entry in `pseudonym_keys`",
+            config.unknown,
+        );
+        let rules = Rules {
+            ranges: RangePolicy {
+                allow_documentation: config.allow_documentation_ranges,
+            },
+            served,
+            unknown: Some(config.unknown),
+            unserved: config.unserved,
+            unplanned: config.unplanned,
+            territories: config.territories.clone(),
+        };
+        let record_key = record_key(&config, &identity.key)?;
+        Ok(Self {
+            leaders: LeaderWatch::start(cluster.clone(), custodies.keys().copied().collect()),
+            was_ready: AtomicBool::new(false),
+            config,
+            rules,
+            record_key,
+            cluster,
+            custodies,
+            metrics,
+            trust_fault: trusted.fault,
+        })
+    }
+}
+
+/// A jurisdiction for which an edge cannot store records.
+enum Obstacle {
+    /// The vaults' fault, and the same for every edge.
+    NoLeader(Jurisdiction),
+    /// It cannot seal, for this reason.
+    NoSession(Jurisdiction, String),
+}
+
+impl fmt::Display for Obstacle {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::NoLeader(of) => write!(f, "{of}: no vault leads a group for its records"),
+            Self::NoSession(of, reason) => write!(f, "{of}: no confirmed session: {reason}"),
+        }
+    }
+}
+
+impl Edge {
+    fn obstacles(&self) -> Vec<Obstacle> {
+        let without_leader = self.leaders.without_leader();
+        let obstacle = |(&of, custody): (&Jurisdiction, &Custody)| {
+            if without_leader.contains(&of) {
+                return Some(Obstacle::NoLeader(of));
+            }
+            Some(Obstacle::NoSession(of, custody.sealing.fault()?))
+        };
+        self.custodies.iter().filter_map(obstacle).collect()
+    }
+
+    /// Whether these obstacles leave it a jurisdiction to store for.
+    fn serves_despite(&self, obstacles: &[Obstacle]) -> bool {
+        obstacles.len() < self.custodies.len()
+    }
+}
+
+/// The key of record ids: the configured one, or one that this edge alone has.
+fn record_key(config: &EdgeConfig, signing: &SigningKey) -> anyhow::Result<RecordKey> {
+    if let Some(path) = &config.record_key {
+        return Ok(RecordKey::new(*files::read_secret(path)?));
+    }
+    let own = hash(HashTag::Record, |e| {
+        e.text(config.name.as_str());
+    });
+    let seed = Zeroizing::new(signing.to_bytes());
+    Ok(RecordKey::new(mac(&seed, MacTag::Record, &own.0)))
+}
+
+impl Health for Edge {
+    fn kind(&self) -> ServiceKind {
+        ServiceKind::Edge
+    }
+
+    fn name(&self) -> &Name {
+        &self.config.name
+    }
+
+    fn listen(&self) -> Option<&str> {
+        Some(&self.config.listen)
+    }
+
+    /// An edge is ready while it can seal for every jurisdiction. Once ready, it tolerates jurisdictions without a leader, as
+    /// long as it can store for one.
+    fn missing(&self) -> Vec<String> {
+        let mut obstacles = self.obstacles();
+        if obstacles.is_empty() {
+            self.was_ready.store(true, Ordering::Relaxed);
+        }
+        if self.was_ready.load(Ordering::Relaxed) && self.serves_despite(&obstacles) {
+            obstacles.retain(|obstacle| matches!(obstacle, Obstacle::NoSession(..)));
+        }
+        obstacles.iter().map(Obstacle::to_string).collect()
+    }
+
+    fn serves_in_part(&self) -> bool {
+        self.serves_despite(&self.obstacles())
+    }
+
+    fn degraded(&self) -> Vec<String> {
+        self.trust_fault
+            .iter()
+            .cloned()
+            .chain(self.obstacles().iter().map(Obstacle::to_string))
+            .collect()
+    }
+
+    fn before_scrape(&self) {
+        let without_leader = self.leaders.without_leader();
+        for (jurisdiction, custody) in &self.custodies {
+            let (metrics, of, sealing) = (&self.metrics, *jurisdiction, &custody.sealing);
+            metrics.leaders.set(of, !without_leader.contains(&of));
+            metrics.queued.set(of, sealing.queued());
+            metrics.sessions.set(of, sealing.is_ready());
+            metrics.frozen.set(of, sealing.is_frozen());
+            let unconfirmed = sealing.unconfirmed().as_secs();
+            metrics.unconfirmed.set(of, unconfirmed);
+            let contradictions = metrics.contradictions.get_or_create(&of.into());
+            // Two scrapes at once must not count it twice.
+            contradictions
+                .inner()
+                .fetch_max(sealing.contradictions(), Ordering::Relaxed);
+        }
+    }
+}

@@ -1,0 +1,331 @@
+//! An outside witness: whoever does not run the logs cosigns their checkpoints, each only when it extends
+//! the one before. Follows C2SP `tlog-witness`, so that it serves other logs too.
+//!
+//! ```text
+//! POST /add-checkpoint                old size, proof, checkpoint -> cosignature
+//! GET  /<hash of origin>/checkpoint   what it cosigned last, for monitors
+//! ```
+//! It sees sizes and roots, never a leaf. What it has cosigned is on its disk before the cosignature
+//! leaves it: a witness that forgets could cosign a fork.
+
+mod config;
+#[cfg(test)]
+mod tests;
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use anyhow::Context;
+use axum::Router;
+use axum::extract::{DefaultBodyLimit, Path as Matched, State};
+use axum::http::StatusCode;
+use axum::http::header::{CACHE_CONTROL, CONTENT_TYPE};
+use axum::response::{IntoResponse, Response};
+use axum::routing::{get, post};
+use bailiwick_envelope::{SigningKey, sha256};
+use bailiwick_service::data_lock::DataLock;
+use bailiwick_service::exposition::{WordLabel, registered};
+use bailiwick_service::health::{self, Health, ServiceKind};
+use bailiwick_service::{clock, files, http, service};
+use bailiwick_tlog::{
+    MAX_SUBMISSION_BYTES, NotAdded, NoteVerifier, SignedCheckpoint, Submission, SubmissionError,
+    WitnessState, cosign_note,
+};
+use bailiwick_types::Name;
+use futures::future::BoxFuture;
+use prometheus_client::metrics::counter::Counter;
+use prometheus_client::metrics::family::Family;
+use prometheus_client::registry::Registry;
+use tokio::sync::Mutex;
+use tokio_util::sync::CancellationToken;
+
+pub use config::{WitnessConfig, WitnessedLog};
+
+/// The reasons of refusals, as the metric has them.
+const REASONS: [&str; 6] = [
+    "malformed",
+    "unknown-log",
+    "not-signed",
+    "other-size",
+    "not-proven",
+    "forked",
+];
+
+/// One log.
+struct Log {
+    keys: Vec<NoteVerifier>,
+    /// The file of the last checkpoint, named by the hash of the log's origin.
+    path: PathBuf,
+    /// Comparing with it and replacing it are one step.
+    last: Mutex<LastCheckpoint>,
+}
+
+/// What a witness cosigned last of a log.
+struct LastCheckpoint {
+    state: WitnessState,
+    /// With the log's signatures and the witness's own; `None` where it has none.
+    note: Option<SignedCheckpoint>,
+}
+
+impl Log {
+    fn open(data: &Path, log: &WitnessedLog, own: &NoteVerifier) -> anyhow::Result<Self> {
+        // An origin may hold what a file's name cannot.
+        let path = data.join(hash_of(&log.origin));
+        let kept = files::optional(std::fs::read_to_string(&path))
+            .with_context(|| path.display().to_string())?;
+        let last = match kept {
+            Some(text) => {
+                let note = SignedCheckpoint::parse(&text)
+                    .with_context(|| format!("{} is damaged", path.display()))?;
+                let checkpoint = note.checkpoint();
+                let state = WitnessState {
+                    origin: checkpoint.origin.clone(),
+                    size: checkpoint.size,
+                    root: checkpoint.root,
+                };
+                // A file of an earlier release lacks the cosignature that monitors ask for.
+                let note = note.signature_of(own).is_ok().then_some(note);
+                LastCheckpoint { state, note }
+            }
+            None => LastCheckpoint {
+                state: WitnessState::unseen(&log.origin),
+                note: None,
+            },
+        };
+        Ok(Self {
+            keys: log.keys.clone(),
+            path,
+            last: Mutex::new(last),
+        })
+    }
+}
+
+/// As C2SP `tlog-witness` names a log in an address: "the SHA-256 hash of the log's origin, hex encoded, in lowercase".
+fn hash_of(origin: &str) -> String {
+    sha256(origin.as_bytes()).to_string()
+}
+
+struct Witness {
+    /// Its key's name with `-` in the place of what a service's name cannot have.
+    name: Name,
+    public: NoteVerifier,
+    key: SigningKey,
+    logs: BTreeMap<String, Log>,
+    cosigned: Counter,
+    refused: Family<WordLabel, Counter>,
+}
+
+/// Why there is no cosignature.
+enum Refused {
+    Malformed(SubmissionError),
+    UnknownLog,
+    NotAdded(NotAdded),
+    Disk(std::io::Error),
+}
+
+/// Runs a witness until `stop`.
+///
+/// # Errors
+/// When the configuration, the key, the disk or a socket does not allow it to start.
+pub fn run(
+    config: WitnessConfig,
+    stop: CancellationToken,
+) -> BoxFuture<'static, anyhow::Result<()>> {
+    Box::pin(async move {
+        service::begin(&config.log)?;
+        service::prepare_data(&config.data)?;
+        let _lock = DataLock::take(&config.data).context("cannot lock the data folder")?;
+        let key = files::read_signing_key(&config.key)?;
+        let public = NoteVerifier::cosigner(&config.name, key.verifying_key())?;
+        let open = |log| {
+            Ok((
+                WitnessedLog::clone(log).origin,
+                Log::open(&config.data, log, &public)?,
+            ))
+        };
+        let logs = config
+            .logs
+            .iter()
+            .map(open)
+            .collect::<anyhow::Result<_>>()?;
+        let mut registry = Registry::default();
+        let witness = Witness::new(public.clone(), key, logs, &mut registry)?;
+        let witness = Arc::new(witness);
+        let listener = service::listen(&config.listen).await?;
+        let router = router(witness.clone());
+        health::serve(&config.health, witness, registry, stop.clone()).await?;
+        tracing::info!(key = %public, listen = config.listen, "witness is up; policies and vaults name this key");
+        http::serve_plain(listener, router, stop).await;
+        Ok(())
+    })
+}
+
+fn router(witness: Arc<Witness>) -> Router {
+    Router::new()
+        .route("/add-checkpoint", post(add_checkpoint))
+        .route("/{origin}/checkpoint", get(last_checkpoint))
+        .layer(DefaultBodyLimit::max(MAX_SUBMISSION_BYTES))
+        .with_state(witness)
+}
+
+impl Witness {
+    fn new(
+        public: NoteVerifier,
+        key: SigningKey,
+        logs: BTreeMap<String, Log>,
+        registry: &mut Registry,
+    ) -> anyhow::Result<Self> {
+        let own = registry.sub_registry_with_prefix("bailiwick_witness");
+        let refused: Family<WordLabel, Counter> =
+            registered(own, "refused", "Checkpoints not cosigned");
+        for reason in REASONS {
+            refused.get_or_create(&[("reason", reason)]).inc_by(0);
+        }
+        Ok(Self {
+            name: service_name(public.name())?,
+            public,
+            key,
+            logs,
+            cosigned: registered(own, "cosigned", "Checkpoints cosigned"),
+            refused,
+        })
+    }
+
+    /// Judges a submission, keeps its checkpoint, and only then cosigns it.
+    async fn add(self: &Arc<Self>, text: &str) -> Result<String, Refused> {
+        let submission = Submission::parse(text).map_err(Refused::Malformed)?;
+        let note = &submission.checkpoint;
+        let log = self
+            .logs
+            .get(&note.checkpoint().origin)
+            .ok_or(Refused::UnknownLog)?;
+        let mut last = log.last.lock().await;
+        let state = last
+            .state
+            .add(&log.keys, &submission)
+            .map_err(Refused::NotAdded)?;
+        let now = clock::now().seconds();
+        let line = cosign_note(self.public.name(), &self.key, note, now)
+            .map_err(|error| Refused::Disk(std::io::Error::other(error)))?;
+        let mut next = note
+            .signed_by(&log.keys)
+            .ok_or(Refused::NotAdded(NotAdded::NotSigned))?;
+        next.add_signature(line.clone())
+            .map_err(|error| Refused::Disk(std::io::Error::other(error)))?;
+        let (path, kept) = (log.path.clone(), next.to_text());
+        tokio::task::spawn_blocking(move || files::replace(&path, kept.as_bytes()))
+            .await
+            .unwrap_or_else(|error| Err(std::io::Error::other(error)))
+            .map_err(Refused::Disk)?;
+        *last = LastCheckpoint {
+            state,
+            note: Some(next),
+        };
+        self.cosigned.inc();
+        Ok(line.to_line() + "\n")
+    }
+
+    fn count(&self, refused: &Refused) {
+        let reason = match refused {
+            Refused::Malformed(_) | Refused::NotAdded(NotAdded::OldSize) => "malformed",
+            Refused::UnknownLog => "unknown-log",
+            Refused::NotAdded(NotAdded::NotSigned | NotAdded::BadSignature) => "not-signed",
+            Refused::NotAdded(NotAdded::OtherSize { .. }) => "other-size",
+            // Anybody can send a signed checkpoint with a proof that is none.
+            Refused::NotAdded(NotAdded::Proof) => "not-proven",
+            Refused::NotAdded(NotAdded::Forked { .. }) => "forked",
+            Refused::Disk(_) => return,
+        };
+        self.refused.get_or_create(&[("reason", reason)]).inc();
+    }
+}
+
+/// A service's name for a key's: `witness.example/w1` is `witness.example-w1`.
+fn service_name(key: &str) -> anyhow::Result<Name> {
+    let plain = |c: char| match c.to_ascii_lowercase() {
+        c @ ('a'..='z' | '0'..='9' | '.' | '_') => c,
+        _ => '-',
+    };
+    let name: String = key.chars().map(plain).take(Name::LIMIT).collect();
+    let name = name.trim_start_matches(['-', '.', '_']);
+    name.parse()
+        .with_context(|| format!("name: {key:?} contains no letter or digit"))
+}
+
+async fn last_checkpoint(
+    State(witness): State<Arc<Witness>>,
+    Matched(origin): Matched<String>,
+) -> Response {
+    // The files have the names by which monitors ask.
+    let log = witness
+        .logs
+        .values()
+        .find(|log| log.path.file_name() == Some(origin.as_ref()));
+    let note = match log {
+        Some(log) => log.last.lock().await.note.clone(),
+        None => None,
+    };
+    let Some(note) = note else {
+        return (
+            StatusCode::NOT_FOUND,
+            "this witness has no checkpoint of this log\n",
+        )
+            .into_response();
+    };
+    let headers = [
+        (CONTENT_TYPE, "text/plain; charset=utf-8"),
+        (CACHE_CONTROL, "public, max-age=5"),
+    ];
+    (headers, note.to_text()).into_response()
+}
+
+async fn add_checkpoint(State(witness): State<Arc<Witness>>, body: String) -> Response {
+    let refused = match witness.add(&body).await {
+        Ok(lines) => return lines.into_response(),
+        Err(refused) => refused,
+    };
+    witness.count(&refused);
+    match refused {
+        Refused::Malformed(why) => answer(why.status(), &why),
+        Refused::UnknownLog => (StatusCode::NOT_FOUND, "unknown log\n").into_response(),
+        Refused::NotAdded(NotAdded::OtherSize { size }) => {
+            let form = [(CONTENT_TYPE, "text/x.tlog.size")];
+            (StatusCode::CONFLICT, form, format!("{size}\n")).into_response()
+        }
+        Refused::NotAdded(why) => {
+            if matches!(why, NotAdded::Forked { .. } | NotAdded::Proof) {
+                // Signed by the log, and not what was cosigned: the text proves it to anybody.
+                tracing::error!(submission = body, %why, "alarm: a log does not continue what this witness has cosigned");
+            }
+            answer(why.status(), &why)
+        }
+        Refused::Disk(error) => {
+            tracing::error!(%error, "cannot save a checkpoint, so it is not cosigned");
+            (
+                StatusCode::SERVICE_UNAVAILABLE,
+                "temporarily unavailable; try again later\n",
+            )
+                .into_response()
+        }
+    }
+}
+
+fn answer(status: u16, why: &dyn std::fmt::Display) -> Response {
+    let status = StatusCode::from_u16(status).unwrap_or(StatusCode::BAD_REQUEST);
+    (status, format!("{why}\n")).into_response()
+}
+
+impl Health for Witness {
+    fn kind(&self) -> ServiceKind {
+        ServiceKind::Witness
+    }
+
+    fn name(&self) -> &Name {
+        &self.name
+    }
+
+    fn missing(&self) -> Vec<String> {
+        Vec::new()
+    }
+}

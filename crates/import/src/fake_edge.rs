@@ -1,0 +1,187 @@
+//! An edge for tests: it parses and identifies records like a real one, keeps them in memory, and
+//! fails on request.
+
+#![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
+
+use std::collections::BTreeMap;
+use std::path::Path;
+use std::sync::atomic::{AtomicU32, Ordering};
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+use bailiwick_api::edge::{FieldError, FieldErrorCode, RecordInput, RecordResult, RecordStatus};
+use bailiwick_client::normalise::{ContentTag, RangePolicy, RecordKey, Rules, Unserved, identify};
+use bailiwick_service::failure::{Failure, FailureKind};
+use bailiwick_types::{RecordId, Timestamp};
+
+use super::columns::Mapping;
+use super::journal::Journal;
+use super::refused::RefusedRows;
+use super::source::{Reading, Source};
+use super::survey::survey;
+use super::times::TimeOptions;
+use super::transfer::{Pace, Sink, Summary, transfer};
+
+/// The edge.
+pub(super) struct FakeEdge {
+    pub(super) rules: Rules,
+    pub(super) key: RecordKey,
+    /// What is stored: the content's tag, and the record in its one form.
+    pub(super) stored: Mutex<BTreeMap<RecordId, (ContentTag, RecordInput)>>,
+    pub(super) calls: AtomicU32,
+    /// From this call on it stops.
+    pub(super) stop_after: Option<u32>,
+    pub(super) lose_first_answer: bool,
+    pub(super) takes_nothing: std::ops::Range<u32>,
+}
+
+impl Default for FakeEdge {
+    fn default() -> Self {
+        let rules = Rules {
+            ranges: RangePolicy {
+                allow_documentation: true,
+            },
+            served: ["FR", "DE", "US"].map(|code| code.parse().unwrap()).into(),
+            unknown: Some("US".parse().unwrap()),
+            unserved: Unserved::Refuse,
+            ..Rules::default()
+        };
+        Self {
+            rules,
+            key: RecordKey::new([7; 32]),
+            stored: Mutex::default(),
+            calls: AtomicU32::new(0),
+            stop_after: None,
+            lose_first_answer: false,
+            takes_nothing: 0..0,
+        }
+    }
+}
+
+impl Sink for FakeEdge {
+    async fn put(&self, records: Vec<RecordInput>) -> Result<Vec<RecordResult>, Failure> {
+        let call = self.calls.fetch_add(1, Ordering::SeqCst);
+        if self.stop_after.is_some_and(|calls| call >= calls) {
+            return Err(Failure::refused("stopped", "by the test", "-"));
+        }
+        if self.takes_nothing.contains(&call) {
+            return Err(Failure::new(
+                FailureKind::Unreachable,
+                "frozen",
+                "by the test",
+                "-",
+            ));
+        }
+        let results = records
+            .into_iter()
+            .map(|record| self.take(record))
+            .collect();
+        match self.lose_first_answer && call == 0 {
+            true => Err(Failure::new(
+                FailureKind::Unknown,
+                "lost",
+                "by the test",
+                "-",
+            )),
+            false => Ok(results),
+        }
+    }
+}
+
+impl FakeEdge {
+    fn take(&self, record: RecordInput) -> RecordResult {
+        let now = Timestamp::parse_rfc3339("2026-12-22T12:00:00Z").unwrap();
+        let (status, custody, error) = match identify(record, &self.rules, now, &self.key) {
+            Ok((record, tag)) => {
+                let custody = Some(record.custody);
+                let mut stored = self.stored.lock().unwrap();
+                match stored.get(&record.id) {
+                    None => {
+                        stored.insert(record.id, (tag, record.to_input()));
+                        (RecordStatus::Stored, custody, None)
+                    }
+                    Some((known, _)) if *known == tag => (RecordStatus::Duplicate, custody, None),
+                    Some(_) => {
+                        let error = FieldError::new(
+                            "id",
+                            FieldErrorCode::Conflict,
+                            "another record has this id",
+                        );
+                        (RecordStatus::Refused, custody, Some(error))
+                    }
+                }
+            }
+            Err(error) => (RecordStatus::Refused, None, Some(error)),
+        };
+        RecordResult {
+            id: None,
+            status,
+            custody,
+            basis: None,
+            territory: None,
+            error,
+        }
+    }
+
+    /// How many records are stored.
+    pub(super) fn count(&self) -> usize {
+        self.stored.lock().unwrap().len()
+    }
+}
+
+/// Imports a file into a cluster.
+pub(super) async fn import_as(
+    edge: &Arc<FakeEdge>,
+    path: &Path,
+    mapping: Mapping,
+    cluster: &str,
+) -> Result<Summary, Failure> {
+    let reading = Reading {
+        mapping,
+        ..Reading::default()
+    };
+    run(edge, path, reading, cluster, &TimeOptions::default()).await
+}
+
+/// Imports a file with options about its times.
+pub(super) async fn import_times(
+    edge: &Arc<FakeEdge>,
+    path: &Path,
+    options: &TimeOptions,
+) -> Result<Summary, Failure> {
+    run(edge, path, Reading::default(), "a", options).await
+}
+
+/// What the command does.
+async fn run(
+    edge: &Arc<FakeEdge>,
+    path: &Path,
+    mut reading: Reading,
+    cluster: &str,
+    options: &TimeOptions,
+) -> Result<Summary, Failure> {
+    let survey = survey(path, &reading, options)?;
+    reading.rounding = survey.rounding;
+    reading.times = Some(survey.times);
+    let source = Source::open_as(path, &reading)?;
+    let mut journal = Journal::open(path, survey.digest, Some(cluster.to_owned()))
+        .unwrap()
+        .with_options(options.text());
+    let mut refused = RefusedRows::begin(path, source.table(), &reading.mapping).unwrap();
+    let pace = Pace {
+        in_flight: 2,
+        first_patience: Duration::from_secs(2),
+        patience: Duration::from_secs(3600),
+    };
+    let kept = (&mut journal, &mut refused);
+    let summary = transfer(Arc::clone(edge), source, survey.digest, kept, pace, |_| {}).await?;
+    if summary.unknown == 0 {
+        journal.end().unwrap();
+    }
+    Ok(summary)
+}
+
+/// Imports a file about which there is nothing to say.
+pub(super) async fn import(edge: &Arc<FakeEdge>, path: &Path) -> Result<Summary, Failure> {
+    import_as(edge, path, Mapping::default(), "a").await
+}

@@ -1,0 +1,296 @@
+//! How far an import has come, in `<FILE>.progress`, so that an interrupted one continues where it
+//! stopped.
+//!
+//! It is valid for one file and one cluster. Refused rows are tried again. When every row has an
+//! answer, the progress file is deleted: importing the same file again sends it again, and stores
+//! nothing twice.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+use std::time::{Duration, Instant};
+
+use bailiwick_service::failure::Failure;
+use bailiwick_service::files::replace;
+use bailiwick_types::Digest;
+use serde::{Deserialize, Serialize};
+
+use super::refused::beside;
+
+/// How many refused rows a progress file can list; with more, all rows are sent again.
+const REFUSED_LINES: usize = 10_000;
+/// How often the progress file is written while rows are answered. Each time waits for the disk, on which the vaults may be
+/// writing the same rows. What is not in the file is sent again.
+const SAVED_EVERY: Duration = Duration::from_secs(1);
+
+/// What the progress file says.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Progress {
+    /// SHA-256 of the imported file.
+    pub digest: Digest,
+    /// The last line up to which all rows have an answer.
+    pub lines: u64,
+    /// The cluster. Earlier releases did not say.
+    #[serde(default)]
+    pub cluster: Option<String>,
+    /// Lines up to there that were refused.
+    #[serde(default)]
+    pub refused: Vec<u64>,
+    /// Whether ids are derived from file and line, because an earlier release started the import.
+    #[serde(default)]
+    pub has_line_ids: bool,
+    /// What the caller said about how the file is read. At first that was only about its times.
+    #[serde(default, rename = "times")]
+    pub options: String,
+}
+
+/// Keeps the progress file.
+pub struct Journal {
+    path: PathBuf,
+    progress: Progress,
+    /// The last line up to which the previous run had all answers. Rows of this run are not measured by its own progress: a
+    /// line may have many.
+    before: u64,
+    /// Refused lines of the previous run, which are tried again.
+    again: Vec<u64>,
+    /// The first batch without an answer.
+    next: u64,
+    /// Answered batches that wait for an earlier one: their last lines, and the refused ones.
+    waiting: BTreeMap<u64, (u64, Vec<u64>)>,
+    /// When the file was written last.
+    saved_at: Option<Instant>,
+    /// Whether more rows have an answer since.
+    is_ahead: bool,
+}
+
+impl Journal {
+    /// Opens the journal of a file for a cluster, if the cluster is known.
+    ///
+    /// # Errors
+    /// The disk's error.
+    pub fn open(file: &Path, digest: Digest, cluster: Option<String>) -> std::io::Result<Self> {
+        let path = beside(file, ".progress");
+        let before = match std::fs::read(&path) {
+            Ok(bytes) => serde_json::from_slice::<Progress>(&bytes).ok(),
+            Err(error) if error.kind() == std::io::ErrorKind::NotFound => None,
+            Err(error) => return Err(error),
+        }
+        .filter(|before| before.digest == digest);
+        let has_line_ids = before
+            .as_ref()
+            .is_some_and(|before| before.has_line_ids || before.cluster.is_none());
+        let mut progress = before
+            .filter(|before| cluster.is_some() && before.cluster == cluster)
+            .unwrap_or_default();
+        Ok(Self {
+            path,
+            again: {
+                let mut again = std::mem::take(&mut progress.refused);
+                again.sort_unstable();
+                again
+            },
+            next: 0,
+            before: progress.lines,
+            progress: Progress {
+                digest,
+                cluster,
+                has_line_ids,
+                ..progress
+            },
+            waiting: BTreeMap::new(),
+            saved_at: None,
+            is_ahead: false,
+        })
+    }
+
+    /// For an import with these options about how the file is read. If the interrupted one had others, it starts over: what it
+    /// stored was perhaps wrong.
+    #[must_use]
+    pub fn with_options(mut self, options: String) -> Self {
+        if self.progress.options != options {
+            (self.before, self.progress.lines) = (0, 0);
+            self.again.clear();
+            self.progress.options = options;
+        }
+        self
+    }
+
+    /// The last line up to which all rows have an answer.
+    pub fn answered(&self) -> u64 {
+        self.progress.lines
+    }
+
+    /// Whether a row must be sent.
+    pub fn is_due(&self, line: u64) -> bool {
+        line > self.before || self.again.binary_search(&line).is_ok()
+    }
+
+    /// Whether records without an id get one from file and line.
+    pub fn has_line_ids(&self) -> bool {
+        self.progress.has_line_ids
+    }
+
+    /// Notes that all rows of a batch have an answer, and which were refused. Batches are numbered
+    /// from 0 in the order of their rows; the progress moves on once all earlier batches have their
+    /// answers, too. Whoever stops early calls [`Journal::save`] after the last.
+    ///
+    /// # Errors
+    /// The disk's error.
+    pub fn answer(&mut self, batch: u64, last: u64, refused: Vec<u64>) -> std::io::Result<()> {
+        self.waiting.insert(batch, (last, refused));
+        while let Some((last, refused)) = self.waiting.remove(&self.next) {
+            self.next += 1;
+            self.is_ahead = true;
+            self.progress.lines = self.progress.lines.max(last);
+            self.progress.refused.extend(refused);
+        }
+        let is_recent = |saved_at: Instant| saved_at.elapsed() < SAVED_EVERY;
+        match self.saved_at.is_some_and(is_recent) {
+            true => Ok(()),
+            false => self.save(),
+        }
+    }
+
+    /// Writes the progress file, if there is more to say than it does.
+    ///
+    /// # Errors
+    /// The disk's error.
+    pub fn save(&mut self) -> std::io::Result<()> {
+        // With too many refused rows the file stays as it was, and the next run sends more rows
+        // again.
+        let is_small = self.progress.refused.len() <= REFUSED_LINES;
+        if self.is_ahead && is_small && self.progress.cluster.is_some() {
+            replace(&self.path, &serde_json::to_vec(&self.progress)?)?;
+            self.saved_at = Some(Instant::now());
+            self.is_ahead = false;
+        }
+        Ok(())
+    }
+
+    /// Every row has an answer.
+    ///
+    /// # Errors
+    /// The disk's error.
+    pub fn end(self) -> std::io::Result<()> {
+        if self.progress.has_line_ids {
+            let progress = Progress {
+                digest: self.progress.digest,
+                has_line_ids: true,
+                ..Progress::default()
+            };
+            return replace(&self.path, &serde_json::to_vec(&progress)?);
+        }
+        match std::fs::remove_file(&self.path) {
+            Err(error) if error.kind() != std::io::ErrorKind::NotFound => Err(error),
+            _ => Ok(()),
+        }
+    }
+}
+
+/// Refuses a file beside which nothing can be written, before anything is sent.
+pub fn check_folder(file: &Path) -> Result<(), Failure> {
+    let folder = match file.parent() {
+        Some(folder) if !folder.as_os_str().is_empty() => folder,
+        _ => Path::new("."),
+    };
+    tempfile::tempfile_in(folder).map(drop).map_err(|error| {
+        Failure::usage(
+            format!("could not import {}: nothing was sent", file.display()),
+            format!(
+                "progress and refused rows are saved beside the file, but that folder is not \
+                 writable: {}",
+                error.kind()
+            ),
+            "copy the file to a folder that you can write to, and import it there",
+        )
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
+    use super::*;
+
+    const FILE: Digest = Digest([1; 32]);
+
+    fn open(file: &Path, digest: Digest, cluster: &str) -> Journal {
+        Journal::open(file, digest, Some(cluster.to_owned())).unwrap()
+    }
+
+    #[test]
+    fn progress_is_of_one_file_in_one_cluster() {
+        let folder = tempfile::tempdir().unwrap();
+        let file = folder.path().join("records.csv");
+        let mut journal = open(&file, FILE, "a");
+        journal.answer(1, 2000, vec![1500]).unwrap();
+        assert_eq!(journal.answered(), 0, "the first batch is still under way");
+        assert_eq!(open(&file, FILE, "a").answered(), 0);
+        journal.answer(0, 1000, vec![7]).unwrap();
+        let again = open(&file, FILE, "a");
+        assert_eq!(again.answered(), 2000);
+        let due: Vec<u64> = (1..=2001).filter(|line| again.is_due(*line)).collect();
+        assert_eq!(due, [7, 1500, 2001], "what was refused is tried again");
+        assert_eq!(open(&file, FILE, "b").answered(), 0, "another cluster");
+        assert_eq!(
+            open(&file, Digest([2; 32]), "a").answered(),
+            0,
+            "another content"
+        );
+        again.end().unwrap();
+        assert_eq!(
+            open(&file, FILE, "a").answered(),
+            0,
+            "begun once more, all is sent"
+        );
+    }
+
+    /// With the right time zone, the rows that were stored with a wrong one are stored again.
+    #[test]
+    fn progress_is_of_one_reading_of_the_file() {
+        let folder = tempfile::tempdir().unwrap();
+        let file = folder.path().join("records.csv");
+        let open = |options: &str| open(&file, FILE, "a").with_options(options.to_owned());
+        let mut journal = open("+01:00:00");
+        journal.answer(0, 1000, vec![7]).unwrap();
+        assert_eq!(open("+01:00:00").answered(), 1000);
+        assert_eq!(open("+02:00:00").answered(), 0);
+        assert_eq!(open("").answered(), 0);
+    }
+
+    /// Of a thousand batches a minute each would wait for the disk.
+    #[test]
+    fn progress_is_saved_now_and_then_and_in_the_end() {
+        let folder = tempfile::tempdir().unwrap();
+        let file = folder.path().join("records.csv");
+        let mut journal = open(&file, FILE, "a");
+        let begun = Instant::now();
+        for batch in 0..100 {
+            journal.answer(batch, 1000 * (batch + 1), vec![]).unwrap();
+        }
+        let saved = open(&file, FILE, "a").answered();
+        assert!(saved >= 1000, "the first is saved at once");
+        // Unless that took the disk a second.
+        assert!(saved == 1000 || begun.elapsed() >= SAVED_EVERY);
+        journal.save().unwrap();
+        assert_eq!(open(&file, FILE, "a").answered(), 100_000);
+    }
+
+    /// What an earlier release has stored of a file keeps its ids, also after the file was imported whole.
+    #[test]
+    fn a_file_that_an_earlier_release_began_keeps_its_ids() {
+        let folder = tempfile::tempdir().unwrap();
+        let file = folder.path().join("records.csv");
+        let earlier = format!("{{\"digest\":\"{FILE}\",\"lines\":2000}}");
+        std::fs::write(folder.path().join("records.csv.progress"), earlier).unwrap();
+        for _ in 0..2 {
+            let journal = open(&file, FILE, "a");
+            assert!(journal.has_line_ids());
+            assert_eq!(
+                journal.answered(),
+                0,
+                "nobody knows in which cluster it was"
+            );
+            journal.end().unwrap();
+        }
+        assert!(!open(&file, Digest([2; 32]), "a").has_line_ids());
+    }
+}

@@ -1,0 +1,41 @@
+//! Reads the files that a service exports, and stores their records through the edge.
+//!
+//! The file is read twice. The first pass ([`mod@survey`]) finds everything that is ambiguous, and
+//! refuses the file before anything is sent. The second pass ([`mod@transfer`]) sends the rows in
+//! batches of 1,000, several at once. The edge derives the id of a record from its content, so rows
+//! that are sent again, in this file or a corrected one, are stored only once.
+//!
+//! ```text
+//! <FILE>.progress                     how far an interrupted import came ([`journal`])
+//! <FILE>.refused.csv, .refused.ndjson refused rows, to correct and import, with a checksum ([`refused`])
+//! ```
+
+pub mod account_list;
+pub(crate) mod cells;
+pub mod columns;
+pub mod dry_run;
+pub mod edge_sink;
+#[cfg(test)]
+mod fake_edge;
+pub mod fault;
+pub mod identity;
+pub mod journal;
+#[cfg(test)]
+mod kinds_tests;
+#[cfg(test)]
+mod property_tests;
+mod quotes;
+pub mod refused;
+pub mod rounded;
+pub mod source;
+pub mod survey;
+pub mod table;
+pub mod text;
+pub mod times;
+#[cfg(test)]
+mod times_tests;
+pub mod transfer;
+pub mod values;
+mod written_time;
+mod written_value;
+pub mod zone;

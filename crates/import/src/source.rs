@@ -1,0 +1,192 @@
+//! The records of an import file, whatever its format: a table ([`table`](super::table)) or JSON
+//! ([`values`]). The content decides, not the file's name.
+//!
+//! A row with a phone number and an address is two records. One that is not a valid record is refused alone, with field and
+//! reason. Anything ambiguous refuses the whole file.
+
+use std::io::BufReader;
+use std::path::Path;
+
+use bailiwick_api::edge::{FieldError, RecordInput};
+use bailiwick_service::failure::Failure;
+use csv::StringRecord;
+use encoding_rs::Encoding;
+
+use super::columns::{Column, Field, Mapping};
+use super::fault::FileFault;
+use super::rounded::{Rounding, rounded};
+use super::table::{Layout, Rows, TableForm};
+use super::text;
+use super::times::Times;
+use super::values::{self, Objects, Order};
+
+/// One record of the file, or a row that is not a record.
+#[derive(Clone, PartialEq)]
+pub struct Line {
+    /// The line on which it begins, from 1.
+    pub number: u64,
+    /// The record, or what is wrong with the row.
+    pub record: Result<RecordInput, FieldError>,
+    /// What the row has in the columns of a record, to be corrected if it is refused.
+    pub written: Written,
+}
+
+/// A row as it was written.
+#[derive(Clone, PartialEq)]
+pub enum Written {
+    /// Of a table.
+    Cells(StringRecord),
+    /// Of JSON.
+    Json(Vec<u8>),
+}
+
+impl Line {
+    /// Takes the address out of a row that has a phone number, too: it is a record of its own. An id in the file names only one of
+    /// them, so that a row with an id stays as it is, and the edge refuses it.
+    fn take_address(&mut self, table: Option<&TableForm>, mapping: &Mapping) -> Option<Self> {
+        let record = self.record.as_mut().ok()?;
+        if record.id.is_some() || record.phone.is_none() {
+            return None;
+        }
+        let address = RecordInput {
+            phone: None,
+            ip: Some(record.ip.take()?),
+            ..record.clone()
+        };
+        let written = self.written.without(Field::is_of_phone, table, mapping);
+        self.written = self.written.without(Field::is_of_address, table, mapping);
+        Some(Self {
+            number: self.number,
+            record: Ok(address),
+            written,
+        })
+    }
+}
+
+impl Written {
+    /// The row without some of its fields.
+    fn without(
+        &self,
+        is_left_out: fn(Field) -> bool,
+        table: Option<&TableForm>,
+        mapping: &Mapping,
+    ) -> Self {
+        match self {
+            Self::Cells(cells) => {
+                let columns = table
+                    .map(|table| table.columns.as_slice())
+                    .unwrap_or_default();
+                let kept = cells
+                    .iter()
+                    .enumerate()
+                    .map(|(at, cell)| match columns.get(at) {
+                        Some(Column::Holds(field)) if is_left_out(*field) => "",
+                        _ => cell,
+                    });
+                Self::Cells(kept.collect())
+            }
+            Self::Json(bytes) => Self::Json(values::without(bytes, is_left_out, mapping)),
+        }
+    }
+}
+
+bailiwick_types::debug_as!(Written: "Written(redacted)");
+
+bailiwick_types::debug_as!(Line as line: "Line({}, {:?})", line.number, line.record);
+
+/// What the caller says about a file.
+#[derive(Clone, Debug, Default)]
+pub struct Reading {
+    /// What its headings mean.
+    pub mapping: Mapping,
+    /// Its encoding, if it is not Unicode.
+    pub encoding: Option<&'static Encoding>,
+    /// What has rounded its account ids. Those that it may have changed are refused.
+    pub rounding: Option<Rounding>,
+    /// How its times are read; without it, they stay as they are written.
+    pub times: Option<Times>,
+}
+
+/// The records of a file, in order.
+pub struct Source {
+    lines: Box<dyn Iterator<Item = Result<Line, FileFault>> + Send>,
+    /// The other record of the row that was read last.
+    second: Option<Line>,
+    table: Option<TableForm>,
+    reading: Reading,
+}
+
+impl Source {
+    /// Opens a file.
+    ///
+    /// # Errors
+    /// [`Failure`] (usage) when it cannot be read, or its format is unknown.
+    pub fn open(path: &Path) -> Result<Self, Failure> {
+        Self::open_as(path, &Reading::default())
+    }
+
+    /// Opens a file with options.
+    ///
+    /// # Errors
+    /// As [`Source::open`].
+    pub fn open_as(path: &Path, reading: &Reading) -> Result<Self, Failure> {
+        Self::begin(path, reading).map_err(|error| {
+            error
+                .get_ref()
+                .and_then(|error| error.downcast_ref::<FileFault>())
+                .map_or_else(|| Failure::file(path, &error), |fault| fault.of(path))
+        })
+    }
+
+    fn begin(path: &Path, reading: &Reading) -> std::io::Result<Self> {
+        let head = text::head(path, reading.encoding)?;
+        let text = text::open(path, reading.encoding)?;
+        let (lines, table): (Box<dyn Iterator<Item = _> + Send>, _) = match Order::find(&head) {
+            Some(order) => {
+                let objects = Objects::new(BufReader::new(text), order, reading.mapping.clone());
+                (Box::new(objects), None)
+            }
+            None => {
+                let layout = Layout::find(&head, &reading.mapping)?;
+                let table = TableForm::new(&layout, text.encoding());
+                (Box::new(Rows::new(text, layout)?), Some(table))
+            }
+        };
+        Ok(Self {
+            lines,
+            second: None,
+            table,
+            reading: reading.clone(),
+        })
+    }
+
+    /// How a table is written; none of JSON.
+    pub fn table(&self) -> Option<&TableForm> {
+        self.table.as_ref()
+    }
+}
+
+impl Iterator for Source {
+    type Item = Result<Line, FileFault>;
+
+    fn next(&mut self) -> Option<Self::Item> {
+        let mut line = match self.second.take() {
+            Some(second) => Ok(second),
+            None => self.lines.next()?,
+        };
+        if let Ok(line) = &mut line {
+            self.second = line.take_address(self.table.as_ref(), &self.reading.mapping);
+        }
+        if let (Ok(Line { record, .. }), Some(rounding)) = (&mut line, self.reading.rounding)
+            && record
+                .as_ref()
+                .is_ok_and(|record| rounding.may_have_changed(&record.account))
+        {
+            *record = Err(rounded());
+        }
+        if let (Ok(line), Some(times)) = (&mut line, &self.reading.times) {
+            times.put(&mut line.record);
+        }
+        Some(line)
+    }
+}

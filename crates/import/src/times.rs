@@ -1,0 +1,499 @@
+//! What the times of a file mean. Those that an edge reads as they are stay as they are; others need to be understood first:
+//! which number of a date is the day, and where the clock was.
+//!
+//! The first pass over the file looks at a column as a whole: dates such as 20.12.2026 tell the order of all, unless they
+//! contradict each other, or are so few that they may be slips. What the column does not tell, and the caller did not say,
+//! refuses the file once. If an edge could read some of the file's times as
+//! they are, those rows are sent, and the others are refused one by one.
+
+use std::fmt;
+use std::iter::repeat;
+
+use bailiwick_api::edge::{FieldError, RecordInput};
+use bailiwick_client::normalise::parse_instant;
+use bailiwick_types::account::plain;
+use bailiwick_types::{ParseTimeError, Timestamp};
+use clap::{Args, ValueEnum};
+use serde::Serialize;
+use time::{PrimitiveDateTime, Time};
+
+use super::columns::Field;
+use super::fault::FileFault;
+use super::written_time::{WrittenDate, WrittenTime};
+use super::zone::Zone;
+
+/// Digits of microseconds since 1970, from 2001 to 2286.
+const MICROSECOND_DIGITS: usize = 16;
+/// Digits of seconds, milliseconds, microseconds and nanoseconds since 1970 in these years.
+const EPOCH_DIGITS: [usize; 4] = [10, 13, MICROSECOND_DIGITS, 19];
+
+/// Digits of a date as a spreadsheet counts it: the days since 1900, from 1927 to 2173.
+const DAY_DIGITS: usize = 5;
+
+/// One date that has only one order settles at most so many that could have either. Of the dates of whole months, three in five
+/// have only one; a single one among many is probably mistyped.
+const SETTLES: u64 = 20;
+
+const SAY_ORDER: &str = "add --dates day-first or --dates month-first";
+const SAY_ZONE: &str = "add --time-zone with the place or offset of the clock, such as \
+                        --time-zone Europe/Berlin or --time-zone +01:00";
+const SAY_BOTH: &str = "add --dates day-first or --dates month-first, and --time-zone with a place or an offset, such as \
+                        --time-zone Europe/Berlin or --time-zone +01:00";
+
+/// What comes first in a date that ends with the year.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, ValueEnum)]
+#[serde(rename_all = "kebab-case")]
+pub enum DateOrder {
+    /// 03/04/2026 is the 3rd of April.
+    DayFirst,
+    /// 03/04/2026 is the 4th of March.
+    MonthFirst,
+}
+
+/// In which order a column's dates are read, because some of them have no other.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+pub struct ShownOrder {
+    /// The column.
+    pub column: &'static str,
+    /// The order.
+    pub dates: DateOrder,
+    /// The first line that shows it.
+    pub line: u64,
+}
+
+impl fmt::Display for ShownOrder {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let order = match self.dates {
+            DateOrder::DayFirst => "day/month",
+            DateOrder::MonthFirst => "month/day",
+        };
+        let Self { column, line, .. } = self;
+        write!(
+            formatter,
+            "dates in {column} are read as {order} because of line {line}"
+        )
+    }
+}
+
+/// What the caller says about a file's times.
+#[derive(Clone, Copy, Debug, Default, Args)]
+pub struct TimeOptions {
+    /// What comes first in dates such as 03/04/2026, if no date in the column shows it.
+    #[arg(long, value_name = "ORDER")]
+    pub dates: Option<DateOrder>,
+    /// The time zone of times without a UTC offset: a place such as Europe/Berlin (from the time
+    /// zone database 2024a), or an offset such as +01:00.
+    #[arg(long, value_name = "ZONE", allow_hyphen_values = true)]
+    pub time_zone: Option<Zone>,
+}
+
+impl TimeOptions {
+    /// One text for equal options; empty if nothing was said.
+    pub fn text(&self) -> String {
+        let dates = self.dates.map(|order| match order {
+            DateOrder::DayFirst => "day-first".to_owned(),
+            DateOrder::MonthFirst => "month-first".to_owned(),
+        });
+        let zone = self.time_zone.map(|zone| zone.to_string());
+        let said: Vec<String> = [dates, zone].into_iter().flatten().collect();
+        said.join(" ")
+    }
+}
+
+/// Why the time of a row is refused.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+pub(super) enum TimeFault {
+    #[error("the year has only two digits: write all four")]
+    ShortYear,
+    #[error("the day and the month could be in either order: write 2026-12-20, or use --dates")]
+    EitherOrder,
+    #[error(
+        "this is a date without a time, but an IP address needs the exact time at which it was \
+         seen"
+    )]
+    DayAlone,
+    #[error("the time has no UTC offset: add it, such as +01:00, or use --time-zone")]
+    NoOffset,
+    #[error(
+        "the clocks were put back that day and showed this time twice: add the UTC offset, such \
+         as +01:00"
+    )]
+    Repeated,
+    #[error("the clocks were put forward that day and never showed this time: correct it")]
+    Skipped,
+    #[error("the time is before 1970")]
+    BeforeEpoch,
+    #[error("the time is missing: some programs write 0 then")]
+    Zero,
+    #[error(
+        "this is a spreadsheet's serial number for a date: format the column as date and time, \
+         and save the file again"
+    )]
+    DayNumber,
+    #[error("a spreadsheet has rounded this number and lost digits: export the column as text")]
+    Rounded,
+    #[error("not a time that an import can read: write it like 2026-12-20 08:00:00+01:00")]
+    Form,
+}
+
+impl TimeFault {
+    /// What is wrong with a text that has no form of a time.
+    fn of(text: &str) -> Self {
+        let is_digits = |text: &str| text.bytes().all(|byte| byte.is_ascii_digit());
+        let (whole, fraction) = text.split_once(['.', ',']).unwrap_or((text, ""));
+        let is_number = is_digits(whole) && is_digits(fraction);
+        match text.split_once("E+") {
+            Some((_, power)) if is_digits(power) => Self::Rounded,
+            _ if is_number && whole.len() == DAY_DIGITS => Self::DayNumber,
+            _ if is_number && text.trim_matches(['0', '.', ',']).is_empty() => Self::Zero,
+            _ => Self::Form,
+        }
+    }
+
+    /// A stable word for programs.
+    fn code(self) -> &'static str {
+        match self {
+            Self::ShortYear => "short_year",
+            Self::EitherOrder => "ambiguous_date",
+            Self::DayAlone => "no_time_of_day",
+            Self::NoOffset => "no_offset",
+            Self::Repeated => "repeated_time",
+            Self::Skipped => "skipped_time",
+            Self::BeforeEpoch => "before_1970",
+            Self::Zero => "missing_value",
+            Self::DayNumber => "day_number",
+            Self::Rounded => "rounded",
+            Self::Form => "form",
+        }
+    }
+}
+
+/// How the times of a file are read.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Times {
+    confirmed_at: Option<DateOrder>,
+    seen_at: Option<DateOrder>,
+    shown: [Option<ShownOrder>; 2],
+    zone: Option<Zone>,
+}
+
+impl Times {
+    /// What follows from the file itself about dates that could be in either order.
+    pub fn shown(&self) -> impl Iterator<Item = ShownOrder> {
+        self.shown.into_iter().flatten()
+    }
+
+    /// Writes a record's time as an edge reads it, or refuses the record.
+    pub(super) fn put(&self, record: &mut Result<RecordInput, FieldError>) {
+        let Some((field, text)) = record.as_mut().ok().and_then(time_of) else {
+            return;
+        };
+        match self.read(field, text) {
+            Ok(None) => {}
+            Ok(Some(instant)) => *text = instant.to_string(),
+            Err(fault) => {
+                let error = FieldError::new(field.path(), fault.code(), &fault.to_string());
+                *record = Err(error);
+            }
+        }
+    }
+
+    /// The instant of a text; `None` if an edge reads it as it is, or can say best what is wrong with it.
+    fn read(&self, field: Field, text: &str) -> Result<Option<Timestamp>, TimeFault> {
+        let fault = match parse_instant(text) {
+            Ok(_) => return Ok(None),
+            Err(fault) => fault,
+        };
+        let text = plain(text);
+        if let Some(instant) = since_epoch(text) {
+            return Ok(Some(instant));
+        }
+        let Some(written) = WrittenTime::parse(text) else {
+            return match fault {
+                ParseTimeError::Form => Err(TimeFault::of(text)),
+                _ => Ok(None),
+            };
+        };
+        let order = match field {
+            Field::SeenAt => self.seen_at,
+            _ => self.confirmed_at,
+        };
+        let date = match (written.date, order) {
+            (WrittenDate::ShortYear, _) => return Err(TimeFault::ShortYear),
+            (WrittenDate::Either { .. }, None) => return Err(TimeFault::EitherOrder),
+            (WrittenDate::Either { day_first, .. }, Some(DateOrder::DayFirst)) => day_first,
+            (WrittenDate::Either { month_first, .. }, Some(DateOrder::MonthFirst)) => month_first,
+            (
+                WrittenDate::Plain(date)
+                | WrittenDate::DayFirst(date)
+                | WrittenDate::MonthFirst(date),
+                _,
+            ) => date,
+        };
+        let time_of_day = match (written.time_of_day, field) {
+            (Some(time), _) => time,
+            (None, Field::SeenAt) => return Err(TimeFault::DayAlone),
+            (None, _) => Time::MIDNIGHT,
+        };
+        written
+            .offset
+            .map(Zone::Offset)
+            .or(self.zone)
+            .ok_or(TimeFault::NoOffset)?
+            .instant(PrimitiveDateTime::new(date, time_of_day))
+            .map(Some)
+    }
+}
+
+/// A record's time and its column. A record of two identifiers, or of none, is refused by the edge.
+pub(super) fn time_of(record: &mut RecordInput) -> Option<(Field, &mut String)> {
+    match (&mut record.phone, &mut record.ip) {
+        (Some(phone), None) => Some((Field::ConfirmedAt, &mut phone.confirmed_at)),
+        (None, Some(ip)) => Some((Field::SeenAt, &mut ip.seen_at)),
+        _ => None,
+    }
+}
+
+/// Whether a text is a time in any form.
+pub(super) fn is_time(text: &str) -> bool {
+    let plain = plain(text);
+    parse_instant(plain).is_ok()
+        || since_epoch(plain).is_some()
+        || WrittenTime::parse(plain).is_some()
+}
+
+/// A time since 1970 in any unit, whole or with a fraction. Its first digits are the microseconds.
+fn since_epoch(text: &str) -> Option<Timestamp> {
+    let (whole, fraction) = text.split_once(['.', ',']).unwrap_or((text, ""));
+    let digits = || whole.bytes().chain(fraction.bytes());
+    let is_number =
+        EPOCH_DIGITS.contains(&whole.len()) && digits().all(|byte| byte.is_ascii_digit());
+    is_number.then(|| {
+        let micros = digits()
+            .chain(repeat(b'0'))
+            .take(MICROSECOND_DIGITS)
+            .fold(0_u64, |micros, digit| 10 * micros + u64::from(digit - b'0'));
+        Timestamp(micros)
+    })
+}
+
+/// The forms of a file's times, as far as it was read.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct TimeForms {
+    confirmed_at: ColumnForms,
+    seen_at: ColumnForms,
+}
+
+impl TimeForms {
+    /// Looks at a row's time.
+    pub(super) fn add(&mut self, line: u64, record: &mut RecordInput) {
+        match time_of(record) {
+            Some((Field::SeenAt, text)) => self.seen_at.add(line, text, true),
+            Some((_, text)) => self.confirmed_at.add(line, text, false),
+            None => {}
+        }
+    }
+
+    /// How all of them are read.
+    ///
+    /// # Errors
+    /// [`FileFault`] names the first line whose time could mean several, and what to say about it.
+    pub(super) fn settle(&self, options: &TimeOptions) -> Result<Times, FileFault> {
+        let is_sent = self.confirmed_at.instant.or(self.seen_at.instant).is_some();
+        if !is_sent && self.confirmed_at.whole.or(self.seen_at.whole).is_none() {
+            self.confirmed_at.check_readable(Field::ConfirmedAt)?;
+            self.seen_at.check_readable(Field::SeenAt)?;
+        }
+        let order = |forms: &ColumnForms, field| forms.settle(field, options, is_sent);
+        let (confirmed_at, first) = order(&self.confirmed_at, Field::ConfirmedAt)?;
+        let (seen_at, second) = order(&self.seen_at, Field::SeenAt)?;
+        Ok(Times {
+            confirmed_at,
+            seen_at,
+            shown: [first, second],
+            zone: options.time_zone,
+        })
+    }
+}
+
+/// Rows whose dates have the same form.
+#[derive(Clone, Copy, Debug, Default)]
+struct Dates {
+    rows: u64,
+    /// The line of the first.
+    line: Option<u64>,
+}
+
+impl Dates {
+    fn add(&mut self, line: u64) {
+        self.rows += 1;
+        self.line.get_or_insert(line);
+    }
+}
+
+/// The forms of a column: the first line of each.
+#[derive(Clone, Copy, Debug, Default)]
+struct ColumnForms {
+    /// An edge reads it as it is.
+    instant: Option<u64>,
+    /// It has a whole year, and a time of day if it needs one.
+    whole: Option<u64>,
+    short_year: Option<u64>,
+    /// It has no form of a time, and why.
+    unreadable: Option<(u64, TimeFault)>,
+    day_alone: Option<u64>,
+    day_first: Dates,
+    month_first: Dates,
+    either_order: Dates,
+    no_offset: Option<u64>,
+}
+
+impl ColumnForms {
+    fn add(&mut self, line: u64, text: &str, needs_time_of_day: bool) {
+        let text = plain(text);
+        if parse_instant(text).is_ok() || since_epoch(text).is_some() {
+            self.instant.get_or_insert(line);
+            return;
+        }
+        let Some(written) = WrittenTime::parse(text) else {
+            self.unreadable
+                .get_or_insert_with(|| (line, TimeFault::of(text)));
+            return;
+        };
+        let order = match written.date {
+            WrittenDate::ShortYear => {
+                self.short_year.get_or_insert(line);
+                return;
+            }
+            WrittenDate::Plain(_) => None,
+            WrittenDate::DayFirst(_) => Some(&mut self.day_first),
+            WrittenDate::MonthFirst(_) => Some(&mut self.month_first),
+            WrittenDate::Either { .. } => Some(&mut self.either_order),
+        };
+        if let Some(order) = order {
+            order.add(line);
+        }
+        if needs_time_of_day && written.time_of_day.is_none() {
+            self.day_alone.get_or_insert(line);
+            return;
+        }
+        self.whole.get_or_insert(line);
+        if written.offset.is_none() {
+            self.no_offset.get_or_insert(line);
+        }
+    }
+
+    /// The order that the column's own dates show, and the first line that does.
+    fn shown(&self) -> Option<(DateOrder, u64)> {
+        let (dates, order) = match (self.day_first.line, self.month_first.line) {
+            (Some(line), None) => (self.day_first, (DateOrder::DayFirst, line)),
+            (None, Some(line)) => (self.month_first, (DateOrder::MonthFirst, line)),
+            _ => return None,
+        };
+        (dates.rows * SETTLES >= self.either_order.rows).then_some(order)
+    }
+
+    /// The order of the column's dates, if any of them needs one, and what shows it, if nobody said it. `is_sent`: rows whose
+    /// times are unclear are refused alone.
+    fn settle(
+        &self,
+        field: Field,
+        options: &TimeOptions,
+        is_sent: bool,
+    ) -> Result<(Option<DateOrder>, Option<ShownOrder>), FileFault> {
+        let column = field.name();
+        let shown = self.shown().map(|(dates, line)| ShownOrder {
+            column,
+            dates,
+            line,
+        });
+        if let (Some(said), Some(shown)) = (options.dates, shown)
+            && said != shown.dates
+        {
+            let cause = format!("the date in {column} is in another order than --dates says");
+            let remedy = "leave out --dates: this date shows the order for the whole column";
+            return Err(FileFault::new(shown.line, cause, remedy));
+        }
+        let order = options.dates.or(shown.map(|shown| shown.dates));
+        if !is_sent {
+            self.check(column, order, options)?;
+        }
+        let is_concluded = options.dates.is_none() && self.either_order.rows > 0;
+        Ok((order, shown.filter(|_| is_concluded)))
+    }
+
+    /// Refuses a column of a file without a single time, if it has something else.
+    fn check_readable(&self, field: Field) -> Result<(), FileFault> {
+        let Some((line, fault)) = self.unreadable else {
+            return Ok(());
+        };
+        let (what, remedy) = match fault {
+            TimeFault::DayNumber => (
+                "a spreadsheet's serial numbers for dates",
+                "format the column as date and time, and save the file again",
+            ),
+            TimeFault::Rounded => (
+                "numbers that a spreadsheet has rounded",
+                "export the column as text",
+            ),
+            _ => (
+                "no times that an import can read",
+                "export them like 2026-12-20 08:00:00+01:00; --help shows other forms",
+            ),
+        };
+        let cause = format!("{} has {what}", field.name());
+        Err(FileFault::new(line, cause, remedy))
+    }
+
+    /// Refuses a column of which no time could be stored, or of which nobody can tell what they mean.
+    fn check(
+        &self,
+        name: &str,
+        order: Option<DateOrder>,
+        options: &TimeOptions,
+    ) -> Result<(), FileFault> {
+        if let (None, Some(line)) = (self.whole, self.short_year) {
+            let cause = format!("the year in {name} has only two digits");
+            let remedy = "export the dates with all four digits of the year";
+            return Err(FileFault::new(line, cause, remedy));
+        }
+        if let (None, Some(line)) = (self.whole, self.day_alone) {
+            let cause = format!("{name} has a date without a time");
+            let remedy = "export the time of day too: an IP address needs the exact time at which \
+                          it was seen";
+            return Err(FileFault::new(line, cause, remedy));
+        }
+        let (day, month) = (self.day_first.line, self.month_first.line);
+        let unclear = match (order, day, month, self.either_order.line) {
+            (None, Some(day), Some(month), _) => {
+                let (first, second) = (day.min(month), day.max(month));
+                let cause = format!(
+                    "the day and the month in {name} are in another order than on line {first}"
+                );
+                Some((second, cause))
+            }
+            (None, _, _, Some(line)) => {
+                let few = day.or(month).map_or_else(String::new, |line| {
+                    format!(", and too few dates show it, such as on line {line}")
+                });
+                let cause =
+                    format!("the day and the month in {name} could be in either order{few}");
+                Some((line, cause))
+            }
+            _ => None,
+        };
+        let local = self.no_offset.filter(|_| options.time_zone.is_none());
+        match (unclear, local) {
+            (None, None) => Ok(()),
+            (Some((line, cause)), None) => Err(FileFault::new(line, cause, SAY_ORDER)),
+            (Some((line, cause)), Some(_)) => {
+                let cause = format!("{cause}, and the times have no UTC offset");
+                Err(FileFault::new(line, cause, SAY_BOTH))
+            }
+            (None, Some(line)) => {
+                let cause = format!("the time in {name} has no UTC offset");
+                Err(FileFault::new(line, cause, SAY_ZONE))
+            }
+        }
+    }
+}

@@ -1,0 +1,472 @@
+//! The second pass: sends batches of 1,000 records, several at once, and repeats each until every
+//! record has a definite answer or the patience is used up. The edge recognises a repeated record
+//! by its content.
+//!
+//! An edge that has never accepted anything is probably the wrong one, or not set up, so the import
+//! gives up soon. One that has is waited for: a freeze or a restore takes minutes.
+//!
+//! Not here: HTTP, which is behind [`Sink`], and the output.
+
+use std::collections::BTreeMap;
+use std::fmt;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
+
+use bailiwick_api::edge::{BATCH_RECORDS, FieldError, RecordInput, RecordResult, RecordStatus};
+use bailiwick_service::failure::{Failure, FailureKind};
+use bailiwick_service::terminal::note;
+use bailiwick_types::{Digest, Jurisdiction};
+use serde::Serialize;
+use tokio::task::JoinSet;
+use tokio::time::Instant;
+
+use super::fault::FileFault;
+use super::identity::record_id;
+use super::journal::Journal;
+use super::refused::{RefusedLine, RefusedRows};
+use super::source::{Line, Source, Written};
+use super::times::time_of;
+
+/// How long a batch is repeated if the edge has never accepted a record.
+pub const FIRST_PATIENCE: Duration = Duration::from_secs(12);
+/// The first pause between two attempts; it doubles.
+const PAUSE: Duration = Duration::from_millis(100);
+/// The longest pause.
+const PAUSE_CEILING: Duration = Duration::from_secs(3);
+
+/// How many reasons are counted separately. There are fewer, unless an edge makes up its own words.
+const REASONS: usize = 100;
+
+/// Where records are sent.
+pub trait Sink: Send + Sync + 'static {
+    /// Stores at most 1,000 records; one result each, in order.
+    ///
+    /// # Errors
+    /// [`Failure`]; unreachable and unknown ones are tried again.
+    fn put(
+        &self,
+        records: Vec<RecordInput>,
+    ) -> impl Future<Output = Result<Vec<RecordResult>, Failure>> + Send;
+}
+
+/// How calls are made.
+#[derive(Clone, Copy, Debug)]
+pub struct Pace {
+    /// How many batches are sent at once.
+    pub in_flight: usize,
+    /// How long a batch is repeated if the edge has never accepted a record.
+    pub first_patience: Duration,
+    /// How long a batch is repeated if the edge has accepted records before.
+    pub patience: Duration,
+}
+
+/// The outcome of an import.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+pub struct Summary {
+    /// Rows that an interrupted import has already answered.
+    pub skipped: u64,
+    /// Records stored now.
+    pub stored: u64,
+    /// Records that had been stored before.
+    pub duplicate: u64,
+    /// Rows refused.
+    pub refused: u64,
+    /// Records whose outcome is unknown.
+    pub unknown: u64,
+    /// The jurisdictions of the records that were stored now or before.
+    pub places: Places,
+    /// Why rows were refused.
+    pub reasons: Vec<Reason>,
+}
+
+/// How many records each jurisdiction has.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[serde(transparent)]
+pub struct Places(BTreeMap<String, u64>);
+
+impl Places {
+    /// Counts a record.
+    pub fn add(&mut self, custody: Option<Jurisdiction>) {
+        if let Some(custody) = custody {
+            *self.0.entry(custody.to_string()).or_default() += 1;
+        }
+    }
+}
+
+impl fmt::Display for Places {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let places: Vec<String> = self
+            .0
+            .iter()
+            .map(|(code, count)| format!("{code} {count}"))
+            .collect();
+        formatter.write_str(&places.join(", "))
+    }
+}
+
+/// Why rows were refused.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Reason {
+    /// The reason.
+    #[serde(flatten)]
+    pub error: FieldError,
+    /// How many rows.
+    pub rows: u64,
+    /// The first of their lines.
+    pub first_line: u64,
+}
+
+impl Summary {
+    /// Lines with an answer in this run.
+    pub fn answered(&self) -> u64 {
+        self.stored + self.duplicate + self.refused + self.unknown
+    }
+
+    fn add(&mut self, batch: &Answered) {
+        self.stored += batch.stored;
+        self.duplicate += batch.duplicate;
+        self.unknown += batch.unknown;
+        for (code, count) in &batch.places.0 {
+            *self.places.0.entry(code.clone()).or_default() += count;
+        }
+        for line in &batch.refused {
+            self.refuse(line.line, &line.error);
+        }
+    }
+
+    /// Counts a refused row.
+    pub fn refuse(&mut self, line: u64, error: &FieldError) {
+        self.refused += 1;
+        let known = self
+            .reasons
+            .iter_mut()
+            .find(|reason| reason.error == *error);
+        if let Some(reason) = known {
+            reason.rows += 1;
+            reason.first_line = reason.first_line.min(line);
+        } else if self.reasons.len() < REASONS {
+            self.reasons.push(Reason {
+                error: error.clone(),
+                rows: 1,
+                first_line: line,
+            });
+        }
+    }
+}
+
+/// A batch that is being sent.
+struct Batch {
+    /// Its number, from 0.
+    number: u64,
+    /// The last line of which it has all rows: the next batch may begin on the same line as its last row.
+    last: u64,
+    /// Its rows without an answer.
+    pending: Vec<Pending>,
+    /// What was answered.
+    answered: Answered,
+}
+
+struct Pending {
+    line: u64,
+    record: RecordInput,
+    written: Written,
+}
+
+#[derive(Default)]
+struct Answered {
+    stored: u64,
+    duplicate: u64,
+    refused: Vec<RefusedLine>,
+    unknown: u64,
+    places: Places,
+}
+
+/// Sends the rows that the journal does not have. Stops early, without an error, after a batch
+/// whose outcome stays unknown.
+///
+/// # Errors
+/// [`Failure`] when nobody answers, the edge refuses a whole batch, or the journal cannot be
+/// written.
+pub async fn transfer<S: Sink>(
+    sink: Arc<S>,
+    source: Source,
+    digest: Digest,
+    (journal, refused): (&mut Journal, &mut RefusedRows),
+    pace: Pace,
+    watch: impl FnMut(&Summary),
+) -> Result<Summary, Failure> {
+    let kept = (&mut *journal, refused);
+    let moved = send_due(sink, source, digest, kept, pace, watch).await;
+    // However it ended: the next run goes on from here.
+    let saved = journal.save().map_err(|error| journal_failed(&error));
+    let mut summary = moved?;
+    // Batches are answered in any order.
+    summary.reasons.sort_by_key(|reason| reason.first_line);
+    saved.map(|()| summary)
+}
+
+async fn send_due<S: Sink>(
+    sink: Arc<S>,
+    mut source: Source,
+    digest: Digest,
+    (journal, refused): (&mut Journal, &mut RefusedRows),
+    pace: Pace,
+    mut watch: impl FnMut(&Summary),
+) -> Result<Summary, Failure> {
+    let mut summary = Summary::default();
+    let mut batches = 0;
+    let mut calls: JoinSet<Result<Batch, Failure>> = JoinSet::new();
+    let edge = Arc::new(Edge {
+        sink,
+        pace,
+        takes: AtomicBool::new(false),
+        waits: AtomicBool::new(false),
+    });
+    let mut ended = false;
+    loop {
+        while !ended && calls.len() < pace.in_flight {
+            let lines = next_lines(&mut source, journal, &mut summary.skipped)
+                .map_err(|fault| changed(&fault))?;
+            if lines.is_empty() {
+                ended = true;
+                break;
+            }
+            let file = journal.has_line_ids().then_some(&digest);
+            let batch = Batch::of(batches, lines, file);
+            batches += 1;
+            calls.spawn(batch.send(Arc::clone(&edge)));
+        }
+        let Some(done) = calls.join_next().await else {
+            break;
+        };
+        let batch = done
+            .map_err(|error| anyhow::anyhow!("a transfer task ended: {error}"))?
+            .map_err(|failure| edge.ended_by(failure))?;
+        summary.add(&batch.answered);
+        let disk = |error| journal_failed(&error);
+        refused.keep(&batch.answered.refused).map_err(disk)?;
+        if batch.answered.unknown > 0 {
+            ended = true;
+        } else {
+            let lines = batch.answered.refused.iter().map(|row| row.line).collect();
+            journal
+                .answer(batch.number, batch.last, lines)
+                .map_err(disk)?;
+        }
+        watch(&summary);
+    }
+    Ok(summary)
+}
+
+/// The next batch of rows to send; empty at the end.
+fn next_lines(
+    source: &mut Source,
+    journal: &Journal,
+    skipped: &mut u64,
+) -> Result<Vec<Line>, FileFault> {
+    let mut lines = Vec::new();
+    while lines.len() < BATCH_RECORDS {
+        let Some(line) = source.next().transpose()? else {
+            break;
+        };
+        match journal.is_due(line.number) {
+            true => lines.push(line),
+            false => *skipped += 1,
+        }
+    }
+    Ok(lines)
+}
+
+/// The file was valid when the import started.
+fn changed(fault: &FileFault) -> Failure {
+    let why = format!("the file has changed since it began: {fault}");
+    Failure::new(
+        FailureKind::Unknown,
+        "the import stopped before all rows were sent",
+        why,
+        "run it again once the file no longer changes",
+    )
+}
+
+/// What the batches of a transfer share about the edge.
+struct Edge<S> {
+    sink: Arc<S>,
+    pace: Pace,
+    /// Whether it has ever given a record a definite answer.
+    takes: AtomicBool,
+    /// Whether the user was told that it accepts nothing.
+    waits: AtomicBool,
+}
+
+impl<S> Edge<S> {
+    fn patience(&self) -> Duration {
+        match self.takes.load(Ordering::Relaxed) {
+            true => self.pace.patience,
+            false => self.pace.first_patience,
+        }
+    }
+
+    fn took(&self) {
+        self.takes.store(true, Ordering::Relaxed);
+        if self.waits.swap(false, Ordering::Relaxed) {
+            note("the edge accepts records again");
+        }
+    }
+
+    /// The failure of an import that this failure of a batch ends. If it has stored records, the same import has to be run again,
+    /// whatever kept the batch from being taken.
+    fn ended_by(&self, failure: Failure) -> Failure {
+        match self.takes.load(Ordering::Relaxed) {
+            true => Failure::new(
+                FailureKind::Unknown,
+                "the import stopped before all rows were sent",
+                failure.why,
+                "solve that, then run the same import again: it continues, and nothing is stored \
+                 twice",
+            ),
+            false => failure,
+        }
+    }
+
+    fn waits(&self, failure: Option<&Failure>) {
+        if !self.waits.swap(true, Ordering::Relaxed) {
+            let why = failure.map_or(
+                "the edge has given no definite answer for some records",
+                |failure| &failure.why,
+            );
+            note(&format!(
+                "waiting for the edge; the import continues by itself: {why}"
+            ));
+        }
+    }
+}
+
+/// Nobody knows which rows have an answer.
+pub fn journal_failed(error: &std::io::Error) -> Failure {
+    Failure::new(
+        FailureKind::Unknown,
+        "cannot save the progress of the import",
+        format!("disk error: {error}"),
+        "free some space in the file's folder, then run the import again: nothing is stored twice",
+    )
+}
+
+impl Batch {
+    /// A batch of these rows. Records without an id get one from the file's identity, if it is
+    /// given.
+    fn of(number: u64, lines: Vec<Line>, file: Option<&Digest>) -> Self {
+        let mut batch = Self {
+            number,
+            last: lines.last().map_or(0, |line| line.number - 1),
+            pending: Vec::new(),
+            answered: Answered::default(),
+        };
+        for line in lines {
+            match line.record {
+                Ok(mut record) => {
+                    let of_line = || file.map(|file| record_id(file, line.number));
+                    record.id = record.id.or_else(of_line);
+                    batch.pending.push(Pending {
+                        line: line.number,
+                        record,
+                        written: line.written,
+                    });
+                }
+                Err(error) => {
+                    batch.answered.refused.push(RefusedLine {
+                        line: line.number,
+                        error,
+                        written: line.written,
+                        time: None,
+                    });
+                }
+            }
+        }
+        batch
+    }
+
+    async fn send<S: Sink>(mut self, edge: Arc<Edge<S>>) -> Result<Self, Failure> {
+        let mut pause = PAUSE;
+        let mut sent = false;
+        let mut failure = None;
+        let begun = Instant::now();
+        while !self.pending.is_empty() {
+            let records = self.pending.iter().map(|row| row.record.clone()).collect();
+            match edge.sink.put(records).await {
+                Ok(results) => {
+                    sent = true;
+                    let before = self.pending.len();
+                    self.take(results)?;
+                    if self.pending.len() < before {
+                        edge.took();
+                    }
+                }
+                Err(error) if error.kind == FailureKind::Unknown => sent = true,
+                Err(error) if error.kind == FailureKind::Unreachable => failure = Some(error),
+                Err(error) => return Err(error),
+            }
+            if self.pending.is_empty() {
+                break;
+            }
+            if begun.elapsed() >= edge.patience() {
+                return match failure {
+                    Some(failure) if !sent => Err(failure),
+                    _ => {
+                        self.answered.unknown = self.pending.len() as u64;
+                        Ok(self)
+                    }
+                };
+            }
+            if pause == PAUSE_CEILING {
+                edge.waits(failure.as_ref());
+            }
+            tokio::time::sleep(pause).await;
+            pause = (2 * pause).min(PAUSE_CEILING);
+        }
+        Ok(self)
+    }
+
+    /// Records the definite answers; the other rows stay pending.
+    fn take(&mut self, results: Vec<RecordResult>) -> Result<(), Failure> {
+        if results.len() != self.pending.len() {
+            return Err(Failure::refused(
+                "unexpected answer from the edge",
+                format!(
+                    "{} results for {} records",
+                    results.len(),
+                    self.pending.len()
+                ),
+                "check that the edge runs the same version as this program",
+            ));
+        }
+        for (mut row, result) in std::mem::take(&mut self.pending).into_iter().zip(results) {
+            if matches!(
+                result.status,
+                RecordStatus::Stored | RecordStatus::Duplicate
+            ) {
+                self.answered.places.add(result.custody);
+            }
+            match result.status {
+                RecordStatus::Stored => self.answered.stored += 1,
+                RecordStatus::Duplicate => self.answered.duplicate += 1,
+                RecordStatus::Unknown => self.pending.push(row),
+                RecordStatus::Refused => {
+                    let unsaid = || FieldError::new("record", "refused", "no reason given");
+                    self.answered.refused.push(RefusedLine {
+                        line: row.line,
+                        error: result.error.unwrap_or_else(unsaid),
+                        written: row.written,
+                        time: time_of(&mut row.record)
+                            .map(|(field, time)| (field, std::mem::take(time))),
+                    });
+                }
+            }
+        }
+        Ok(())
+    }
+}
+
+#[cfg(test)]
+#[path = "transfer_tests.rs"]
+mod tests;

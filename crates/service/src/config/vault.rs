@@ -1,0 +1,279 @@
+//! `bailiwick vault`'s configuration: one TOML file, unknown keys refused.
+
+use std::path::{Path, PathBuf};
+
+use bailiwick_tlog::{KeyType, NoteVerifier};
+use bailiwick_transport::TlsFiles;
+use bailiwick_types::{Name, NodeId, Region, Timestamp};
+use serde::{Deserialize, Serialize};
+
+use crate::config::{ConfigError, LogSection, parse, refuse};
+
+/// The most records a group may hold. At about 250 bytes each, its snapshot is half of the 1 TiB that a node accepts.
+const MAX_GROUP_RECORDS: u64 = 2_000_000_000;
+
+/// The largest `public.size_step`: one command appends at most this many leaves of padding.
+pub const MAX_SIZE_STEP: u16 = 1024;
+
+/// `bailiwick vault`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct VaultConfig {
+    /// This node's number; never reused.
+    pub node: NodeId,
+    /// Its id, as in its certificate name.
+    pub name: Name,
+    /// Where it stands, as in its certificate name.
+    pub region: Region,
+    /// The trust domain of all certificates.
+    pub trust_domain: Name,
+    /// Its data folder.
+    pub data: PathBuf,
+    /// `host:port` of its frames.
+    pub listen: String,
+    /// `host:port` of its health and metrics; keep it on loopback or a management network.
+    pub health: String,
+    /// MiB of record stores' pages kept in memory, of all groups together.
+    #[serde(default = "default_cache_mib")]
+    pub cache_mib: u16,
+    /// A group that this node leads refuses new sessions at this many records. Default and maximum: two billion.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub max_group_records: Option<u64>,
+    /// Its TLS identity.
+    pub tls: TlsFiles,
+    /// All vault nodes known when this file was written, this one included.
+    pub seeds: Vec<Seed>,
+    /// Raft's timings.
+    #[serde(default)]
+    pub raft: RaftSection,
+    /// Snapshots on a schedule; none when absent.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub snapshots: Option<SnapshotsSection>,
+    /// The logs for everybody; this node shows them to nobody when absent.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub public: Option<PublicSection>,
+    /// Outside witnesses of the logs that this node leads.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub witnesses: Vec<WitnessSection>,
+    /// Logging.
+    #[serde(default)]
+    pub log: LogSection,
+}
+
+impl VaultConfig {
+    /// Reads and checks a file.
+    ///
+    /// # Errors
+    /// [`ConfigError`] names file, key and reason.
+    pub fn load(path: &Path) -> Result<Self, ConfigError> {
+        let (mut config, base): (Self, _) = parse(path)?;
+        config.data = base.join(&config.data);
+        config.tls.rebase(&base);
+        let Some(own) = config.seeds.iter().find(|seed| seed.id == config.node) else {
+            return Err(refuse(path, "seeds", "this node is missing"));
+        };
+        if own.name != config.name || own.region != config.region {
+            let reason = "this node's entry has another name or region than this configuration";
+            return Err(refuse(path, "seeds", reason));
+        }
+        if config.max_group_records == Some(0) {
+            return Err(refuse(path, "max_group_records", "must be at least 1"));
+        }
+        if config.group_records_limit() > MAX_GROUP_RECORDS {
+            let reason = format!(
+                "must be at most {MAX_GROUP_RECORDS}: a larger group could not replace a lost replica"
+            );
+            return Err(refuse(path, "max_group_records", &reason));
+        }
+        if let Some(snapshots) = &mut config.snapshots {
+            snapshots.folder = base.join(&snapshots.folder);
+            if snapshots.every_seconds == 0 || snapshots.keep == 0 {
+                let reason = "every_seconds and keep must be at least 1";
+                return Err(refuse(path, "snapshots", reason));
+            }
+        }
+        if let Some(public) = &config.public {
+            if public.period_seconds == 0 {
+                return Err(refuse(path, "public.period_seconds", "must be at least 1"));
+            }
+            if public.size_step > MAX_SIZE_STEP {
+                let reason = format!("must be at most {MAX_SIZE_STEP} leaves");
+                return Err(refuse(path, "public.size_step", &reason));
+            }
+            let addresses = [
+                ("public.url", &public.url),
+                ("public.policy_url", &public.policy_url),
+            ];
+            let is_web = |url: &String| url.starts_with("http://") || url.starts_with("https://");
+            for (key, url) in addresses {
+                if !url.as_ref().is_none_or(is_web) {
+                    return Err(refuse(path, key, "must be an http:// or https:// address"));
+                }
+            }
+        }
+        let cosigns = |witness: &WitnessSection| witness.key.key_type() == KeyType::CosignatureV1;
+        if !config.witnesses.iter().all(cosigns) {
+            return Err(refuse(path, "witnesses.key", "not the key of a cosigner"));
+        }
+        let raft = config.raft;
+        if raft.heartbeat_ms == 0
+            || raft.election_min_ms < 2 * raft.heartbeat_ms
+            || raft.election_max_ms <= raft.election_min_ms
+        {
+            let reason = "needs 2 x heartbeat_ms <= election_min_ms < election_max_ms";
+            return Err(refuse(path, "raft", reason));
+        }
+        Ok(config)
+    }
+
+    /// How many records make a group full.
+    pub fn group_records_limit(&self) -> u64 {
+        self.max_group_records.unwrap_or(MAX_GROUP_RECORDS)
+    }
+}
+
+/// A vault node that others find the cluster by.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Seed {
+    /// Its number.
+    pub id: NodeId,
+    /// Its id, as in its certificate name.
+    pub name: Name,
+    /// Where it stands.
+    pub region: Region,
+    /// `host:port` of its frames.
+    pub address: String,
+}
+
+/// Raft's timings, in milliseconds.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields, default)]
+pub struct RaftSection {
+    /// Between two heartbeats.
+    pub heartbeat_ms: u64,
+    /// Least time without a leader before an election.
+    pub election_min_ms: u64,
+    /// Most.
+    pub election_max_ms: u64,
+}
+
+impl Default for RaftSection {
+    fn default() -> Self {
+        Self {
+            heartbeat_ms: 100,
+            election_min_ms: 1000,
+            election_max_ms: 2000,
+        }
+    }
+}
+
+/// Snapshots that a vault node keeps of the groups that it leads.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct SnapshotsSection {
+    /// Where: best another disk, which survives the loss of this node's.
+    pub folder: PathBuf,
+    /// Seconds between two snapshots of a group.
+    #[serde(default = "an_hour")]
+    pub every_seconds: u64,
+    /// How many of each group are kept; older ones are deleted.
+    #[serde(default = "default_snapshots_kept")]
+    pub keep: u32,
+}
+
+/// Seconds between two snapshots of a group, and between two publications of a log, unless configured.
+fn an_hour() -> u64 {
+    60 * 60
+}
+
+fn default_snapshots_kept() -> u32 {
+    24
+}
+
+/// The logs for everybody, over plain HTTP.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct PublicSection {
+    /// `host:port`; the public's front door with its name, TLS and cache stands before it.
+    pub listen: String,
+    /// Seconds of a period, at whose end all that it has brought to a log is published at once.
+    #[serde(default = "an_hour")]
+    pub period_seconds: u64,
+    /// At a period's end the log is padded to a multiple of this many leaves, so that its size says nothing of a single
+    /// case; 0 pads nothing.
+    #[serde(default = "default_size_step")]
+    pub size_step: u16,
+    /// What the public calls this place, before `/log`: for the commands on a log's page.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub url: Option<String>,
+    /// Where readers find the policies that say whom to believe: a log's page links there.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub policy_url: Option<String>,
+}
+
+/// Two orders with their disclosures, and what the keys bring in an hour.
+fn default_size_step() -> u16 {
+    64
+}
+
+impl PublicSection {
+    /// The end of the period that `now` is in. Periods begin at whole multiples since 1970, so that all
+    /// nodes publish together.
+    pub fn period_end(&self, now: Timestamp) -> Timestamp {
+        let periods = now.seconds() / self.period_seconds.max(1);
+        Timestamp::from_seconds((periods + 1) * self.period_seconds.max(1))
+    }
+}
+
+/// An outside witness that a vault asks for cosignatures when it leads a log.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct WitnessSection {
+    /// Its address, before `/add-checkpoint`.
+    pub url: String,
+    /// Its cosigner key: `name+id+key`.
+    pub key: NoteVerifier,
+    /// Ask it for every checkpoint, and not only for those that are published: needed where approvers
+    /// release nothing without it. It then sees when a log grows, and tells whoever can reach it.
+    #[serde(default)]
+    pub every_checkpoint: bool,
+}
+
+/// A quarter of the memory that the shipped manifests allow a vault.
+pub fn default_cache_mib() -> u16 {
+    256
+}
+
+/// The file of a vault's note key in its data folder. Its public half stands in approvers' trust files
+/// before the vault comes to lead: it may be made beforehand, as any identity key.
+pub const NOTE_KEY: &str = "note.key";
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The limit that the sample configuration has with this line, or why it is refused.
+    fn limit_with(line: &str) -> Result<u64, String> {
+        let folder = tempfile::tempdir().expect("a folder");
+        let path = folder.path().join("vault.toml");
+        let sample = include_str!("../../../../config/vault.toml");
+        std::fs::write(&path, format!("{line}\n{sample}")).expect("a file");
+        VaultConfig::load(&path)
+            .map(|config| config.group_records_limit())
+            .map_err(|error| error.to_string())
+    }
+
+    #[test]
+    fn a_group_limit_is_one_to_two_billion_records() {
+        assert_eq!(limit_with(""), Ok(2_000_000_000));
+        assert_eq!(limit_with("max_group_records = 1"), Ok(1));
+        let limit = limit_with("max_group_records = 2_000_000_000");
+        assert_eq!(limit, Ok(2_000_000_000));
+        for (limit, reason) in [(0, "at least 1"), (2_000_000_001_u64, "at most 2000000000")] {
+            let refused = limit_with(&format!("max_group_records = {limit}")).expect_err("refused");
+            assert!(refused.contains("max_group_records"), "{refused}");
+            assert!(refused.contains(reason), "{refused}");
+        }
+    }
+}

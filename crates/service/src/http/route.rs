@@ -1,0 +1,420 @@
+//! Routes as a table: each names its path, what it takes and gives as types, and who answers. The
+//! router and the OpenAPI 3.1 document are both made from it.
+//!
+//! Bodies are bounded, parsed once into the type that the document describes, and refused by field.
+
+use std::future::Future;
+use std::ops::Deref;
+use std::sync::Arc;
+
+use axum::body::Bytes;
+use axum::extract::{DefaultBodyLimit, Extension, Query, RawPathParams, Request, State};
+use axum::http::{StatusCode, Uri};
+use axum::middleware::from_fn_with_state;
+use axum::routing::{MethodRouter, on};
+use axum::{Json, Router, routing::MethodFilter};
+use bailiwick_api::edge::ErrorBody;
+use bailiwick_api::schema::{Described, Schemas};
+use bailiwick_types::{Identity, PeerRole};
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+use serde_json::{Map, Value, json};
+
+use super::body::{discard, whole};
+use super::problem::{Problem, refuse};
+
+type Schema = fn(&mut Schemas) -> Value;
+
+/// A service that is called by the routes of a table.
+pub trait Service: Send + Sync + 'static {
+    /// Refuses callers that may not use it. Every well-formed call is checked before it reaches its handler.
+    fn check_caller(&self, caller: &Identity) -> Result<(), Problem>;
+}
+
+/// A call of a service by somebody who may call it. Its handler uses it as the service itself.
+pub struct Call<S> {
+    service: Arc<S>,
+    /// Who calls.
+    pub caller: Arc<Identity>,
+}
+
+impl<S: Service> Call<S> {
+    fn new(service: Arc<S>, caller: Arc<Identity>) -> Result<Self, Problem> {
+        service.check_caller(&caller)?;
+        Ok(Self { service, caller })
+    }
+}
+
+impl<S> Deref for Call<S> {
+    type Target = S;
+
+    fn deref(&self) -> &S {
+        &self.service
+    }
+}
+
+/// One route.
+pub struct Route<S> {
+    method: &'static str,
+    path: &'static str,
+    id: &'static str,
+    summary: &'static str,
+    parameters: Option<Schema>,
+    body: Option<Schema>,
+    /// The statuses that come with `reply`; refusals are the same on every route.
+    statuses: &'static [u16],
+    reply: Schema,
+    handler: MethodRouter<S>,
+}
+
+impl<S> Route<S> {
+    /// A `POST` whose handler reads the body and chooses the status by itself.
+    pub fn raw<Body: Described, Reply: Described>(
+        path: &'static str,
+        id: &'static str,
+        summary: &'static str,
+        statuses: &'static [u16],
+        handler: MethodRouter<S>,
+    ) -> Self {
+        Self {
+            method: "post",
+            path,
+            id,
+            summary,
+            parameters: None,
+            body: Some(Schemas::of::<Body>),
+            statuses,
+            reply: Schemas::of::<Reply>,
+            handler,
+        }
+    }
+}
+
+/// A `GET`: path and query become `Asked`.
+pub fn get<S, Asked, Reply, Act, Done>(
+    path: &'static str,
+    id: &'static str,
+    summary: &'static str,
+    act: Act,
+) -> Route<Arc<S>>
+where
+    S: Service,
+    Asked: Described + DeserializeOwned + Send + 'static,
+    Reply: Described + Serialize + 'static,
+    Act: Fn(Call<S>, Asked) -> Done + Clone + Send + Sync + 'static,
+    Done: Future<Output = Result<Reply, Problem>> + Send + 'static,
+{
+    let handler = move |State(service): State<Arc<S>>,
+                        Extension(caller): Extension<Arc<Identity>>,
+                        path: RawPathParams,
+                        uri: Uri| {
+        let act = act.clone();
+        async move {
+            let asked = parameters::<Asked>(&path, &uri)?;
+            act(Call::new(service, caller)?, asked).await.map(Json)
+        }
+    };
+    Route {
+        method: "get",
+        path,
+        id,
+        summary,
+        parameters: Some(Asked::schema),
+        body: None,
+        statuses: &[200],
+        reply: Schemas::of::<Reply>,
+        handler: on(MethodFilter::GET, handler),
+    }
+}
+
+/// A `POST`: path and query become `Asked`, the JSON `Body`.
+pub fn post<S, Asked, Body, Reply, Act, Done>(
+    path: &'static str,
+    id: &'static str,
+    summary: &'static str,
+    act: Act,
+) -> Route<Arc<S>>
+where
+    S: Service,
+    Asked: Described + DeserializeOwned + Send + 'static,
+    Body: Described + DeserializeOwned + Send + 'static,
+    Reply: Described + Serialize + 'static,
+    Act: Fn(Call<S>, Asked, Body) -> Done + Clone + Send + Sync + 'static,
+    Done: Future<Output = Result<Reply, Problem>> + Send + 'static,
+{
+    let handler = move |State(service): State<Arc<S>>,
+                        Extension(caller): Extension<Arc<Identity>>,
+                        path: RawPathParams,
+                        uri: Uri,
+                        body: Bytes| {
+        let act = act.clone();
+        async move {
+            let (asked, body) = (parameters::<Asked>(&path, &uri)?, parse::<Body>(&body)?);
+            act(Call::new(service, caller)?, asked, body)
+                .await
+                .map(Json)
+        }
+    };
+    let handler = on(MethodFilter::POST, handler);
+    Route {
+        parameters: Some(Asked::schema),
+        ..Route::raw::<Body, Reply>(path, id, summary, &[200], handler)
+    }
+}
+
+/// Path and query as one set of fields: a path's names come first, and a query cannot name them again.
+fn parameters<Asked: DeserializeOwned>(path: &RawPathParams, uri: &Uri) -> Result<Asked, Problem> {
+    let mut fields: Vec<String> = Vec::new();
+    for (name, value) in path {
+        // What a path holds is written anew, so that no sign of it means anything in a query.
+        let value: String = value.bytes().map(|byte| format!("%{byte:02x}")).collect();
+        fields.push(format!("{name}={value}"));
+    }
+    fields.extend(uri.query().map(str::to_owned));
+    let bad = |reason: &str| {
+        let (status, field) = (StatusCode::BAD_REQUEST, "path, query");
+        Problem::new(status, field, "malformed", reason)
+    };
+    let uri: Uri = format!("/?{}", fields.join("&"))
+        .parse()
+        .map_err(|_| bad("expected parameters of the form name=value"))?;
+    Query::<Asked>::try_from_uri(&uri)
+        .map(|Query(asked)| asked)
+        .map_err(|rejection| bad(&without_values(&rejection.body_text())))
+}
+
+/// What a reader of forms says, without a value that it repeats between quotes.
+fn without_values(text: &str) -> String {
+    let text = text.rsplit("query string: ").next().unwrap_or(text);
+    text.split(['"', '`'])
+        .step_by(2)
+        .collect::<Vec<_>>()
+        .join("a value")
+}
+
+/// A body as the type that the document describes.
+fn parse<Body: Described + DeserializeOwned>(body: &[u8]) -> Result<Body, Problem> {
+    serde_json::from_slice(body).map_err(|error| {
+        let status = StatusCode::BAD_REQUEST;
+        let value = serde_json::from_slice::<Value>(body).ok();
+        if let Some(fault) = value.and_then(|value| Schemas::fault::<Body>(&value)) {
+            return Problem::new(status, &fault.field, "malformed", &fault.reason);
+        }
+        let (line, column) = (error.line(), error.column());
+        let reason = format!("unexpected JSON at line {line} column {column}");
+        Problem::new(status, "body", "malformed", &reason)
+    })
+}
+
+/// The router of a table. Whatever is not in it is refused as JSON too.
+pub fn router<S: Clone + Send + Sync + 'static>(
+    routes: Vec<Route<S>>,
+    body_bytes: usize,
+    state: S,
+) -> Router {
+    routes
+        .into_iter()
+        .fold(Router::new(), |router, route| {
+            // Handlers of one path that take different methods are merged.
+            router.route(route.path, route.handler)
+        })
+        .method_not_allowed_fallback(|| async {
+            let reason = "this path does not accept this method";
+            let status = StatusCode::METHOD_NOT_ALLOWED;
+            refuse(status, "method", "not_allowed", reason)
+        })
+        .fallback(|| async { refuse(StatusCode::NOT_FOUND, "path", "not_found", "no such path") })
+        .layer(DefaultBodyLimit::disable())
+        .layer(from_fn_with_state(body_bytes, whole))
+        .with_state(state)
+}
+
+/// Refuses every call of a peer whose certificate names a role that this service is not for.
+pub(super) fn closed_to(role: PeerRole) -> Router {
+    Router::new().fallback(move |call: Request| async move {
+        discard(call.into_body()).await;
+        let reason = format!("this service does not accept calls from the role {role}");
+        refuse(StatusCode::FORBIDDEN, "certificate", "role", &reason)
+    })
+}
+
+/// The OpenAPI document of a table.
+pub fn document<S>(title: &str, description: &str, routes: &[Route<S>]) -> Value {
+    let (mut schemas, mut paths) = (Schemas::default(), Map::new());
+    for route in routes {
+        let operation = operation(route, &mut schemas);
+        let path = paths.entry(route.path).or_insert_with(|| json!({}));
+        path[route.method] = operation;
+    }
+    json!({
+        "openapi": "3.1.0",
+        "info": {
+            "title": title,
+            "description": description,
+            "version": env!("CARGO_PKG_VERSION"),
+        },
+        "security": [{ "certificate": [] }],
+        "paths": paths,
+        "components": {
+            "schemas": schemas.into_components(),
+            "securitySchemes": { "certificate": { "type": "mutualTLS" } },
+        },
+    })
+}
+
+/// What every route may refuse with, all in one form.
+const REFUSALS: [(&str, &str); 7] = [
+    ("400", "The path, the query or the body is malformed."),
+    (
+        "403",
+        "This certificate may not call this service, or may not do this.",
+    ),
+    (
+        "413",
+        "The body is too long, before or after decompression.",
+    ),
+    (
+        "415",
+        "The body is compressed with something other than gzip.",
+    ),
+    (
+        "503",
+        "Temporarily unavailable: send the same call again after a pause.",
+    ),
+    (
+        "4XX",
+        "Refused: the answer names the field at fault, and why.",
+    ),
+    (
+        "5XX",
+        "Not done because of a temporary fault: send the same call again.",
+    ),
+];
+
+fn operation<S>(route: &Route<S>, schemas: &mut Schemas) -> Value {
+    let content = |schema: Value| json!({ "application/json": { "schema": schema } });
+    let refusal = schemas.of::<ErrorBody>();
+    let mut responses = Map::new();
+    for status in route.statuses {
+        let reply = (route.reply)(schemas);
+        let answer = json!({ "description": "done", "content": content(reply) });
+        responses.insert(status.to_string(), answer);
+    }
+    for (status, description) in REFUSALS {
+        let answer = json!({ "description": description, "content": content(refusal.clone()) });
+        responses.insert(status.to_owned(), answer);
+    }
+    responses["503"]["headers"] = json!({ "Retry-After": {
+        "description": "How many seconds to wait before sending the same call again.",
+        "required": true,
+        "schema": { "type": "integer", "minimum": 1 },
+    } });
+    let mut operation = json!({
+        "operationId": route.id,
+        "summary": route.summary,
+        "responses": responses,
+    });
+    if let Some(parameters) = route.parameters {
+        let fields = parameters(schemas);
+        let required = fields["required"].as_array().cloned().unwrap_or_default();
+        operation["parameters"] = fields["properties"]
+            .as_object()
+            .cloned()
+            .unwrap_or_default()
+            .into_iter()
+            .map(|(name, schema)| {
+                let in_path = route.path.contains(&format!("{{{name}}}"));
+                json!({
+                    "name": name,
+                    "in": if in_path { "path" } else { "query" },
+                    "required": in_path || required.contains(&json!(name)),
+                    "description": schema["description"],
+                    "schema": schema,
+                })
+            })
+            .collect();
+    }
+    if let Some(body) = route.body {
+        operation["requestBody"] = json!({ "required": true, "content": content(body(schemas)) });
+    }
+    operation
+}
+
+#[cfg(test)]
+mod tests {
+    use axum::body::Body;
+    use axum::http::Request;
+    use bailiwick_api::desk::{Nothing, OfJurisdiction};
+    use tower::ServiceExt as _;
+
+    use super::*;
+
+    /// Ada alone may call it.
+    struct Guarded;
+
+    impl Service for Guarded {
+        fn check_caller(&self, caller: &Identity) -> Result<(), Problem> {
+            if caller.id.as_str() == "ada" {
+                return Ok(());
+            }
+            let (status, reason) = (StatusCode::FORBIDDEN, "it is not ada's");
+            Err(Problem::new(status, "certificate", "not_a_caller", reason))
+        }
+    }
+
+    async fn read(_: Call<Guarded>, _: OfJurisdiction) -> Result<Nothing, Problem> {
+        Ok(Nothing {})
+    }
+
+    async fn change(
+        _: Call<Guarded>,
+        _: OfJurisdiction,
+        body: Nothing,
+    ) -> Result<Nothing, Problem> {
+        Ok(body)
+    }
+
+    /// A malformed call is refused as such, whoever sends it. Any other one reaches its handler only if its caller may use
+    /// the service.
+    #[tokio::test]
+    async fn a_handler_gets_calls_of_permitted_callers_only() {
+        let path = "/things/{jurisdiction}";
+        let routes = vec![
+            get(path, "readThing", "Read a thing.", read),
+            post(path, "changeThing", "Change a thing.", change),
+        ];
+        let router = router(routes, 8, Arc::new(Guarded));
+        for (method, path, body, of_ada, of_ben) in [
+            ("GET", "/things/FR", "", 200, 403),
+            ("POST", "/things/FR", "{}", 200, 403),
+            ("GET", "/things/fr", "", 400, 400),
+            ("POST", "/things/FR", "{", 400, 400),
+            ("POST", "/things/FR", "{       }", 413, 413),
+            ("PUT", "/things/FR", "{}", 405, 405),
+            ("GET", "/nothing", "", 404, 404),
+        ] {
+            for (person, status) in [("ada", of_ada), ("ben", of_ben)] {
+                let caller = Identity {
+                    trust_domain: "bailiwick.example".parse().expect("a name"),
+                    role: PeerRole::Backend,
+                    region: None,
+                    id: person.parse().expect("a name"),
+                };
+                let call = Request::builder()
+                    .method(method)
+                    .uri(path)
+                    .extension(Arc::new(caller))
+                    .body(Body::from(body))
+                    .expect("a call");
+                let found = router
+                    .clone()
+                    .oneshot(call)
+                    .await
+                    .expect("an answer")
+                    .status()
+                    .as_u16();
+                assert_eq!(found, status, "{person}: {method} {path} {body}");
+            }
+        }
+    }
+}

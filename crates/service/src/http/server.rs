@@ -1,0 +1,229 @@
+//! HTTPS with mutual authentication: the handshake decides who calls, and only roles pass that the
+//! authorisation lets do what the service is for; others hear 403. And plain HTTP for what is everybody's.
+
+use std::convert::Infallible;
+use std::io;
+use std::sync::Arc;
+use std::time::Duration;
+
+use axum::Router;
+use bailiwick_transport::{
+    Operation, PendingHandshake, TlsIdentity, Validity, allowed, peer_identity,
+};
+use bailiwick_types::Identity;
+use hyper::body::Incoming;
+use hyper_util::rt::{TokioExecutor, TokioIo, TokioTimer};
+use hyper_util::server::conn::auto;
+use tokio::io::{AsyncRead, AsyncWrite};
+use tokio::net::{TcpListener, TcpStream};
+use tokio::sync::Semaphore;
+use tokio_rustls::TlsAcceptor;
+use tokio_util::sync::CancellationToken;
+use tower::ServiceExt;
+
+use super::route::closed_to;
+
+/// Connections at once; a further one waits in the socket's backlog.
+const CONNECTIONS: usize = 512;
+/// Longest handshake.
+const HANDSHAKE: Duration = Duration::from_secs(5);
+/// Longest wait for a request's header.
+const HEADER: Duration = Duration::from_secs(10);
+/// How long the answers under way may take when a connection ends in order.
+const LAST_ANSWERS: Duration = Duration::from_secs(10);
+/// A connection is closed at this age, so that every peer proves itself again.
+const AGE: Duration = Duration::from_secs(60 * 60);
+
+/// Serves whoever may call `gate`, until `stop`.
+pub async fn serve(
+    listener: TcpListener,
+    tls: Arc<TlsIdentity>,
+    gate: Operation,
+    router: Router,
+    stop: CancellationToken,
+) {
+    let accept = |stream| {
+        let (tls, router, stop) = (tls.clone(), router.clone(), stop.clone());
+        async move { connection(stream, &tls, gate, router, stop).await }
+    };
+    accept_connections(listener, CONNECTIONS, &stop, accept).await;
+}
+
+/// Serves everybody, without TLS, until `stop`: only what is public and verifies by itself.
+pub async fn serve_plain(listener: TcpListener, router: Router, stop: CancellationToken) {
+    let accept = |stream: TcpStream| {
+        let (router, stop) = (router.clone(), stop.clone());
+        async move {
+            let _ = stream.set_nodelay(true);
+            serve_router(stream, router, aged(stop)).await;
+        }
+    };
+    accept_connections(listener, CONNECTIONS, &stop, accept).await;
+}
+
+/// Ends when a connection has reached its age, or with `stop`.
+pub(super) async fn aged(stop: CancellationToken) {
+    let _ = tokio::time::timeout(AGE, stop.cancelled()).await;
+}
+
+/// Answers a connection until its peer or `ends` ends it.
+pub async fn serve_router<Stream>(stream: Stream, router: Router, ends: impl Future<Output = ()>)
+where
+    Stream: AsyncRead + AsyncWrite + Unpin + 'static,
+{
+    let service = hyper::service::service_fn(move |request: hyper::Request<Incoming>| {
+        router.clone().oneshot(request)
+    });
+    let ends = async {
+        ends.await;
+        Closing::Graceful
+    };
+    serve_http(stream, service, ends).await;
+}
+
+/// Where connections come in.
+pub trait Listener {
+    /// A connection.
+    type Stream;
+
+    /// The next one.
+    fn next(&self) -> impl Future<Output = io::Result<Self::Stream>> + Send;
+}
+
+impl Listener for TcpListener {
+    type Stream = TcpStream;
+
+    async fn next(&self) -> io::Result<TcpStream> {
+        self.accept().await.map(|(stream, _)| stream)
+    }
+}
+
+/// Has every connection served by a task of its own, at most `limit` at once.
+pub async fn accept_connections<Source: Listener, Served>(
+    listener: Source,
+    limit: usize,
+    stop: &CancellationToken,
+    serve: impl Fn(Source::Stream) -> Served,
+) where
+    Served: Future<Output = ()> + Send + 'static,
+{
+    let connections = Arc::new(Semaphore::new(limit));
+    loop {
+        let Ok(permit) = connections.clone().acquire_owned().await else {
+            return;
+        };
+        let accepted = tokio::select! {
+            accepted = listener.next() => accepted,
+            () = stop.cancelled() => return,
+        };
+        let Ok(stream) = accepted else {
+            // Out of file descriptors, most likely: let some close.
+            tokio::time::sleep(Duration::from_millis(50)).await;
+            continue;
+        };
+        let served = serve(stream);
+        tokio::spawn(async move {
+            let _permit = permit;
+            served.await;
+        });
+    }
+}
+
+/// How a connection ends.
+enum Closing {
+    /// What is being answered is answered first.
+    Graceful,
+    /// At once: its peer is accepted no more.
+    Immediate,
+}
+
+async fn connection(
+    stream: TcpStream,
+    tls: &Arc<TlsIdentity>,
+    gate: Operation,
+    router: Router,
+    stop: CancellationToken,
+) {
+    let _ = stream.set_nodelay(true);
+    let pending = PendingHandshake::new(tls);
+    let acceptor = TlsAcceptor::from(tls.server_config_http());
+    let Ok(Ok(stream)) = tokio::time::timeout(HANDSHAKE, acceptor.accept(stream)).await else {
+        tracing::debug!("a handshake failed");
+        return;
+    };
+    let certificates = stream.get_ref().1.peer_certificates().unwrap_or_default();
+    let validity = pending.accepted(certificates);
+    let (peer, router) = match peer_identity(certificates) {
+        Ok(peer) if allowed(peer.role, gate) => (Arc::new(peer), router),
+        Ok(peer) => {
+            tracing::warn!(peer = %peer, operation = %gate, "refusing a caller whose role may not call this service");
+            let router = closed_to(peer.role);
+            (Arc::new(peer), router)
+        }
+        Err(error) => {
+            tracing::warn!(%error, "refusing a caller whose certificate does not have exactly one name");
+            return;
+        }
+    };
+    let named = peer.clone();
+    let service = hyper::service::service_fn(move |mut request: hyper::Request<Incoming>| {
+        request
+            .extensions_mut()
+            .insert::<Arc<Identity>>(peer.clone());
+        router.clone().oneshot(request)
+    });
+    let ends = async {
+        tokio::select! {
+            () = tokio::time::sleep(AGE) => Closing::Graceful,
+            () = validity.ending(LAST_ANSWERS) => Closing::Graceful,
+            () = invalidated(&validity, &named) => Closing::Immediate,
+            () = stop.cancelled() => Closing::Graceful,
+        }
+    };
+    serve_http(stream, service, ends).await;
+}
+
+/// Speaks HTTP on a connection until its peer or `ends` ends it.
+async fn serve_http<Stream, Service>(
+    stream: Stream,
+    service: Service,
+    ends: impl Future<Output = Closing>,
+) where
+    Stream: AsyncRead + AsyncWrite + Unpin + 'static,
+    Service: hyper::service::Service<
+            hyper::Request<Incoming>,
+            Response = axum::response::Response,
+            Error = Infallible,
+        >,
+    Service::Future: Send + 'static,
+{
+    let mut builder = auto::Builder::new(TokioExecutor::new());
+    builder
+        .http1()
+        .timer(TokioTimer::new())
+        .header_read_timeout(HEADER);
+    builder
+        .http2()
+        .timer(TokioTimer::new())
+        .max_concurrent_streams(64);
+    let served = builder.serve_connection(TokioIo::new(stream), service);
+    tokio::pin!(served);
+    let ending = tokio::select! {
+        _ = &mut served => return,
+        ending = ends => ending,
+    };
+    if matches!(ending, Closing::Graceful) {
+        served.as_mut().graceful_shutdown();
+        let _ = tokio::time::timeout(LAST_ANSWERS, served).await;
+    }
+}
+
+/// Ends when a certificate of the connection has ended, or its peer is accepted no more.
+async fn invalidated(validity: &Validity, peer: &Identity) {
+    let invalidated = validity.invalidated().await;
+    tracing::warn!(%peer, error = &invalidated as &dyn std::error::Error, "connection closed");
+}
+
+#[cfg(test)]
+#[path = "server_tests.rs"]
+mod tests;

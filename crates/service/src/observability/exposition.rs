@@ -1,0 +1,235 @@
+//! Metrics read at the moment of a scrape, and the only labels that exist.
+//!
+//! A value that something else keeps (a group, the write-ahead log, a store) is asked for when it is
+//! scraped, so that a group that has left the node leaves no line behind. A label is a jurisdiction, a
+//! number or a word of this code. None is made of text that came from outside, so none can carry an
+//! identifier. Users rely on the names: tests/metrics.txt lists them.
+
+use std::fmt::Error;
+
+use bailiwick_types::Jurisdiction;
+use prometheus_client::encoding::{
+    DescriptorEncoder, EncodeLabelSet, EncodeLabelValue, LabelValueEncoder, MetricEncoder,
+    NoLabelSet,
+};
+use prometheus_client::metrics::MetricType;
+use prometheus_client::metrics::family::Family;
+use prometheus_client::metrics::gauge::Gauge;
+use prometheus_client::registry::{Metric, Registry, Unit};
+
+/// A new metric that a registry shows.
+pub fn registered<M: Metric + Clone + Default>(
+    registry: &mut Registry,
+    name: &str,
+    help: &str,
+) -> M {
+    let metric = M::default();
+    registry.register(name, help, metric.clone());
+    metric
+}
+
+/// The same, measured in a unit.
+pub fn measured<M: Metric + Clone + Default>(
+    registry: &mut Registry,
+    name: &str,
+    unit: Unit,
+    help: &str,
+) -> M {
+    let metric = M::default();
+    registry.register_with_unit(name, help, unit, metric.clone());
+    metric
+}
+
+/// A jurisdiction as a label's value; `directory` for the cluster's directory, which has none.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub struct JurisdictionLabel(pub Option<Jurisdiction>);
+
+impl EncodeLabelValue for JurisdictionLabel {
+    fn encode(&self, encoder: &mut LabelValueEncoder<'_>) -> Result<(), Error> {
+        let word = self.0.as_ref().map_or("directory", Jurisdiction::as_str);
+        EncodeLabelValue::encode(&word, encoder)
+    }
+}
+
+/// One label, by its name, whose value is a word of this code.
+pub type WordLabel = [(&'static str, &'static str); 1];
+
+/// One jurisdiction.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, EncodeLabelSet)]
+pub struct OfJurisdiction {
+    /// The value of the label.
+    pub jurisdiction: JurisdictionLabel,
+}
+
+impl From<Jurisdiction> for OfJurisdiction {
+    fn from(jurisdiction: Jurisdiction) -> Self {
+        let jurisdiction = JurisdictionLabel(Some(jurisdiction));
+        Self { jurisdiction }
+    }
+}
+
+/// A value for each jurisdiction that goes up and down.
+pub trait JurisdictionGauge {
+    /// Sets the value of a jurisdiction: a number, or whether something is so.
+    fn set(&self, of: Jurisdiction, value: impl TryInto<i64>);
+}
+
+impl JurisdictionGauge for Family<OfJurisdiction, Gauge> {
+    fn set(&self, of: Jurisdiction, value: impl TryInto<i64>) {
+        let value = value.try_into().unwrap_or(i64::MAX);
+        self.get_or_create(&of.into()).set(value);
+    }
+}
+
+/// No labels.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub struct Unlabelled;
+
+impl EncodeLabelSet for Unlabelled {
+    fn encode(
+        &self,
+        _encoder: &mut prometheus_client::encoding::LabelSetEncoder<'_>,
+    ) -> Result<(), Error> {
+        Ok(())
+    }
+}
+
+/// A distribution that was counted elsewhere, in seconds.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Distribution {
+    sum: f64,
+    count: u64,
+    buckets: Vec<(f64, u64)>,
+}
+
+impl Distribution {
+    /// From counts of each bucket and their upper bounds in microseconds, the last one unbounded.
+    pub fn of_micros(total_us: u64, bounds_us: &[u64], counts: &[u64]) -> Self {
+        let bound = |us: &u64| match *us {
+            u64::MAX => f64::INFINITY,
+            us => us as f64 / 1e6,
+        };
+        Self {
+            sum: total_us as f64 / 1e6,
+            count: counts.iter().sum(),
+            buckets: bounds_us
+                .iter()
+                .map(bound)
+                .zip(counts.iter().copied())
+                .collect(),
+        }
+    }
+}
+
+/// Writes metrics of a scrape, one family after the other. Labels are `Copy + 'static`, which text from outside is not.
+pub struct Exposition<'a>(pub DescriptorEncoder<'a>);
+
+impl Exposition<'_> {
+    /// A value that goes up and down.
+    pub fn gauge<L: EncodeLabelSet + Copy + 'static>(
+        &mut self,
+        name: &str,
+        unit: Option<Unit>,
+        help: &str,
+        samples: impl IntoIterator<Item = (L, f64)>,
+    ) -> Result<(), Error> {
+        let description = (name, unit, help, MetricType::Gauge);
+        self.family(description, samples, |sample, value| {
+            sample.encode_gauge(&value)
+        })
+    }
+
+    /// A value that only grows; `_total` is added to its name.
+    pub fn counter<L: EncodeLabelSet + Copy + 'static>(
+        &mut self,
+        name: &str,
+        unit: Option<Unit>,
+        help: &str,
+        samples: impl IntoIterator<Item = (L, f64)>,
+    ) -> Result<(), Error> {
+        let description = (name, unit, help, MetricType::Counter);
+        self.family(description, samples, |sample, value| {
+            sample.encode_counter::<NoLabelSet, _, f64>(&value, None)
+        })
+    }
+
+    /// Times, in seconds.
+    pub fn seconds<L: EncodeLabelSet + Copy + 'static>(
+        &mut self,
+        name: &str,
+        help: &str,
+        samples: impl IntoIterator<Item = (L, Distribution)>,
+    ) -> Result<(), Error> {
+        let description = (name, Some(Unit::Seconds), help, MetricType::Histogram);
+        self.family(description, samples, |sample, counted| {
+            let (sum, count) = (counted.sum, counted.count);
+            sample.encode_histogram::<NoLabelSet>(sum, count, &counted.buckets, None)
+        })
+    }
+
+    fn family<L: EncodeLabelSet + Copy + 'static, Value>(
+        &mut self,
+        (name, unit, help, kind): (&str, Option<Unit>, &str, MetricType),
+        samples: impl IntoIterator<Item = (L, Value)>,
+        write: impl Fn(&mut MetricEncoder<'_>, Value) -> Result<(), Error>,
+    ) -> Result<(), Error> {
+        let mut family = self.0.encode_descriptor(name, help, unit.as_ref(), kind)?;
+        for (labels, value) in samples {
+            labelled(&mut family, &labels, |sample| write(sample, value))?;
+        }
+        Ok(())
+    }
+}
+
+/// Writes one sample of a family. Labels without a field leave out the braces, too.
+fn labelled<L: EncodeLabelSet>(
+    family: &mut MetricEncoder<'_>,
+    labels: &L,
+    write: impl FnOnce(&mut MetricEncoder<'_>) -> Result<(), Error>,
+) -> Result<(), Error> {
+    if size_of::<L>() == 0 {
+        write(family)
+    } else {
+        write(&mut family.encode_family(labels)?)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use prometheus_client::collector::Collector;
+    use prometheus_client::encoding::text::encode;
+
+    use super::*;
+
+    #[derive(Debug)]
+    struct Times;
+
+    impl Collector for Times {
+        fn encode(&self, encoder: DescriptorEncoder<'_>) -> Result<(), Error> {
+            let counted = Distribution::of_micros(3_000_000, &[500, u64::MAX], &[1, 2]);
+            let mut exposition = Exposition(encoder);
+            let france: Jurisdiction = "FR".parse().expect("a code");
+            let labels = OfJurisdiction::from(france);
+            exposition.seconds("took", "Times", [(labels, counted)])?;
+            exposition.counter("done", None, "Done", [(Unlabelled, 3.0)])
+        }
+    }
+
+    #[test]
+    fn a_scrape_is_the_text_that_prometheus_reads() {
+        let mut registry = Registry::default();
+        registry.register_collector(Box::new(Times));
+        let mut text = String::new();
+        encode(&mut text, &registry).expect("encodes");
+        for line in [
+            "# TYPE took_seconds histogram",
+            "took_seconds_sum{jurisdiction=\"FR\"} 3.0",
+            "took_seconds_count{jurisdiction=\"FR\"} 3",
+            "took_seconds_bucket{le=\"0.0005\",jurisdiction=\"FR\"} 1",
+            "took_seconds_bucket{le=\"+Inf\",jurisdiction=\"FR\"} 3",
+            "done_total 3.0",
+        ] {
+            assert!(text.lines().any(|found| found == line), "{line}\n{text}");
+        }
+    }
+}

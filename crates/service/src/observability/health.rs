@@ -1,0 +1,362 @@
+//! The health listener that every service shares: `/livez`, `/readyz`, `/v1/sys/health`, `/metrics`.
+//!
+//! `/v1/sys/health` answers with the codes that load balancers and operators know from Vault:
+//!
+//! ```text
+//! 200 active          429 standby (`?standbyok=true` makes it 200)
+//! 501 uninitialised   503 not ready
+//! ?activecode=N &standbycode=N &uninitcode=N &sealedcode=N set other codes, 200 to 599
+//! ```
+//! With `?partialok=true`, both it and `/readyz` report a service as ready while it can do part of its work.
+//!
+//! Not here: who may connect. The listener is plain HTTP for loopback or a management network; it
+//! tells the state of the service and nothing of what it holds.
+
+use std::sync::Arc;
+
+use axum::extract::{Query, State};
+use axum::http::StatusCode;
+use axum::http::header::{CACHE_CONTROL, CONTENT_TYPE};
+use axum::response::{IntoResponse, Response};
+use axum::routing::get;
+use axum::{Json, Router};
+use bailiwick_types::{ClusterId, Name};
+use prometheus_client::registry::Registry;
+use serde::de::Error as _;
+use serde::{Deserialize, Deserializer, Serialize};
+use tokio_util::sync::CancellationToken;
+
+use crate::clock;
+use crate::service::listen;
+
+bailiwick_types::worded_enum! {
+    /// The kind of a service.
+    #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+    #[serde(rename_all = "lowercase")]
+    pub enum ServiceKind {
+        /// A vault node.
+        Vault => "vault",
+        /// An approver.
+        Approver => "approver",
+        /// An edge.
+        Edge => "edge",
+        /// An intake desk.
+        Desk => "desk",
+        /// An outside witness.
+        Witness => "witness",
+    }
+}
+
+/// Where a service stands at this moment.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Standing {
+    /// It does its work; of a vault node: it leads at least one group.
+    Active,
+    /// A vault node that follows only.
+    Standby,
+    /// A vault node of a cluster that was never initialised.
+    Uninitialised,
+    /// Something that it needs is missing.
+    NotReady,
+}
+
+/// What a service says of its health. All calls may read a disk: they run off the async workers.
+pub trait Health: Send + Sync + 'static {
+    /// What it is.
+    fn kind(&self) -> ServiceKind;
+
+    /// Its id, as in its certificate name.
+    fn name(&self) -> &Name;
+
+    /// Where it listens for others, as its configuration says; an approver does not.
+    fn listen(&self) -> Option<&str> {
+        None
+    }
+
+    /// Nothing when the service can do its work, else what is missing, one line each.
+    fn missing(&self) -> Vec<String>;
+
+    /// Whether it can still serve some callers although something is missing. [`Self::degraded`] must then list what is missing.
+    fn serves_in_part(&self) -> bool {
+        false
+    }
+
+    /// What it cannot do although it is ready, one line each.
+    fn degraded(&self) -> Vec<String> {
+        Vec::new()
+    }
+
+    /// The cluster that it belongs to, as far as it knows.
+    fn cluster(&self) -> Option<ClusterId> {
+        None
+    }
+
+    /// Where it stands, given what is missing.
+    fn standing(&self, missing: &[String]) -> Standing {
+        match missing {
+            [] => Standing::Active,
+            _ => Standing::NotReady,
+        }
+    }
+
+    /// Brings gauges up to date before a scrape.
+    fn before_scrape(&self) {}
+}
+
+/// The body of `/v1/sys/health`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct HealthReport {
+    /// The kind of the service.
+    pub service: ServiceKind,
+    /// Its id.
+    pub name: Name,
+    /// Where it listens for others, if it does.
+    pub listen: Option<String>,
+    /// Where it stands.
+    pub standing: Standing,
+    /// Whether its cluster was initialised, as far as it knows.
+    pub initialized: bool,
+    /// Whether it follows only.
+    pub standby: bool,
+    /// What is missing, one line each.
+    pub missing: Vec<String>,
+    /// What it cannot do although it is ready, one line each.
+    #[serde(default)]
+    pub degraded: Vec<String>,
+    /// Its version.
+    pub version: String,
+    /// Its clock, in seconds since 1970.
+    pub server_time_utc: u64,
+    /// The cluster, as far as it knows.
+    pub cluster_id: Option<String>,
+}
+
+impl HealthReport {
+    fn of(service: &dyn Health, tolerance: Tolerance) -> Self {
+        let missing = match tolerance.partialok && service.serves_in_part() {
+            true => Vec::new(),
+            false => service.missing(),
+        };
+        let standing = service.standing(&missing);
+        let degraded = match missing.is_empty() {
+            true => service.degraded(),
+            false => Vec::new(),
+        };
+        Self {
+            service: service.kind(),
+            name: service.name().clone(),
+            listen: service.listen().map(str::to_owned),
+            standing,
+            initialized: standing != Standing::Uninitialised,
+            standby: standing == Standing::Standby,
+            missing,
+            degraded,
+            version: env!("CARGO_PKG_VERSION").to_owned(),
+            server_time_utc: clock::now().seconds(),
+            cluster_id: service.cluster().map(|cluster| cluster.to_string()),
+        }
+    }
+}
+
+/// What the caller still counts as ready.
+#[derive(Clone, Copy, Debug, Deserialize)]
+struct Tolerance {
+    #[serde(default, deserialize_with = "flag")]
+    partialok: bool,
+}
+
+/// Which codes `/v1/sys/health` answers with: Vault's names, and its defaults when absent.
+#[derive(Clone, Debug, Default, Deserialize)]
+struct Codes {
+    #[serde(default, deserialize_with = "flag")]
+    standbyok: bool,
+    activecode: Option<u16>,
+    standbycode: Option<u16>,
+    uninitcode: Option<u16>,
+    sealedcode: Option<u16>,
+}
+
+/// A parameter that is true or false in the words that Vault takes. `?standbyok` alone is true.
+fn flag<'de, D: Deserializer<'de>>(deserializer: D) -> Result<bool, D::Error> {
+    let word = String::deserialize(deserializer)?;
+    match word.as_str() {
+        "" | "1" | "t" | "T" | "true" | "True" | "TRUE" => Ok(true),
+        "0" | "f" | "F" | "false" | "False" | "FALSE" => Ok(false),
+        _ => Err(D::Error::custom("expected true or false")),
+    }
+}
+
+impl Codes {
+    /// The code of a standing; `None` when the caller asks for one that is no final answer.
+    fn of(&self, standing: Standing) -> Option<StatusCode> {
+        let (asked, usual) = match standing {
+            Standing::Active => (self.activecode, 200),
+            Standing::Standby if self.standbyok => (self.activecode, 200),
+            Standing::Standby => (self.standbycode, 429),
+            Standing::Uninitialised => (self.uninitcode, 501),
+            Standing::NotReady => (self.sealedcode, 503),
+        };
+        let code = asked.unwrap_or(usual);
+        let final_answer = (200..=599).contains(&code);
+        StatusCode::from_u16(code).ok().filter(|_| final_answer)
+    }
+}
+
+struct Listener {
+    service: Arc<dyn Health>,
+    registry: Registry,
+}
+
+/// Serves health and metrics until `stop`.
+///
+/// # Errors
+/// When the address cannot be listened on.
+pub async fn serve(
+    address: &str,
+    service: Arc<dyn Health>,
+    registry: Registry,
+    stop: CancellationToken,
+) -> anyhow::Result<()> {
+    let listener = listen(address).await?;
+    let state = Arc::new(Listener { service, registry });
+    let router = Router::new()
+        .route("/livez", get(|| async { "ok\n" }))
+        .route("/readyz", get(readyz))
+        .route("/v1/sys/health", get(sys_health))
+        .route("/metrics", get(metrics))
+        .with_state(state);
+    tokio::spawn(async move {
+        let served = axum::serve(listener, router).with_graceful_shutdown(stop.cancelled_owned());
+        if let Err(error) = served.await {
+            tracing::error!(%error, "the health port stopped listening");
+        }
+    });
+    Ok(())
+}
+
+/// Asks the service on a thread that may block.
+async fn ask<T: Send + 'static>(
+    listener: Arc<Listener>,
+    question: impl FnOnce(&Listener) -> T + Send + 'static,
+) -> Result<T, Response> {
+    tokio::task::spawn_blocking(move || question(&listener))
+        .await
+        .map_err(|_| (StatusCode::SERVICE_UNAVAILABLE, "stopping\n").into_response())
+}
+
+async fn report(listener: Arc<Listener>, tolerance: Tolerance) -> Result<HealthReport, Response> {
+    ask(listener, move |listener| {
+        HealthReport::of(&*listener.service, tolerance)
+    })
+    .await
+}
+
+async fn readyz(
+    State(listener): State<Arc<Listener>>,
+    Query(tolerance): Query<Tolerance>,
+) -> Result<Response, Response> {
+    let report = report(listener, tolerance).await?;
+    let (status, lines) = match report.missing.is_empty() {
+        true => (
+            StatusCode::OK,
+            [vec!["ok".to_owned()], report.degraded].concat(),
+        ),
+        false => (StatusCode::SERVICE_UNAVAILABLE, report.missing),
+    };
+    Ok((status, lines.join("\n") + "\n").into_response())
+}
+
+async fn sys_health(
+    State(listener): State<Arc<Listener>>,
+    Query(codes): Query<Codes>,
+    Query(tolerance): Query<Tolerance>,
+) -> Result<Response, Response> {
+    let report = report(listener, tolerance).await?;
+    let code = codes.of(report.standing).ok_or_else(|| {
+        let text = "a status code must be 200 to 599\n";
+        (StatusCode::BAD_REQUEST, text).into_response()
+    })?;
+    Ok((code, [(CACHE_CONTROL, "no-store")], Json(report)).into_response())
+}
+
+async fn metrics(State(listener): State<Arc<Listener>>) -> Result<Response, Response> {
+    let text = ask(listener, |listener| {
+        listener.service.before_scrape();
+        let mut text = String::new();
+        prometheus_client::encoding::text::encode(&mut text, &listener.registry).map(|()| text)
+    })
+    .await?
+    .map_err(|_| {
+        let status = StatusCode::INTERNAL_SERVER_ERROR;
+        (status, "not encodable\n").into_response()
+    })?;
+    let form = "application/openmetrics-text; version=1.0.0; charset=utf-8";
+    Ok(([(CONTENT_TYPE, form)], text).into_response())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn code(codes: &Codes, standing: Standing) -> Option<u16> {
+        codes.of(standing).map(|code| code.as_u16())
+    }
+
+    #[test]
+    fn the_codes_are_those_that_people_know() {
+        let codes = Codes::default();
+        assert_eq!(code(&codes, Standing::Active), Some(200));
+        assert_eq!(code(&codes, Standing::Standby), Some(429));
+        assert_eq!(code(&codes, Standing::Uninitialised), Some(501));
+        assert_eq!(code(&codes, Standing::NotReady), Some(503));
+    }
+
+    #[test]
+    fn a_standby_is_ok_where_the_caller_says_true() {
+        let asked = |query: &str| {
+            let uri = format!("/v1/sys/health{query}").parse().expect("a URI");
+            Query::<Codes>::try_from_uri(&uri).map(|Query(codes)| code(&codes, Standing::Standby))
+        };
+        for query in [
+            "?standbyok",
+            "?standbyok=true",
+            "?standbyok=1&activecode=200",
+        ] {
+            assert_eq!(asked(query).ok(), Some(Some(200)), "{query}");
+        }
+        for query in [
+            "",
+            "?standbyok=false",
+            "?standbyok=0",
+            "?perfstandbyok=true",
+        ] {
+            assert_eq!(asked(query).ok(), Some(Some(429)), "{query}");
+        }
+        let reason = asked("?standbyok=perhaps")
+            .expect_err("neither true nor false")
+            .body_text();
+        assert!(
+            reason.contains("standbyok: expected true or false"),
+            "{reason}"
+        );
+    }
+
+    #[test]
+    fn a_caller_may_ask_for_other_codes() {
+        let codes = Codes {
+            standbyok: true,
+            activecode: Some(204),
+            sealedcode: Some(599),
+            uninitcode: Some(100),
+            ..Codes::default()
+        };
+        assert_eq!(code(&codes, Standing::Standby), Some(204));
+        assert_eq!(code(&codes, Standing::NotReady), Some(599));
+        assert_eq!(
+            code(&codes, Standing::Uninitialised),
+            None,
+            "no final answer"
+        );
+    }
+}

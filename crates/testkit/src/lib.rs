@@ -1,0 +1,10 @@
+//! Sample data that the tests of several crates share. It is not part of the program.
+
+#[allow(
+    missing_docs,
+    reason = "the fields are those of the WebAuthn specification"
+)]
+#[path = "../../envelope/tests/passkeys/signer.rs"]
+pub mod passkey;
+pub mod requests;
+pub mod views;

@@ -1,0 +1,194 @@
+//! The register of authorities and the jurisdiction's policy. A change of either is proposed by one person and
+//! confirmed by another.
+
+use bailiwick_api::Refusal;
+use bailiwick_api::cluster::{Accepted, ChangePolicy};
+use bailiwick_api::register::{
+    ChangeConfirmed, ChangeProposed, ConfirmChange, HandInChange, ProposeChange, ReadRegister,
+    RegisterPage, RegisteredAuthority, WaitingChange,
+};
+use bailiwick_envelope::Canonical;
+use bailiwick_envelope::consent::ChangeStep;
+use bailiwick_envelope::proposal::PolicyTerms;
+use bailiwick_service::clock;
+use bailiwick_shard::rejection::ChangeRejection;
+use bailiwick_shard::{AuthorityRow, CONFIRM_WITHIN, ChangeRow, CommandBody, Outcome, query};
+use bailiwick_types::limits::HEADER_CLOCK_SKEW;
+use bailiwick_types::{CommandKey, Digest, Identity, RejectionCode, Timestamp};
+
+use super::signers::as_person;
+use crate::Vault;
+use crate::proposals::{CallContext, shard_rejection, unexpected_outcome};
+
+/// Rows of one page: an authority has at most 64 KiB, a message 4 MiB.
+const PAGE: usize = 16;
+
+impl Vault {
+    /// Sets a jurisdiction's first policy. One without terms becomes the command that every build knows;
+    /// then this node checks that it is the first.
+    pub(crate) async fn change_policy(
+        &self,
+        call: &CallContext<'_>,
+        message: ChangePolicy,
+    ) -> Result<Accepted, Refusal> {
+        let (shard, policy) = (message.shard, message.policy);
+        let (digest, version) = (policy.digest, policy.version);
+        let body = match policy.terms == PolicyTerms::default() {
+            false => CommandBody::StatePolicy(policy),
+            true => {
+                let (known, certified) = self
+                    .query(shard, |store| {
+                        let info = query::shard_info(store)?;
+                        let certified = !query::certificates(store)?.is_empty();
+                        Ok((info.and_then(|info| info.policy), certified))
+                    })
+                    .await?;
+                if certified && known != Some((digest, version)) {
+                    return Err(shard_rejection(&ChangeRejection::TwoPersons.into()));
+                }
+                CommandBody::SetPolicy { digest, version }
+            }
+        };
+        self.propose(call, shard, body).await?;
+        Ok(Accepted)
+    }
+
+    pub(crate) async fn propose_change(
+        &self,
+        call: &CallContext<'_>,
+        message: ProposeChange,
+    ) -> Result<ChangeProposed, Refusal> {
+        let body = CommandBody::propose_change(message.change);
+        match self.propose(call, message.shard, body).await? {
+            Outcome::ChangeProposed {
+                change,
+                confirm_before,
+            } => Ok(ChangeProposed {
+                change,
+                confirm_before,
+            }),
+            outcome => Err(unexpected_outcome(&outcome)),
+        }
+    }
+
+    pub(crate) async fn confirm_change(
+        &self,
+        call: &CallContext<'_>,
+        message: ConfirmChange,
+    ) -> Result<ChangeConfirmed, Refusal> {
+        let change = message.change;
+        let body = CommandBody::ConfirmChange { change };
+        match self.propose(call, message.shard, body).await? {
+            Outcome::ChangeConfirmed { takes_effect_at } => Ok(ChangeConfirmed { takes_effect_at }),
+            outcome => Err(unexpected_outcome(&outcome)),
+        }
+    }
+
+    /// Takes a person's signed proposal or confirmation from a desk: the person proposes or confirms,
+    /// not the desk. Only members of the rights panel can, since a shard knows no other person's key.
+    pub(crate) async fn hand_in_change(
+        &self,
+        call: &CallContext<'_>,
+        message: HandInChange,
+    ) -> Result<Timestamp, Refusal> {
+        let (shard, change, consent) = (message.shard, message.change, message.consent);
+        self.check_enrolled(call.peer, shard).await?;
+        let named = self
+            .panel_member(shard, consent.key)
+            .await?
+            .ok_or_else(|| {
+                invalid_consent(
+                    RejectionCode::ChangePerson,
+                    "the signer is not a member of the rights panel",
+                )
+            })?;
+        if consent.jurisdiction != shard.jurisdiction || consent.verify().is_err() {
+            return Err(invalid_consent(
+                RejectionCode::ChangeSignature,
+                "the signature does not match the key that it names",
+            ));
+        }
+        let now = clock::now();
+        if consent.at > now.plus(HEADER_CLOCK_SKEW) || consent.at.plus(CONFIRM_WITHIN) < now {
+            return Err(invalid_consent(
+                RejectionCode::ChangeTime,
+                "dated in the future, or expired: sign again",
+            ));
+        }
+        let peer = &as_person(call.peer, named);
+        let call = &CallContext { peer, ..*call };
+        let key = CommandKey([0; 16]);
+        match (consent.step, change) {
+            (ChangeStep::Propose, Some(change)) if change.id() == consent.change => {
+                let proposal = ProposeChange { key, shard, change };
+                Ok(self.propose_change(call, proposal).await?.confirm_before)
+            }
+            (ChangeStep::Confirm, None) => {
+                let change = consent.change;
+                let confirmation = ConfirmChange { key, shard, change };
+                Ok(self
+                    .confirm_change(call, confirmation)
+                    .await?
+                    .takes_effect_at)
+            }
+            _ => Err(invalid_consent(
+                RejectionCode::ChangeOther,
+                "the signature is for another step or change",
+            )),
+        }
+    }
+
+    pub(crate) async fn read_register(
+        &self,
+        peer: &Identity,
+        read: ReadRegister,
+    ) -> Result<RegisterPage, Refusal> {
+        self.check_enrolled(peer, read.shard).await?;
+        self.query(read.shard, move |store| {
+            let info = query::shard_info(store)?;
+            let (authorities, more) = query::authorities(store, read.after.as_ref(), PAGE)?;
+            let terms = query::policy(store)?
+                .map(|policy| policy.terms)
+                .unwrap_or_default();
+            Ok(RegisterPage {
+                policy: info.and_then(|info| info.policy),
+                terms,
+                changes: query::changes(store)?
+                    .into_iter()
+                    .map(waiting_change)
+                    .collect(),
+                authorities: authorities.into_iter().map(registered_authority).collect(),
+                more,
+            })
+        })
+        .await
+    }
+}
+
+fn waiting_change((id, row): (Digest, ChangeRow)) -> WaitingChange {
+    WaitingChange {
+        id,
+        due_at: row.due_at(),
+        change: row.change,
+        proposed_by: row.proposed_by,
+        proposed_at: row.proposed_at,
+        confirmed_by: row.confirmed.map(|confirmation| confirmation.by),
+    }
+}
+
+fn registered_authority(row: AuthorityRow) -> RegisteredAuthority {
+    RegisteredAuthority {
+        entry: row.entry.to_bytes().into(),
+        callback: row.callback,
+        proposed_by: row.proposed_by,
+        confirmed_by: row.confirmed_by,
+        since: row.since,
+    }
+}
+
+fn invalid_consent(code: RejectionCode, reason: &str) -> Refusal {
+    Refusal::Rejected {
+        code,
+        message: format!("signed: {reason}"),
+    }
+}

@@ -1,0 +1,79 @@
+//! Edges, intake services, recipients and members of the rights panel: who is enrolled in a jurisdiction.
+
+use bailiwick_api::Refusal;
+use bailiwick_api::cluster::{Accepted, Enrol, Enrolment, EnrolmentKind, Revoke};
+use bailiwick_shard::{CommandBody, query, view};
+use bailiwick_types::{Identity, PeerRole, RejectionCode, ShardId};
+
+use crate::Vault;
+use crate::proposals::{CallContext, refuse_unless};
+use crate::queries::read_inline;
+
+impl Vault {
+    pub(crate) async fn enrol(
+        &self,
+        call: &CallContext<'_>,
+        message: Enrol,
+    ) -> Result<Accepted, Refusal> {
+        let body = match message.who {
+            Enrolment::Edge { name, key } => CommandBody::EnrolEdge { edge: name, key },
+            Enrolment::Intake { name } => CommandBody::EnrolIntake { name },
+            Enrolment::Recipient {
+                name,
+                key,
+                certificate,
+            } => CommandBody::EnrolRecipient {
+                name,
+                key,
+                certificate,
+            },
+            Enrolment::Panel { name, seat, key } => CommandBody::EnrolPanel { name, seat, key },
+            Enrolment::PanelPasskey { name, seat, key } => {
+                CommandBody::EnrolPanelPasskey { name, seat, key }
+            }
+        };
+        self.propose(call, message.shard, body).await?;
+        self.wait_for_partitions(message.shard).await
+    }
+
+    pub(crate) async fn revoke(
+        &self,
+        call: &CallContext<'_>,
+        message: Revoke,
+    ) -> Result<Accepted, Refusal> {
+        let body = match message.kind {
+            EnrolmentKind::Edge => CommandBody::RevokeEdge { edge: message.name },
+            EnrolmentKind::Intake => CommandBody::RevokeIntake { name: message.name },
+            EnrolmentKind::Recipient => CommandBody::RevokeRecipient { name: message.name },
+            EnrolmentKind::Panel => CommandBody::RevokePanel { name: message.name },
+        };
+        self.propose(call, message.shard, body).await?;
+        self.wait_for_partitions(message.shard).await
+    }
+
+    /// Refuses intake services and recipients that are not enrolled in the jurisdiction, and approvers
+    /// that are no members of it: a certificate says who somebody is, not where they may act.
+    pub(crate) async fn check_enrolled(
+        &self,
+        peer: &Identity,
+        shard: ShardId,
+    ) -> Result<(), Refusal> {
+        if peer.role.committee().is_some() {
+            return self.check_member(peer, shard).await;
+        }
+        if !matches!(peer.role, PeerRole::Intake | PeerRole::Recipient) {
+            return Ok(());
+        }
+        let view = self.leader_view(shard).await?;
+        let enrolled = read_inline(|| query::enrolments(&view))?
+            .iter()
+            .any(|enrolled| match (peer.role, enrolled) {
+                (PeerRole::Intake, view::Enrolled::Intake { name })
+                | (PeerRole::Recipient, view::Enrolled::Recipient { name, .. }) => *name == peer.id,
+                _ => false,
+            });
+        refuse_unless(enrolled, RejectionCode::NotEnrolled, || {
+            format!("{} is not enrolled in {}", peer.id, shard.jurisdiction)
+        })
+    }
+}

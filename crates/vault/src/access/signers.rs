@@ -1,0 +1,84 @@
+//! Who is the author of a signed statement or decision that an intake desk or a member forwards: the person who signed
+//! it, never the service. This only keeps people apart; who they are and whether their signature counts, each approver
+//! checks against its own trust file.
+
+use bailiwick_api::Refusal;
+use bailiwick_envelope::IdentityKey;
+use bailiwick_envelope::statement::CaseStatement;
+use bailiwick_shard::{query, view};
+use bailiwick_types::{Identity, Name, PeerRole, RejectionCode, ShardId};
+
+use crate::Vault;
+use crate::proposals::refuse_unless;
+
+impl Vault {
+    /// The author of a decision: the caller itself, or the person whose signature a desk or a member forwards.
+    pub(crate) async fn decision_author(
+        &self,
+        peer: &Identity,
+        shard: ShardId,
+        key: &IdentityKey,
+    ) -> Result<Identity, Refusal> {
+        if peer.role != PeerRole::Intake && peer.role.committee().is_none() {
+            return Ok(peer.clone());
+        }
+        self.check_enrolled(peer, shard).await?;
+        let of_panel = self.panel_member(shard, *key).await?;
+        Ok(as_person(
+            peer,
+            of_panel.unwrap_or_else(|| name_of_key(key)),
+        ))
+    }
+
+    /// The author of a statement: the caller itself, or the person whose signature a desk forwards. A
+    /// desk cannot speak for another service.
+    pub(crate) async fn statement_author(
+        &self,
+        peer: &Identity,
+        shard: ShardId,
+        statement: &CaseStatement,
+    ) -> Result<Identity, Refusal> {
+        if peer.role != PeerRole::Intake || statement.by == peer.id {
+            return Ok(peer.clone());
+        }
+        self.check_enrolled(peer, shard).await?;
+        let enrolled = self.query(shard, |store| query::enrolments(store)).await?;
+        let service = |one: &view::Enrolled| matches!(one, view::Enrolled::Intake { name } if *name == statement.by);
+        let is_person = !enrolled.iter().any(service);
+        refuse_unless(is_person, RejectionCode::StatementPerson, || {
+            format!("statement.by: {} is a service, not a person", statement.by)
+        })?;
+        Ok(as_person(peer, statement.by.clone()))
+    }
+
+    /// The person of the rights panel who has this key.
+    pub(super) async fn panel_member(
+        &self,
+        shard: ShardId,
+        key: IdentityKey,
+    ) -> Result<Option<Name>, Refusal> {
+        Ok(self
+            .query(shard, |store| query::enrolments(store))
+            .await?
+            .into_iter()
+            .find_map(|one| match one {
+                view::Enrolled::Panel { name, key: own, .. } if own == key => Some(name),
+                _ => None,
+            }))
+    }
+}
+
+pub(super) fn as_person(service: &Identity, id: Name) -> Identity {
+    Identity {
+        role: PeerRole::Reviewer,
+        id,
+        ..service.clone()
+    }
+}
+
+/// A person who is not enrolled is named after the key, and so has the same name at every desk and member.
+fn name_of_key(key: &IdentityKey) -> Name {
+    format!("key-{}", hex::encode(&key.0[..16]))
+        .parse()
+        .expect("lower-case letters, digits and a dash")
+}

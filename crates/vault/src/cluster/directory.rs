@@ -1,0 +1,222 @@
+//! The directory of nodes, jurisdictions and groups: how this node reads it, and how operators change it.
+
+use std::time::Duration;
+
+use bailiwick_api::Refusal;
+use bailiwick_api::cluster::{
+    Accepted, ClusterDescription, CreateJurisdiction, GroupDescription, Initialise,
+};
+use bailiwick_consensus::AskError;
+use bailiwick_shard::directory::{
+    self, ClusterView, DirectoryCommand, DirectoryCommandBody, DirectoryOutcome,
+    DirectoryRejection, GroupEntry,
+};
+use bailiwick_transport::Operation;
+use bailiwick_types::{CommandKey, GroupId, Name, NodeId, codec};
+use bytes::Bytes;
+
+use crate::Vault;
+use crate::proposals::CallContext;
+use crate::queries::{read_blocking, read_inline, read_refusal};
+
+/// Longest wait for the directory's leader.
+const READ_DEADLINE: Duration = Duration::from_secs(3);
+/// How many times a read follows a `NotLeader` answer.
+const MAX_REDIRECTIONS: usize = 3;
+
+impl Vault {
+    pub(crate) async fn initialise(
+        &self,
+        call: &CallContext<'_>,
+        message: Initialise,
+    ) -> Result<Accepted, Refusal> {
+        let body = DirectoryCommandBody::Initialise {
+            cluster: message.cluster,
+            trust_domain: self.config.trust_domain.clone(),
+            nodes: message.nodes,
+        };
+        self.propose_to_directory(call, body).await
+    }
+
+    pub(crate) async fn create_jurisdiction(
+        &self,
+        call: &CallContext<'_>,
+        message: CreateJurisdiction,
+    ) -> Result<Accepted, Refusal> {
+        let body = directory::CreateJurisdiction {
+            jurisdiction: message.jurisdiction,
+            allowed_regions: message.allowed_regions,
+            replicas: message.replicas,
+            partitions: message.partitions,
+            policy: message.policy,
+        };
+        self.propose_to_directory(call, DirectoryCommandBody::CreateJurisdiction(body))
+            .await
+    }
+
+    /// An operator changes the directory. The key makes a retry the same command.
+    pub(crate) async fn change_directory(
+        &self,
+        call: &CallContext<'_>,
+        (_, body): (CommandKey, DirectoryCommandBody),
+    ) -> Result<Accepted, Refusal> {
+        if !is_operator_change(&body) {
+            return Err(Refusal::Malformed(
+                "operators cannot make this change".to_owned(),
+            ));
+        }
+        tracing::info!(by = %call.peer, change = ?body, "an operator is changing the directory");
+        self.propose_to_directory(call, body).await
+    }
+
+    pub(super) async fn propose_to_directory(
+        &self,
+        call: &CallContext<'_>,
+        body: DirectoryCommandBody,
+    ) -> Result<Accepted, Refusal> {
+        self.enter_in_directory(call.key(), &call.peer.id, body)
+            .await
+    }
+
+    /// Proposes a change in this node's own name: what the directory's leader has observed.
+    pub(crate) async fn propose_own_to_directory(
+        &self,
+        body: DirectoryCommandBody,
+    ) -> Result<Accepted, Refusal> {
+        let key = CommandKey(rand::random());
+        self.enter_in_directory(key, self.name(), body).await
+    }
+
+    async fn enter_in_directory(
+        &self,
+        key: CommandKey,
+        by: &Name,
+        body: DirectoryCommandBody,
+    ) -> Result<Accepted, Refusal> {
+        let by = by.clone();
+        let command = DirectoryCommand { key, by, body };
+        let command = self.versions.admit_to_directory(&command)?;
+        let outcome = self.submit(GroupId::DIRECTORY, command).await?;
+        match DirectoryOutcome::from_bytes(&outcome) {
+            Ok(DirectoryOutcome::Rejected(rejection)) => Err(directory_rejection(&rejection)),
+            Ok(_) => Ok(Accepted),
+            Err(_) => Err(Refusal::Store),
+        }
+    }
+
+    /// The cluster as this node knows it; who leads a group is known where the group is.
+    pub(crate) fn directory(&self) -> ClusterDescription {
+        let answered_by = self.config.node;
+        let Some(view) = self.local_directory() else {
+            return ClusterDescription {
+                cluster: None,
+                version: 0,
+                answered_by,
+                nodes: self.seeds(),
+                groups: Vec::new(),
+            };
+        };
+        let group = |id, shard, voters| GroupDescription {
+            id,
+            shard,
+            voters,
+            leader: self.host.leader(id).map(|leader| leader.id),
+        };
+        let mut groups = vec![group(GroupId::DIRECTORY, None, view.directory_voters)];
+        for entry in &view.groups {
+            groups.push(group(entry.id, Some(entry.shard), answering_nodes(entry)));
+        }
+        ClusterDescription {
+            cluster: Some(view.cluster),
+            version: view.version,
+            answered_by,
+            nodes: view.nodes,
+            groups,
+        }
+    }
+
+    /// The directory as this node has applied it.
+    pub(crate) fn local_directory(&self) -> Option<ClusterView> {
+        let view = self.host.read_local(GroupId::DIRECTORY).ok()?;
+        read_inline(|| directory::description(&view)).ok().flatten()
+    }
+
+    /// The directory as its leader has it now. A node that was away may ask an outdated leader first.
+    pub(crate) async fn current_directory(&self) -> Option<ClusterView> {
+        let mut leader = self.host.leader(GroupId::DIRECTORY)?.id;
+        for _ in 0..=MAX_REDIRECTIONS {
+            if leader == self.config.node {
+                return self.linearizable_directory().await.ok();
+            }
+            let operation = Operation::ReadDirectory;
+            let asked = self
+                .host
+                .ask(leader, operation, Bytes::new(), READ_DEADLINE)
+                .await;
+            let refusal = match asked {
+                Ok(answer) => return codec::decode(&answer).ok(),
+                Err(AskError::Refused(refusal)) => codec::decode(&refusal),
+                Err(AskError::NoAnswer(_)) => return None,
+            };
+            let Ok(Refusal::NotLeader { leader: Some(next) }) = refusal else {
+                return None;
+            };
+            leader = next.0;
+        }
+        None
+    }
+
+    /// The directory as a quorum confirms it; on its leader only.
+    pub(crate) async fn linearizable_directory(&self) -> Result<ClusterView, Refusal> {
+        let store = self
+            .host
+            .read(GroupId::DIRECTORY)
+            .await
+            .map_err(read_refusal)?;
+        read_blocking(move || directory::description(&store))
+            .await?
+            .ok_or_else(|| Refusal::NotFound("the cluster".to_owned()))
+    }
+}
+
+/// A rejection of the directory with its stable code.
+fn directory_rejection(rejection: &DirectoryRejection) -> Refusal {
+    Refusal::Rejected {
+        code: rejection.code(),
+        message: rejection.to_string(),
+    }
+}
+
+/// What an operator may change. Observations are for the directory's leader to record.
+fn is_operator_change(body: &DirectoryCommandBody) -> bool {
+    use DirectoryCommandBody as B;
+    match body {
+        B::AddNode { .. }
+        | B::ChangeAddress { .. }
+        | B::RemoveNode { .. }
+        | B::ReplaceVoter { .. }
+        | B::DrainNode { .. }
+        | B::ChangeJurisdiction(_)
+        | B::RetireJurisdiction { .. }
+        | B::DeleteJurisdiction { .. }
+        | B::ConfigureAutopilot(_) => true,
+        B::Initialise { .. }
+        | B::CreateJurisdiction(_)
+        | B::BeginNode { .. }
+        | B::NodeContact { .. }
+        | B::GroupMembers { .. }
+        | B::NodeCommands { .. }
+        | B::PlaceAnew { .. } => false,
+    }
+}
+
+/// Which nodes to ask about a group: the wanted voters that have it already, else its present members.
+fn answering_nodes(group: &GroupEntry) -> Vec<NodeId> {
+    let here = |node: &&NodeId| group.members.contains(node);
+    let there: Vec<NodeId> = group.voters.iter().filter(here).copied().collect();
+    match (there.is_empty(), group.members.is_empty()) {
+        (false, _) => there,
+        (true, false) => group.members.clone(),
+        (true, true) => group.voters.clone(),
+    }
+}

@@ -1,0 +1,51 @@
+//! What this node says of itself and its groups.
+
+use bailiwick_api::Refusal;
+use bailiwick_api::cluster::{GroupStatus, NodeStatus};
+use bailiwick_consensus::GroupKind;
+use bailiwick_shard::query;
+
+use crate::Vault;
+use crate::queries::read_inline;
+
+impl Vault {
+    /// This node's status, from what it has applied.
+    pub(crate) async fn status(&self) -> Result<NodeStatus, Refusal> {
+        let mut groups = Vec::new();
+        for status in self.host.group_status() {
+            let shard = match status.kind {
+                GroupKind::Directory => None,
+                GroupKind::Shard(shard) => Some(shard),
+            };
+            let info = match (shard, self.host.inspect(status.id)) {
+                (Some(_), Ok(store)) => read_inline(|| query::shard_info(&store))?,
+                _ => None,
+            };
+            groups.push(GroupStatus {
+                id: status.id,
+                shard,
+                leader: status.leader,
+                term: status.term,
+                last_log: status.last_log,
+                applied: status.applied,
+                voters: status
+                    .members
+                    .iter()
+                    .filter(|member| member.voter)
+                    .map(|member| member.node)
+                    .collect(),
+                records: info.as_ref().map_or(0, |info| info.records),
+                leaves: info.as_ref().map_or(0, |info| info.leaves),
+                frozen: info.is_some_and(|info| info.frozen.is_some()),
+            });
+        }
+        Ok(NodeStatus {
+            node: self.config.node,
+            name: self.config.name.clone(),
+            region: self.config.region.clone(),
+            version: env!("CARGO_PKG_VERSION").to_owned(),
+            started_at: self.started_at,
+            groups,
+        })
+    }
+}

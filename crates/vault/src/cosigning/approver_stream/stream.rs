@@ -1,0 +1,407 @@
+//! One approver's stream: it sends what is new for the approver, and receives its cosignatures.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use bailiwick_api::Refusal;
+use bailiwick_api::approver::{Answer, Attend, EVENT_LEAVES, EVENT_SESSIONS, Event};
+use bailiwick_service::clock;
+use bailiwick_shard::query;
+use bailiwick_tlog::Checkpoint;
+use bailiwick_transport::{StreamReceiver, StreamSender};
+use bailiwick_types::store::StoreError;
+use bailiwick_types::{Digest, RequestId, Role, SessionId, Slot};
+use bytes::Bytes;
+use tokio::time::Instant;
+
+use super::responsiveness::Responsiveness;
+use crate::Vault;
+use crate::cosigning::idle_cosigners::IDLE_INTERVAL;
+use crate::cosigning::pending_checkpoint::PendingCheckpoint;
+use crate::cosigning::rounds::OpenRound;
+use crate::cosigning::state::Cosigning;
+use crate::dispatch::{decoded, encoded};
+use crate::keys::certificates::drafts;
+use crate::metrics::counters::AttendingGuard;
+use crate::queries::{read_blocking, read_in_place, read_inline};
+
+/// How often an approver's tasks are read when nothing has signalled a change.
+const STATE_PERIOD: Duration = Duration::from_secs(5);
+/// If reading an approver's tasks took less than this, the next read runs on this thread.
+const SHORT_READ: Duration = Duration::from_millis(1);
+/// Up to this many leaves are read on this thread: one step of a request has fewer.
+const INLINE_LEAVES: usize = 64;
+/// After a checkpoint is complete, further cosignatures come within moments, and hardly anybody waits
+/// for them: they are sent together after this delay.
+const COSIGNATURE_DELAY: Duration = Duration::from_millis(100);
+
+/// What an approver was sent already on this stream.
+#[derive(Default)]
+struct Sent {
+    leaves: u64,
+    round: u64,
+    round_at: Option<Instant>,
+    /// The state version when the tasks were read last.
+    state: Option<u64>,
+    /// When that was.
+    state_at: Option<Instant>,
+    cosigned: u64,
+    cosigned_at: Option<Instant>,
+    cosigned_note: String,
+    sessions: BTreeSet<SessionId>,
+    /// Whether the draft was sent with its body, which is the same from then on.
+    drafts: BTreeMap<Digest, bool>,
+    approved: BTreeSet<RequestId>,
+    /// The requests that it was asked for again, and since when they were.
+    wanted: BTreeMap<RequestId, Instant>,
+    triage: BTreeSet<(RequestId, u32)>,
+}
+
+/// One approver on its stream.
+pub(super) struct ApproverStream<'a> {
+    vault: &'a Vault,
+    cosigning: &'a Cosigning,
+    attend: Attend,
+    sent: Sent,
+    /// Whether something is held back for a moment: more cosignatures of a checkpoint that was just
+    /// sent, or a round that others cosign.
+    is_delayed: bool,
+    /// Whether the last read of the tasks was short: mostly a few rows, but thousands for a member that
+    /// was away for long.
+    is_short: bool,
+    responsiveness: Responsiveness,
+    /// Counts the member as connected while it opens sessions.
+    counted: Option<AttendingGuard>,
+    sender: StreamSender,
+}
+
+impl<'a> ApproverStream<'a> {
+    /// A new stream for an approver that has the leaves which it named.
+    pub(super) fn new(
+        vault: &'a Vault,
+        cosigning: &'a Cosigning,
+        attend: Attend,
+        sender: StreamSender,
+    ) -> Self {
+        let sent = Sent {
+            leaves: attend.log_size,
+            ..Sent::default()
+        };
+        Self {
+            vault,
+            cosigning,
+            attend,
+            sent,
+            is_delayed: false,
+            is_short: false,
+            responsiveness: Responsiveness::default(),
+            counted: None,
+            sender,
+        }
+    }
+
+    /// Counts the member as connected, or stops counting it.
+    fn count(&mut self) {
+        let is_able = !self.responsiveness.is_unresponsive();
+        if is_able != self.counted.is_some() {
+            let Attend { shard, role, .. } = self.attend;
+            let count = || self.vault.metrics.attending(shard.jurisdiction, role);
+            self.counted = is_able.then(count);
+        }
+    }
+
+    /// Serves the stream until it ends or this node stops leading.
+    pub(super) async fn serve(&mut self, mut receiver: StreamReceiver) -> Result<(), Refusal> {
+        let mut news = self.cosigning.subscribe();
+        loop {
+            news.borrow_and_update();
+            self.vault.check_leads(self.attend.shard)?;
+            self.count();
+            if !self.push().await? {
+                return Ok(());
+            }
+            tokio::select! {
+                changed = news.changed() => if changed.is_err() { return Ok(()) },
+                answer = receiver.recv() => match answer {
+                    Ok(Some(bytes)) => self.take(&bytes)?,
+                    Ok(None) | Err(_) => return Ok(()),
+                },
+                () = tokio::time::sleep(COSIGNATURE_DELAY), if self.is_delayed => {}
+                // Nothing signals what becomes due by time.
+                () = state_late(self.sent.state_at) => self.sent.state = None,
+                () = self.vault.stop.cancelled() => return Err(Refusal::Unavailable),
+            }
+        }
+    }
+
+    fn take(&self, bytes: &[u8]) -> Result<(), Refusal> {
+        let Attend { role, slot, .. } = self.attend;
+        let answer: Answer = decoded(bytes)?;
+        match answer {
+            Answer::Cosignature { size, line } => {
+                self.cosigning.add_cosignature(role, slot, size, &line)
+            }
+            Answer::Refused { size, reason } => {
+                tracing::error!(%role, %slot, size, reason, "an approver refused to cosign");
+            }
+        }
+        Ok(())
+    }
+
+    /// Sends everything that is new for this approver; false when the stream is gone. Checkpoints go
+    /// first: everybody waits for their cosignatures.
+    async fn push(&mut self) -> Result<bool, Refusal> {
+        let is_idle = self.may_idle();
+        let mut events = Vec::new();
+        self.checkpoint_events(is_idle, &mut events).await?;
+        if !self.send(events).await? {
+            return Ok(false);
+        }
+        let state = Some(self.cosigning.state().state_version);
+        if self.sent.state == state {
+            return Ok(true);
+        }
+        let mut events = Vec::new();
+        self.state_events(&mut events).await?;
+        self.sent.state = state;
+        self.sent.state_at = Some(Instant::now());
+        if is_idle && !events.is_empty() {
+            // The tasks rest on the log: send the log up to there first.
+            let asked = std::mem::take(&mut events);
+            self.checkpoint_events(false, &mut events).await?;
+            events.extend(asked);
+        }
+        self.send(events).await
+    }
+
+    /// Whether this member may skip checkpoints now: others are busy, and it was sent one a moment ago.
+    /// A member that has to assess an order needs the log.
+    fn may_idle(&self) -> bool {
+        let Attend { role, slot, .. } = self.attend;
+        let is_close = self
+            .sent
+            .round_at
+            .is_some_and(|at| at.elapsed() < IDLE_INTERVAL);
+        is_close && self.sent.triage.is_empty() && self.cosigning.may_idle((role, slot))
+    }
+
+    async fn send(&mut self, events: Vec<Bytes>) -> Result<bool, Refusal> {
+        for event in events {
+            if self.sender.send(event).await.is_err() {
+                return Ok(false);
+            }
+        }
+        Ok(true)
+    }
+
+    async fn checkpoint_events(
+        &mut self,
+        is_idle: bool,
+        events: &mut Vec<Bytes>,
+    ) -> Result<(), Refusal> {
+        let mut rounds = self.cosigning.state().rounds.opened_after(self.sent.round);
+        self.is_delayed = is_idle && !rounds.is_empty();
+        if is_idle {
+            rounds.clear();
+        }
+        for OpenRound { number, size, note } in rounds {
+            if size < self.sent.leaves {
+                continue;
+            }
+            while self.sent.leaves + (EVENT_LEAVES as u64) < size {
+                let step = self.sent.leaves + EVENT_LEAVES as u64;
+                let event = self.intermediate(step).await?;
+                events.push(encoded(&event)?);
+                self.sent.leaves = step;
+            }
+            events.push(self.round(number, size, note).await?);
+            self.sent.leaves = size;
+            self.sent.round = number;
+            self.sent.round_at = Some(Instant::now());
+        }
+        if let Some((size, note)) = self.cosigning.latest_complete()
+            && (size > self.sent.cosigned || note != self.sent.cosigned_note)
+            && size <= self.sent.leaves
+        {
+            let is_young = |at: Instant| at.elapsed() < COSIGNATURE_DELAY;
+            if size == self.sent.cosigned && self.sent.cosigned_at.is_some_and(is_young) {
+                self.is_delayed = true;
+                return Ok(());
+            }
+            self.sent.cosigned = size;
+            self.sent.cosigned_at = Some(Instant::now());
+            self.sent.cosigned_note.clone_from(&note);
+            events.push(encoded(&Event::Cosigned { note })?);
+        }
+        Ok(())
+    }
+
+    /// A round's checkpoint with the leaves that this approver lacks; built once for all that lack the
+    /// same.
+    async fn round(&self, number: u64, size: u64, note: String) -> Result<Bytes, Refusal> {
+        let from = self.sent.leaves;
+        let cached = self.cosigning.state().cached_round.clone();
+        if let Some((place, event)) = cached
+            && place == (number, from)
+        {
+            return Ok(event);
+        }
+        let leaves = self.leaves(from, size).await?;
+        let is_small = leaves.len() <= INLINE_LEAVES;
+        let event = encoded(&Event::Checkpoint { note, leaves })?;
+        if is_small {
+            self.cosigning.state().cached_round = Some(((number, from), event.clone()));
+        }
+        Ok(event)
+    }
+
+    /// A checkpoint on the way, for an approver that was away and lacks more leaves than one event
+    /// holds.
+    async fn intermediate(&self, size: u64) -> Result<Event, Refusal> {
+        let leaves = self.leaves(self.sent.leaves, size).await?;
+        let store = self.vault.local_view(self.attend.shard)?;
+        let (origin, root) = read_blocking(move || {
+            let origin = query::shard_info(&store)?.map(|info| info.origin);
+            Ok((origin, query::log_root(&store, size)?))
+        })
+        .await?;
+        let (Some(origin), Some(root)) = (origin, root) else {
+            return Err(Refusal::Unavailable);
+        };
+        let checkpoint = Checkpoint::new(&origin, size, root).map_err(|_| Refusal::Store)?;
+        let note = PendingCheckpoint::sign(self.vault.name(), &self.vault.note_key, checkpoint)
+            .map_err(|_| Refusal::Store)?
+            .note();
+        Ok(Event::Checkpoint { note, leaves })
+    }
+
+    async fn leaves(
+        &self,
+        from: u64,
+        to: u64,
+    ) -> Result<Vec<bailiwick_envelope::leaf::OpenedLeaf>, Refusal> {
+        let store = self.vault.local_view(self.attend.shard)?;
+        let limit = to.saturating_sub(from) as usize;
+        match limit <= INLINE_LEAVES {
+            true => read_inline(|| query::leaves(&store, from, limit)),
+            false => read_blocking(move || query::leaves(&store, from, limit)).await,
+        }
+    }
+
+    async fn state_events(&mut self, events: &mut Vec<Bytes>) -> Result<(), Refusal> {
+        let store = self.vault.local_view(self.attend.shard)?;
+        let Attend {
+            shard, role, slot, ..
+        } = self.attend;
+        let now = clock::now();
+        let look = || -> Result<_, StoreError> {
+            let sessions = query::unanswered_sessions(&store, role, slot, EVENT_SESSIONS)?;
+            let approved = query::awaiting_release(&store, role, slot, now, EVENT_LEAVES)?;
+            let triage = query::awaiting_assessment(&store, role, slot, EVENT_LEAVES)?;
+            Ok((sessions, drafts(&store, shard)?, approved, triage))
+        };
+        let begun = Instant::now();
+        let (sessions, drafts, approved, triage) = match self.is_short {
+            true => read_inline(look)?,
+            false => read_in_place(look)?,
+        };
+        self.is_short = begun.elapsed() < SHORT_READ;
+        if !approved.is_empty() {
+            self.cosigning
+                .state()
+                .busy
+                .insert((role, slot), Instant::now());
+        }
+        let unanswered = sessions
+            .iter()
+            .map(|header| (header.id(), header.body.expires_at))
+            .collect();
+        let is_opened = |sid| {
+            Ok(query::session(&store, sid, now)?.is_some_and(|session| !session.oks.is_empty()))
+        };
+        let responsiveness = &mut self.responsiveness;
+        read_inline(|| responsiveness.record(&unanswered, (now, Instant::now()), is_opened))?;
+        let sessions: Vec<_> = sessions
+            .into_iter()
+            .filter(|header| self.sent.sessions.insert(header.id()))
+            .collect();
+        if !sessions.is_empty() {
+            events.push(encoded(&Event::Sessions(sessions))?);
+        }
+        let drafts: Vec<_> = drafts
+            .into_iter()
+            .filter(|draft| {
+                let has_body = draft.body.is_some();
+                let answered = match has_body {
+                    false => &draft.offered,
+                    true => &draft.signed,
+                };
+                let due = !answered.contains(&(role, slot));
+                due && self.sent.drafts.insert(draft.draft, has_body) != Some(has_body)
+            })
+            .collect();
+        if !drafts.is_empty() {
+            events.push(encoded(&Event::Drafts(drafts))?);
+        }
+        let mut approved: Vec<_> = approved
+            .into_iter()
+            .filter(|request| self.sent.approved.insert(*request))
+            .collect();
+        let has_released = |request: RequestId| -> Result<bool, StoreError> {
+            let view = query::request(&store, request, now)?;
+            let is_own = |release: &(Role, Slot, u64)| (release.0, release.1) == (role, slot);
+            Ok(view.is_some_and(|view| view.releases.iter().any(is_own)))
+        };
+        let wanted = self.cosigning.state().wanted().clone();
+        for (request, since) in &wanted {
+            if self.sent.wanted.get(request) != Some(since)
+                && !self.vault.spool.has_member(request, (role, slot))
+                && read_inline(|| has_released(*request))?
+            {
+                approved.push(*request);
+            }
+        }
+        self.sent.wanted = wanted;
+        if !approved.is_empty() {
+            events.push(encoded(&Event::Approved(approved))?);
+        }
+        // A request that is asked about again in a later turn is news again. What is not asked any more
+        // is forgotten.
+        let news: Vec<RequestId> = triage
+            .iter()
+            .filter(|asked| !self.sent.triage.contains(asked))
+            .map(|(request, _)| *request)
+            .collect();
+        self.sent.triage = triage.into_iter().collect();
+        if !news.is_empty() {
+            events.push(encoded(&Event::Triage(news))?);
+        }
+        Ok(())
+    }
+}
+
+/// Waits until [`STATE_PERIOD`] after the last read; forever if there was none.
+async fn state_late(read_at: Option<Instant>) {
+    match read_at {
+        Some(at) => tokio::time::sleep_until(at + STATE_PERIOD).await,
+        None => std::future::pending().await,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// A member is asked again when time has passed, which is no news to the cosigning state; whatever else its stream waits for
+    /// begins this wait anew.
+    #[tokio::test]
+    async fn a_busy_log_does_not_put_off_the_next_look_at_the_state() {
+        let moment = Duration::from_millis(5);
+        let late = |read_at| tokio::time::timeout(moment, state_late(read_at));
+        let left = moment * 4;
+        let read_at = Instant::now() + left - STATE_PERIOD;
+        while late(Some(read_at)).await.is_err() {}
+        assert!(read_at.elapsed() >= STATE_PERIOD);
+        assert!(late(None).await.is_err());
+    }
+}

@@ -1,0 +1,221 @@
+//! Drives the cosigning of a log while this node leads its group: opens a round when the log has grown, tells
+//! approvers what is new for them, and verifies cosignatures that were counted unverified.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use bailiwick_service::clock;
+use bailiwick_shard::query;
+use bailiwick_storage::StoreView;
+use bailiwick_tlog::Checkpoint;
+use bailiwick_types::store::StoreError;
+use bailiwick_types::{Digest, GroupId, ShardId};
+use tokio::time::Instant;
+
+use super::batching::{BATCH_DELAY, asks_members, can_wait};
+use super::cosigners::{
+    Cosigners, changes_committee, cosigners_at, may_contain, new_leaves, roster_updates,
+};
+use super::pending_checkpoint::PendingCheckpoint;
+use super::state::Cosigning;
+use crate::Vault;
+use crate::queries::read_inline;
+
+/// How soon the driver checks again while a round is due.
+const BUSY_PERIOD: Duration = Duration::from_millis(250);
+/// How soon it checks again when nothing is due: only for the refresh of a complete round. A check reads
+/// the store, and a node may lead hundreds of groups.
+const IDLE_PERIOD: Duration = Duration::from_secs(30);
+/// So long after a period's end the log is still cosigned as it was padded then, to be published. Logs are published some
+/// at a time, and a witness that is silent holds up each of them.
+const PUBLISHING: Duration = Duration::from_secs(24 * 60 * 60);
+
+/// Drafts of certificates, and whether all members have offered their keys. Members have to act on a
+/// draft when it appears and when it can be signed, not after each offer or signature.
+type Drafts = Vec<(Digest, bool)>;
+
+/// What the driver needs to know about the log.
+struct LogState {
+    size: u64,
+    /// The size up to which somebody can act on the log; newer leaves wait to be cosigned together.
+    actionable: u64,
+    /// The size after the last leaf that may give a member something to do.
+    member_tasks: u64,
+    /// The size at which the log is published next, while it is.
+    published: Option<u64>,
+    origin: String,
+    sessions: u32,
+    drafts: Drafts,
+    /// Who may cosign. Read again only after a certificate, a draft or a roster update, or when an
+    /// update takes effect.
+    cosigners: Arc<Cosigners>,
+}
+
+impl LogState {
+    /// What approvers are told about when it changes.
+    fn approver_news(&self, shard: ShardId) -> (u64, u32, &Drafts) {
+        // In further partitions every block is a leaf, and approvers need not know.
+        let leaves = match shard.partition {
+            0 => self.actionable.min(self.member_tasks),
+            _ => 0,
+        };
+        (leaves, self.sessions, &self.drafts)
+    }
+}
+
+fn read_log_state(
+    store: &StoreView,
+    before: Option<&LogState>,
+) -> Result<Option<LogState>, StoreError> {
+    let Some(info) = query::shard_info(store)? else {
+        return Ok(None);
+    };
+    let drafts: Drafts = query::drafts(store)?
+        .iter()
+        .map(|draft| (draft.draft, draft.body.is_some()))
+        .collect();
+    let now = clock::now();
+    let new = match before {
+        Some(before) => new_leaves(store, before.size, info.leaves)?,
+        None => None,
+    };
+    let cosigners = match before {
+        Some(before)
+            if before.drafts == drafts
+                && before.cosigners.until.is_none_or(|at| now < at)
+                && !may_contain(new.as_deref(), changes_committee) =>
+        {
+            before.cosigners.clone()
+        }
+        _ => Arc::new(tokio::task::block_in_place(|| {
+            cosigners_at(store, &roster_updates(store)?, now)
+        })?),
+    };
+    let actionable = match (before, &new) {
+        (Some(before), Some(new)) if can_wait(store, new, now)? => before.actionable,
+        _ => info.leaves,
+    };
+    let member_tasks = match before {
+        Some(before) if !may_contain(new.as_deref(), asks_members) => before.member_tasks,
+        _ => info.leaves,
+    };
+    let padded = query::padded(store)?.filter(|padded| now.since(padded.end) < PUBLISHING);
+    Ok(Some(LogState {
+        size: info.leaves,
+        actionable,
+        member_tasks,
+        published: padded.map(|padded| padded.size),
+        origin: info.origin,
+        sessions: info.sessions,
+        drafts,
+        cosigners,
+    }))
+}
+
+impl Vault {
+    /// Drives cosigning while this node leads the group.
+    pub(crate) async fn drive_cosigning(
+        &self,
+        cosigning: &Cosigning,
+        shard: ShardId,
+        group: GroupId,
+    ) {
+        let Some(mut applied) = self.host.watch_applied(group) else {
+            return;
+        };
+        let mut before: Option<LogState> = None;
+        let mut batching_since: Option<Instant> = None;
+        loop {
+            applied.borrow_and_update();
+            let log = match self.host.read_local(group) {
+                Ok(store) => read_inline(|| read_log_state(&store, before.as_ref())),
+                Err(_) => Ok(None),
+            };
+            let (mut pause, mut is_told) = (BUSY_PERIOD, false);
+            if let Ok(Some(mut log)) = log {
+                let mut delay = Duration::ZERO;
+                if log.actionable < log.size {
+                    let begun = batching_since.get_or_insert_with(Instant::now);
+                    delay = BATCH_DELAY.saturating_sub(begun.elapsed());
+                }
+                if delay.is_zero() {
+                    log.actionable = log.size;
+                    batching_since = None;
+                }
+                // The published size has a round of its own, before any larger one.
+                let published = log
+                    .published
+                    .filter(|size| cosigning.state().rounds.is_behind(*size));
+                let size = published.unwrap_or(log.size);
+                // Logs of further partitions are not cosigned: the home group's log commits to them.
+                let opens = shard.partition == 0
+                    && (delay.is_zero() || published.is_some())
+                    && cosigning.state().rounds.should_open(size);
+                if opens {
+                    self.sign_round(cosigning, (shard, group), &log, published);
+                }
+                pause = match shard.partition {
+                    0 if opens && size < log.size => Duration::ZERO,
+                    0 if !delay.is_zero() => delay,
+                    0 if cosigning.state().rounds.is_behind(log.size) => BUSY_PERIOD,
+                    _ => IDLE_PERIOD,
+                };
+                let told = before.as_ref().map(|before| before.approver_news(shard));
+                let asks = told != Some(log.approver_news(shard));
+                if asks {
+                    cosigning.state().state_version += 1;
+                }
+                // Members are sent both in one write.
+                is_told = opens || asks;
+                if is_told {
+                    cosigning.notify();
+                }
+                before = Some(log);
+            }
+            let verification = cosigning.state().rounds.verification_due_in();
+            if let Some(within) = verification {
+                // Verify later: first send what was just announced.
+                match within.is_zero() && !is_told {
+                    true => cosigning.verify(),
+                    false => pause = pause.min(within),
+                }
+            }
+            tokio::select! {
+                changed = applied.changed() => if changed.is_err() { return },
+                () = cosigning.driver.notified() => {}
+                () = tokio::time::sleep(pause) => {}
+            }
+        }
+    }
+
+    /// Signs a checkpoint of the log, or of its `published` size, and opens a round for it. If the store
+    /// cannot give the root now, the next check does it.
+    fn sign_round(
+        &self,
+        cosigning: &Cosigning,
+        (shard, group): (ShardId, GroupId),
+        log: &LogState,
+        published: Option<u64>,
+    ) {
+        let Ok(store) = self.host.read_local(group) else {
+            return;
+        };
+        let size = published.unwrap_or(log.size);
+        let Ok(Some(root)) = read_inline(|| query::log_root(&store, size)) else {
+            return;
+        };
+        let signed = Checkpoint::new(&log.origin, size, root)
+            .map_err(|error| error.to_string())
+            .and_then(|checkpoint| {
+                PendingCheckpoint::sign(self.name(), &self.note_key, checkpoint)
+                    .map_err(|error| error.to_string())
+            });
+        let cosigners = Cosigners::clone(&log.cosigners);
+        let mut state = cosigning.state();
+        match signed {
+            Ok(pending) if published.is_some() => state.rounds.open_publication(pending, cosigners),
+            Ok(pending) => state.rounds.open(pending, cosigners),
+            Err(error) => tracing::error!(%shard, error, "cannot sign a checkpoint"),
+        }
+    }
+}

@@ -1,0 +1,572 @@
+//! The rounds of cosigning of one home group: which checkpoints collect cosignatures, and the latest one
+//! that enough members have signed.
+//!
+//! A round does not wait for the one before it: members log their releases while the round with the last
+//! approval still collects, and their values wait for the next one. A few rounds collect side by side, every
+//! approver signs each of them in order, and a complete one ends those that are older.
+//!
+//! Approvers wait for complete rounds and verify every signature themselves. So a signature that looks right counts at
+//! once, and is verified here a moment later. From a member that sent a false one, nothing counts unverified any more.
+//! Everybody else is shown verified signatures only.
+
+use std::collections::{BTreeSet, VecDeque};
+use std::time::Duration;
+
+use bailiwick_service::clock;
+use bailiwick_tlog::{NoteSignature, NoteVerifier};
+use bailiwick_types::limits::{CHECKPOINT_AGE, STAMP_LEAD};
+use bailiwick_types::{Role, Slot, Timestamp};
+use tokio::time::Instant;
+
+use super::cosigners::Cosigners;
+use super::pending_checkpoint::{CosignError, PendingCheckpoint};
+
+/// Rounds that collect cosignatures at the same time.
+const MAX_OPEN_ROUNDS: usize = 4;
+/// When that many are open, the oldest makes way for a larger checkpoint after this long.
+const MAX_ROUND_WAIT: Duration = Duration::from_millis(250);
+/// Signatures count unverified for this long. So long can a false one hold up those who wait for the
+/// checkpoint, once.
+const VERIFICATION_DELAY: Duration = Duration::from_millis(50);
+/// A complete checkpoint is cosigned again after this long, so that it never becomes stale.
+const REFRESH_PERIOD: Duration = Duration::from_secs(5 * 60);
+
+/// A checkpoint that collects cosignatures.
+#[derive(Clone)]
+struct Round {
+    /// Tells a refreshed round from the one before it at the same size.
+    number: u64,
+    pending: PendingCheckpoint,
+    opened_at: Instant,
+    /// The earliest date that a cosignature may have: nobody signed the checkpoint before it was opened.
+    /// Dates are in whole seconds.
+    since: Timestamp,
+    /// Whether a cosignature is dated ahead of this clock. Either this clock is slow, or approvers will
+    /// not count it.
+    has_future_date: bool,
+    complete: bool,
+}
+
+impl Round {
+    /// Adds a member's cosignature, unless its date is wrong.
+    fn add_cosignature(
+        &mut self,
+        cosigners: &Cosigners,
+        (role, slot): (Role, Slot),
+        line: &str,
+    ) -> Result<(), CosignError> {
+        let now = clock::now();
+        let mut join = |lead: Duration| {
+            let times = self.since..=now.plus(lead);
+            self.pending
+                .add_cosignature(cosigners, role, slot, line, &times)
+        };
+        match join(STAMP_LEAD) {
+            // Members judge dates by their own clocks: a slow clock here must not stop them.
+            Err(CosignError::WrongTime { time, .. }) if time > now => {
+                join(CHECKPOINT_AGE)?;
+                self.has_future_date = true;
+                Ok(())
+            }
+            joined => joined,
+        }
+    }
+}
+
+/// A round as an approver is sent it.
+pub(super) struct OpenRound {
+    pub(super) number: u64,
+    pub(super) size: u64,
+    /// The leader's note, with the cosignatures so far.
+    pub(super) note: String,
+}
+
+/// The rounds of a group while its node leads.
+#[derive(Default)]
+pub(super) struct Rounds {
+    last: u64,
+    cosigners: Cosigners,
+    /// In order of their numbers. None stands before a complete one.
+    open: VecDeque<Round>,
+    /// The latest complete checkpoint with all signatures, as approvers get it.
+    latest_complete: Option<(u64, String)>,
+    /// The latest complete checkpoint with verified signatures only.
+    latest_verified: Option<(u64, String)>,
+    /// Since when a complete checkpoint has rested on unverified signatures.
+    unverified_since: Option<Instant>,
+    /// Members that sent a false signature: theirs are verified before they count.
+    distrusted: BTreeSet<(Role, Slot)>,
+    /// Other members whose false signatures came to light on the way, until [`Self::verify`] reports
+    /// them.
+    unreported: Vec<(Role, Slot)>,
+    /// Whether the complete checkpoint is to be cosigned again at once.
+    refresh: bool,
+    /// The round of the size that is published next. It collects on when a larger checkpoint is complete.
+    publication: Option<Round>,
+}
+
+impl Rounds {
+    /// Who may cosign, as the newest round has it.
+    pub(super) fn cosigners(&self) -> &Cosigners {
+        &self.cosigners
+    }
+
+    /// The latest cosigned checkpoint for approvers, who verify every signature: its size and note.
+    pub(super) fn latest_complete(&self) -> Option<&(u64, String)> {
+        self.latest_complete.as_ref()
+    }
+
+    /// The latest cosigned checkpoint for everybody else, as [`Self::verify`] left it.
+    pub(super) fn latest_verified(&self) -> Option<&(u64, String)> {
+        self.latest_verified.as_ref()
+    }
+
+    /// How soon the latest cosigned checkpoint is to be verified; `None` when it was.
+    pub(super) fn verification_due_in(&self) -> Option<Duration> {
+        let since = self.unverified_since?;
+        Some(VERIFICATION_DELAY.saturating_sub(since.elapsed()))
+    }
+
+    /// Whether [`Self::verify`] has members to report already.
+    pub(super) fn has_unreported_forgers(&self) -> bool {
+        !self.unreported.is_empty()
+    }
+
+    /// Verifies the latest cosigned checkpoint. Returns the members whose signatures were false, there
+    /// or since the last call; without those it may have to wait for others.
+    pub(super) fn verify(&mut self) -> Vec<(Role, Slot)> {
+        self.unverified_since = None;
+        let mut forgers = std::mem::take(&mut self.unreported);
+        if self.open.front().is_none_or(|oldest| !oldest.complete) {
+            // The complete checkpoint rested on a false signature.
+            self.latest_complete = None;
+            return forgers;
+        }
+        forgers.extend(self.verify_round(0));
+        if !forgers.is_empty() {
+            // Their signatures of other rounds are checked as well.
+            for at in 1..self.open.len() {
+                forgers.extend(self.verify_round(at));
+            }
+        }
+        let latest = &self.open[0];
+        let (size, pending) = (latest.pending.size(), &latest.pending);
+        self.latest_complete = latest.complete.then(|| (size, pending.note()));
+        if latest.complete {
+            self.latest_verified = Some((size, pending.verified().to_text()));
+        }
+        forgers
+    }
+
+    /// Verifies the signatures of one round. Members with a false one are distrusted from now on.
+    fn verify_round(&mut self, at: usize) -> Vec<(Role, Slot)> {
+        let round = &mut self.open[at];
+        let forgers = round.pending.verify();
+        if !forgers.is_empty() && !round.pending.is_complete(&self.cosigners) {
+            round.complete = false;
+        }
+        self.distrusted.extend(&forgers);
+        forgers
+    }
+
+    /// The latest complete round, if its signatures are verified.
+    pub(super) fn verified_round(&self) -> Option<&PendingCheckpoint> {
+        if self.unverified_since.is_some() {
+            return None;
+        }
+        self.open
+            .iter()
+            .rev()
+            .find(|round| round.complete)
+            .map(|round| &round.pending)
+    }
+
+    /// Adds a witness's signature to the cosigned checkpoint of `size` leaves. `None` if that is neither
+    /// the latest one nor published next, else whether the signature is valid.
+    pub(super) fn add_witness_signature(
+        &mut self,
+        size: u64,
+        witness: &NoteVerifier,
+        line: NoteSignature,
+    ) -> Option<bool> {
+        let of_size = |round: &&mut Round| round.pending.size() == size;
+        let published = self
+            .publication
+            .as_mut()
+            .filter(of_size)
+            .map(|round| round.pending.add_witness_signature(witness, line.clone()));
+        let Some(complete) = self
+            .open
+            .iter_mut()
+            .rev()
+            .find(|round| round.complete)
+            .filter(of_size)
+        else {
+            return published;
+        };
+        let joined = complete.pending.add_witness_signature(witness, line);
+        self.latest_complete = Some((size, complete.pending.note()));
+        Some(joined)
+    }
+
+    /// The checkpoint that is published next, with verified signatures only, once enough members have
+    /// signed it.
+    pub(super) fn publication(&mut self) -> Option<&PendingCheckpoint> {
+        let round = self.publication.as_mut()?;
+        self.distrusted.extend(round.pending.verify());
+        round
+            .pending
+            .is_complete(&self.cosigners)
+            .then_some(&round.pending)
+    }
+
+    /// Opens a round of the size that is published next.
+    pub(super) fn open_publication(&mut self, pending: PendingCheckpoint, cosigners: Cosigners) {
+        self.open(pending, cosigners);
+        self.publication = self.open.back().cloned();
+    }
+
+    /// Has the log cosigned once more at its present size, so that its checkpoint has the present's date.
+    pub(super) fn refresh(&mut self) {
+        self.refresh = true;
+    }
+
+    /// Forgets everything but the count: a node that leads again must not use a number twice.
+    pub(super) fn reset(&mut self) {
+        *self = Self {
+            last: self.last,
+            ..Self::default()
+        };
+    }
+
+    /// Whether a round of `size` leaves should open now.
+    pub(super) fn should_open(&self, size: u64) -> bool {
+        let Some(newest) = self.open.back() else {
+            return size > 0;
+        };
+        if size <= newest.pending.size() {
+            // Incomplete ones as well: members that have signed are not asked again, and their signature
+            // may not have counted.
+            return self.refresh || newest.opened_at.elapsed() > REFRESH_PERIOD;
+        }
+        let mut waiting = self.open.iter().filter(|round| !round.complete);
+        let oldest_is_old = waiting
+            .next()
+            .is_none_or(|round| round.opened_at.elapsed() > MAX_ROUND_WAIT);
+        waiting.count() + 1 < MAX_OPEN_ROUNDS || oldest_is_old
+    }
+
+    /// Whether a log of `size` leaves has more than the newest round.
+    pub(super) fn is_behind(&self, size: u64) -> bool {
+        size > self.open.back().map_or(0, |round| round.pending.size())
+    }
+
+    /// Opens a round.
+    pub(super) fn open(&mut self, pending: PendingCheckpoint, cosigners: Cosigners) {
+        self.cosigners = cosigners;
+        self.refresh = false;
+        self.last += 1;
+        let since = clock::now().minus(STAMP_LEAD);
+        self.open.push_back(Round {
+            number: self.last,
+            pending,
+            opened_at: Instant::now(),
+            since: Timestamp::from_seconds(since.seconds()),
+            has_future_date: false,
+            complete: false,
+        });
+        // The complete one stays, because readers are shown it.
+        let complete = usize::from(self.open[0].complete);
+        while self.open.len() - complete > MAX_OPEN_ROUNDS {
+            self.open.remove(complete);
+        }
+    }
+
+    /// Adds a member's cosignature to a round. Returns whether approvers should be told: the round is
+    /// complete now, or was complete only with a signature that they may not count.
+    ///
+    /// # Errors
+    /// [`CosignError`] when it does not look like that member's, or is false and from a distrusted
+    /// member.
+    pub(super) fn add_cosignature(
+        &mut self,
+        role: Role,
+        slot: Slot,
+        size: u64,
+        line: &str,
+    ) -> Result<bool, CosignError> {
+        let of_size = |round: &Round| round.pending.size() == size;
+        let seat = (role, slot);
+        if let Some(round) = self.publication.as_mut().filter(|round| of_size(round)) {
+            // An error is reported below, where the same round is open.
+            let _ = round.add_cosignature(&self.cosigners, seat, line);
+        }
+        let Some(at) = self.open.iter().rposition(of_size) else {
+            return Ok(false);
+        };
+        self.open[at].add_cosignature(&self.cosigners, seat, line)?;
+        if self.distrusted.contains(&seat) {
+            let forgers = self.verify_round(at);
+            let others = forgers.iter().filter(|forger| **forger != seat);
+            self.unreported.extend(others);
+            if forgers.contains(&seat) {
+                return Err(CosignError::InvalidSignature { role, slot });
+            }
+        }
+        let round = &mut self.open[at];
+        if !round.pending.is_complete(&self.cosigners) {
+            return Ok(false);
+        }
+        let first = !std::mem::replace(&mut round.complete, true);
+        let number = round.number;
+        let latest_complete = Some((size, round.pending.note()));
+        let is_fuller = round.has_future_date && self.latest_complete != latest_complete;
+        self.latest_complete = latest_complete;
+        self.open.retain(|round| round.number >= number);
+        if first {
+            self.unverified_since.get_or_insert_with(Instant::now);
+        }
+        Ok(first || is_fuller)
+    }
+
+    /// The rounds after the one of this number, in order.
+    pub(super) fn opened_after(&self, number: u64) -> Vec<OpenRound> {
+        self.open
+            .iter()
+            .filter(|round| round.number > number)
+            .map(|round| OpenRound {
+                number: round.number,
+                size: round.pending.size(),
+                note: round.pending.note(),
+            })
+            .collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_tlog::Checkpoint;
+
+    use super::*;
+    use crate::cosigning::test_cosigners::{cosigners, key, line, slot};
+
+    fn checkpoint(size: u64) -> Checkpoint {
+        Checkpoint::new("example/FR", size, [9; 32]).expect("valid")
+    }
+
+    fn open(rounds: &mut Rounds, size: u64) {
+        let name = "vault-1".parse().expect("a name");
+        let pending = PendingCheckpoint::sign(&name, &key(7), checkpoint(size)).expect("signs");
+        rounds.open(pending, cosigners());
+    }
+
+    /// A member sends a line for the checkpoint of `size` leaves, but has signed the one of `signed`.
+    fn send(
+        rounds: &mut Rounds,
+        member: (Role, u8),
+        size: u64,
+        signed: u64,
+    ) -> Result<bool, CosignError> {
+        send_dated(rounds, member, size, (signed, clock::now()))
+    }
+
+    /// The same with any date.
+    fn send_dated(
+        rounds: &mut Rounds,
+        (role, number): (Role, u8),
+        size: u64,
+        (signed, at): (u64, Timestamp),
+    ) -> Result<bool, CosignError> {
+        let line = line(role, number, &checkpoint(signed), at);
+        rounds.add_cosignature(role, slot(number), size, &line)
+    }
+
+    /// Two members of each role sign; whether the last of them completed the round.
+    fn sign(rounds: &mut Rounds, size: u64) -> bool {
+        let [workflow, legal] = Role::ALL;
+        let joined = [(workflow, 1), (workflow, 2), (legal, 1), (legal, 2)]
+            .map(|member| send(rounds, member, size, size).expect("joins"));
+        joined[3]
+    }
+
+    #[test]
+    fn a_larger_checkpoint_does_not_wait_for_the_one_before() {
+        let mut rounds = Rounds::default();
+        assert!(!rounds.should_open(0), "an empty log is not cosigned");
+        assert!(rounds.should_open(3));
+        open(&mut rounds, 3);
+        assert!(!rounds.should_open(3), "the same size, and fresh");
+        for size in 4..=6 {
+            assert!(rounds.should_open(size));
+            open(&mut rounds, size);
+        }
+        assert!(!rounds.should_open(7), "as many are under way as may be");
+        assert!(rounds.is_behind(7));
+        assert!(sign(&mut rounds, 5));
+        assert_eq!(rounds.latest_complete().map(|(size, _)| *size), Some(5));
+        assert!(
+            rounds.should_open(7),
+            "the ones before the complete one are over"
+        );
+        assert!(sign(&mut rounds, 6));
+        assert!(!sign(&mut rounds, 4), "what is over collects no more");
+        assert_eq!(rounds.latest_complete().map(|(size, _)| *size), Some(6));
+    }
+
+    /// What is published is cosigned at its own size, though the log grows and a larger checkpoint is
+    /// complete first.
+    #[test]
+    fn the_published_size_collects_on() {
+        let ([workflow, legal], mut rounds) = (Role::ALL, Rounds::default());
+        let name = "vault-1".parse().expect("a name");
+        let pending = PendingCheckpoint::sign(&name, &key(7), checkpoint(64)).expect("signs");
+        rounds.open_publication(pending, cosigners());
+        assert_eq!(send(&mut rounds, (workflow, 1), 64, 64), Ok(false));
+        open(&mut rounds, 65);
+        assert!(sign(&mut rounds, 65));
+        assert!(rounds.publication().is_none(), "one member has signed it");
+        for member in [(workflow, 2), (legal, 1), (legal, 3)] {
+            assert_eq!(send(&mut rounds, member, 64, 64), Ok(false));
+        }
+        let published = rounds
+            .publication()
+            .expect("both committees have signed it");
+        assert_eq!(published.size(), 64);
+        assert_eq!(rounds.latest_complete().map(|(size, _)| *size), Some(65));
+    }
+
+    /// A log that does not grow is cosigned again: else its checkpoint would become stale, and an edge
+    /// could open no session. And a node that leads again does not begin to count anew: its attendees
+    /// would take a new round for an old one.
+    #[test]
+    fn a_refreshed_round_of_the_same_size_is_another_round() {
+        let mut rounds = Rounds::default();
+        open(&mut rounds, 3);
+        assert!(sign(&mut rounds, 3));
+        let first = rounds.opened_after(0).pop().expect("a round").number;
+        open(&mut rounds, 3);
+        let second = rounds.opened_after(first).pop().expect("another round");
+        assert_eq!(second.size, 3);
+        assert!(sign(&mut rounds, 3), "its cosignatures are collected anew");
+        assert!(!rounds.should_open(3));
+        rounds.refresh();
+        assert!(
+            rounds.should_open(3),
+            "a checkpoint that is to be published is new"
+        );
+        rounds.reset();
+        assert!(rounds.latest_complete().is_none() && rounds.opened_after(0).is_empty());
+        open(&mut rounds, 3);
+        assert!(rounds.opened_after(second.number).len() == 1);
+    }
+
+    /// Attack: a member cosigns each checkpoint at once, and dates it long ago. Nobody would publish it, and approvers
+    /// would miss one line.
+    #[test]
+    fn a_line_of_another_time_takes_nobodys_place() {
+        let (mut rounds, member) = (Rounds::default(), (Role::Workflow, 3));
+        open(&mut rounds, 3);
+        let hour = Duration::from_secs(3600);
+        for at in [Timestamp::from_seconds(1), clock::now().plus(hour)] {
+            let joined = send_dated(&mut rounds, member, 3, (3, at));
+            assert!(matches!(joined, Err(CosignError::WrongTime { .. })), "{at}");
+        }
+        let slow = (3, clock::now().minus(STAMP_LEAD));
+        let joined = send_dated(&mut rounds, (Role::Workflow, 1), 3, slow);
+        assert_eq!(joined, Ok(false), "as slow as a clock may be");
+        assert_eq!(send(&mut rounds, (Role::LegalReview, 1), 3, 3), Ok(false));
+        assert_eq!(send(&mut rounds, (Role::LegalReview, 2), 3, 3), Ok(false));
+        assert_eq!(send(&mut rounds, member, 3, 3), Ok(true));
+
+        open(&mut rounds, 3);
+        assert!(!rounds.should_open(3));
+        rounds.refresh();
+        assert!(rounds.should_open(3), "who signed it is asked again");
+    }
+
+    /// A leader whose clock is slow stops nobody. And where it is a member's that is fast, approvers do not count its
+    /// line: they are told of the next one.
+    #[test]
+    fn a_line_ahead_of_the_leaders_clock_counts() {
+        let ([workflow, legal], mut rounds) = (Role::ALL, Rounds::default());
+        open(&mut rounds, 3);
+        let ahead = (3, clock::now().plus(STAMP_LEAD * 3));
+        let joined = [(workflow, 1), (workflow, 2), (legal, 1), (legal, 2)]
+            .map(|member| send_dated(&mut rounds, member, 3, ahead));
+        assert_eq!(joined, [Ok(false), Ok(false), Ok(false), Ok(true)]);
+        assert_eq!(send(&mut rounds, (legal, 3), 3, 3), Ok(true));
+        let again = send(&mut rounds, (legal, 3), 3, 3);
+        assert_eq!(again, Ok(false), "that is no news");
+    }
+
+    /// Attack: a member sends a line that looks right, and others wait for a checkpoint that never
+    /// comes.
+    #[test]
+    fn a_false_line_completes_nothing_for_good_and_is_shown_to_nobody() {
+        let ([workflow, legal], mut rounds) = (Role::ALL, Rounds::default());
+        open(&mut rounds, 3);
+        let looks_right = send(&mut rounds, (workflow, 1), 3, 2);
+        assert_eq!(looks_right, Ok(false));
+        let honest = [(workflow, 2), (legal, 1), (legal, 2)];
+        let joined = honest.map(|member| send(&mut rounds, member, 3, 3));
+        assert_eq!(joined, [Ok(false), Ok(false), Ok(true)]);
+        assert!(rounds.latest_complete().is_some() && rounds.verification_due_in().is_some());
+        assert!(rounds.latest_verified().is_none(), "nobody has verified it");
+        assert!(
+            rounds.verified_round().is_none(),
+            "no witness is asked for it"
+        );
+        assert_eq!(rounds.verify(), [(workflow, slot(1))]);
+        assert!(rounds.latest_complete().is_none() && rounds.latest_verified().is_none());
+
+        let honest = send(&mut rounds, (workflow, 3), 3, 3);
+        assert_eq!(honest, Ok(true), "it takes the other's place");
+        assert!(rounds.verify().is_empty() && rounds.verification_due_in().is_none());
+        let shown = rounds.latest_verified().cloned();
+        assert!(shown.is_some() && rounds.latest_complete() == shown.as_ref());
+        assert!(rounds.verified_round().is_some());
+
+        // One more, when the checkpoint is complete without it.
+        assert_eq!(send(&mut rounds, (legal, 3), 3, 2), Ok(false));
+        assert_ne!(rounds.latest_complete(), shown.as_ref());
+        assert_eq!(rounds.latest_verified(), shown.as_ref());
+        assert_eq!(rounds.verify(), [(legal, slot(3))]);
+        assert!(
+            rounds.latest_complete() == shown.as_ref()
+                && rounds.latest_verified() == shown.as_ref()
+        );
+
+        open(&mut rounds, 4);
+        let again = send(&mut rounds, (workflow, 1), 4, 2);
+        let refused = CosignError::InvalidSignature {
+            role: workflow,
+            slot: slot(1),
+        };
+        assert_eq!(again, Err(refused), "it is not believed a second time");
+        assert!(sign(&mut rounds, 4), "what is true counts");
+    }
+
+    /// A line of a member that lied before has the whole round verified.
+    #[test]
+    fn who_lies_beside_a_doubted_member_is_named_too() {
+        let ([workflow, legal], mut rounds) = (Role::ALL, Rounds::default());
+        open(&mut rounds, 3);
+        assert!(sign(&mut rounds, 3));
+        assert_eq!(send(&mut rounds, (legal, 3), 3, 2), Ok(false));
+        assert_eq!(rounds.verify(), [(legal, slot(3))]);
+
+        open(&mut rounds, 4);
+        assert_eq!(send(&mut rounds, (workflow, 1), 4, 2), Ok(false));
+        let honest = [(workflow, 2), (legal, 1), (legal, 2)];
+        let joined = honest.map(|member| send(&mut rounds, member, 4, 4));
+        assert_eq!(joined, [Ok(false), Ok(false), Ok(true)]);
+        assert!(send(&mut rounds, (legal, 3), 4, 2).is_err());
+        assert!(rounds.has_unreported_forgers());
+        assert_eq!(rounds.verify(), [(workflow, slot(1))]);
+        assert!(
+            rounds.latest_complete().is_none(),
+            "it is not complete any more"
+        );
+        assert!(!rounds.has_unreported_forgers());
+    }
+}

@@ -1,0 +1,167 @@
+//! What this node's own replica says about a request, the log, the end of a key period or an edge's session. Approvers
+//! and edges compare it with what the leader says, to catch a leader that lies.
+
+use std::time::Duration;
+
+use bailiwick_api::Refusal;
+use bailiwick_api::erasure::{ClosedPeriod, ConfirmClosing};
+use bailiwick_api::evidence::{
+    CompareReplica, ConfirmSelection, Evidence, FrozenSelection, OwnReplica, ReadEvidence,
+};
+use bailiwick_api::session::{ConfirmSession, HeldSession};
+use bailiwick_service::clock;
+use bailiwick_shard::{SessionState, query};
+use bailiwick_tlog::Checkpoint;
+use bailiwick_types::store::{ReadStore, StoreError};
+use bailiwick_types::{Identity, ShardId};
+use tokio::time::Instant;
+
+use super::Vault;
+use super::access::seats::check_any_seat;
+use super::cosigning::pending_checkpoint::PendingCheckpoint;
+use super::queries::read_blocking;
+
+/// Longest wait for entries that this node has not applied yet: a follower is one heartbeat behind.
+const BEHIND: Duration = Duration::from_millis(500);
+
+impl Vault {
+    /// Answers from this node's own replica, whether it leads or not: the caller has the leader's answer
+    /// already. It must know the request's id, and learns no more than a hash.
+    pub(super) async fn confirm_selection(
+        &self,
+        asked: ConfirmSelection,
+    ) -> Result<FrozenSelection, Refusal> {
+        let request = asked.request;
+        let frozen = move |store: &dyn ReadStore| query::frozen_selection(store, request);
+        let selection = self.applied_here(asked.shard, frozen).await?;
+        Ok(FrozenSelection { selection })
+    }
+
+    /// Like [`Self::confirm_selection`], with a checkpoint of this node's own log. If the log is still
+    /// shorter, it does not wait.
+    pub(super) async fn compare_replica(
+        &self,
+        asked: CompareReplica,
+    ) -> Result<OwnReplica, Refusal> {
+        let CompareReplica { request, size, .. } = asked;
+        let look = move |store: &dyn ReadStore| {
+            let selection = match request {
+                Some(request) => query::frozen_selection(store, request)?,
+                None => None,
+            };
+            if request.is_some() && selection.is_none() {
+                return Ok(None);
+            }
+            let root = match size {
+                0 => None,
+                size => query::log_root(store, size)?,
+            };
+            let origin = query::shard_info(store)?.map(|info| info.origin);
+            Ok(Some((selection, origin.zip(root))))
+        };
+        let (selection, tree) = self
+            .applied_here(asked.shard, look)
+            .await?
+            .unwrap_or_default();
+        let sign = |(origin, root): (String, _)| {
+            let checkpoint = Checkpoint::new(&origin, size, root).ok()?;
+            Some(
+                PendingCheckpoint::sign(self.name(), &self.note_key, checkpoint)
+                    .ok()?
+                    .note(),
+            )
+        };
+        Ok(OwnReplica {
+            selection,
+            checkpoint: tree.and_then(sign),
+        })
+    }
+
+    /// The records that this node itself has frozen, for members of the committees: proof of a record
+    /// that the leader's list lacks.
+    pub(super) async fn read_frozen(
+        &self,
+        peer: &Identity,
+        read: ReadEvidence,
+    ) -> Result<Evidence, Refusal> {
+        let store = self.local_view(read.shard)?;
+        let cosigning = self.cosigning(read.shard);
+        let (seats, page) = read_blocking(move || {
+            let seats = cosigning.seats.read(&store, clock::now())?;
+            let page = query::frozen_evidence(&store, read.request, read.from, read.limit)?;
+            Ok((seats, page))
+        })
+        .await?;
+        check_any_seat(&seats, peer, read.shard)?;
+        page.ok_or_else(|| Refusal::NotFound(format!("request {}", read.request)))
+    }
+
+    /// Answers from this node's own replica, once its log is as long as the caller's.
+    pub(super) async fn confirm_closing(
+        &self,
+        asked: ConfirmClosing,
+    ) -> Result<ClosedPeriod, Refusal> {
+        let closing = move |store: &dyn ReadStore| match query::log_size(store)? < asked.size {
+            true => Ok(None),
+            false => query::closing(store, &asked.kid),
+        };
+        Ok(self
+            .applied_here(asked.shard, closing)
+            .await?
+            .unwrap_or_default())
+    }
+
+    /// Answers an edge from this node's own replica. Without a leader, this node cannot tell what is
+    /// missing from what is still to come, and refuses.
+    pub(super) async fn confirm_session(
+        &self,
+        asked: ConfirmSession,
+    ) -> Result<HeldSession, Refusal> {
+        let (sid, block) = (asked.sid, asked.block);
+        let held = move |store: &dyn ReadStore| -> Result<Option<HeldSession>, StoreError> {
+            if let Some(block) = block {
+                return Ok(query::manifest_hash(store, sid, block)?.map(HeldSession::Block));
+            }
+            let is_open = query::session(store, sid, clock::now())?.is_some_and(|session| {
+                matches!(
+                    session.state,
+                    SessionState::Confirmed | SessionState::Degraded
+                )
+            });
+            Ok(is_open.then_some(HeldSession::Open))
+        };
+        if let Some(held) = self.applied_here(asked.shard, held).await? {
+            return Ok(held);
+        }
+        self.group(asked.shard)
+            .ok()
+            .and_then(|group| self.host.leader(group))
+            .map(|_| HeldSession::Nothing)
+            .ok_or(Refusal::Unavailable)
+    }
+
+    /// Waits until `look` finds something in this node's own replica.
+    async fn applied_here<T: Send + 'static>(
+        &self,
+        shard: ShardId,
+        look: impl Fn(&dyn ReadStore) -> Result<Option<T>, StoreError> + Copy + Send + 'static,
+    ) -> Result<Option<T>, Refusal> {
+        let group = self
+            .group(shard)
+            .map_err(|_| Refusal::NotFound(format!("group {shard}")))?;
+        let mut applied = self.host.watch_applied(group).ok_or(Refusal::Unavailable)?;
+        let until = Instant::now() + BEHIND;
+        loop {
+            applied.borrow_and_update();
+            let store = self.local_view(shard)?;
+            let found = read_blocking(move || look(&store)).await?;
+            if found.is_some() {
+                return Ok(found);
+            }
+            let changed = tokio::time::timeout_at(until, applied.changed()).await;
+            if !matches!(changed, Ok(Ok(()))) {
+                return Ok(None);
+            }
+        }
+    }
+}

@@ -1,0 +1,298 @@
+//! Which function answers an operation: decode the message, call it, encode the reply. What only brings a command is
+//! proposed here. The transport has checked before whether the peer's role may ask for the operation; in which
+//! jurisdictions it may, the called function or the state machine checks.
+
+use std::future::Future;
+use std::sync::Arc;
+
+use bailiwick_api::Refusal;
+use bailiwick_api::cluster::Accepted;
+use bailiwick_api::erasure::RecordErasure;
+use bailiwick_api::log::SignContinuation;
+use bailiwick_api::session::{AcknowledgeSession, OfferKeys, SignCertificate};
+use bailiwick_service::clock;
+use bailiwick_shard::CommandBody;
+use bailiwick_transport::{Handler, Operation, StreamReceiver, StreamSender};
+use bailiwick_types::{Identity, NodeId, PeerRole, ShardId, codec};
+use bytes::Bytes;
+use futures::future::BoxFuture;
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+use tokio::time::Instant;
+
+use super::Vault;
+use super::proposals::CallContext;
+
+/// The code of every typed refusal; its payload says which.
+const REFUSED: u16 = 1;
+
+/// A typed refusal as the transport carries it.
+fn refuse(refusal: &Refusal) -> bailiwick_transport::Refusal {
+    let message = codec::encode(refusal).unwrap_or_default();
+    bailiwick_transport::Refusal::new(REFUSED, message)
+}
+
+async fn answer<Request, Reply, Done>(
+    payload: &Bytes,
+    act: impl FnOnce(Request) -> Done,
+) -> Result<Bytes, Refusal>
+where
+    Request: DeserializeOwned,
+    Reply: Serialize,
+    Done: Future<Output = Result<Reply, Refusal>>,
+{
+    encoded(&act(decoded(payload)?).await?)
+}
+
+/// A peer's message.
+pub(super) fn decoded<T: DeserializeOwned>(message: &[u8]) -> Result<T, Refusal> {
+    codec::decode(message).map_err(|error| Refusal::Malformed(error.to_string()))
+}
+
+/// A message to a peer.
+pub(super) fn encoded<T: Serialize>(message: &T) -> Result<Bytes, Refusal> {
+    codec::encode(message).map(Bytes::from).map_err(|error| {
+        tracing::error!(%error, "cannot encode a message");
+        Refusal::Store
+    })
+}
+
+impl Vault {
+    async fn dispatch(
+        &self,
+        peer: &Identity,
+        operation: Operation,
+        payload: &Bytes,
+    ) -> Result<Bytes, Refusal> {
+        let call = &CallContext {
+            peer,
+            operation,
+            payload,
+        };
+        let name = &peer.id;
+        match operation {
+            Operation::Directory => encoded(&self.directory()),
+            Operation::Status => encoded(&self.status().await?),
+            Operation::AdministerCluster => answer(payload, |m| self.initialise(call, m)).await,
+            Operation::CreateJurisdiction => {
+                answer(payload, |m| self.create_jurisdiction(call, m)).await
+            }
+            Operation::ChangePolicy => answer(payload, |m| self.change_policy(call, m)).await,
+            Operation::Enrol => answer(payload, |m| self.enrol(call, m)).await,
+            Operation::Revoke => answer(payload, |m| self.revoke(call, m)).await,
+            Operation::ReadDirectory => encoded(&self.linearizable_directory().await?),
+            Operation::ChangeDirectory => answer(payload, |m| self.change_directory(call, m)).await,
+            Operation::BeginNode => answer(payload, |m| self.begin_node(call, m)).await,
+            Operation::ReportCommands => answer(payload, |m| self.report_commands(peer, m)).await,
+            Operation::NameVoters => answer(payload, |m| self.name_voters(peer, m)).await,
+            Operation::ReadFollowers => encoded(&self.read_followers()),
+            Operation::ReadVersions => encoded(&self.read_versions().await?),
+            Operation::ReadClock => encoded(&clock::now()),
+            Operation::ReportGroups => encoded(&self.host.group_reports()),
+            Operation::StepGroup => answer(payload, |m| self.step_group(peer, m)).await,
+            Operation::TransferGroup => answer(payload, |m| self.transfer_group(m)).await,
+            Operation::CheckPlacement => encoded(&self.check_placement().await?),
+            Operation::ReadReplicas => encoded(&self.read_replicas()),
+            Operation::CompareReplicas => answer(payload, |m| self.compare_replicas(m)).await,
+            Operation::MendReplica => answer(payload, |m| self.mend_replica(m)).await,
+            Operation::OpenSession => answer(payload, |m| self.open_session(call, m)).await,
+            Operation::AppendBlock => answer(payload, |m| self.append_block(call, m)).await,
+            Operation::AppendRecords => answer(payload, |m| self.append_records(call, m)).await,
+            Operation::AppendSearchable => {
+                answer(payload, |m| self.append_searchable(call, m)).await
+            }
+            Operation::SearchSupport => answer(payload, |m| self.read_search_support(m)).await,
+            Operation::SessionStatus => answer(payload, |m| self.read_session(m)).await,
+            Operation::AcknowledgeSession => {
+                let message: AcknowledgeSession = decoded(payload)?;
+                let acknowledgement = message.acknowledgement;
+                let body = CommandBody::AcknowledgeSession { acknowledgement };
+                self.accept(call, message.shard, body).await
+            }
+            Operation::ConfirmSession => answer(payload, |m| self.confirm_session(m)).await,
+            Operation::CallForKeys => answer(payload, |m| self.call_for_keys(call, m)).await,
+            Operation::OfferKeys => {
+                let OfferKeys { shard, offer } = decoded(payload)?;
+                let body = CommandBody::OfferKeys { offer };
+                self.accept(call, shard, body).await
+            }
+            Operation::SignCertificate => {
+                let message: SignCertificate = decoded(payload)?;
+                let body = CommandBody::SignCertificate {
+                    certificate: message.certificate,
+                    signature: message.signature,
+                };
+                self.accept(call, message.shard, body).await
+            }
+            Operation::SignContinuation => {
+                let message: SignContinuation = decoded(payload)?;
+                let body = CommandBody::SignContinuation {
+                    continuation: Box::new(message.continuation),
+                    signature: message.signature,
+                };
+                self.accept(call, message.shard, body).await
+            }
+            Operation::ReadCertificate => answer(payload, |m| self.read_certificates(m)).await,
+            Operation::ReadPublication => {
+                answer(payload, |m| self.answer_publication(peer, m)).await
+            }
+            Operation::ListCertificates => answer(payload, |m| self.list_certificates(m)).await,
+            Operation::RecordErasure => {
+                let RecordErasure { shard, step } = decoded(payload)?;
+                let body = CommandBody::RecordErasure { step };
+                self.accept(call, shard, body).await
+            }
+            Operation::ReadErasures => answer(payload, |m| self.read_erasures(peer, m)).await,
+            Operation::ReadHeld => answer(payload, |m| self.read_held(peer, m)).await,
+            Operation::ConfirmClosing => answer(payload, |m| self.confirm_closing(m)).await,
+            Operation::ChangeRoster => answer(payload, |m| self.change_roster(call, m)).await,
+            Operation::Resupply => answer(payload, |m| self.resupply(peer, m)).await,
+            Operation::ReadRosters => answer(payload, |m| self.read_rosters(peer, m)).await,
+            Operation::ReadLog => answer(payload, |m| self.read_log(peer, m)).await,
+            Operation::SubmitRequest => {
+                answer(payload, |m| self.submit_request(call, m, Vec::new())).await
+            }
+            Operation::SubmitWithFiles => {
+                answer(payload, |m| self.submit_with_files(call, m)).await
+            }
+            Operation::Decide => answer(payload, |m| self.decide(call, m)).await,
+            Operation::LookAgain => answer(payload, |m| self.look_again(call, m)).await,
+            Operation::ReadOrder => answer(payload, |m| self.read_order(peer, m)).await,
+            Operation::ReadFiles => answer(payload, |m| self.read_files(peer, m)).await,
+            Operation::Assess => answer(payload, |m| self.assess(call, m)).await,
+            Operation::StateCase => answer(payload, |m| self.state_case(call, m)).await,
+            Operation::DecidePanel => answer(payload, |m| self.decide_panel(call, m)).await,
+            Operation::RecallRequest => answer(payload, |m| self.recall(call, m)).await,
+            Operation::Freeze => answer(payload, |m| self.freeze(call, m)).await,
+            Operation::ReadRequest => answer(payload, |m| self.read_request(peer, m)).await,
+            Operation::ListRequests => answer(payload, |m| self.list_requests(peer, m)).await,
+            Operation::FindRequests => answer(payload, |m| self.find_requests(peer, m)).await,
+            Operation::FindNamed => answer(payload, |m| self.find_named(peer, m)).await,
+            Operation::HandInChange => answer(payload, |m| self.hand_in_change(call, m)).await,
+            Operation::ReviewQueue => answer(payload, |m| self.review_queue(peer, m)).await,
+            Operation::OfficeQueue => answer(payload, |m| self.office_queue(peer, m)).await,
+            Operation::ConfirmSelection => answer(payload, |m| self.confirm_selection(m)).await,
+            Operation::CompareReplica => answer(payload, |m| self.compare_replica(m)).await,
+            Operation::ReadFrozen => answer(payload, |m| self.read_frozen(peer, m)).await,
+            Operation::ReadPeriodIndex => {
+                answer(payload, |m| self.read_period_index(peer, m)).await
+            }
+            Operation::ReadEvidence => answer(payload, |m| self.read_evidence(peer, m)).await,
+            Operation::ProposeChange => answer(payload, |m| self.propose_change(call, m)).await,
+            Operation::ConfirmChange => answer(payload, |m| self.confirm_change(call, m)).await,
+            Operation::ReadRegister => answer(payload, |m| self.read_register(peer, m)).await,
+            Operation::Hold => answer(payload, |m| self.hold(call, m)).await,
+            Operation::DecideHold => answer(payload, |m| self.decide_hold(call, m)).await,
+            Operation::ReadHolds => answer(payload, |m| self.read_holds(peer, m)).await,
+            Operation::EraseSubject => answer(payload, |m| self.erase_subject(call, m)).await,
+            Operation::ListLabels => answer(payload, |m| self.list_labels(peer, m)).await,
+            Operation::LookUp => answer(payload, |m| self.look_up(peer, m)).await,
+            Operation::LogLookup => answer(payload, |m| self.log_lookup(peer, m)).await,
+            Operation::LookUpAccounts => answer(payload, |m| self.look_up_accounts(peer, m)).await,
+            Operation::LogLookups => answer(payload, |m| self.log_lookups(peer, m)).await,
+            Operation::AppendRelease => answer(payload, |m| self.append_release(call, m)).await,
+            Operation::PutPartial => answer(payload, |m| self.put_partial(peer, m)).await,
+            Operation::ReadPartials => answer(payload, |m| self.read_partials(name, m)).await,
+            Operation::ReadCiphertext => answer(payload, |m| self.read_ciphertext(name, m)).await,
+            Operation::FindRecords => answer(payload, |m| self.find_records(name, m)).await,
+            Operation::FreezePart => answer(payload, |m| self.freeze_part(peer, m)).await,
+            Operation::ReadPartInputs => answer(payload, |m| self.read_part_inputs(peer, m)).await,
+            Operation::MirrorHome => answer(payload, |m| self.mirror_home(peer, m)).await,
+            Operation::CheckRelease => answer(payload, |m| self.check_release(peer, m)).await,
+            Operation::CheckNotified => answer(payload, |m| self.check_notified(peer, m)).await,
+            Operation::ReadPart => answer(payload, |m| self.read_part(peer, m)).await,
+            Operation::AcknowledgeDelivery => {
+                answer(payload, |m| self.acknowledge_delivery(call, m)).await
+            }
+            Operation::LogAnswer => answer(payload, |m| self.log_answer(call, m)).await,
+            _ => Err(Refusal::NotFound(format!(
+                "operation {operation} on this node"
+            ))),
+        }
+    }
+
+    /// Answers a call that brings a command and asks nothing else.
+    async fn accept(
+        &self,
+        call: &CallContext<'_>,
+        shard: ShardId,
+        body: CommandBody,
+    ) -> Result<Bytes, Refusal> {
+        self.propose(call, shard, body).await?;
+        encoded(&Accepted)
+    }
+
+    fn is_raft(operation: Operation) -> bool {
+        matches!(
+            operation,
+            Operation::RaftAppend
+                | Operation::RaftVote
+                | Operation::RaftPreVote
+                | Operation::RaftSnapshot
+                | Operation::RaftTransfer
+                | Operation::RaftMember
+                | Operation::RaftDigest
+        )
+    }
+
+    /// Which node of the directory a vault is that takes part in Raft.
+    fn raft_node(&self, peer: &Identity) -> Result<NodeId, bailiwick_transport::Refusal> {
+        debug_assert_eq!(peer.role, PeerRole::Vault);
+        self.host.peer_of(peer).ok_or_else(|| {
+            tracing::warn!(peer = %peer, "refusing a vault node that is not in the directory");
+            refuse(&Refusal::NotFound(
+                "a directory entry for this vault node".to_owned(),
+            ))
+        })
+    }
+}
+
+impl Handler for Vault {
+    fn call(
+        &self,
+        peer: Arc<Identity>,
+        operation: Operation,
+        payload: Bytes,
+        _deadline: Instant,
+    ) -> BoxFuture<'_, Result<Bytes, bailiwick_transport::Refusal>> {
+        Box::pin(async move {
+            if Self::is_raft(operation) {
+                let node = self.raft_node(&peer)?;
+                return self.host.handle_call(node, operation, payload).await;
+            }
+            let answered = self.dispatch(&peer, operation, &payload).await;
+            self.metrics.answered(operation, answered.is_ok());
+            answered.map_err(|refusal| {
+                tracing::debug!(%operation, peer = %peer, %refusal, "refused");
+                refuse(&refusal)
+            })
+        })
+    }
+
+    fn stream(
+        &self,
+        peer: Arc<Identity>,
+        operation: Operation,
+        header: Bytes,
+        sender: StreamSender,
+        receiver: StreamReceiver,
+    ) -> BoxFuture<'_, Result<(), bailiwick_transport::Refusal>> {
+        Box::pin(async move {
+            if Self::is_raft(operation) {
+                let node = self.raft_node(&peer)?;
+                return self
+                    .host
+                    .handle_stream(node, operation, header, sender, receiver)
+                    .await;
+            }
+            let served = match operation {
+                Operation::Attend => self.attend(&peer, &header, sender, receiver).await,
+                Operation::SaveSnapshot => self.save_snapshot(&header, sender).await,
+                _ => Err(Refusal::NotFound(format!(
+                    "stream {operation} on this node"
+                ))),
+            };
+            served.map_err(|refusal| refuse(&refusal))
+        })
+    }
+}

@@ -1,0 +1,166 @@
+//! Key certificates: an operator calls for keys, members offer them and sign, and whoever seals reads the result.
+//! Answers fit into one message however many certificates there are: the newest for whoever seals, all of them page
+//! by page.
+
+use bailiwick_api::Refusal;
+use bailiwick_api::session::{
+    CallForKeys, CallForKeysReply, CertificateDraft, CertificateList, Certificates,
+    ListCertificates, LoggedCertificate, ReadCertificates,
+};
+use bailiwick_envelope::Canonical;
+use bailiwick_service::clock;
+use bailiwick_shard::{CertificatePlan, CommandBody, Outcome, query, view};
+use bailiwick_storage::StoreView;
+use bailiwick_types::store::StoreError;
+use bailiwick_types::{CommandKey, ShardId};
+
+use crate::Vault;
+use crate::proposals::{CallContext, unexpected_outcome};
+use crate::queries::proof_digests;
+
+/// Bodies of drafts that one answer may carry, in bytes: beside half a message of certificates and one more of
+/// 800 KiB.
+const DRAFT_BYTES: usize = 1 << 20;
+
+impl Vault {
+    pub(crate) async fn call_for_keys(
+        &self,
+        call: &CallContext<'_>,
+        message: CallForKeys,
+    ) -> Result<CallForKeysReply, Refusal> {
+        let plan = CertificatePlan {
+            periods: message.certificate_periods(),
+            workflow: message.workflow,
+            legal_review: message.legal_review,
+            not_before: message.not_before,
+            not_after: message.not_after,
+        };
+        match self
+            .propose(call, message.shard, CommandBody::CallForKeys(plan))
+            .await?
+        {
+            Outcome::Drafted { draft } => Ok(CallForKeysReply { draft }),
+            outcome => Err(unexpected_outcome(&outcome)),
+        }
+    }
+
+    pub(crate) async fn read_certificates(
+        &self,
+        read: ReadCertificates,
+    ) -> Result<Certificates, Refusal> {
+        self.check_leads(read.shard)?;
+        let cosigned = self.cosigning(read.shard).cosigned();
+        let size = cosigned.as_ref().map(|(size, _)| *size);
+        let (shard, now) = (read.shard, clock::now());
+        let (valid, drafts) = self
+            .query(shard, move |store| {
+                let mut valid = Vec::new();
+                for found in query::newest_certificates(store, now)? {
+                    valid.push(logged_certificate(store, found, size)?);
+                }
+                Ok((valid, fit_into_answer(drafts(store, shard)?)))
+            })
+            .await?;
+        Ok(Certificates {
+            valid,
+            drafts,
+            checkpoint: cosigned.map(|(_, note)| note),
+        })
+    }
+
+    pub(crate) async fn list_certificates(
+        &self,
+        list: ListCertificates,
+    ) -> Result<CertificateList, Refusal> {
+        let ListCertificates { shard, after } = list;
+        self.check_leads(shard)?;
+        let cosigned = self.cosigning(shard).cosigned();
+        let size = cosigned.as_ref().map(|(size, _)| *size);
+        let (valid, last, more) = self
+            .query(shard, move |store| {
+                let (page, more) = query::certificate_page(store, after)?;
+                let last = page.last().map_or(after, |(number, _)| *number);
+                let valid = page
+                    .into_iter()
+                    .map(|(_, found)| logged_certificate(store, found, size))
+                    .collect::<Result<_, _>>()?;
+                Ok((valid, last, more))
+            })
+            .await?;
+        Ok(CertificateList {
+            valid,
+            checkpoint: cosigned.map(|(_, note)| note),
+            last,
+            more,
+        })
+    }
+}
+
+/// Leaves out the drafts' bodies that do not fit into the answer. Who has offered keys and signed is
+/// there without them.
+fn fit_into_answer(mut drafts: Vec<CertificateDraft>) -> Vec<CertificateDraft> {
+    let mut room = DRAFT_BYTES;
+    for draft in &mut drafts {
+        let length = draft.body.as_ref().map_or(0, |body| body.to_bytes().len());
+        match room.checked_sub(length) {
+            Some(left) => room = left,
+            None => draft.body = None,
+        }
+    }
+    drafts
+}
+
+/// A certificate with its proof in the tree of so many leaves.
+fn logged_certificate(
+    store: &StoreView,
+    found: view::CertificateView,
+    size: Option<u64>,
+) -> Result<LoggedCertificate, StoreError> {
+    let under = size.filter(|size| found.leaf_index < *size);
+    let proof = match under {
+        Some(size) => proof_digests(query::prove_inclusion(store, found.leaf_index, size)?),
+        None => Vec::new(),
+    };
+    Ok(LoggedCertificate {
+        certificate: found.certificate,
+        leaf: found.leaf,
+        leaf_index: found.leaf_index,
+        proof,
+    })
+}
+
+/// The drafts under way, in the API's shape.
+pub(crate) fn drafts(
+    store: &StoreView,
+    shard: ShardId,
+) -> Result<Vec<CertificateDraft>, StoreError> {
+    Ok(query::drafts(store)?
+        .into_iter()
+        .map(|draft| certificate_draft(draft, shard))
+        .collect())
+}
+
+fn certificate_draft(draft: view::DraftView, shard: ShardId) -> CertificateDraft {
+    let call = CallForKeys {
+        // The draft names the plan; the key of whoever called for it is not part of it.
+        key: CommandKey([0; 16]),
+        shard,
+        not_before: draft.plan.not_before,
+        not_after: draft.plan.not_after,
+        periods: draft
+            .plan
+            .periods
+            .iter()
+            .map(|p| (p.not_before, p.not_after, p.erase_by))
+            .collect(),
+        workflow: draft.plan.workflow,
+        legal_review: draft.plan.legal_review,
+    };
+    CertificateDraft {
+        draft: draft.draft,
+        call,
+        offered: draft.offered,
+        body: draft.body,
+        signed: draft.signed,
+    }
+}

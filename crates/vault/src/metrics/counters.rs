@@ -1,0 +1,90 @@
+//! What a vault node counts itself: calls, records, approvers' streams. What its groups, its log and
+//! its stores say is read when it is scraped, in `scrape`.
+
+use bailiwick_service::exposition::{OfJurisdiction, WordLabel, measured, registered};
+use bailiwick_transport::Operation;
+use bailiwick_types::{Jurisdiction, Role};
+use prometheus_client::encoding::EncodeLabelSet;
+use prometheus_client::metrics::counter::Counter;
+use prometheus_client::metrics::family::Family;
+use prometheus_client::metrics::gauge::Gauge;
+use prometheus_client::registry::{Registry, Unit};
+
+use crate::requests::spool::Spool;
+
+/// Labels of a call.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, EncodeLabelSet)]
+struct CallLabels {
+    operation: &'static str,
+    answered: &'static str,
+}
+
+/// An approver's stream that is counted.
+pub(crate) struct AttendingGuard(Gauge);
+
+impl Drop for AttendingGuard {
+    fn drop(&mut self) {
+        self.0.dec();
+    }
+}
+
+/// What a vault node counts.
+pub(crate) struct VaultMetrics {
+    calls: Family<CallLabels, Counter>,
+    records: Counter,
+    spool_bytes: Gauge,
+    attending: Family<(OfJurisdiction, WordLabel), Gauge>,
+}
+
+impl VaultMetrics {
+    /// Registers all metrics.
+    pub(crate) fn register(registry: &mut Registry) -> Self {
+        let own = registry.sub_registry_with_prefix("bailiwick");
+        Self {
+            calls: registered(own, "calls", "Calls answered"),
+            records: registered(
+                own,
+                "records_stored",
+                "Records acknowledged by this node as leader",
+            ),
+            spool_bytes: measured(
+                own,
+                "spool",
+                Unit::Bytes,
+                "Sealed partials held for recipients",
+            ),
+            attending: registered(
+                own,
+                "attending_approvers",
+                "Approvers connected to this leader that open sessions",
+            ),
+        }
+    }
+
+    /// Counts a call that was done, or refused.
+    pub(crate) fn answered(&self, operation: Operation, is_done: bool) {
+        let labels = CallLabels {
+            operation: operation.as_str(),
+            answered: if is_done { "ok" } else { "refused" },
+        };
+        self.calls.get_or_create(&labels).inc();
+    }
+
+    /// Counts stored records.
+    pub(crate) fn stored(&self, records: u64) {
+        self.records.inc_by(records);
+    }
+
+    /// Counts an approver's stream until what is returned is dropped, however the stream ends.
+    pub(crate) fn attending(&self, jurisdiction: Jurisdiction, role: Role) -> AttendingGuard {
+        let labels = (jurisdiction.into(), [("role", role.as_str())]);
+        let gauge = self.attending.get_or_create(&labels).clone();
+        gauge.inc();
+        AttendingGuard(gauge)
+    }
+
+    /// Brings gauges up to date.
+    pub(crate) fn refresh(&self, spool: &Spool) {
+        self.spool_bytes.set(spool.bytes() as i64);
+    }
+}

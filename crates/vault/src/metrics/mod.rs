@@ -1,0 +1,91 @@
+//! What a vault node tells Prometheus; tests/metrics.txt lists the names. `counters` count as things happen.
+//! Everything else is read at the moment of a scrape, so that a group which has left the node is not scraped any
+//! more.
+
+pub(super) mod counters;
+pub(super) mod groups;
+mod jurisdictions;
+mod retention;
+
+use std::fmt::Error;
+use std::sync::Arc;
+
+use bailiwick_service::exposition::{Exposition, OfJurisdiction, Unlabelled};
+use bailiwick_transport::{RefusalReason, ServerHandle};
+use prometheus_client::collector::Collector;
+use prometheus_client::encoding::DescriptorEncoder;
+use prometheus_client::registry::Unit;
+
+use super::Vault;
+use super::publication::published::oldest_cosignature;
+use groups::{encode_groups, encode_log, encode_times};
+
+/// Scrapes a vault node.
+pub(super) struct Scrape {
+    pub(super) vault: Arc<Vault>,
+    pub(super) server: Arc<ServerHandle>,
+}
+
+bailiwick_types::debug_as!(Scrape: "Scrape");
+
+impl Collector for Scrape {
+    fn encode(&self, encoder: DescriptorEncoder<'_>) -> Result<(), Error> {
+        let mut metrics = Exposition(encoder);
+        let host = &self.vault.host;
+        let statuses = host.group_status();
+        encode_groups(&mut metrics, host, &statuses)?;
+        encode_times(&mut metrics, &host.group_measures())?;
+        encode_log(&mut metrics, &host.log_statistics())?;
+        self.encode_jurisdictions(&mut metrics, &statuses)?;
+        self.encode_public(&mut metrics)?;
+        self.encode_server(&mut metrics)
+    }
+}
+
+impl Scrape {
+    /// What this node shows the public.
+    fn encode_public(&self, metrics: &mut Exposition<'_>) -> Result<(), Error> {
+        let logs = self.vault.published.all();
+        let leaves = logs.iter().map(|(code, note)| {
+            let size = note.checkpoint().size;
+            (OfJurisdiction::from(*code), size as f64)
+        });
+        let help = "Leaves of the log that this node has published";
+        metrics.gauge("bailiwick_public_log_leaves", None, help, leaves)?;
+        let forks = self.vault.home_groups().into_iter().map(|(shard, _)| {
+            let code = shard.jurisdiction;
+            let forked = self.vault.published.is_forked(code);
+            (OfJurisdiction::from(code), flag(forked))
+        });
+        let help =
+            "1 after the committees cosigned another log than this node's, until an operator acts";
+        metrics.gauge("bailiwick_public_log_forked", None, help, forks)?;
+        let dates = logs.iter().filter_map(|(code, note)| {
+            let date = oldest_cosignature(note)?;
+            Some((OfJurisdiction::from(*code), date.seconds() as f64))
+        });
+        metrics.gauge(
+            "bailiwick_public_checkpoint_timestamp",
+            Some(Unit::Seconds),
+            "When the published checkpoint was cosigned (Unix time)",
+            dates,
+        )
+    }
+
+    fn encode_server(&self, metrics: &mut Exposition<'_>) -> Result<(), Error> {
+        let counters = self.server.counters();
+        let help = "Open authenticated connections";
+        let open = [(Unlabelled, counters.open() as f64)];
+        metrics.gauge("bailiwick_connections", None, help, open)?;
+        let refused = RefusalReason::ALL.into_iter().map(|reason| {
+            let labels = [("reason", reason.as_str())];
+            (labels, counters.refused(reason) as f64)
+        });
+        let help = "Connections, calls and streams that were refused before they were handled";
+        metrics.counter("bailiwick_connections_refused", None, help, refused)
+    }
+}
+
+fn flag(set: bool) -> f64 {
+    f64::from(u8::from(set))
+}

@@ -1,0 +1,242 @@
+//! Mirroring between partitions: the home group's leader sends the other partitions who may act and whether the
+//! jurisdiction is frozen, and receives the roots of their logs.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use bailiwick_api::Refusal;
+use bailiwick_api::cluster::Accepted;
+use bailiwick_api::partition::{Mirror, MirrorHome, Mirrored};
+use bailiwick_envelope::certificate::KeyCertificate;
+use bailiwick_envelope::partition::PartitionRoot;
+use bailiwick_shard::{CommandBody, HomeState, query};
+use bailiwick_transport::Operation;
+use bailiwick_types::{CertificateId, GroupId, Identity, ShardId};
+use tokio::time::Instant;
+
+use crate::Vault;
+
+/// How often the home group's log records the partitions' roots when no request needs them.
+const ROOT_PERIOD: Duration = Duration::from_secs(10 * 60);
+/// Pause between two checks for changes to mirror.
+const MIRROR_PERIOD: Duration = Duration::from_millis(200);
+/// Longest pause while the home group's log does not change.
+const IDLE_PERIOD: Duration = Duration::from_secs(5);
+
+/// What the partitions have already.
+#[derive(Default)]
+struct MirrorProgress {
+    /// Size of the home group's log when every partition was up to date.
+    leaves: u64,
+    /// The state that each partition has, with 0 for the log's size.
+    states: BTreeMap<u16, (HomeState, usize)>,
+    rooted_at: Option<Instant>,
+}
+
+impl Vault {
+    /// While this node leads a home group with further partitions: mirrors its state to them, and
+    /// records their roots from time to time. Never returns.
+    pub(crate) async fn mirror_to_partitions(&self, shard: ShardId, group: GroupId) {
+        let count = match shard.partition {
+            0 => self.wait_for_partition_count(shard).await,
+            _ => 1,
+        };
+        if count == 1 {
+            std::future::pending::<()>().await;
+        }
+        let Some(mut applied) = self.host.watch_applied(group) else {
+            return std::future::pending().await;
+        };
+        let (mut progress, mut behind) = (MirrorProgress::default(), false);
+        loop {
+            applied.borrow_and_update();
+            let tended = match self.host.is_leader(group) {
+                true => self.mirror_once(shard, count, &mut progress).await,
+                false => Ok(()),
+            };
+            if let Err(refusal) = &tended
+                && !behind
+            {
+                tracing::warn!(%shard, %refusal, "a partition is behind its home group");
+            }
+            behind = tended.is_err();
+            tokio::time::sleep(MIRROR_PERIOD).await;
+            if !behind {
+                let _ = tokio::time::timeout(IDLE_PERIOD, applied.changed()).await;
+            }
+        }
+    }
+
+    async fn wait_for_partition_count(&self, shard: ShardId) -> u16 {
+        loop {
+            if let Ok(count) = self.partitions(shard).await {
+                return count;
+            }
+            tokio::time::sleep(MIRROR_PERIOD).await;
+        }
+    }
+
+    async fn mirror_once(
+        &self,
+        shard: ShardId,
+        count: u16,
+        progress: &mut MirrorProgress,
+    ) -> Result<(), Refusal> {
+        let leaves = self.query(shard, |store| query::log_size(store)).await?;
+        let due = progress
+            .rooted_at
+            .is_none_or(|at| at.elapsed() >= ROOT_PERIOD);
+        if leaves == progress.leaves && !due {
+            return Ok(());
+        }
+        let (state, certificates, sizes) = self
+            .query(shard, |store| {
+                let sizes = query::partition_sizes(store)?;
+                let certificates = query::certificates(store)?.len();
+                Ok((query::home_state(store)?, certificates, sizes))
+            })
+            .await?;
+        let state = HomeState {
+            leaves: 0,
+            ..state.ok_or(Refusal::Unavailable)?
+        };
+        let state = (state, certificates);
+        let behind: Vec<u16> = (1..count)
+            .filter(|partition| due || progress.states.get(partition) != Some(&state))
+            .collect();
+        let asked = behind.into_iter().map(|partition| {
+            let known = sizes.get(&partition).copied().unwrap_or(0);
+            async move {
+                let to = ShardId { partition, ..shard };
+                (partition, self.mirror_to(to, known).await)
+            }
+        });
+        let (mut roots, mut failed) = (Vec::new(), None);
+        for (partition, answer) in futures::future::join_all(asked).await {
+            match answer {
+                Ok(root) => {
+                    progress.states.insert(partition, state.clone());
+                    roots.extend(root);
+                }
+                Err(refusal) => failed = Some(refusal),
+            }
+        }
+        if due && failed.is_none() {
+            progress.rooted_at = Some(Instant::now());
+            if !roots.is_empty() {
+                self.propose_own(shard, CommandBody::RecordRoots { roots })
+                    .await?;
+            }
+        }
+        match failed {
+            Some(refusal) => Err(refusal),
+            None => {
+                progress.leaves = leaves;
+                Ok(())
+            }
+        }
+    }
+
+    /// After a change of who may act, or of a freeze: returns when every partition has it. If one does
+    /// not answer, the change still stands, and the leader goes on mirroring it.
+    pub(crate) async fn wait_for_partitions(&self, shard: ShardId) -> Result<Accepted, Refusal> {
+        let count = self.partitions(shard).await?;
+        let answers = (1..count).map(|partition| async move {
+            self.mirror_to(ShardId { partition, ..shard }, 0)
+                .await
+                .map_err(|refusal| (partition, refusal))
+        });
+        for answer in futures::future::join_all(answers).await {
+            if let Err((partition, refusal)) = answer {
+                tracing::warn!(%shard, partition, %refusal, "a partition has not applied a change yet");
+                return Err(Refusal::Unknown);
+            }
+        }
+        Ok(Accepted)
+    }
+
+    /// Mirrors the home group's state to a partition; returns the root of the partition's log.
+    async fn mirror_to(
+        &self,
+        shard: ShardId,
+        known: u64,
+    ) -> Result<Option<PartitionRoot>, Refusal> {
+        let home = ShardId::home(shard.jurisdiction);
+        let (state, certificates) = self
+            .query(home, |store| {
+                let certificates = query::certificates(store)?;
+                Ok((query::home_state(store)?, certificates))
+            })
+            .await?;
+        let state = state.ok_or(Refusal::Unavailable)?;
+        let what = Mirror::Settings(state);
+        let message = MirrorHome { shard, what, known };
+        let mut mirrored: Mirrored = self
+            .call_group(shard, Operation::MirrorHome, &message)
+            .await?;
+        let has: BTreeSet<CertificateId> = mirrored.certificates.iter().copied().collect();
+        let missing: Vec<KeyCertificate> = certificates
+            .into_iter()
+            .map(|found| found.certificate)
+            .filter(|certificate| !has.contains(&certificate.body.id()))
+            .collect();
+        for certificate in missing {
+            let what = Mirror::Certificate(Box::new(certificate));
+            let message = MirrorHome { shard, what, known };
+            mirrored = self
+                .call_group(shard, Operation::MirrorHome, &message)
+                .await?;
+        }
+        Ok(mirrored.root)
+    }
+
+    /// Applies what the home group's leader mirrors to this partition.
+    pub(crate) async fn mirror_home(
+        &self,
+        peer: &Identity,
+        message: MirrorHome,
+    ) -> Result<Mirrored, Refusal> {
+        let MirrorHome { shard, what, known } = message;
+        self.check_region(peer, shard.jurisdiction)?;
+        self.check_home(peer, shard.jurisdiction)?;
+        let body = command_of(shard, what);
+        // A period that is ending already needs no second command. The home group's leader repeats its
+        // call while another group does not answer.
+        let has_begun = match body {
+            CommandBody::EndPeriod { kid } => {
+                self.query(shard, move |store| query::is_dropped(store, &kid))
+                    .await?
+            }
+            _ => false,
+        };
+        if !has_begun {
+            self.propose_own(shard, body).await?;
+        }
+        let (certificates, root) = self
+            .query(shard, move |store| {
+                let certificates = query::certificates(store)?
+                    .into_iter()
+                    .map(|found| found.certificate.body.id())
+                    .collect();
+                Ok((certificates, query::partition_root(store, known)?))
+            })
+            .await?;
+        Ok(Mirrored { certificates, root })
+    }
+}
+
+/// The command by which a group takes over what its home group says.
+pub(super) fn command_of(shard: ShardId, what: Mirror) -> CommandBody {
+    match what {
+        Mirror::Settings(home) => CommandBody::MirrorHome(home),
+        Mirror::Certificate(certificate) => CommandBody::InstallCertificate { certificate },
+        Mirror::End(kid) => CommandBody::EndPeriod { kid },
+        Mirror::Freeze { request, spent } => CommandBody::FreezeLivePart { request, spent },
+        Mirror::Keep(kept) => CommandBody::KeepRecords { shard, kept },
+        Mirror::Delete { leaves, policy } => CommandBody::AllowDeletion {
+            shard,
+            leaves,
+            policy,
+        },
+    }
+}

@@ -1,0 +1,118 @@
+//! Jurisdictions whose records are in several groups (docs/decisions/0008-partitions.md). The home group has
+//! requests, decisions and the log; every further partition has records.
+//!
+//! Leaders of different groups talk as clients do, under their own vault certificates. What one tells the other
+//! enters a group by command only, and the directory says which regions may ask.
+
+mod mirror;
+pub(super) mod notices;
+mod retention;
+mod selection;
+
+use bailiwick_api::Refusal;
+use bailiwick_client::cluster::CallFailure;
+use bailiwick_shard::query;
+use bailiwick_transport::Operation;
+use bailiwick_types::{Identity, Jurisdiction, PeerRole, RejectionCode, ShardId};
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+
+use super::Vault;
+use super::proposals::refuse_unless;
+use super::queries::read_inline;
+
+impl Vault {
+    /// The number of partitions of a shard's jurisdiction. It never changes, so that this replica's own
+    /// value is enough, unless the directory says otherwise.
+    pub(super) async fn partitions(&self, shard: ShardId) -> Result<u16, Refusal> {
+        let store = self.local_view(shard)?;
+        let applied = read_inline(|| query::partitions(&store))?;
+        let view = self.local_directory();
+        let entry = view
+            .as_ref()
+            .and_then(|view| view.jurisdiction(shard.jurisdiction));
+        if entry.is_none_or(|entry| entry.partitions == applied) {
+            return Ok(applied);
+        }
+        self.query(shard, |store| query::partitions(store)).await
+    }
+
+    pub(crate) async fn call_group<Request: Serialize, Reply: DeserializeOwned>(
+        &self,
+        shard: ShardId,
+        operation: Operation,
+        request: &Request,
+    ) -> Result<Reply, Refusal> {
+        self.peers
+            .call(Some(shard), operation, request)
+            .await
+            .map_err(call_refusal)
+    }
+
+    /// Refuses vault nodes of regions that may not hold the jurisdiction's records.
+    fn check_region(&self, peer: &Identity, jurisdiction: Jurisdiction) -> Result<(), Refusal> {
+        let view = self.local_directory().ok_or(Refusal::Unavailable)?;
+        let node = view.nodes.iter().find(|node| node.name == peer.id);
+        let rules = view.jurisdiction(jurisdiction);
+        let allowed = node.zip(rules).is_some_and(|(node, rules)| {
+            peer.region.as_ref() == Some(&node.region)
+                && rules.allowed_regions.contains(&node.region)
+        });
+        let may_hold = peer.role == PeerRole::Vault && allowed;
+        refuse_unless(may_hold, RejectionCode::Region, || {
+            format!("{} may not hold records of {jurisdiction}", peer.id)
+        })
+    }
+
+    /// Refuses vault nodes that have no group of the jurisdiction.
+    pub(super) fn check_has_group(
+        &self,
+        peer: &Identity,
+        jurisdiction: Jurisdiction,
+    ) -> Result<(), Refusal> {
+        let has_group = self.has_group(peer, |shard| shard.jurisdiction == jurisdiction)?;
+        refuse_unless(has_group, RejectionCode::Region, || {
+            format!("{} has no group of {jurisdiction}", peer.id)
+        })
+    }
+
+    /// Refuses vault nodes outside the jurisdiction's home group: only that group may say what is
+    /// deleted here, and have its log padded.
+    pub(super) fn check_home(
+        &self,
+        peer: &Identity,
+        jurisdiction: Jurisdiction,
+    ) -> Result<(), Refusal> {
+        let is_home = self.has_group(peer, |shard| shard == ShardId::home(jurisdiction))?;
+        refuse_unless(is_home, RejectionCode::NotInHomeGroup, || {
+            format!("{} is not in {jurisdiction}'s home group", peer.id)
+        })
+    }
+
+    /// Whether the directory places one of these groups on a vault node.
+    fn has_group(
+        &self,
+        peer: &Identity,
+        is_wanted: impl Fn(ShardId) -> bool,
+    ) -> Result<bool, Refusal> {
+        let view = self.local_directory().ok_or(Refusal::Unavailable)?;
+        let node = view.nodes.iter().find(|node| node.name == peer.id);
+        let mut groups = view.groups.iter().filter(|group| is_wanted(group.shard));
+        Ok(node.is_some_and(|node| groups.any(|group| group.belongs_on(node.id))))
+    }
+}
+
+/// What a failed call to another group's leader says to whoever asked for it.
+fn call_refusal(failure: CallFailure) -> Refusal {
+    match failure {
+        CallFailure::Refused(refusal) => refusal,
+        CallFailure::Deadline {
+            outcome_unknown: true,
+            ..
+        } => Refusal::Unknown,
+        failure => {
+            tracing::warn!(%failure, "the leader of another partition does not answer");
+            Refusal::Unavailable
+        }
+    }
+}

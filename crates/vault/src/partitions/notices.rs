@@ -1,0 +1,158 @@
+//! What the leader of a home group knows of its partitions while it leads: which of them have heard of every hold.
+//! Nothing is sent here.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use bailiwick_envelope::proposal::PolicyStatement;
+use bailiwick_types::{Jurisdiction, ShardId};
+use tokio::time::Instant;
+
+/// How often a group is told what to keep, even if nothing changes. It may delete for twice as long.
+const NOTICE_PERIOD: Duration = Duration::from_secs(6 * 3600);
+/// A group that did not answer is told again after this long, unless it asks earlier.
+const RETRY_PERIOD: Duration = Duration::from_secs(60);
+
+/// What each group was told last, and when. A group that does not answer deletes nothing, and does not hold up the
+/// others.
+#[derive(Default)]
+pub(crate) struct RetentionNotices {
+    /// Groups that were told everything, and have missed no hold since.
+    notified: BTreeMap<ShardId, (PolicyStatement, Instant)>,
+    unanswered: BTreeMap<ShardId, Instant>,
+    /// Groups that have missed a hold since this leader last began to tell them everything.
+    missed: BTreeSet<ShardId>,
+    /// How many decisions on holds may be committed, and are still on their way to the groups.
+    deciding: BTreeMap<Jurisdiction, usize>,
+}
+
+impl RetentionNotices {
+    /// Whether a group is to be told everything now. What is read after this has every hold that it has missed so far.
+    pub(super) fn begin(&mut self, shard: ShardId, policy: &PolicyStatement) -> bool {
+        let unanswered = self.unanswered.get(&shard);
+        let notified = self.notified.get(&shard);
+        let is_behind = unanswered.is_none_or(|at| at.elapsed() >= RETRY_PERIOD)
+            && notified.is_none_or(|(known, at)| known != policy || at.elapsed() >= NOTICE_PERIOD);
+        if is_behind {
+            self.missed.remove(&shard);
+        }
+        is_behind
+    }
+
+    /// Whether a group has missed a hold since [`Self::begin`].
+    pub(super) fn has_missed(&self, shard: ShardId) -> bool {
+        self.missed.contains(&shard)
+    }
+
+    /// Notes whether a group has taken everything that was read after [`Self::begin`].
+    pub(super) fn end(&mut self, shard: ShardId, policy: PolicyStatement, is_told: bool) {
+        if is_told && !self.has_missed(shard) {
+            self.notified.insert(shard, (policy, Instant::now()));
+        } else {
+            self.unanswered.insert(shard, Instant::now());
+        }
+    }
+
+    /// Notes that a decision on a hold is about to be proposed.
+    pub(super) fn begin_decision(&mut self, jurisdiction: Jurisdiction) {
+        *self.deciding.entry(jurisdiction).or_default() += 1;
+    }
+
+    /// Notes that the decision is over, and which partitions it has not reached.
+    pub(super) fn end_decision(&mut self, home: ShardId, unreached: &[u16]) {
+        for &partition in unreached {
+            let shard = ShardId { partition, ..home };
+            self.notified.remove(&shard);
+            self.missed.insert(shard);
+        }
+        let deciding = self.deciding.entry(home.jurisdiction).or_default();
+        *deciding = deciding.saturating_sub(1);
+    }
+
+    /// Whether a group that asks has heard of every hold. If not, it is told in the next round: it answers again.
+    pub(super) fn confirm(&mut self, shard: ShardId) -> bool {
+        self.unanswered.remove(&shard);
+        let deciding = self.deciding.get(&shard.jurisdiction);
+        self.notified.contains_key(&shard) && deciding.is_none_or(|count| *count == 0)
+    }
+
+    /// Forgets what a jurisdiction's groups were told: the next leader may agree on holds that they miss.
+    pub(crate) fn forget(&mut self, jurisdiction: Jurisdiction) {
+        let is_other = |shard: &ShardId| shard.jurisdiction != jurisdiction;
+        self.notified.retain(|shard, _| is_other(shard));
+        self.unanswered.retain(|shard, _| is_other(shard));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_envelope::proposal::PolicyTerms;
+    use bailiwick_types::Digest;
+
+    use super::*;
+
+    fn policy(version: u32) -> PolicyStatement {
+        PolicyStatement {
+            digest: Digest::default(),
+            version,
+            terms: PolicyTerms::default(),
+        }
+    }
+
+    fn group(partition: u16) -> ShardId {
+        ShardId {
+            jurisdiction: "FR".parse().expect("a code"),
+            partition,
+        }
+    }
+
+    fn tell(notices: &mut RetentionNotices, partition: u16) {
+        assert!(notices.begin(group(partition), &policy(1)));
+        notices.end(group(partition), policy(1), true);
+    }
+
+    #[test]
+    fn a_silent_group_holds_up_no_other() {
+        let mut notices = RetentionNotices::default();
+        tell(&mut notices, 0);
+        notices.end(group(1), policy(1), false);
+        let behind = |notices: &mut RetentionNotices, version| {
+            [0, 1, 2].map(|partition| notices.begin(group(partition), &policy(version)))
+        };
+        assert_eq!(behind(&mut notices, 1), [false, false, true]);
+        assert_eq!(behind(&mut notices, 2), [true, false, true]);
+        let earlier = Instant::now().checked_sub(RETRY_PERIOD);
+        notices
+            .unanswered
+            .insert(group(1), earlier.expect("a minute ago"));
+        assert_eq!(behind(&mut notices, 1), [false, true, true]);
+    }
+
+    #[test]
+    fn a_group_that_missed_a_hold_may_delete_only_once_it_was_told() {
+        let mut notices = RetentionNotices::default();
+        let confirmed = |notices: &mut RetentionNotices| [1, 2].map(|n| notices.confirm(group(n)));
+        assert_eq!(confirmed(&mut notices), [false, false], "a new leader");
+        tell(&mut notices, 1);
+        tell(&mut notices, 2);
+        assert_eq!(confirmed(&mut notices), [true, true]);
+
+        notices.begin_decision(group(0).jurisdiction);
+        assert_eq!(confirmed(&mut notices), [false, false], "it is on its way");
+        notices.end_decision(group(0), &[2]);
+        assert_eq!(confirmed(&mut notices), [true, false]);
+
+        // It misses another one while it is being told of the first.
+        assert!(notices.begin(group(2), &policy(1)));
+        notices.begin_decision(group(0).jurisdiction);
+        notices.end_decision(group(0), &[2]);
+        notices.end(group(2), policy(1), true);
+        assert_eq!(confirmed(&mut notices), [true, false]);
+
+        // Since it has asked, it does not wait for the next retry.
+        tell(&mut notices, 2);
+        assert_eq!(confirmed(&mut notices), [true, true]);
+        notices.forget(group(0).jurisdiction);
+        assert_eq!(confirmed(&mut notices), [false, false]);
+    }
+}

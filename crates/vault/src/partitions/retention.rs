@@ -1,0 +1,275 @@
+//! Retention with several partitions (docs/decisions/0008-partitions.md): the home group's leader tells every group
+//! which records holds and requests keep there, then that the rest may be deleted, and which key periods nobody can
+//! read any more. Before each deletion, a further partition checks with it that it has missed no hold.
+
+use std::sync::MutexGuard;
+
+use bailiwick_api::Refusal;
+use bailiwick_api::cluster::Accepted;
+use bailiwick_api::hold::HoldView;
+use bailiwick_api::partition::{CheckNotified, Mirror, MirrorHome, Mirrored};
+use bailiwick_envelope::partition::{KeptScope, partition_of};
+use bailiwick_service::clock;
+use bailiwick_shard::query;
+use bailiwick_storage::StoreView;
+use bailiwick_transport::Operation;
+use bailiwick_types::store::StoreError;
+use bailiwick_types::{Digest, Identity, KeyId, ShardId, Timestamp};
+
+use super::mirror::command_of;
+use super::notices::RetentionNotices;
+use crate::proposals::ENTRY_COMMANDS;
+use crate::{Vault, lock};
+
+/// Holds or requests of one message: at most 256 lines of 40 bytes each.
+const PAGE: usize = 64;
+
+/// A page of what holds or requests keep, and where the next one begins.
+type KeptPage<Place> = Result<(Vec<KeptScope>, Option<Place>), StoreError>;
+
+/// A decision on a hold, from before it is proposed until it has reached the partitions. However that ends, also when
+/// the caller goes away, those that it has not reached count as having missed a hold.
+struct PendingDecision<'a> {
+    vault: &'a Vault,
+    home: ShardId,
+    unreached: Vec<u16>,
+}
+
+impl Drop for PendingDecision<'_> {
+    fn drop(&mut self) {
+        self.vault
+            .notices()
+            .end_decision(self.home, &self.unreached);
+    }
+}
+
+/// What of it is in a partition.
+fn part_of(kept: &[KeptScope], partition: u16, count: u16) -> Vec<KeptScope> {
+    kept.iter()
+        .map(|one| {
+            let mut part = one.clone();
+            part.scope
+                .retain(|line| partition_of(&line.subject, count) == partition);
+            part
+        })
+        .filter(|part| !part.scope.is_empty())
+        .collect()
+}
+
+impl Vault {
+    /// While this node leads the home group: tells all groups what stands, when it is time, the policy is another
+    /// one, or one has missed a hold.
+    pub(crate) async fn notify_partitions(&self, home: ShardId, count: u16) -> Result<(), Refusal> {
+        let (Some(policy), Some(state)) = self
+            .query(home, |store| {
+                Ok((query::policy(store)?, query::home_state(store)?))
+            })
+            .await?
+        else {
+            return Ok(());
+        };
+        if !self.versions.are_applied(ENTRY_COMMANDS) {
+            return Ok(());
+        }
+        let mut waiting: Vec<u16> = (0..count)
+            .filter(|&partition| self.notices().begin(ShardId { partition, ..home }, &policy))
+            .collect();
+        if waiting.is_empty() {
+            return Ok(());
+        }
+        // A decision whose outcome is unknown may still be committed. After one more command it has been, or never will be.
+        self.send_to_group(home, Mirror::Keep(Vec::new())).await?;
+        let asked = waiting.clone();
+        self.notify_of(home, count, &mut waiting, |store, after, now| {
+            query::kept_by_holds(store, after, PAGE, now)
+        })
+        .await?;
+        self.notify_of(home, count, &mut waiting, |store, after, now| {
+            query::kept_by_requests(store, after.unwrap_or(0), PAGE, now)
+        })
+        .await?;
+        let leaves = state.leaves;
+        for partition in asked {
+            let shard = ShardId { partition, ..home };
+            let what = Mirror::Delete { leaves, policy };
+            // A hold that it has not heard of may have been agreed on meanwhile.
+            let is_whole = waiting.contains(&partition) && !self.notices().has_missed(shard);
+            let is_told = is_whole && self.try_notify(shard, what).await;
+            self.notices().end(shard, policy, is_told);
+        }
+        Ok(())
+    }
+
+    /// What the partitions of home groups that this node leads were told.
+    pub(crate) fn notices(&self) -> MutexGuard<'_, RetentionNotices> {
+        lock(&self.notices)
+    }
+
+    /// Asks the home group's leader whether this further partition has heard of every hold: it may have been without a
+    /// leader or a quorum when one was agreed on. `false` if that leader is of an earlier release, and cannot say.
+    ///
+    /// # Errors
+    /// A transient refusal while a hold may be missing here.
+    pub(crate) async fn confirm_notified(&self, shard: ShardId) -> Result<bool, Refusal> {
+        let home = ShardId::home(shard.jurisdiction);
+        let message = CheckNotified { shard };
+        // A node of an earlier release says so even if it leads no more: the second call looks for the leader anew.
+        for _ in 0..2 {
+            match self
+                .call_group(home, Operation::CheckNotified, &message)
+                .await
+            {
+                Ok(Accepted) => return Ok(true),
+                Err(Refusal::NotFound(_)) => {}
+                Err(_) => return Err(Refusal::Unavailable),
+            }
+        }
+        Ok(false)
+    }
+
+    /// Answers [`Self::confirm_notified`] as the home group's leader.
+    pub(crate) async fn check_notified(
+        &self,
+        peer: &Identity,
+        CheckNotified { shard }: CheckNotified,
+    ) -> Result<Accepted, Refusal> {
+        self.check_has_group(peer, shard.jurisdiction)?;
+        // A leader that was replaced knows nothing of the holds since.
+        self.linearizable_view(ShardId::home(shard.jurisdiction))
+            .await?;
+        let is_notified = self.notices().confirm(shard);
+        is_notified.then_some(Accepted).ok_or(Refusal::Unavailable)
+    }
+
+    /// Has the `waiting` groups keep what a query finds, page by page.
+    async fn notify_of<Place: Copy + Send + 'static>(
+        &self,
+        home: ShardId,
+        count: u16,
+        waiting: &mut Vec<u16>,
+        kept_after: fn(&StoreView, Option<Place>, Timestamp) -> KeptPage<Place>,
+    ) -> Result<(), Refusal> {
+        let mut after = None;
+        loop {
+            let now = clock::now();
+            let (kept, next) = self
+                .query(home, move |store| kept_after(store, after, now))
+                .await?;
+            self.keep_in_partitions(home, count, &kept, waiting).await;
+            after = next;
+            if after.is_none() {
+                return Ok(());
+            }
+        }
+    }
+
+    /// Has the `waiting` groups keep what is theirs of it; those that do not answer wait no more.
+    async fn keep_in_partitions(
+        &self,
+        home: ShardId,
+        count: u16,
+        kept: &[KeptScope],
+        waiting: &mut Vec<u16>,
+    ) {
+        for partition in std::mem::take(waiting) {
+            let kept = part_of(kept, partition, count);
+            let shard = ShardId { partition, ..home };
+            if kept.is_empty() || self.try_notify(shard, Mirror::Keep(kept)).await {
+                waiting.push(partition);
+            }
+        }
+    }
+
+    async fn try_notify(&self, shard: ShardId, what: Mirror) -> bool {
+        let sent = self.send_to_group(shard, what).await;
+        if let Err(refusal) = &sent {
+            tracing::warn!(%shard, %refusal, "cannot tell a partition which records to keep: it deletes nothing until it knows");
+        }
+        sent.is_ok()
+    }
+
+    /// Has every further group let go of periods that this home group has let go of, and names those that all of them
+    /// have. A group that does not answer holds up the home group's last step for them, and nothing in other groups: it
+    /// is told again.
+    pub(crate) async fn end_periods_in_partitions(
+        &self,
+        home: ShardId,
+        dropped: Vec<KeyId>,
+    ) -> Result<Vec<KeyId>, Refusal> {
+        let mut ended = dropped.clone();
+        for partition in 1..self.partitions(home).await? {
+            let shard = ShardId { partition, ..home };
+            let mut taken = Vec::new();
+            for kid in dropped.iter().copied() {
+                match self.send_to_group(shard, Mirror::End(kid)).await {
+                    Ok(()) => taken.push(kid),
+                    Err(refusal) => {
+                        tracing::warn!(%shard, period = %kid, %refusal, "a partition has not ended a key period yet");
+                        // Each further one would wait as long.
+                        if refusal.is_transient() {
+                            break;
+                        }
+                    }
+                }
+            }
+            ended.retain(|kid| taken.contains(kid));
+        }
+        Ok(ended)
+    }
+
+    /// Has a group take something over: the own one by a command, another by its leader.
+    pub(super) async fn send_to_group(&self, shard: ShardId, what: Mirror) -> Result<(), Refusal> {
+        if shard.partition == 0 {
+            let body = command_of(shard, what);
+            return self.propose_own(shard, body).await.map(drop);
+        }
+        let known = 0;
+        let message = MirrorHome { shard, what, known };
+        let sent: Result<Mirrored, Refusal> = self
+            .call_group(shard, Operation::MirrorHome, &message)
+            .await;
+        sent.map(drop)
+    }
+
+    /// Makes a decision on a hold. If the hold then stands, this returns when every group keeps what it holds.
+    pub(crate) async fn decide_in_partitions(
+        &self,
+        home: ShardId,
+        decide: impl Future<Output = Result<HoldView, Refusal>>,
+    ) -> Result<HoldView, Refusal> {
+        let count = self.partitions(home).await?;
+        if count == 1 {
+            return decide.await;
+        }
+        self.notices().begin_decision(home.jurisdiction);
+        let mut pending = PendingDecision {
+            vault: self,
+            home,
+            unreached: (0..count).collect(),
+        };
+        let hold = match decide.await {
+            Ok(hold) if hold.phase.holds() => hold,
+            unheld @ (Ok(_) | Err(Refusal::Rejected { .. })) => {
+                pending.unreached.clear();
+                return unheld;
+            }
+            Err(refusal) => return Err(refusal),
+        };
+        let kept = KeptScope {
+            id: Digest(hold.id.0),
+            scope: hold.order.scope.clone(),
+        };
+        let mut reached = pending.unreached.clone();
+        self.keep_in_partitions(home, count, &[kept], &mut reached)
+            .await;
+        pending
+            .unreached
+            .retain(|partition| !reached.contains(partition));
+        if !pending.unreached.is_empty() {
+            tracing::warn!(%home, hold = %hold.id, "a hold has not reached every partition yet");
+            // It stands; the same call again brings it there, or this leader in a moment.
+            return Err(Refusal::Unknown);
+        }
+        Ok(hold)
+    }
+}

@@ -1,0 +1,309 @@
+//! A request's selection across partitions: the home group's leader has each partition that the scope touches freeze
+//! its part, and logs the parts together.
+
+use std::collections::BTreeSet;
+
+use bailiwick_api::Refusal;
+use bailiwick_api::cluster::Accepted;
+use bailiwick_api::evidence::{Ciphertexts, ReadCiphertext};
+use bailiwick_api::partition::{
+    CheckRelease, FreezePart, FrozenPart, Mirror, PartInputs, PartPage, ReadPart, ReadPartInputs,
+};
+use bailiwick_api::request::{RequestView, SubmitRequest};
+use bailiwick_envelope::order::SealedFile;
+use bailiwick_envelope::partition::{KeptScope, partition_of};
+use bailiwick_envelope::request::DisclosureRequest;
+use bailiwick_envelope::selection::Selection;
+use bailiwick_service::clock;
+use bailiwick_shard::{CommandBody, CommandVersion, FrozenParts, PartClaim, query};
+use bailiwick_transport::Operation;
+use bailiwick_types::{
+    Category, Digest, Identity, KeyId, Name, RejectionCode, RequestId, RequestState, ShardId,
+};
+
+use crate::Vault;
+use crate::proposals::{CallContext, ENTRY_COMMANDS, refuse_unless};
+
+/// Attempts to log a request whose roots another request has overtaken.
+const MAX_SUBMISSIONS: usize = 5;
+/// From this version on, a partition's part leaves out key periods that too few members could open.
+const READABLE_PARTS: CommandVersion = CommandVersion(6);
+
+impl Vault {
+    /// Accepts a request in a jurisdiction of several partitions: has each that the scope touches
+    /// freeze its part, and logs the parts' roots, the request and the selection together.
+    pub(crate) async fn submit_parts(
+        &self,
+        call: &CallContext<'_>,
+        (message, files): (SubmitRequest, Vec<SealedFile>),
+        count: u16,
+    ) -> Result<RequestView, Refusal> {
+        let (shard, id) = (message.shard, message.request.id());
+        refuse_unless(shard.partition == 0, RejectionCode::NotHomeShard, || {
+            format!("{shard} is not its jurisdiction's home shard")
+        })?;
+        self.check_leads(shard)?;
+        self.check_enrolled(call.peer, shard).await?;
+        let mut attempts = 0;
+        loop {
+            if let Some(view) = self.linearizable_request(shard, id).await? {
+                return Ok(view);
+            }
+            attempts += 1;
+            let parts = self.collect_parts(shard, &message.request, count).await?;
+            let submitted = (message.clone(), files.clone());
+            let entered = self.enter_order(&call.peer.id, submitted, Some(parts));
+            match entered.await {
+                Ok(_) => return self.request_after_command(shard, id).await,
+                // Another request has logged a larger root meanwhile: ask again from there.
+                Err(Refusal::Rejected { code, .. })
+                    if code == RejectionCode::PartitionRoot && attempts < MAX_SUBMISSIONS => {}
+                Err(refusal) => return Err(refusal),
+            }
+        }
+    }
+
+    /// The parts of a request's selection, and roots that cover them.
+    async fn collect_parts(
+        &self,
+        home: ShardId,
+        request: &DisclosureRequest,
+        count: u16,
+    ) -> Result<FrozenParts, Refusal> {
+        let now = clock::now();
+        let (known, spent) = self
+            .query(home, move |store| {
+                let spent = query::spent_periods(store, now)?;
+                Ok((query::partition_sizes(store)?, spent))
+            })
+            .await?;
+        let touched: BTreeSet<u16> = request
+            .scope
+            .iter()
+            .map(|line| partition_of(&line.subject, count))
+            .collect();
+        let (mut parts, mut roots, mut inputs) = (Vec::new(), Vec::new(), Vec::new());
+        for partition in touched {
+            let known = known.get(&partition).copied().unwrap_or(0);
+            let shard = ShardId { partition, ..home };
+            if partition > 0 {
+                self.freeze_readable_part(shard, request, &spent).await?;
+            }
+            let frozen = self.freeze_partition(shard, request, known).await?;
+            if partition > 0 {
+                roots.extend(frozen.root);
+            }
+            inputs.extend(
+                self.read_part_list(shard, request.id(), frozen.selection.count)
+                    .await?,
+            );
+            parts.push(PartClaim {
+                partition,
+                selection: frozen.selection,
+                leaf_index: frozen.leaf_index,
+                kids: frozen.kids,
+            });
+        }
+        Ok(FrozenParts {
+            selection: Selection::of(request.id(), inputs),
+            parts,
+            roots,
+        })
+    }
+
+    /// Has a group freeze its part: the own one by a command, another by its leader.
+    async fn freeze_partition(
+        &self,
+        shard: ShardId,
+        request: &DisclosureRequest,
+        known: u64,
+    ) -> Result<FrozenPart, Refusal> {
+        let message = FreezePart {
+            shard,
+            request: request.clone(),
+            known,
+        };
+        match shard.partition {
+            0 => self.freeze_own_part(message).await,
+            _ => {
+                self.call_group(shard, Operation::FreezePart, &message)
+                    .await
+            }
+        }
+    }
+
+    /// The whole list of a frozen part.
+    async fn read_part_list(
+        &self,
+        shard: ShardId,
+        request: RequestId,
+        count: u32,
+    ) -> Result<Vec<(Digest, Category)>, Refusal> {
+        let mut inputs: Vec<(Digest, Category)> = Vec::new();
+        while (inputs.len() as u32) < count {
+            let from = inputs.len() as u32;
+            let page = match shard.partition {
+                0 => {
+                    self.query(shard, move |store| query::part_inputs(store, request, from))
+                        .await?
+                }
+                _ => {
+                    let message = ReadPartInputs {
+                        shard,
+                        request,
+                        from,
+                    };
+                    let page: PartInputs = self
+                        .call_group(shard, Operation::ReadPartInputs, &message)
+                        .await?;
+                    page.inputs
+                }
+            };
+            if page.is_empty() {
+                return Err(Refusal::Unavailable);
+            }
+            inputs.extend(page);
+        }
+        inputs.truncate(count as usize);
+        Ok(inputs)
+    }
+
+    /// Freezes this partition's part of a request's selection for the home group's leader.
+    pub(crate) async fn freeze_part(
+        &self,
+        peer: &Identity,
+        message: FreezePart,
+    ) -> Result<FrozenPart, Refusal> {
+        self.check_region(peer, message.shard.jurisdiction)?;
+        self.freeze_own_part(message).await
+    }
+
+    /// If key periods are spent, has a partition freeze its part without them: only the home group knows
+    /// which they are. Later readers of the part get that version.
+    async fn freeze_readable_part(
+        &self,
+        shard: ShardId,
+        request: &DisclosureRequest,
+        spent: &[KeyId],
+    ) -> Result<(), Refusal> {
+        if spent.is_empty() || !self.versions.are_applied(READABLE_PARTS) {
+            return Ok(());
+        }
+        let kept = vec![kept_scope(request)];
+        self.send_to_group(shard, Mirror::Keep(kept)).await?;
+        let (request, spent) = (Box::new(request.clone()), spent.to_vec());
+        self.send_to_group(shard, Mirror::Freeze { request, spent })
+            .await
+    }
+
+    /// Freezes this group's part of a selection. First it protects the records from deletion: nothing
+    /// else does until the home group has the request.
+    async fn freeze_own_part(&self, message: FreezePart) -> Result<FrozenPart, Refusal> {
+        let (shard, known, id) = (message.shard, message.known, message.request.id());
+        if self.versions.are_applied(ENTRY_COMMANDS) {
+            let kept = vec![kept_scope(&message.request)];
+            let body = CommandBody::KeepRecords { shard, kept };
+            self.propose_own(shard, body).await?;
+        }
+        let request = Box::new(message.request);
+        let body = CommandBody::FreezePart { request };
+        self.propose_own(shard, body).await?;
+        let (part, root) = self
+            .query(shard, move |store| {
+                let part = query::frozen_part(store, id)?;
+                Ok((part, query::partition_root(store, known)?))
+            })
+            .await?;
+        let part = part.ok_or(Refusal::NotFound(format!("a part of request {id}")))?;
+        Ok(FrozenPart {
+            selection: part.selection,
+            leaf_index: part.leaf_index,
+            kids: part.kids,
+            root,
+        })
+    }
+
+    /// A page of a frozen part's list, for the home group's leader.
+    pub(crate) async fn read_part_inputs(
+        &self,
+        peer: &Identity,
+        read: ReadPartInputs,
+    ) -> Result<PartInputs, Refusal> {
+        self.check_region(peer, read.shard.jurisdiction)?;
+        let inputs = self
+            .query(read.shard, move |store| {
+                query::part_inputs(store, read.request, read.from)
+            })
+            .await?;
+        Ok(PartInputs { inputs })
+    }
+
+    /// A page of this partition's part, for approvers.
+    pub(crate) async fn read_part(
+        &self,
+        peer: &Identity,
+        read: ReadPart,
+    ) -> Result<PartPage, Refusal> {
+        self.check_enrolled(peer, read.shard).await?;
+        self.query(read.shard, move |store| {
+            query::part_page(store, read.request, read.from, read.limit, read.size)
+        })
+        .await?
+        .ok_or(Refusal::NotFound(format!(
+            "a part of request {}",
+            read.request
+        )))
+    }
+
+    /// The ciphertext of this partition's part, for the recipient that the home group names.
+    pub(crate) async fn read_part_ciphertext(
+        &self,
+        recipient: &Name,
+        read: ReadCiphertext,
+    ) -> Result<Ciphertexts, Refusal> {
+        let home = ShardId::home(read.shard.jurisdiction);
+        let check = CheckRelease {
+            shard: home,
+            request: read.request,
+            recipient: recipient.clone(),
+        };
+        let _: Accepted = self
+            .call_group(home, Operation::CheckRelease, &check)
+            .await?;
+        self.query(read.shard, move |store| {
+            query::part_ciphertexts(store, read.request, read.from, read.limit)
+        })
+        .await?
+        .ok_or(Refusal::NotFound(format!("request {}", read.request)))
+    }
+
+    /// Whether ciphertext of a request may be handed to a recipient just now: asked by the leader of a
+    /// further partition, which has not the request.
+    pub(crate) async fn check_release(
+        &self,
+        peer: &Identity,
+        message: CheckRelease,
+    ) -> Result<Accepted, Refusal> {
+        let (shard, id) = (message.shard, message.request);
+        self.check_region(peer, shard.jurisdiction)?;
+        let may_have = self
+            .linearizable_request(shard, id)
+            .await?
+            .is_some_and(|found| {
+                let stands = found.state == RequestState::Releasing || found.state.is_disclosed();
+                stands && found.request.recipient.name == message.recipient
+            });
+        match may_have && self.may_release(shard, id).await? {
+            true => Ok(Accepted),
+            false => Err(Refusal::NotFound(format!("request {id}"))),
+        }
+    }
+}
+
+/// The records that a request needs kept before it is in the log.
+fn kept_scope(request: &DisclosureRequest) -> KeptScope {
+    KeptScope {
+        id: Digest(request.id().0),
+        scope: request.scope.clone(),
+    }
+}

@@ -1,0 +1,59 @@
+//! Whether this node's own files are where they may be: its data folder, and the folder of its snapshots.
+
+use bailiwick_api::Refusal;
+use bailiwick_api::placement::{FolderReport, Violation};
+use bailiwick_consensus::GroupKind;
+use bailiwick_shard::ownership::holds_session;
+
+use crate::queries::read_blocking;
+use crate::snapshots::folder;
+use crate::{Vault, data_folder};
+
+impl Vault {
+    /// Looks through this node's own data folder, and the folder of the snapshots that it keeps.
+    pub(crate) async fn check_placement(&self) -> Result<FolderReport, Refusal> {
+        let view = self.local_directory().ok_or(Refusal::Unavailable)?;
+        let data = self.config.data.clone();
+        let host = self.host.clone();
+        let (snapshots, region) = (self.config.snapshots.clone(), self.config.region.clone());
+        let mut report = tokio::task::spawn_blocking(move || {
+            let mut found = data_folder::inspect(&data, false)?;
+            // A group that runs no more has no store here that could know a session.
+            found
+                .settle(|group, sid| match host.inspect(group) {
+                    Ok(store) => holds_session(&store, &sid),
+                    Err(_) => Ok(false),
+                })
+                .map_err(data_folder::PlacementError::Store)?;
+            let mut report = data_folder::judge(found, &view)?;
+            if let Some(section) = snapshots {
+                folder::check(&section.folder, &view, &region, &mut report);
+            }
+            Ok::<_, data_folder::PlacementError>(report)
+        })
+        .await
+        .map_err(|_| Refusal::Unavailable)?
+        .map_err(|error| {
+            tracing::error!(%error, "cannot check the data folder");
+            Refusal::Store
+        })?;
+        // Its stores are open here: they say themselves of which shard they are.
+        for status in self.host.group_status() {
+            let GroupKind::Shard(shard) = status.kind else {
+                continue;
+            };
+            let Ok(store) = self.host.inspect(status.id) else {
+                continue;
+            };
+            let look = move || bailiwick_shard::query::shard_info(&store);
+            let info = read_blocking(look).await?;
+            if let Some(info) = info.filter(|info| info.shard != shard) {
+                report.violations.push(Violation {
+                    file: format!("groups/{}/records.redb", status.id),
+                    reason: format!("a record store of {} in the place of {shard}", info.shard),
+                });
+            }
+        }
+        Ok(report)
+    }
+}

@@ -1,0 +1,159 @@
+//! How far nodes are trusted when they report where groups are. A lie could make other nodes delete their replicas. So
+//! a node's report counts only for groups that it leads and that the directory places on it, and a replica is deleted
+//! only when enough others have everything that it has.
+//!
+//! This does not protect against the directory's leader: it can commit a deletion (docs/threat-model.md).
+
+use std::collections::BTreeMap;
+
+use bailiwick_api::cluster::NodeStatus;
+use bailiwick_consensus::GroupReport;
+use bailiwick_shard::directory::{ClusterView, GroupEntry};
+use bailiwick_transport::Operation;
+use bailiwick_types::{GroupId, NodeId};
+use futures::future::join_all;
+
+use crate::Vault;
+
+/// The reports of a node that count.
+pub(super) fn credible_reports(
+    view: &ClusterView,
+    node: NodeId,
+    mut reports: Vec<GroupReport>,
+) -> Vec<GroupReport> {
+    let is_placed = |id: GroupId| {
+        view.groups
+            .iter()
+            .any(|group| group.id == id && group.belongs_on(node))
+    };
+    reports.retain(|report| report.leader == node && is_placed(report.group));
+    reports
+}
+
+/// Whether a group is safe elsewhere up to an entry, by what its nodes have applied: more than half of its
+/// members have it, and more than half of the voters that it is to have. The members are as its leader
+/// reports them, who may name only itself; the voters follow from the directory's rules.
+fn is_safe(group: &GroupEntry, upto: u64, applied: &BTreeMap<NodeId, u64>) -> bool {
+    let has = |node: &&NodeId| applied.get(*node).is_some_and(|index| *index >= upto);
+    let most_have = |nodes: &[NodeId]| 2 * nodes.iter().filter(has).count() > nodes.len();
+    most_have(&group.members) && most_have(&group.voters)
+}
+
+impl Vault {
+    /// Whether enough other nodes have a group up to an entry.
+    pub(crate) async fn is_safe_elsewhere(&self, group: &GroupEntry, upto: u64) -> bool {
+        let mut others = [&group.members[..], &group.voters[..]].concat();
+        others.retain(|node| *node != self.config.node);
+        others.sort();
+        others.dedup();
+        let id = group.id;
+        let asked = others.into_iter().map(|node| async move {
+            let known = self
+                .ask_node::<NodeStatus>(node, Operation::Status, &())
+                .await
+                .ok()?
+                .groups
+                .into_iter()
+                .find(|known| known.id == id)?;
+            Some((node, known.applied))
+        });
+        let applied = join_all(asked).await.into_iter().flatten().collect();
+        is_safe(group, upto, &applied)
+    }
+
+    /// Whether a group that has no place here any more may be deleted here.
+    pub(super) async fn may_delete(&self, view: &ClusterView, id: GroupId) -> bool {
+        let Some(group) = view.groups.iter().find(|group| group.id == id) else {
+            // Its jurisdiction was deleted, or it never began.
+            return true;
+        };
+        if self.host.is_blank(id) {
+            return true;
+        }
+        let committed = match self.host.known_committed(id) {
+            Ok(committed) => committed,
+            Err(error) => {
+                tracing::error!(group = %id, %error, "cannot read how far a group's log is committed: the group stays here");
+                return false;
+            }
+        };
+        let may = self.is_safe_elsewhere(group, committed).await;
+        if !may {
+            tracing::info!(group = %id, committed, "keeping a group until enough other nodes have all of it");
+        }
+        may
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_shard::directory::Autopilot;
+    use bailiwick_types::{ClusterId, ShardId};
+
+    use super::*;
+
+    fn nodes(ids: &[u64]) -> Vec<NodeId> {
+        ids.iter().copied().map(NodeId).collect()
+    }
+
+    /// A French group on its way from nodes 1, 2 and 3 to nodes 7, 8 and 9.
+    fn moving() -> GroupEntry {
+        GroupEntry {
+            id: GroupId(1),
+            shard: ShardId::home("FR".parse().expect("a code")),
+            voters: nodes(&[7, 8, 9]),
+            first_voters: nodes(&[1, 2, 3]),
+            members: nodes(&[1, 2, 3]),
+            begun: true,
+        }
+    }
+
+    fn report(group: u32, leader: u64) -> GroupReport {
+        GroupReport {
+            group: GroupId(group),
+            leader: NodeId(leader),
+            term: u64::MAX,
+            membership: None,
+            settled: true,
+            changing_to: Vec::new(),
+            members: Vec::new(),
+        }
+    }
+
+    /// Attack: a vault node lies about placement. It claims groups that it does not have, or speaks for
+    /// another node; and as a true member it says that a group has moved, so that the others delete it.
+    #[test]
+    fn a_vault_that_lies_about_placement_has_nothing_deleted() {
+        let view = ClusterView {
+            cluster: ClusterId([1; 16]),
+            trust_domain: "bailiwick.example".parse().expect("a name"),
+            version: 1,
+            nodes: Vec::new(),
+            standings: Vec::new(),
+            removed: Vec::new(),
+            directory_voters: nodes(&[4]),
+            directory_members: nodes(&[4]),
+            jurisdictions: Vec::new(),
+            groups: vec![moving()],
+            autopilot: Autopilot::default(),
+        };
+        let heard = |node, said| credible_reports(&view, NodeId(node), said).len();
+        assert_eq!(heard(4, vec![report(1, 4)]), 0, "it is no member");
+        assert_eq!(heard(1, vec![report(1, 2)]), 0, "it speaks for another");
+        assert_eq!(heard(1, vec![report(0, 1)]), 0, "the directory is ours");
+        assert_eq!(heard(1, vec![report(1, 1), report(2, 1)]), 1);
+
+        // Node 7 leads, or says so, and says that all have moved. Nodes 8 and 9 have nothing yet.
+        let mut group = moving();
+        let mut said = BTreeMap::from([(NodeId(7), u64::MAX), (NodeId(8), 0)]);
+        for members in [&[7, 8, 9][..], &[7], &[]] {
+            group.members = nodes(members);
+            assert!(!is_safe(&group, 40, &said), "{members:?}");
+        }
+        group.members = nodes(&[7, 8, 9]);
+        said.insert(NodeId(8), 39);
+        assert!(!is_safe(&group, 40, &said), "an entry is missing");
+        said.insert(NodeId(8), 40);
+        assert!(is_safe(&group, 40, &said), "two of three have it all");
+    }
+}

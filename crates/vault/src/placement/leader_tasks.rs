@@ -1,0 +1,108 @@
+//! What a node does while it leads a group: the first commands of a blank one, and then all tasks side by side until
+//! another node leads.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use bailiwick_api::Refusal;
+use bailiwick_shard::{CommandBody, query};
+use bailiwick_types::{CommandKey, GroupId, Name, ShardId};
+
+use crate::Vault;
+
+impl Vault {
+    /// Runs the leader's tasks whenever this node leads the group.
+    pub(super) async fn lead_group(self: Arc<Self>, shard: ShardId, group: GroupId) {
+        let Some(mut leadership) = self.host.watch_leadership(group) else {
+            return;
+        };
+        loop {
+            if *leadership.borrow_and_update() == Some(self.config.node) {
+                self.initialise_group(shard, group).await;
+                let cosigning = self.cosigning(shard);
+                tokio::select! {
+                    () = self.drive_cosigning(&cosigning, shard, group) => {}
+                    () = self.mirror_to_partitions(shard, group) => {}
+                    () = self.watch_timers(shard, group) => {}
+                    () = self.run_maintenance(shard, group) => {}
+                    () = self.collect_witness_signatures(&cosigning, shard) => {}
+                    changed = leadership.changed() => if changed.is_err() { return },
+                    () = self.stop.cancelled() => return,
+                }
+                cosigning.reset();
+                if shard.partition == 0 {
+                    self.notices().forget(shard.jurisdiction);
+                }
+                continue;
+            }
+            tokio::select! {
+                changed = leadership.changed() => if changed.is_err() { return },
+                () = self.stop.cancelled() => return,
+            }
+        }
+    }
+
+    /// Proposes a new shard's genesis and policy. The keys of these commands are fixed, so that they
+    /// take effect once even if two leaders propose them.
+    async fn initialise_group(&self, shard: ShardId, group: GroupId) {
+        while self.host.is_leader(group) {
+            let proposed = match self.first_command(shard).await {
+                Ok(None) => return,
+                Ok(Some(body)) => {
+                    let number = match body {
+                        CommandBody::Genesis { .. } => 1,
+                        CommandBody::SetPolicy { .. } => 2,
+                        _ => 3,
+                    };
+                    let key = CommandKey([number; 16]);
+                    self.propose_keyed(key, self.name(), shard, body).await
+                }
+                Err(refusal) => Err(refusal),
+            };
+            if let Err(refusal) = proposed {
+                tracing::debug!(%shard, %refusal, "cannot initialise the shard yet");
+                tokio::time::sleep(Duration::from_millis(50)).await;
+            }
+        }
+    }
+
+    /// The next command that a new shard needs: genesis, then the number of partitions where there are
+    /// several, then in the home group the policy.
+    async fn first_command(&self, shard: ShardId) -> Result<Option<CommandBody>, Refusal> {
+        let (info, partitions) = self
+            .query(shard, |store| {
+                Ok((query::shard_info(store)?, query::partitions(store)?))
+            })
+            .await?;
+        let cluster = self.local_directory().ok_or(Refusal::Unavailable)?;
+        let Some(info) = info else {
+            return Ok(Some(CommandBody::Genesis {
+                cluster: cluster.cluster,
+                shard,
+                origin: log_origin(&self.config.trust_domain, shard),
+            }));
+        };
+        let Some(entry) = cluster.jurisdiction(shard.jurisdiction) else {
+            // A complete shard works without the directory.
+            let whole = info.policy.is_some() || partitions > 1;
+            return match whole {
+                true => Ok(None),
+                false => Err(Refusal::NotFound(format!("{shard} in the directory"))),
+            };
+        };
+        let (count, digest) = (entry.partitions, entry.policy);
+        Ok(match (shard.partition, info.policy) {
+            _ if partitions != count => Some(CommandBody::SetPartitions { count }),
+            (0, None) => Some(CommandBody::SetPolicy { digest, version: 1 }),
+            _ => None,
+        })
+    }
+}
+
+/// The log's origin line of a jurisdiction in a trust domain; a further partition's names it.
+fn log_origin(trust_domain: &Name, shard: ShardId) -> String {
+    match shard.partition {
+        0 => format!("{trust_domain}/{}", shard.jurisdiction),
+        _ => format!("{trust_domain}/{shard}"),
+    }
+}

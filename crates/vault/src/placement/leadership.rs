@@ -1,0 +1,295 @@
+//! Which voter may lead a group. While a leader's note key is missing from too many approvers' trust files, its
+//! checkpoints get no cosignatures and edges cannot open sessions. Such a leader transfers leadership by itself, to a
+//! voter that the approvers know; operators read here which voters may not lead, and which approvers lack their keys.
+//!
+//! What approvers report of their trust files decides only who leads. What an approver accepts, it verifies itself.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use bailiwick_api::Refusal;
+use bailiwick_api::approver::{NameVoters, Unfollowed};
+use bailiwick_api::cluster::Accepted;
+use bailiwick_api::placement::{TransferGroup, Transferred};
+use bailiwick_consensus::AdministerError;
+use bailiwick_envelope::IdentityKey;
+use bailiwick_types::{GroupId, Identity, Name, NodeId, RejectionCode, Role, ShardId, Slot};
+
+use super::reconciler::administer_refusal;
+use crate::Vault;
+use crate::cosigning::cosigners::Cosigners;
+use crate::cosigning::state::Cosigning;
+use crate::proposals::not_leader;
+
+/// Pause between two transfers, so that two unknown voters do not pass leadership back and forth.
+const TRANSFER_PAUSE: Duration = Duration::from_secs(10);
+/// Attempts of one transfer: a voter whose disk stalls may not take over.
+const TRANSFER_ATTEMPTS: usize = 3;
+/// A voter that has answered within this time is preferred.
+const RECENT_CONTACT: Duration = Duration::from_secs(2);
+
+/// Which voters the approvers of a jurisdiction know.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct VoterTrust {
+    /// The present ones: approvers report before there is a certificate.
+    pub(crate) cosigners: Cosigners,
+    known_voters: BTreeMap<(Role, Slot), BTreeMap<Name, IdentityKey>>,
+}
+
+impl VoterTrust {
+    /// The seats of the approvers that do not know a voter.
+    fn distrusting_seats(&self, voter: Voter<'_>) -> Vec<(Role, Slot)> {
+        let knows = |known: &BTreeMap<Name, IdentityKey>| {
+            known
+                .get(voter.name)
+                .is_some_and(|listed| voter.key.is_none_or(|key| key == listed))
+        };
+        self.known_voters
+            .iter()
+            .filter(|(_, known)| !knows(known))
+            .map(|(seat, _)| *seat)
+            .collect()
+    }
+
+    /// Their names.
+    fn distrusting_approvers(&self, voter: Voter<'_>) -> Vec<Name> {
+        self.distrusting_seats(voter)
+            .into_iter()
+            .filter_map(|seat| self.cosigners.members.get(&seat))
+            .map(|(name, _)| name.clone())
+            .collect()
+    }
+
+    /// Whether enough approvers of each role may cosign a voter's checkpoints. Those that have not
+    /// reported count as willing.
+    fn may_lead(&self, voter: Voter<'_>) -> bool {
+        let distrusting = self.distrusting_seats(voter);
+        Role::ALL.into_iter().all(|role| {
+            let members = self
+                .cosigners
+                .members
+                .keys()
+                .filter(|(seat, _)| *seat == role)
+                .count();
+            let distrusting = distrusting.iter().filter(|(seat, _)| *seat == role).count();
+            self.cosigners
+                .quorum(role)
+                .is_none_or(|needed| members.saturating_sub(distrusting) >= needed)
+        })
+    }
+}
+
+/// A voter by its name, and by its note key if this node knows it.
+#[derive(Clone, Copy)]
+struct Voter<'a> {
+    name: &'a Name,
+    key: Option<&'a IdentityKey>,
+}
+
+impl Vault {
+    /// An approver reports which voters' keys its trust file has.
+    pub(crate) async fn name_voters(
+        &self,
+        peer: &Identity,
+        message: NameVoters,
+    ) -> Result<Accepted, Refusal> {
+        let NameVoters {
+            shard, role, slot, ..
+        } = message;
+        let group = self.check_leads(shard)?;
+        if peer.role.committee() != Some(role) {
+            return Err(Refusal::Malformed(
+                "role: does not match the role in the certificate".to_owned(),
+            ));
+        }
+        self.check_seat(peer, shard, role, slot).await?;
+        let cosigning = self.cosigning(shard);
+        let (seat, voters) = ((role, slot), message.voters.into_iter().collect());
+        cosigning.state().trust.known_voters.insert(seat, voters);
+        if !self.is_followed(group, self.config.node) {
+            self.transfer_to_followed(&cosigning, shard, group);
+        }
+        Ok(Accepted)
+    }
+
+    /// The voters of a group that may not lead, as far as approvers have reported; empty unless this
+    /// node leads it.
+    pub(crate) fn unfollowed(&self, group: GroupId) -> Vec<Unfollowed> {
+        let (Some(shard), Some(report)) = (self.shard_of(group), self.host.group_report(group))
+        else {
+            return Vec::new();
+        };
+        let trust = self.cosigning(shard).trust();
+        let own_key = IdentityKey::of(&self.note_key);
+        report
+            .voters()
+            .into_iter()
+            .filter_map(|node| {
+                let name = self.versions.name_of(node)?;
+                let key = (node == self.config.node).then_some(&own_key);
+                let voter = Voter { name: &name, key };
+                if trust.may_lead(voter) {
+                    return None;
+                }
+                let by = trust.distrusting_approvers(voter);
+                Some(Unfollowed {
+                    shard,
+                    node,
+                    name,
+                    by,
+                })
+            })
+            .collect()
+    }
+
+    fn is_followed(&self, group: GroupId, node: NodeId) -> bool {
+        self.unfollowed(group).iter().all(|one| one.node != node)
+    }
+
+    fn transfer_to_followed(&self, cosigning: &Cosigning, shard: ShardId, group: GroupId) {
+        let next_leader = self.transfer_target(group).ok();
+        let Some(next_leader) =
+            next_leader.filter(|next_leader| self.is_followed(group, *next_leader))
+        else {
+            tracing::error!(%shard, "too few approvers know the note key of any voter: add the keys to the approvers' trust files");
+            return;
+        };
+        if !cosigning.may_transfer(TRANSFER_PAUSE) {
+            return;
+        }
+        tracing::warn!(%shard, %next_leader, "too few approvers know this node's note key: transferring leadership");
+        let host = self.host.clone();
+        tokio::spawn(async move {
+            // Nothing else triggers it before an approver connects again.
+            for _ in 0..TRANSFER_ATTEMPTS {
+                match host.transfer_leader(group, next_leader).await {
+                    Ok(()) | Err(AdministerError::NotLeader { .. }) => return,
+                    Err(error) => {
+                        tracing::warn!(%shard, %next_leader, %error, "leadership is not transferred yet")
+                    }
+                }
+            }
+        });
+    }
+
+    /// Transfers the leadership of a group that this node leads.
+    pub(crate) async fn transfer_group(
+        &self,
+        message: TransferGroup,
+    ) -> Result<Transferred, Refusal> {
+        let group = self.group(message.shard)?;
+        let leader = match message.to {
+            Some(to) => {
+                self.check_followed(group, to)?;
+                to
+            }
+            None => self.transfer_target(group)?,
+        };
+        self.host
+            .transfer_leader(group, leader)
+            .await
+            .map_err(administer_refusal)?;
+        Ok(Transferred { leader })
+    }
+
+    /// The voter to which leadership should go: one that approvers know, that answers, and that has most
+    /// of the log.
+    pub(super) fn transfer_target(&self, group: GroupId) -> Result<NodeId, Refusal> {
+        let Some(report) = self.host.group_report(group) else {
+            return Err(not_leader(self.host.leader(group)));
+        };
+        let unfollowed = self.unfollowed(group);
+        let is_followed = |node| unfollowed.iter().all(|one| one.node != node);
+        report
+            .members
+            .iter()
+            .filter(|m| m.voter && m.node != report.leader)
+            .min_by_key(|member| {
+                let silent = member.silent_ms.map(Duration::from_millis);
+                let is_silent = silent.is_none_or(|silent| silent > RECENT_CONTACT);
+                let trailing = member.trailing.unwrap_or(u64::MAX);
+                (is_silent, !is_followed(member.node), trailing, silent)
+            })
+            .map(|member| member.node)
+            .ok_or(Refusal::Rejected {
+                code: RejectionCode::NoVoter,
+                message: "the group has no other voter that could lead".to_owned(),
+            })
+    }
+
+    /// Refuses a transfer to a voter that would give leadership away at once.
+    pub(super) fn check_followed(
+        &self,
+        group: GroupId,
+        next_leader: NodeId,
+    ) -> Result<(), Refusal> {
+        let unfollowed = self.unfollowed(group);
+        let Some(found) = unfollowed.iter().find(|one| one.node == next_leader) else {
+            return Ok(());
+        };
+        let by: Vec<&str> = found.by.iter().map(Name::as_str).collect();
+        let (name, code, by) = (&found.name, found.shard.jurisdiction, by.join(", "));
+        Err(Refusal::Rejected {
+            code: RejectionCode::NotFollowed,
+            message: format!(
+                "{name} may not lead {code}: its note key is missing from the trust files of {by}"
+            ),
+        })
+    }
+
+    /// The voters of the groups led here that may not lead.
+    pub(crate) fn read_followers(&self) -> Vec<Unfollowed> {
+        self.host
+            .group_reports()
+            .into_iter()
+            .flat_map(|report| self.unfollowed(report.group))
+            .collect()
+    }
+
+    fn shard_of(&self, group: GroupId) -> Option<ShardId> {
+        self.groups
+            .load()
+            .iter()
+            .find(|(_, known)| **known == group)
+            .map(|(shard, _)| *shard)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::cosigning::test_cosigners::{self, cosigners, slot};
+
+    fn key(number: u8) -> IdentityKey {
+        IdentityKey::of(&test_cosigners::key(number))
+    }
+
+    /// 2 of 3 must cosign: one approver that does not know a voter changes nothing, two of one role do.
+    #[test]
+    fn a_voter_may_lead_while_both_quorums_may_follow_it() {
+        let name = |text: &str| text.parse::<Name>().expect("a name");
+        let (new, old) = (name("vault-7"), name("vault-1"));
+        let mut trust = VoterTrust {
+            cosigners: cosigners(),
+            ..VoterTrust::default()
+        };
+        let known = BTreeMap::from([(old.clone(), key(9))]);
+        let (own, other) = (key(8), key(9));
+        let of = |name, key| Voter { name, key };
+        assert!(trust.may_lead(of(&new, Some(&own))));
+        for (role, number, may) in [
+            (Role::Workflow, 1, true),
+            (Role::LegalReview, 1, true),
+            (Role::LegalReview, 3, false),
+        ] {
+            trust
+                .known_voters
+                .insert((role, slot(number)), known.clone());
+            assert_eq!(trust.may_lead(of(&new, Some(&own))), may);
+            assert!(trust.may_lead(of(&old, Some(&other))));
+        }
+        // The right name with another key is a stranger, too.
+        assert!(!trust.may_lead(of(&old, Some(&own))));
+        assert!(trust.may_lead(of(&old, None)));
+    }
+}

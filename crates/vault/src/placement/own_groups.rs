@@ -1,0 +1,147 @@
+//! Which groups this node runs: it follows the directory, starts what is placed here and deletes what has left.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use bailiwick_consensus::{GroupKind, GroupSpec};
+use bailiwick_shard::directory::{ClusterView, GroupEntry};
+use bailiwick_types::{GroupId, NodeId};
+use tokio::time::Instant;
+
+use crate::Vault;
+
+/// How often the directory is checked when nothing signals a change.
+const FOLLOW_PERIOD: Duration = Duration::from_secs(2);
+/// How often the disk is scanned for groups that do not belong here, while the directory is unchanged.
+const SCAN_PERIOD: Duration = Duration::from_secs(30);
+
+/// The directory's version when a scan of the disk last found no group to delete, and until when that scan is enough.
+type DiskScan = Option<(u64, Instant)>;
+
+impl Vault {
+    /// Follows the directory until the node stops.
+    pub(crate) async fn follow_directory(self: Arc<Self>) {
+        let Some(mut applied) = self.host.watch_applied(GroupId::DIRECTORY) else {
+            return;
+        };
+        let mut scan = None;
+        loop {
+            self.apply_directory(&mut scan).await;
+            tokio::select! {
+                changed = applied.changed() => if changed.is_err() { return },
+                () = tokio::time::sleep(FOLLOW_PERIOD) => {}
+                () = self.stop.cancelled() => return,
+            }
+        }
+    }
+
+    async fn apply_directory(self: &Arc<Self>, scan: &mut DiskScan) {
+        let node = self.config.node;
+        let Some(view) = self.local_directory() else {
+            self.look_for_leader().await;
+            return;
+        };
+        self.learn_peers(&view);
+        self.look_for_leader().await;
+        self.register_disk(view.standing(node).disk).await;
+        self.sync_versions(&view).await;
+        let is_scanned =
+            scan.is_some_and(|(of, until)| of == view.version && Instant::now() < until);
+        let mut leaving = if is_scanned {
+            Vec::new()
+        } else {
+            self.host.stored_groups().unwrap_or_else(|error| {
+                tracing::error!(%error, "cannot list the groups on this node's disk");
+                Vec::new()
+            })
+        };
+        leaving.retain(|group| !belongs(&view, *group, node));
+        if leaving.is_empty() && !is_scanned {
+            *scan = Some((view.version, Instant::now() + SCAN_PERIOD));
+        }
+        // This node's view of the directory may be outdated. Before it deletes or creates a group, it
+        // asks the directory's leader.
+        let fresh = if self.needs_current_directory(&view, &leaving) {
+            self.current_directory().await
+        } else {
+            None
+        };
+        let certain = fresh.is_some();
+        let view = fresh.unwrap_or(view);
+        for group in &view.groups {
+            let makes = self.creates(group);
+            if !group.belongs_on(node) || self.group(group.shard).is_ok() || (makes && !certain) {
+                continue;
+            }
+            self.start_group(group).await;
+        }
+        // One node's answer alone deletes nothing: this node's own view must agree.
+        leaving.retain(|group| certain && !belongs(&view, *group, node));
+        for group in leaving {
+            if self.may_delete(&view, group).await {
+                self.delete_group(group).await;
+            }
+        }
+    }
+
+    /// Whether this node has to create the group: it was chosen for that, has nothing of it, and nobody
+    /// ever led it.
+    fn creates(&self, group: &GroupEntry) -> bool {
+        let maker = group.id.maker(&group.first_voters) == Some(self.config.node);
+        maker && !group.begun && self.host.is_blank(group.id)
+    }
+
+    fn needs_current_directory(&self, view: &ClusterView, leaving: &[GroupId]) -> bool {
+        let unopened = |group: &&GroupEntry| self.group(group.shard).is_err();
+        let makes = view
+            .groups
+            .iter()
+            .filter(unopened)
+            .any(|group| self.creates(group));
+        makes || !leaving.is_empty()
+    }
+
+    async fn start_group(self: &Arc<Self>, group: &GroupEntry) {
+        let spec = GroupSpec {
+            id: group.id,
+            kind: GroupKind::Shard(group.shard),
+            // A group is created only once.
+            voters: if group.begun {
+                Vec::new()
+            } else {
+                group.first_voters.clone()
+            },
+            learners: Vec::new(),
+        };
+        match self.host.ensure_group(spec).await {
+            Ok(()) => {
+                let mut groups = BTreeMap::clone(&self.groups.load());
+                groups.insert(group.shard, group.id);
+                self.groups.store(Arc::new(groups));
+                tokio::spawn(self.clone().lead_group(group.shard, group.id));
+                tokio::spawn(self.clone().compact_deletions(group.shard, group.id));
+            }
+            Err(error) => tracing::error!(group = %group.id, %error, "cannot start a group"),
+        }
+    }
+
+    /// Deletes a group that does not belong here any more, with all its files.
+    async fn delete_group(&self, group: GroupId) {
+        let mut groups = BTreeMap::clone(&self.groups.load());
+        groups.retain(|_, known| *known != group);
+        self.groups.store(Arc::new(groups));
+        match self.host.remove_group(group).await {
+            Ok(()) => tracing::info!(%group, "deleted a group that other nodes run now"),
+            Err(error) => {
+                tracing::error!(%group, %error, "cannot delete a group that other nodes run now")
+            }
+        }
+    }
+}
+
+/// Whether a group belongs on a node.
+fn belongs(view: &ClusterView, group: GroupId, node: NodeId) -> bool {
+    let known = view.groups.iter().find(|known| known.id == group);
+    group == GroupId::DIRECTORY || known.is_some_and(|known| known.belongs_on(node))
+}

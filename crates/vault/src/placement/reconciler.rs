@@ -1,0 +1,427 @@
+//! The reconciler: the directory's leader moves every group, the directory included, towards the members that the
+//! directory wants, one step at a time. It also records which nodes are lost.
+//!
+//! It stores nothing: the next step follows from the directory and from what the groups' leaders report, so that a new
+//! leader continues where the old one stopped. `bailiwick-consensus` decides the steps as a pure function. The group's
+//! own leader takes each step, after checking it against its own directory.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use bailiwick_api::Refusal;
+use bailiwick_api::cluster::Accepted;
+use bailiwick_consensus::{
+    AdministerError, AskError, GroupReport, Judge, MemberReport, Step, Wanted, next_step,
+};
+use bailiwick_service::clock;
+use bailiwick_shard::directory::{Autopilot, ClusterView, DirectoryCommandBody, GroupEntry};
+use bailiwick_transport::Operation;
+use bailiwick_types::{GroupId, Identity, NodeId, RejectionCode, codec};
+use futures::StreamExt;
+use serde::{Deserialize, Serialize};
+use tokio::time::Instant;
+
+use super::group_reports::credible_reports;
+use crate::Vault;
+use crate::proposals::{not_leader, refuse_unless};
+
+/// Pause between two checks while groups are changing.
+const BUSY_PERIOD: Duration = Duration::from_millis(250);
+/// Pause when nothing is changing: at least this long ..
+const IDLE_PERIOD: Duration = Duration::from_secs(1);
+/// .. plus this for every member of a group, so that hundreds of idle groups cost little ..
+const IDLE_STEP: Duration = Duration::from_millis(5);
+/// .. and at most this.
+const IDLE_CEILING: Duration = Duration::from_secs(5);
+/// A step takes two commits at most, and the called node's own deadline is ten seconds.
+const STEP_DEADLINE: Duration = Duration::from_secs(12);
+/// Steps of different groups that may run at the same time.
+const MAX_CONCURRENT_STEPS: usize = 8;
+
+/// `Operation::StepGroup`: take this step from this membership.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(crate) struct StepGroup {
+    group: GroupId,
+    from: Option<(u64, u64)>,
+    step: Step,
+}
+
+/// What the directory's leader has observed since it leads.
+struct ReconcilerState {
+    led_since: Instant,
+    /// Since when a member has kept up with its group.
+    healthy_since: BTreeMap<(GroupId, NodeId), Instant>,
+}
+
+/// How healthy the members of one group are.
+struct MemberHealth<'a> {
+    autopilot: &'a Autopilot,
+    healthy_since: &'a BTreeMap<(GroupId, NodeId), Instant>,
+    group: GroupId,
+}
+
+fn is_in_contact(autopilot: &Autopilot, member: &MemberReport) -> bool {
+    let limit = autopilot.last_contact_threshold_ms;
+    member.silent_ms.is_some_and(|silent| silent <= limit)
+}
+
+fn has_recent_log(autopilot: &Autopilot, member: &MemberReport) -> bool {
+    let limit = autopilot.max_trailing_logs;
+    member.trailing.is_some_and(|entries| entries <= limit)
+}
+
+impl Judge for MemberHealth<'_> {
+    fn answers(&self, member: &MemberReport) -> bool {
+        is_in_contact(self.autopilot, member)
+    }
+
+    fn keeps_up(&self, member: &MemberReport) -> bool {
+        self.healthy_since
+            .get(&(self.group, member.node))
+            .is_some_and(|since| since.elapsed() >= self.autopilot.stabilization())
+    }
+}
+
+impl Vault {
+    /// Reconciles groups while this node leads the directory, until the node stops.
+    pub(crate) async fn reconcile(self: Arc<Self>) {
+        let Some(mut applied) = self.host.watch_applied(GroupId::DIRECTORY) else {
+            return;
+        };
+        let mut state: Option<ReconcilerState> = None;
+        loop {
+            applied.borrow_and_update();
+            let pause = if self.host.is_leader(GroupId::DIRECTORY) {
+                let state = state.get_or_insert_with(|| ReconcilerState {
+                    led_since: Instant::now(),
+                    healthy_since: BTreeMap::new(),
+                });
+                match self.reconcile_once(state).await {
+                    Some(true) => BUSY_PERIOD,
+                    Some(false) => state.idle_pause(),
+                    None => IDLE_PERIOD,
+                }
+            } else {
+                state = None;
+                IDLE_PERIOD
+            };
+            let rest = async {
+                tokio::time::sleep(BUSY_PERIOD).await;
+                // A change of the directory ends the pause.
+                let more = pause.saturating_sub(BUSY_PERIOD);
+                let _ = tokio::time::timeout(more, applied.changed()).await;
+            };
+            tokio::select! {
+                () = rest => {}
+                () = self.stop.cancelled() => return,
+            }
+        }
+    }
+
+    /// One check; returns whether anything is changing, `None` when this node cannot tell.
+    async fn reconcile_once(&self, state: &mut ReconcilerState) -> Option<bool> {
+        let view = self.linearizable_directory().await.ok()?;
+        let own = self.host.group_report(GroupId::DIRECTORY)?;
+        self.record_contacts(&view, &own, state.led_since).await;
+        let reports = self.collect_reports(&view).await;
+        state.update(&view.autopilot, &reports);
+        let mut busy = self
+            .place_stuck_anew(&view, &reports, state.led_since)
+            .await;
+        let mut steps = Vec::new();
+        for (group, report) in &reports {
+            if let Some(members) = unrecorded_members(&view, report) {
+                busy = true;
+                let group = *group;
+                let body = DirectoryCommandBody::GroupMembers { group, members };
+                if let Err(refusal) = self.propose_own_to_directory(body).await {
+                    tracing::warn!(%group, %refusal, "a group's members are not recorded in the directory yet");
+                }
+                // The next check sees what follows from it.
+                continue;
+            }
+            let Some((voters, learners)) = wanted_members(&view, *group) else {
+                continue;
+            };
+            let health = MemberHealth {
+                autopilot: &view.autopilot,
+                healthy_since: &state.healthy_since,
+                group: *group,
+            };
+            let wanted = Wanted {
+                voters: &voters,
+                learners: &learners,
+            };
+            busy |= report.voters() != voters;
+            if let Some(step) = next_step(report, wanted, &health) {
+                let (group, from) = (*group, report.membership);
+                steps.push((report.leader, StepGroup { group, from, step }));
+            }
+        }
+        busy |= !steps.is_empty();
+        let steps = futures::stream::iter(steps);
+        let take = |(leader, step)| self.request_step(leader, step);
+        steps.for_each_concurrent(MAX_CONCURRENT_STEPS, take).await;
+        // Nothing is known of groups without a leader.
+        let known = |group: &GroupEntry| reports.contains_key(&group.id);
+        (busy || view.groups.iter().all(known)).then_some(busy)
+    }
+
+    /// Places groups anew that can never start; returns whether there was one. A leader that has just
+    /// been elected waits, because it has not heard from every node yet.
+    async fn place_stuck_anew(
+        &self,
+        view: &ClusterView,
+        reports: &BTreeMap<GroupId, GroupReport>,
+        led_since: Instant,
+    ) -> bool {
+        let stuck = |group: &&GroupEntry| view.is_stuck(group) && !reports.contains_key(&group.id);
+        let stuck: Vec<GroupId> = view
+            .groups
+            .iter()
+            .filter(stuck)
+            .map(|group| group.id)
+            .collect();
+        if stuck.is_empty() || led_since.elapsed() < view.autopilot.last_contact() {
+            return false;
+        }
+        for group in stuck {
+            match self
+                .propose_own_to_directory(DirectoryCommandBody::PlaceAnew { group })
+                .await
+            {
+                Ok(_) => {
+                    tracing::warn!(%group, "the node that was to create a group is lost: placing the group anew")
+                }
+                Err(refusal) => tracing::warn!(%group, %refusal, "cannot place a group anew"),
+            }
+        }
+        true
+    }
+
+    /// The reports of all leaders, as far as they are credible. If two nodes claim to lead a group, the
+    /// one with the higher term counts.
+    async fn collect_reports(&self, view: &ClusterView) -> BTreeMap<GroupId, GroupReport> {
+        let asked = view
+            .nodes
+            .iter()
+            .map(|node| node.id)
+            .filter(|node| *node != self.config.node)
+            .map(|node| async move {
+                let reports = self.ask_node(node, Operation::ReportGroups, &()).await;
+                Some(credible_reports(view, node, reports.ok()?))
+            });
+        let answers = futures::future::join_all(asked).await;
+        let mut reports: BTreeMap<GroupId, GroupReport> = BTreeMap::new();
+        for report in answers
+            .into_iter()
+            .flatten()
+            .flatten()
+            .chain(self.host.group_reports())
+        {
+            let known = reports.get(&report.group);
+            if known.is_none_or(|known| known.term < report.term) {
+                reports.insert(report.group, report);
+            }
+        }
+        reports
+    }
+
+    /// Records nodes that were silent for too long as lost, and those that are back.
+    async fn record_contacts(&self, view: &ClusterView, own: &GroupReport, led_since: Instant) {
+        for member in own
+            .members
+            .iter()
+            .filter(|member| member.node != own.leader)
+        {
+            if view.node(member.node).is_none() {
+                continue;
+            }
+            let known = view.standing(member.node).lost_since;
+            let silent = match member.silent_ms {
+                Some(silent) => Duration::from_millis(silent),
+                None => led_since.elapsed(),
+            };
+            let lost_since = match known {
+                None if silent > view.autopilot.dead_after() => Some(clock::now().minus(silent)),
+                Some(_) if silent < view.autopilot.last_contact() => None,
+                _ => continue,
+            };
+            let node = member.node;
+            if lost_since.is_some() {
+                tracing::warn!(%node, silent_s = silent.as_secs(), "lost contact with a node");
+            } else {
+                tracing::info!(%node, "a lost node is back");
+            }
+            let body = DirectoryCommandBody::NodeContact { node, lost_since };
+            if let Err(refusal) = self.propose_own_to_directory(body).await {
+                tracing::warn!(%node, %refusal, "a node's contact is not recorded in the directory yet");
+            }
+        }
+    }
+
+    /// Asks the group's leader to take a step.
+    async fn request_step(&self, leader: NodeId, step: StepGroup) {
+        let (group, what) = (step.group, step.step.clone());
+        let taken = if leader == self.config.node {
+            self.take_step(step).await
+        } else {
+            self.ask_for_step(leader, &step).await
+        };
+        match taken {
+            Ok(()) => tracing::info!(%group, step = ?what, "changed a group's members"),
+            Err(refusal) => {
+                tracing::info!(%group, step = ?what, %refusal, "a group's members are not changed yet");
+            }
+        }
+    }
+
+    async fn ask_for_step(&self, leader: NodeId, step: &StepGroup) -> Result<(), Refusal> {
+        let payload = codec::encode(step).map_err(|_| Refusal::Store)?;
+        match self
+            .host
+            .ask(leader, Operation::StepGroup, payload.into(), STEP_DEADLINE)
+            .await
+        {
+            Ok(_) => Ok(()),
+            Err(AskError::Refused(refusal)) => {
+                Err(codec::decode(&refusal).unwrap_or(Refusal::Unavailable))
+            }
+            Err(AskError::NoAnswer(_)) => Err(Refusal::Unknown),
+        }
+    }
+
+    /// The directory's leader asks for a step of a group that this node leads.
+    pub(crate) async fn step_group(
+        &self,
+        peer: &Identity,
+        message: StepGroup,
+    ) -> Result<Accepted, Refusal> {
+        let leader = self.host.leader(GroupId::DIRECTORY).map(|leader| leader.id);
+        let leads = leader.is_some() && self.host.peer_of(peer) == leader;
+        refuse_unless(leads, RejectionCode::NotTheDirectory, || {
+            format!("{} does not lead the directory", peer.id)
+        })?;
+        self.take_step(message).await.map(|()| Accepted)
+    }
+
+    async fn take_step(&self, message: StepGroup) -> Result<(), Refusal> {
+        let StepGroup { group, from, step } = message;
+        self.check_step(group, &step)?;
+        // The directory's leader does not know which voters the approvers trust.
+        let step = match step {
+            Step::Transfer(to) if self.check_followed(group, to).is_err() => {
+                Step::Transfer(self.transfer_target(group)?)
+            }
+            step => step,
+        };
+        self.host
+            .take_step(group, from, step)
+            .await
+            .map_err(administer_refusal)
+    }
+
+    /// Refuses a new member that this node's own directory does not place in the group.
+    fn check_step(&self, group: GroupId, step: &Step) -> Result<(), Refusal> {
+        let view = self.local_directory().ok_or(Refusal::Unavailable)?;
+        let come: &[NodeId] = match step {
+            Step::AddLearner(node) => std::slice::from_ref(node),
+            Step::SetVoters(nodes) => nodes,
+            Step::Transfer(_) | Step::Remove(_) => &[],
+        };
+        let belongs = |node: &NodeId| {
+            let Some(entry) = view.node(*node) else {
+                return false;
+            };
+            match view.groups.iter().find(|known| known.id == group) {
+                Some(known) => {
+                    let jurisdiction = known.shard.jurisdiction;
+                    known.belongs_on(*node) && view.may_hold(jurisdiction, &entry.region)
+                }
+                None => group == GroupId::DIRECTORY,
+            }
+        };
+        // Present members were checked when they joined, and may have to stay until they can leave.
+        let report = self.host.group_report(group).ok_or(Refusal::Unavailable)?;
+        let stranger = come
+            .iter()
+            .find(|node| report.member(**node).is_none() && !belongs(node));
+        match stranger {
+            None => Ok(()),
+            Some(node) => Err(Refusal::Rejected {
+                code: RejectionCode::Placement,
+                message: format!("node {node} has no place in group {group}"),
+            }),
+        }
+    }
+}
+
+impl ReconcilerState {
+    /// Pause while nothing is changing.
+    fn idle_pause(&self) -> Duration {
+        let members = u32::try_from(self.healthy_since.len()).unwrap_or(u32::MAX);
+        (IDLE_PERIOD + IDLE_STEP * members).min(IDLE_CEILING)
+    }
+
+    /// Records since when each member has been healthy.
+    fn update(&mut self, autopilot: &Autopilot, reports: &BTreeMap<GroupId, GroupReport>) {
+        let now = Instant::now();
+        let mut healthy_since = BTreeMap::new();
+        for report in reports.values() {
+            for member in &report.members {
+                if is_in_contact(autopilot, member) && has_recent_log(autopilot, member) {
+                    let place = (report.group, member.node);
+                    let since = self.healthy_since.get(&place).copied().unwrap_or(now);
+                    healthy_since.insert(place, since);
+                }
+            }
+        }
+        self.healthy_since = healthy_since;
+    }
+}
+
+/// The actual members of a group, if the directory has others.
+fn unrecorded_members(view: &ClusterView, report: &GroupReport) -> Option<Vec<NodeId>> {
+    if !report.settled || !report.changing_to.is_empty() {
+        return None;
+    }
+    let (members, recorded) = if report.group == GroupId::DIRECTORY {
+        (report.voters(), &view.directory_members)
+    } else {
+        let entry = view.groups.iter().find(|group| group.id == report.group)?;
+        let members = report.members.iter().map(|member| member.node).collect();
+        (members, &entry.members)
+    };
+    (*recorded != members).then_some(members)
+}
+
+/// The wanted voters and learners of a group.
+fn wanted_members(view: &ClusterView, group: GroupId) -> Option<(Vec<NodeId>, Vec<NodeId>)> {
+    if group != GroupId::DIRECTORY {
+        let entry = view.groups.iter().find(|entry| entry.id == group)?;
+        return Some((entry.voters.clone(), Vec::new()));
+    }
+    Some((view.directory_voters.clone(), view.directory_learners()))
+}
+
+pub(crate) fn administer_refusal(error: AdministerError) -> Refusal {
+    let rejected = |code, message| Refusal::Rejected { code, message };
+    match error {
+        AdministerError::NotLeader { leader } => not_leader(leader),
+        AdministerError::NoSuchGroup(group) => {
+            Refusal::NotFound(format!("group {group} on this node"))
+        }
+        AdministerError::UnknownNode(node) => rejected(
+            RejectionCode::NoVoter,
+            format!("node {node} is not a voter of the group"),
+        ),
+        AdministerError::InProgress => rejected(
+            RejectionCode::InProgress,
+            "another change of the group's members is under way: try again later".to_owned(),
+        ),
+        AdministerError::Refused(reason) => rejected(RejectionCode::Membership, reason),
+        AdministerError::Unknown => Refusal::Unknown,
+        AdministerError::ShuttingDown => Refusal::Unavailable,
+    }
+}

@@ -1,0 +1,191 @@
+//! What this node shows the public: the latest published checkpoint of each log, and the evidence of forks.
+
+use std::collections::BTreeMap;
+use std::io;
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, Mutex};
+
+use arc_swap::ArcSwap;
+use bailiwick_envelope::SigningKey;
+use bailiwick_service::files;
+use bailiwick_tlog::cosignature::claimed_time;
+use bailiwick_tlog::{Checkpoint, Hash, SignedCheckpoint, sign_checkpoint};
+use bailiwick_types::{Jurisdiction, Timestamp};
+use tokio::sync::Semaphore;
+
+use crate::lock;
+
+/// The file of what was published last, in the data folder.
+pub(crate) const PUBLISHED: &str = "published.json";
+/// Reads of the store at once: readers from outside must not take a node's threads from its work.
+const MAX_CONCURRENT_READS: usize = 8;
+
+/// What was published last, by jurisdiction.
+pub(crate) struct PublishedLogs {
+    data: PathBuf,
+    writing: Mutex<()>,
+    logs: ArcSwap<BTreeMap<Jurisdiction, Arc<SignedCheckpoint>>>,
+    pub(super) reads: Semaphore,
+}
+
+impl PublishedLogs {
+    /// Reads back what a data folder says.
+    pub(crate) fn open(data: &Path) -> io::Result<Self> {
+        let logs = match files::optional(std::fs::read(data.join(PUBLISHED)))? {
+            Some(bytes) => serde_json::from_slice(&bytes)?,
+            None => BTreeMap::new(),
+        };
+        Ok(Self {
+            data: data.to_owned(),
+            writing: Mutex::default(),
+            logs: ArcSwap::from_pointee(logs),
+            reads: Semaphore::new(MAX_CONCURRENT_READS),
+        })
+    }
+
+    pub(super) fn of(&self, code: Jurisdiction) -> Option<Arc<SignedCheckpoint>> {
+        self.logs.load().get(&code).cloned()
+    }
+
+    /// Every published checkpoint.
+    pub(crate) fn all(&self) -> Arc<BTreeMap<Jurisdiction, Arc<SignedCheckpoint>>> {
+        self.logs.load_full()
+    }
+
+    /// Keeps a checkpoint, then shows it.
+    pub(super) fn put(&self, code: Jurisdiction, note: SignedCheckpoint) -> io::Result<()> {
+        let _writing = lock(&self.writing);
+        let mut logs = BTreeMap::clone(&self.logs.load());
+        logs.insert(code, Arc::new(note));
+        files::replace(&self.data.join(PUBLISHED), &serde_json::to_vec(&logs)?)?;
+        self.logs.store(Arc::new(logs));
+        Ok(())
+    }
+
+    /// Where the evidence of a fork is kept, until an operator moves it away.
+    pub(super) fn evidence(&self, code: Jurisdiction) -> PathBuf {
+        self.data.join(format!("fork-evidence-{code}"))
+    }
+
+    /// Whether this node has evidence of a fork that no operator has dealt with.
+    pub(crate) fn is_forked(&self, code: Jurisdiction) -> bool {
+        self.evidence(code).exists()
+    }
+
+    /// Saves both checkpoints. Those of an earlier fork are not replaced.
+    pub(super) fn keep_fork(&self, code: Jurisdiction, fork: &Fork) -> io::Result<()> {
+        let (path, text) = (self.evidence(code), fork.to_text());
+        match path.exists() {
+            true => Ok(()),
+            false => files::replace(&path, text.as_bytes()),
+        }
+    }
+}
+
+/// Two checkpoints of one size that cannot both be true.
+#[derive(Debug)]
+pub(super) struct Fork {
+    /// The one that the committees cosigned.
+    pub(super) cosigned: SignedCheckpoint,
+    /// What this node has applied, signed by it.
+    applied: SignedCheckpoint,
+}
+
+impl Fork {
+    /// Pairs a cosigned checkpoint with one of the root that this node has at the same size.
+    pub(super) fn of(
+        cosigned: SignedCheckpoint,
+        root: Hash,
+        (name, key): (&str, &SigningKey),
+    ) -> Option<Self> {
+        let own = Checkpoint {
+            root,
+            ..cosigned.checkpoint().clone()
+        };
+        let signature = sign_checkpoint(name, key, &own).ok()?;
+        let applied = SignedCheckpoint::new(own, signature).ok()?;
+        Some(Self { cosigned, applied })
+    }
+
+    fn to_text(&self) -> String {
+        let (cosigned, applied) = (self.cosigned.to_text(), self.applied.to_text());
+        format!("== cosigned\n{cosigned}== applied here\n{applied}")
+    }
+}
+
+/// The earliest time that a cosignature of a note claims, by its signer's clock.
+pub(crate) fn oldest_cosignature(note: &SignedCheckpoint) -> Option<Timestamp> {
+    note.signatures()
+        .iter()
+        .filter_map(claimed_time)
+        .min()
+        .map(Timestamp::from_seconds)
+}
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_tlog::cosign;
+
+    use super::*;
+
+    fn note(times: &[u64]) -> SignedCheckpoint {
+        let checkpoint = Checkpoint::new("example/FR", 3, [9; 32]).expect("valid");
+        let key = SigningKey::from_bytes(&[7; 32]);
+        let signature = sign_checkpoint("vault-1", &key, &checkpoint).expect("signs");
+        let mut note = SignedCheckpoint::new(checkpoint.clone(), signature).expect("valid");
+        for (number, time) in (0_u8..).zip(times) {
+            let name = format!("member-{number}");
+            let line = cosign(&name, &key, &checkpoint, *time).expect("signs");
+            note.add_signature(line).expect("another name");
+        }
+        note
+    }
+
+    /// The vault's own signature has no date and is none of the cosignatures.
+    #[test]
+    fn the_oldest_cosignature_dates_a_note() {
+        assert_eq!(oldest_cosignature(&note(&[])), None);
+        let oldest = oldest_cosignature(&note(&[70, 60, 80]));
+        assert_eq!(oldest, Some(Timestamp::from_seconds(60)));
+    }
+
+    /// Attack: a leader has the committees cosign a log that it does not replicate.
+    #[test]
+    fn another_tree_than_the_cosigned_one_is_kept_as_evidence() {
+        let folder = tempfile::tempdir().expect("a folder");
+        let france: Jurisdiction = "FR".parse().expect("a code");
+        let published = PublishedLogs::open(folder.path()).expect("opens");
+        let key = SigningKey::from_bytes(&[8; 32]);
+        let fork = |root| Fork::of(note(&[5]), root, ("vault-2", &key)).expect("signs");
+        let first = fork([1; 32]);
+        assert!(!published.is_forked(france));
+        published.keep_fork(france, &first).expect("kept");
+        published.keep_fork(france, &fork([2; 32])).expect("kept");
+        let again = PublishedLogs::open(folder.path()).expect("opens");
+        assert!(again.is_forked(france), "until somebody has looked");
+        let text = std::fs::read_to_string(published.evidence(france)).expect("read");
+        assert_eq!(text, first.to_text(), "the first fork stays");
+        for note in [&first.cosigned, &first.applied] {
+            assert!(text.contains(&note.to_text()));
+        }
+        let (one, other) = (first.cosigned.checkpoint(), first.applied.checkpoint());
+        assert_eq!((&one.origin, one.size), (&other.origin, other.size));
+        assert_ne!(one.root, other.root);
+    }
+
+    #[test]
+    fn what_was_published_is_there_after_a_restart() {
+        let folder = tempfile::tempdir().expect("a folder");
+        let france: Jurisdiction = "FR".parse().expect("a code");
+        let published = PublishedLogs::open(folder.path()).expect("opens");
+        assert!(published.of(france).is_none());
+        published.put(france, note(&[5])).expect("kept");
+        let again = PublishedLogs::open(folder.path()).expect("opens");
+        assert_eq!(again.of(france).as_deref(), Some(&note(&[5])));
+        std::fs::write(folder.path().join(PUBLISHED), "{").expect("written");
+        assert!(
+            PublishedLogs::open(folder.path()).is_err(),
+            "damage is said"
+        );
+    }
+}

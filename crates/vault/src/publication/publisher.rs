@@ -1,0 +1,226 @@
+//! At the end of every period: waits for a checkpoint that was cosigned after it, checks it against this node's own
+//! log, and publishes it.
+
+use std::io;
+use std::sync::Arc;
+use std::time::Duration;
+
+use bailiwick_api::Refusal;
+use bailiwick_api::log::ReadPublication;
+use bailiwick_api::session::{Certificates, ReadCertificates};
+use bailiwick_service::clock;
+use bailiwick_service::config::PublicSection;
+use bailiwick_shard::{CommandVersion, query};
+use bailiwick_tlog::{SignedCheckpoint, sign_checkpoint};
+use bailiwick_transport::Operation;
+use bailiwick_types::limits::STAMP_LEAD;
+use bailiwick_types::{GroupId, ShardId};
+use futures::StreamExt;
+use tokio::time::Instant;
+
+use super::published::{Fork, oldest_cosignature};
+use crate::Vault;
+use crate::queries::read_blocking;
+
+/// Logs that are published at once.
+const MAX_CONCURRENT_LOGS: usize = 8;
+/// Pause after a period's end: a round of cosigning takes less. A checkpoint from just before the end
+/// would reveal when its last leaf came.
+const SETTLE: Duration = Duration::from_secs(1);
+/// Wait before the next look for a checkpoint that is cosigned late enough.
+const MIN_PAUSE: Duration = Duration::from_millis(250);
+/// The pause grows up to this: where nobody publishes, the log is cosigned every few minutes.
+const MAX_PAUSE: Duration = Duration::from_secs(5);
+/// How long a checkpoint is waited for at least, however short the period.
+const MIN_DEADLINE: Duration = Duration::from_secs(10);
+/// How long outside witnesses are waited for.
+const WITNESS_DEADLINE: Duration = Duration::from_secs(6);
+/// The version since which a log is padded at the end of each period.
+const PADDING: CommandVersion = CommandVersion(8);
+
+/// Why a log is not published this time.
+#[derive(Debug, thiserror::Error)]
+enum PublishError {
+    #[error("no checkpoint was cosigned within the period")]
+    NotCosigned,
+    #[error("the leader's checkpoint differs from this node's log")]
+    Forked(Box<Fork>),
+    #[error("the leader's checkpoint belongs to another log, {0}")]
+    OtherLog(String),
+    #[error("the log has {now} leaves, but {before} were published already")]
+    Shorter { now: u64, before: u64 },
+    #[error("cannot read the store: {0}")]
+    Store(Refusal),
+    #[error("cannot write the published checkpoint: {0}")]
+    Disk(#[from] io::Error),
+    #[error("cannot sign the checkpoint")]
+    Sign,
+}
+
+impl Vault {
+    pub(super) async fn publish(self: Arc<Self>, public: PublicSection) {
+        loop {
+            let end = public.period_end(clock::now());
+            let wait = end.since(clock::now());
+            tokio::select! {
+                () = tokio::time::sleep(wait) => {}
+                () = self.stop.cancelled() => return,
+            }
+            let patience = Duration::from_secs(public.period_seconds).max(MIN_DEADLINE);
+            let until = Instant::now() + patience;
+            let logs = futures::stream::iter(self.home_groups());
+            let step = match self.versions.are_applied(PADDING) {
+                true => public.size_step,
+                false => 0,
+            };
+            let publish = async |(shard, group): (ShardId, GroupId)| {
+                let period = ReadPublication { shard, end, step };
+                let published = self.publish_log(group, period, until).await;
+                self.cosigning(shard).state().publishing = false;
+                match published {
+                    Ok(size) => tracing::debug!(%shard, size, "published"),
+                    Err(PublishError::Forked(fork)) => self.report_fork(shard, &fork),
+                    Err(error) => {
+                        tracing::warn!(%shard, %error, "a log was not published this time")
+                    }
+                }
+            };
+            let all = logs.for_each_concurrent(MAX_CONCURRENT_LOGS, publish);
+            tokio::select! {
+                () = all => {}
+                () = self.stop.cancelled() => return,
+            }
+        }
+    }
+
+    /// Publishes the log as it was padded at the period's end. Where it is not padded, publishes the first
+    /// checkpoint that was cosigned after that.
+    async fn publish_log(
+        &self,
+        group: GroupId,
+        period: ReadPublication,
+        until: Instant,
+    ) -> Result<u64, PublishError> {
+        let ReadPublication { shard, end, step } = period;
+        if step == 0 && self.host.is_leader(group) {
+            self.cosigning(shard).refresh();
+        }
+        tokio::time::sleep(SETTLE).await;
+        // A member's clock may be behind this one.
+        let since = end.minus(STAMP_LEAD);
+        let mut pause = MIN_PAUSE;
+        let witnessed = Instant::now() + WITNESS_DEADLINE;
+        let note = loop {
+            let note = match step {
+                0 => self.cosigned_checkpoint(shard, group).await,
+                _ => self.publication_note(group, period).await,
+            };
+            let recent = |note: &SignedCheckpoint| {
+                let all = || self.witnesses.iter().all(|one| one.has_cosigned(note));
+                oldest_cosignature(note) >= Some(since) && (Instant::now() >= witnessed || all())
+            };
+            if let Some(note) = note.filter(recent) {
+                break note;
+            }
+            if Instant::now() + pause >= until {
+                return Err(PublishError::NotCosigned);
+            }
+            tokio::time::sleep(pause).await;
+            pause = (pause * 2).min(MAX_PAUSE);
+        };
+        self.publish_checkpoint(shard, note, until).await
+    }
+
+    /// The cosigned checkpoint, from whoever leads the log.
+    async fn cosigned_checkpoint(
+        &self,
+        shard: ShardId,
+        group: GroupId,
+    ) -> Option<SignedCheckpoint> {
+        let note = if self.host.is_leader(group) {
+            self.cosigning(shard).cosigned().map(|(_, note)| note)
+        } else {
+            let message = ReadCertificates { shard };
+            let answer: Certificates = self
+                .peers
+                .call(Some(shard), Operation::ReadCertificate, &message)
+                .await
+                .ok()?;
+            answer.checkpoint
+        };
+        SignedCheckpoint::parse(&note?).ok()
+    }
+
+    /// Publishes a checkpoint once this node has applied all of it. Adds the log's own signature: by
+    /// this node's key, under the log's origin, as outside readers expect it.
+    async fn publish_checkpoint(
+        &self,
+        shard: ShardId,
+        mut note: SignedCheckpoint,
+        until: Instant,
+    ) -> Result<u64, PublishError> {
+        let checkpoint = note.checkpoint().clone();
+        let size = checkpoint.size;
+        let before = self
+            .published
+            .of(shard.jurisdiction)
+            .filter(|known| known.checkpoint().origin == checkpoint.origin)
+            .map(|known| known.checkpoint().size);
+        if let Some(before) = before
+            && before > size
+        {
+            return Err(PublishError::Shorter { now: size, before });
+        }
+        let root = loop {
+            let store = self.local_view(shard).map_err(PublishError::Store)?;
+            let applied = read_blocking(move || {
+                let origin = query::shard_info(&store)?.map(|info| info.origin);
+                Ok(origin.zip(query::log_root(&store, size)?))
+            })
+            .await
+            .map_err(PublishError::Store)?;
+            match applied {
+                // The log from before a restore, which has ended.
+                Some((origin, _)) if origin != checkpoint.origin => {
+                    return Err(PublishError::OtherLog(checkpoint.origin));
+                }
+                Some((_, root)) => break root,
+                None if Instant::now() + MIN_PAUSE >= until => {
+                    return Err(PublishError::NotCosigned);
+                }
+                None => tokio::time::sleep(MIN_PAUSE).await,
+            }
+        };
+        if root != checkpoint.root {
+            let fork = Fork::of(note, root, (self.config.name.as_str(), &self.note_key))
+                .ok_or(PublishError::Sign)?;
+            return Err(PublishError::Forked(Box::new(fork)));
+        }
+        let signature = sign_checkpoint(&checkpoint.origin, &self.note_key, &checkpoint)
+            .map_err(|_| PublishError::Sign)?;
+        note.add_signature(signature)
+            .map_err(|_| PublishError::Sign)?;
+        self.published.put(shard.jurisdiction, note)?;
+        Ok(size)
+    }
+
+    /// Keeps the evidence of a fork, and raises the alarm.
+    fn report_fork(&self, shard: ShardId, fork: &Fork) {
+        let leaves = fork.cosigned.checkpoint().size;
+        let evidence = self.published.evidence(shard.jurisdiction);
+        tracing::error!(%shard, leaves, evidence = %evidence.display(), "alarm: the committees cosigned another log than this node has applied");
+        if let Err(error) = self.published.keep_fork(shard.jurisdiction, fork) {
+            tracing::error!(%shard, %error, "cannot save the evidence of a fork");
+        }
+    }
+
+    /// The home groups that run here.
+    pub(crate) fn home_groups(&self) -> Vec<(ShardId, GroupId)> {
+        self.groups
+            .load()
+            .iter()
+            .filter(|(shard, group)| shard.partition == 0 && self.runs(**group))
+            .map(|(shard, group)| (*shard, *group))
+            .collect()
+    }
+}

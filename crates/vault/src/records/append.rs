@@ -1,0 +1,104 @@
+//! Sealed blocks of records: the edge sends them, the group stores them, and the answer names duplicates.
+
+use bailiwick_api::Refusal;
+use bailiwick_api::session::{
+    AppendBlock, AppendRecords, AppendSearchable, BlockStored, ReadSearchSupport, RecordsStored,
+    SearchSupport,
+};
+use bailiwick_envelope::block::SealedBlock;
+use bailiwick_shard::{CommandBody, CommandVersion, Outcome};
+use bailiwick_types::ShardId;
+
+use crate::Vault;
+use crate::proposals::{CallContext, unexpected_outcome};
+
+/// The version since which a block comes with tags of its records' contents.
+const TAGGED_RECORDS: CommandVersion = CommandVersion(8);
+/// The version since which records may have search tokens.
+const SEARCH_TOKENS: CommandVersion = CommandVersion(10);
+
+impl Vault {
+    pub(crate) async fn append_block(
+        &self,
+        call: &CallContext<'_>,
+        message: AppendBlock,
+    ) -> Result<BlockStored, Refusal> {
+        let body = CommandBody::AppendBlock {
+            block: message.block.clone(),
+        };
+        let stored = self
+            .append(call, message.shard, &message.block, body)
+            .await?;
+        // An edge that asks like this knows of no conflicts.
+        let mut duplicates = [stored.duplicates, stored.conflicts].concat();
+        duplicates.sort_unstable();
+        Ok(BlockStored { duplicates })
+    }
+
+    pub(crate) async fn append_records(
+        &self,
+        call: &CallContext<'_>,
+        message: AppendRecords,
+    ) -> Result<RecordsStored, Refusal> {
+        let (shard, block) = (message.shard, message.block);
+        let body = match self.versions.are_applied(TAGGED_RECORDS) {
+            true => CommandBody::AppendRecords {
+                block: block.clone(),
+                contents: message.contents,
+            },
+            false => CommandBody::AppendBlock {
+                block: block.clone(),
+            },
+        };
+        self.append(call, shard, &block, body).await
+    }
+
+    /// Refuses while a node of an earlier release could not read the tokens. Edges ask before they seal any
+    /// ([`Self::read_search_support`]), and what all nodes apply once they apply for good.
+    pub(crate) async fn append_searchable(
+        &self,
+        call: &CallContext<'_>,
+        message: AppendSearchable,
+    ) -> Result<RecordsStored, Refusal> {
+        let (shard, block) = (message.shard, message.block);
+        let missing = "room for search tokens, before all nodes are upgraded,";
+        self.versions.serve(SEARCH_TOKENS, missing)?;
+        let body = CommandBody::AppendSearchable {
+            block: block.clone(),
+            contents: message.contents,
+        };
+        self.append(call, shard, &block, body).await
+    }
+
+    /// In a partitioned jurisdiction nobody could search by the tokens, so that none are sealed.
+    pub(crate) async fn read_search_support(
+        &self,
+        message: ReadSearchSupport,
+    ) -> Result<SearchSupport, Refusal> {
+        let is_whole = self.partitions(message.shard).await? == 1;
+        let is_supported = is_whole && self.versions.are_applied(SEARCH_TOKENS);
+        Ok(SearchSupport { is_supported })
+    }
+
+    async fn append(
+        &self,
+        call: &CallContext<'_>,
+        shard: ShardId,
+        block: &[u8],
+        body: CommandBody,
+    ) -> Result<RecordsStored, Refusal> {
+        let count = SealedBlock::count_of(block);
+        match self.propose(call, shard, body).await? {
+            Outcome::BlockStored(stored) => {
+                let new = usize::from(count).saturating_sub(stored.duplicates.len());
+                self.metrics.stored(new as u64);
+                let (duplicates, conflicts) = stored.split();
+                Ok(RecordsStored {
+                    duplicates,
+                    conflicts,
+                })
+            }
+            outcome => Err(unexpected_outcome(&outcome)),
+        }
+    }
+}

@@ -1,0 +1,164 @@
+//! What is known of a person's records without opening any: on which days there are some, and of which kind. What a request
+//! finds within hours or minutes, only the request tells, which is a leaf itself.
+//!
+//! No committee is asked for this. So the home group's log says who asks before it is answered, and each service has a
+//! budget ([`bailiwick_shard::LOOKUPS_A_DAY`]).
+
+use bailiwick_api::Refusal;
+use bailiwick_api::cluster::Accepted;
+use bailiwick_api::request::{
+    FoundAccounts, LabelList, ListLabels, LogLookup, LogLookups, LookUp, LookUpAccounts,
+};
+use bailiwick_envelope::Encoder;
+use bailiwick_service::clock;
+use bailiwick_shard::{CommandBody, CommandVersion, query};
+use bailiwick_transport::Operation;
+use bailiwick_types::{CommandKey, Identity, Name, ShardId};
+
+use crate::Vault;
+use crate::proposals::command_key;
+use crate::queries::MAX_LIST_ROWS;
+
+/// The version since which the log says who looks up people.
+const LOOKUPS: CommandVersion = CommandVersion(8);
+/// The version since which it says it once for all accounts of an order.
+const LOOKUPS_AT_ONCE: CommandVersion = CommandVersion(9);
+
+/// So long a question may be repeated before it is logged again: a call without an answer is sent once more, but who asks
+/// all day long watches somebody.
+const REPEAT_SECONDS: u64 = 10 * 60;
+
+/// The same question within a few minutes has the same key, and is logged once.
+fn key(by: &Name, operation: Operation, question: impl FnOnce(&mut Encoder)) -> CommandKey {
+    command_key(|e| {
+        e.text(by.as_str())
+            .u16(operation.code())
+            .u64(clock::now().seconds() / REPEAT_SECONDS);
+        question(e);
+    })
+}
+
+impl Vault {
+    /// Answers who asks for no case, as earlier releases do.
+    pub(crate) async fn list_labels(
+        &self,
+        peer: &Identity,
+        list: ListLabels,
+    ) -> Result<LabelList, Refusal> {
+        let case = String::new();
+        self.look_up(peer, LookUp { list, case }).await
+    }
+
+    pub(crate) async fn look_up(
+        &self,
+        peer: &Identity,
+        message: LookUp,
+    ) -> Result<LabelList, Refusal> {
+        let LookUp { list, case } = message;
+        self.check_enrolled(peer, list.shard).await?;
+        let key = key(&peer.id, Operation::LogLookup, |e| {
+            e.bytes(&list.subject.0)
+                .u32(list.from.0)
+                .u32(list.to.0)
+                .text(&case);
+        });
+        if self.versions.are_applied(LOOKUPS) {
+            let lookup = LogLookup {
+                shard: ShardId::home(list.shard.jurisdiction),
+                by: peer.id.clone(),
+                key,
+                case,
+            };
+            match self.check_leads(lookup.shard) {
+                Ok(_) => self.enter_lookup(lookup, None).await?,
+                Err(_) => {
+                    self.call_group(lookup.shard, Operation::LogLookup, &lookup)
+                        .await?
+                }
+            };
+        }
+        let limit = list.limit.min(MAX_LIST_ROWS) as usize;
+        self.query(list.shard, move |store| {
+            query::labels(store, list.subject, list.from, list.to, limit)
+        })
+        .await
+    }
+
+    /// Answers for all accounts of an order. Every group is asked the same, so that the question has one key and one leaf
+    /// wherever their records are.
+    pub(crate) async fn look_up_accounts(
+        &self,
+        peer: &Identity,
+        message: LookUpAccounts,
+    ) -> Result<FoundAccounts, Refusal> {
+        let missing = "look-ups of several accounts, before all nodes are upgraded,";
+        self.versions.serve(LOOKUPS_AT_ONCE, missing)?;
+        let LookUpAccounts { shard, lines, case } = message;
+        self.check_enrolled(peer, shard).await?;
+        let key = key(&peer.id, Operation::LogLookups, |e| {
+            e.items(&lines).text(&case);
+        });
+        let home = ShardId::home(shard.jurisdiction);
+        let lookups = LogLookups {
+            look: LogLookup {
+                shard: home,
+                by: peer.id.clone(),
+                key,
+                case,
+            },
+            // More than any budget allows.
+            accounts: u32::try_from(lines.len()).unwrap_or(u32::MAX),
+        };
+        match self.check_leads(home) {
+            Ok(_) => {
+                self.enter_lookup(lookups.look, Some(lookups.accounts))
+                    .await?
+            }
+            Err(_) => {
+                self.call_group(home, Operation::LogLookups, &lookups)
+                    .await?
+            }
+        };
+        let lines = self
+            .query(shard, move |store| query::lines_with_records(store, &lines))
+            .await?;
+        Ok(FoundAccounts { lines })
+    }
+
+    /// Another vault is about to answer such a question: it leads a further partition.
+    pub(crate) async fn log_lookup(
+        &self,
+        peer: &Identity,
+        message: LogLookup,
+    ) -> Result<Accepted, Refusal> {
+        self.check_has_group(peer, message.shard.jurisdiction)?;
+        self.enter_lookup(message, None).await
+    }
+
+    /// The same for a question about several accounts.
+    pub(crate) async fn log_lookups(
+        &self,
+        peer: &Identity,
+        message: LogLookups,
+    ) -> Result<Accepted, Refusal> {
+        self.check_has_group(peer, message.look.shard.jurisdiction)?;
+        self.enter_lookup(message.look, Some(message.accounts))
+            .await
+    }
+
+    /// Has the log say who looks up somebody, or so many accounts.
+    async fn enter_lookup(
+        &self,
+        lookup: LogLookup,
+        accounts: Option<u32>,
+    ) -> Result<Accepted, Refusal> {
+        let case = lookup.case;
+        let body = match accounts {
+            Some(accounts) => CommandBody::LogLookups { case, accounts },
+            None => CommandBody::LogLookup { case },
+        };
+        self.propose_keyed(lookup.key, &lookup.by, lookup.shard, body)
+            .await?;
+        Ok(Accepted)
+    }
+}

@@ -1,0 +1,67 @@
+//! Sessions, under which edges seal: an edge opens one here, and waits until its members acknowledge it.
+
+use std::time::Duration;
+
+use bailiwick_api::Refusal;
+use bailiwick_api::cluster::Accepted;
+use bailiwick_api::session::{OpenSession, ReadSession, SessionState};
+use bailiwick_service::clock;
+use bailiwick_shard::{CommandBody, query, view};
+use bailiwick_types::{RejectionCode, ShardId};
+use tokio::time::Instant;
+
+use crate::Vault;
+use crate::proposals::{CallContext, refuse_unless};
+use crate::queries::{read_inline, wait_deadline};
+
+impl Vault {
+    pub(crate) async fn open_session(
+        &self,
+        call: &CallContext<'_>,
+        OpenSession { shard, header }: OpenSession,
+    ) -> Result<Accepted, Refusal> {
+        self.check_has_room(shard).await?;
+        let body = CommandBody::OpenSession { header };
+        self.propose(call, shard, body).await.map(|_| Accepted)
+    }
+
+    /// A full group refuses sessions, not blocks: edges of any version then tell backends to retry later, and an acknowledged
+    /// block can still be resent.
+    async fn check_has_room(&self, shard: ShardId) -> Result<(), Refusal> {
+        let view = self.leader_view(shard).await?;
+        let limit = self.config.group_records_limit();
+        // That the jurisdiction is frozen or retired is the better answer, which the proposal gives.
+        let is_full = read_inline(|| query::shard_info(&view))?
+            .is_some_and(|info| info.records >= limit && info.frozen.is_none())
+            && !self.retired.load().contains(&shard.jurisdiction);
+        refuse_unless(!is_full, RejectionCode::GroupFull, || {
+            format!(
+                "group {shard} is full (max_group_records is {limit}); it takes new records once old ones are deleted or the limit is raised"
+            )
+        })
+    }
+
+    pub(crate) async fn read_session(&self, message: ReadSession) -> Result<SessionState, Refusal> {
+        let until = wait_deadline(message.wait_ms);
+        let mut applied = self.watch_shard(message.shard)?;
+        loop {
+            applied.borrow_and_update();
+            let (sid, now) = (message.sid, clock::now());
+            let state = self
+                .query(message.shard, move |store| query::session(store, sid, now))
+                .await?
+                .map_or(SessionState::Unknown, |session| match session.state {
+                    view::SessionState::Pending => SessionState::Pending,
+                    view::SessionState::Confirmed => SessionState::Confirmed,
+                    view::SessionState::Degraded => SessionState::Degraded,
+                    view::SessionState::Failed => SessionState::Failed,
+                });
+            // A pending session may also change by time alone: look again within a second.
+            let step = until.min(Instant::now() + Duration::from_secs(1));
+            if state != SessionState::Pending || Instant::now() >= until {
+                return Ok(state);
+            }
+            let _ = tokio::time::timeout_at(step, applied.changed()).await;
+        }
+    }
+}

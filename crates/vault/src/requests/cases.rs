@@ -1,0 +1,255 @@
+//! Review of a request (docs/legal-process.md): members read their sealed copies of the order and assess it, people
+//! make statements, reviewers and the rights panel decide. Nothing here opens an order.
+
+use bailiwick_api::Refusal;
+use bailiwick_api::order::{
+    Assess, DecidePanel, OrderForMember, ReadFiles, ReadOrder, SealedFile, StateCase,
+};
+use bailiwick_api::request::{Decide, LookAgain, RecallRequest, RequestView};
+use bailiwick_envelope::IdentityKey;
+use bailiwick_envelope::assessment::AssessedDisposition;
+use bailiwick_envelope::statement::{CaseStatement, Stated};
+use bailiwick_service::clock;
+use bailiwick_shard::{CommandBody, CommandVersion, Outcome, query};
+use bailiwick_types::{Identity, RequestId, Role, ShardId, Slot};
+
+use crate::Vault;
+use crate::proposals::{CallContext, shard_rejection};
+use crate::queries::read_inline;
+
+/// From this version on, only certain people may state what others rely on.
+const VOUCHING: CommandVersion = CommandVersion(5);
+
+impl Vault {
+    /// An approver reads the order behind a request: its own sealed copy.
+    pub(crate) async fn read_order(
+        &self,
+        peer: &Identity,
+        message: ReadOrder,
+    ) -> Result<OrderForMember, Refusal> {
+        let ReadOrder { shard, request } = message;
+        let missing =
+            Refusal::NotFound(format!("an order for {} behind request {request}", peer.id));
+        let role = peer.role.committee().ok_or(missing.clone())?;
+        // The member compares it with its own copy of the log.
+        let view = self.leader_view(shard).await?;
+        read_inline(|| query::order_for(&view, request, role, &peer.id))?.ok_or(missing)
+    }
+
+    /// An approver reads the files that came with an order.
+    pub(crate) async fn read_files(
+        &self,
+        peer: &Identity,
+        message: ReadFiles,
+    ) -> Result<Vec<SealedFile>, Refusal> {
+        let ReadFiles { shard, request } = message;
+        let missing =
+            Refusal::NotFound(format!("an order for {} behind request {request}", peer.id));
+        let role = peer.role.committee().ok_or(missing.clone())?;
+        let view = self.leader_view(shard).await?;
+        read_inline(|| query::order_files(&view, request, role, &peer.id))?.ok_or(missing)
+    }
+
+    /// Takes a member's assessment. For a request without an order, a member can only refuse it.
+    pub(crate) async fn assess(
+        &self,
+        call: &CallContext<'_>,
+        message: Assess,
+    ) -> Result<RequestView, Refusal> {
+        let (shard, assessment, turn) = (message.shard, message.assessment, message.turn);
+        self.check_seat(call.peer, shard, assessment.role, assessment.slot)
+            .await?;
+        let refuses = matches!(assessment.disposition, AssessedDisposition::Refuse { .. });
+        let came_without_order = refuses
+            && self
+                .request_after_command(shard, assessment.request)
+                .await?
+                .case
+                .is_none();
+        let body = match came_without_order {
+            true => CommandBody::RefuseRequest { assessment },
+            false => CommandBody::Assess { assessment, turn },
+        };
+        self.change_case(call, shard, assessment.request, body)
+            .await
+    }
+
+    /// Takes a person's statement.
+    pub(crate) async fn state_case(
+        &self,
+        call: &CallContext<'_>,
+        message: StateCase,
+    ) -> Result<RequestView, Refusal> {
+        let StateCase { shard, statement } = message;
+        let request = statement.request;
+        let statement = Box::new(statement);
+        let peer = &self.statement_author(call.peer, shard, &statement).await?;
+        self.check_clearance(shard, &statement).await?;
+        let is_handed_on = *peer != *call.peer;
+        let body = match statement.is_by_passkey() {
+            true => CommandBody::StateByPasskey {
+                statement,
+                service: is_handed_on.then(|| call.peer.id.clone()),
+            },
+            false => statement_command(statement, self.versions.are_applied(VOUCHING)),
+        };
+        self.change_case(&CallContext { peer, ..*call }, shard, request, body)
+            .await
+    }
+
+    /// One person does not answer for an enforcing authority that nobody has notified. Members of earlier builds would believe
+    /// it, and while a node is still to be upgraded, the shard takes it.
+    async fn check_clearance(
+        &self,
+        shard: ShardId,
+        statement: &CaseStatement,
+    ) -> Result<(), Refusal> {
+        if statement.what != Stated::EnforcingCleared {
+            return Ok(());
+        }
+        let (statement, now) = (statement.clone(), clock::now());
+        let refused = self
+            .query(shard, move |store| {
+                query::refused_clearance(store, &statement, now)
+            })
+            .await?;
+        match refused {
+            Some(rejection) => Err(shard_rejection(&rejection)),
+            None => Ok(()),
+        }
+    }
+
+    /// Takes a reviewer's decision.
+    pub(crate) async fn decide(
+        &self,
+        call: &CallContext<'_>,
+        message: Decide,
+    ) -> Result<RequestView, Refusal> {
+        let statement = &message.approval.statement;
+        let (id, role, slot) = (statement.request, statement.role, statement.slot);
+        let key = &message.approval.reviewer;
+        let peer = &self
+            .reviewer_for(call.peer, message.shard, (role, slot), key)
+            .await?;
+        let body = CommandBody::decide(message.approval);
+        self.propose(&CallContext { peer, ..*call }, message.shard, body)
+            .await?;
+        self.request_after_command(message.shard, id).await
+    }
+
+    /// Takes a reviewer's second look at a decision of the own slot.
+    pub(crate) async fn look_again(
+        &self,
+        call: &CallContext<'_>,
+        message: LookAgain,
+    ) -> Result<RequestView, Refusal> {
+        let LookAgain { shard, look } = message;
+        let statement = look.statement;
+        let seat = (statement.role, statement.slot);
+        let peer = &self
+            .reviewer_for(call.peer, shard, seat, &look.reviewer)
+            .await?;
+        let takes_back = look.takes_back();
+        let body = CommandBody::LookAgain(Box::new(look));
+        let outcome = self
+            .propose(&CallContext { peer, ..*call }, shard, body)
+            .await?;
+        if let Outcome::StateChanged { leaf_index, .. } = outcome
+            && takes_back
+        {
+            // Members release anew what is approved all the same. That stays, whoever sends this look once more.
+            self.spool.remove_before(&statement.request, leaf_index);
+        }
+        self.request_after_command(shard, statement.request).await
+    }
+
+    /// Who has decided for a seat. A member hands on what its own reviewers decided, and nothing of others.
+    async fn reviewer_for(
+        &self,
+        peer: &Identity,
+        shard: ShardId,
+        (role, slot): (Role, Slot),
+        key: &IdentityKey,
+    ) -> Result<Identity, Refusal> {
+        if peer.role.committee().is_some() {
+            self.check_seat(peer, shard, role, slot).await?;
+        }
+        self.decision_author(peer, shard, key).await
+    }
+
+    /// Takes a decision of the rights panel.
+    pub(crate) async fn decide_panel(
+        &self,
+        call: &CallContext<'_>,
+        message: DecidePanel,
+    ) -> Result<RequestView, Refusal> {
+        let DecidePanel { shard, decision } = message;
+        let request = decision.request;
+        let peer = &self
+            .decision_author(call.peer, shard, &decision.key)
+            .await?;
+        let body = CommandBody::decide_panel(decision);
+        self.change_case(&CallContext { peer, ..*call }, shard, request, body)
+            .await
+    }
+
+    pub(crate) async fn recall(
+        &self,
+        call: &CallContext<'_>,
+        message: RecallRequest,
+    ) -> Result<RequestView, Refusal> {
+        let (shard, request, reason) = (message.shard, message.request, message.reason);
+        self.check_enrolled(call.peer, shard).await?;
+        let body = CommandBody::RecallRequest { request, reason };
+        self.propose(call, shard, body).await?;
+        self.spool.remove(&request);
+        self.request_after_command(shard, request).await
+    }
+
+    async fn change_case(
+        &self,
+        call: &CallContext<'_>,
+        shard: ShardId,
+        request: RequestId,
+        body: CommandBody,
+    ) -> Result<RequestView, Refusal> {
+        self.propose(call, shard, body).await?;
+        let view = self.request_after_command(shard, request).await?;
+        if view.state.is_end() {
+            self.spool.remove(&request);
+        }
+        Ok(view)
+    }
+}
+
+/// The command for a person's statement by key file. Statements that others rely on have a newer command; until
+/// every node applies it, they are stored like the rest, because an upgrade may take longer than people
+/// have time.
+fn statement_command(statement: Box<CaseStatement>, may_vouch: bool) -> CommandBody {
+    match statement.what {
+        Stated::EnforcingCleared | Stated::Validated(_) if may_vouch => {
+            CommandBody::Vouch { statement }
+        }
+        _ => CommandBody::StateCase { statement },
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_envelope::SigningKey;
+    use bailiwick_types::Timestamp;
+
+    use super::*;
+
+    /// While a node of an earlier build is there, an order can be validated all the same.
+    #[test]
+    fn what_others_rely_on_is_stated_during_an_upgrade() {
+        let (key, request) = (SigningKey::from_bytes(&[1; 32]), RequestId([1; 32]));
+        let (what, by) = (Stated::EnforcingCleared, "vera".parse().expect("a name"));
+        let statement = CaseStatement::sign(request, what, by, Timestamp(0), &key);
+        let version =
+            |may_vouch| statement_command(Box::new(statement.clone()), may_vouch).version();
+        assert_eq!(version(true), VOUCHING);
+        assert!(version(false) < VOUCHING);
+    }
+}

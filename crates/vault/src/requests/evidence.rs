@@ -1,0 +1,61 @@
+//! What approvers check a request's selection with: its records with their proofs, and the log's index of its
+//! subjects.
+
+use bailiwick_api::Refusal;
+use bailiwick_api::evidence::{Evidence, IndexPage, PAGE_RECORDS, ReadEvidence, ReadPeriodIndex};
+use bailiwick_shard::query;
+use bailiwick_types::{Identity, RejectionCode};
+
+use crate::Vault;
+use crate::queries::{read_blocking, read_inline, read_records};
+
+impl Vault {
+    pub(crate) async fn read_evidence(
+        &self,
+        peer: &Identity,
+        read: ReadEvidence,
+    ) -> Result<Evidence, Refusal> {
+        self.check_enrolled(peer, read.shard).await?;
+        let limit = read.limit.min(PAGE_RECORDS);
+        let missing = Refusal::NotFound(format!("request {}", read.request));
+        let store = self.leader_view(read.shard).await?;
+        let Some(count) = read_inline(|| query::selected(&store, read.request))? else {
+            return Err(missing);
+        };
+        read_records(count.min(limit), move || {
+            query::evidence(&store, read.request, read.from, limit)
+        })
+        .await?
+        .ok_or(missing)
+    }
+
+    /// What the log's indexes have of a request's subjects.
+    pub(crate) async fn read_period_index(
+        &self,
+        peer: &Identity,
+        read: ReadPeriodIndex,
+    ) -> Result<IndexPage, Refusal> {
+        self.check_enrolled(peer, read.shard).await?;
+        let request = read.request;
+        let store = self.leader_view(read.shard).await?;
+        let shown = move || {
+            let subjects: Vec<_> = read
+                .subjects
+                .iter()
+                .take(PAGE_RECORDS as usize)
+                .copied()
+                .collect();
+            query::indexed(&store, request, &subjects, read.size)
+        };
+        let shown = read_blocking(shown).await?;
+        let missing = || Refusal::Rejected {
+            code: RejectionCode::IndexNotShown,
+            message: format!(
+                "cannot show what the log's index has about the subjects of request {request}"
+            ),
+        };
+        Ok(IndexPage {
+            shown: shown.ok_or_else(missing)?,
+        })
+    }
+}

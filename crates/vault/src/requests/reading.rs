@@ -1,0 +1,166 @@
+//! Reading requests: one, a list, or those about the same subject.
+
+use bailiwick_api::Refusal;
+use bailiwick_api::request::{
+    FindNamed, FindRequests, ListRequests, ReadRequest, RequestList, RequestSummary, RequestView,
+};
+use bailiwick_envelope::approval::Decision;
+use bailiwick_service::clock;
+use bailiwick_shard::query;
+use bailiwick_types::limits::{SCOPE_LINES, TEXT_BYTES};
+use bailiwick_types::{Identity, PeerRole, RequestId, Role, ShardId, Slot};
+
+use crate::Vault;
+use crate::queries::{MAX_LIST_ROWS, read_inline, wait_deadline};
+
+/// Requests that are found about a subject, of an order, or by a name.
+const MAX_FOUND: usize = 16;
+
+impl Vault {
+    pub(crate) async fn linearizable_request(
+        &self,
+        shard: ShardId,
+        id: RequestId,
+    ) -> Result<Option<RequestView>, Refusal> {
+        self.query(shard, move |store| query::request(store, id, clock::now()))
+            .await
+    }
+
+    /// The request after a command that this node has applied.
+    pub(crate) async fn request_after_command(
+        &self,
+        shard: ShardId,
+        id: RequestId,
+    ) -> Result<RequestView, Refusal> {
+        let view = self.leader_view(shard).await?;
+        read_inline(|| query::request(&view, id, clock::now()))?
+            .ok_or(Refusal::NotFound(format!("request {id}")))
+    }
+
+    pub(crate) async fn read_request(
+        &self,
+        peer: &Identity,
+        message: ReadRequest,
+    ) -> Result<RequestView, Refusal> {
+        self.check_enrolled(peer, message.shard).await?;
+        let until = wait_deadline(message.wait_ms);
+        let mut applied = self.watch_shard(message.shard)?;
+        loop {
+            applied.borrow_and_update();
+            let view = {
+                let store = match peer.role.committee().is_some() {
+                    true => self.leader_view(message.shard).await?,
+                    false => self.linearizable_view(message.shard).await?,
+                };
+                read_inline(|| query::request(&store, message.request, clock::now()))?
+            };
+            // A recipient sees its own requests, and does not learn whether others exist.
+            let own = |view: &RequestView| {
+                peer.role != PeerRole::Recipient || view.request.recipient.name == peer.id
+            };
+            let missing = Refusal::NotFound(format!("request {}", message.request));
+            let view = view.filter(own).ok_or(missing)?;
+            if Some(view.state) != message.unless {
+                return Ok(view);
+            }
+            if tokio::time::timeout_at(until, applied.changed())
+                .await
+                .is_err()
+            {
+                return Ok(view);
+            }
+        }
+    }
+
+    pub(crate) async fn list_requests(
+        &self,
+        peer: &Identity,
+        list: ListRequests,
+    ) -> Result<RequestList, Refusal> {
+        self.check_enrolled(peer, list.shard).await?;
+        let limit = list.limit.min(MAX_LIST_ROWS) as usize;
+        let now = clock::now();
+        let (requests, more) = self
+            .query(list.shard, move |store| {
+                query::requests(store, list.after, limit, list.open_only, now)
+            })
+            .await?;
+        let own = |found: &&RequestView| {
+            peer.role != PeerRole::Recipient || found.request.recipient.name == peer.id
+        };
+        Ok(RequestList {
+            requests: requests.iter().filter(own).map(request_summary).collect(),
+            more,
+        })
+    }
+
+    /// Requests about subjects or of an order, for intake services and reviewers: who else asked.
+    pub(crate) async fn find_requests(
+        &self,
+        peer: &Identity,
+        find: FindRequests,
+    ) -> Result<RequestList, Refusal> {
+        self.check_enrolled(peer, find.shard).await?;
+        if find.subjects.len() > SCOPE_LINES {
+            return Err(Refusal::Malformed(format!(
+                "more than {SCOPE_LINES} subjects"
+            )));
+        }
+        let now = clock::now();
+        let (requests, more) = self
+            .query(find.shard, move |store| {
+                query::requests_about(store, &find.subjects, find.order, MAX_FOUND, now)
+            })
+            .await?;
+        let requests = requests.iter().map(request_summary).collect();
+        Ok(RequestList { requests, more })
+    }
+
+    /// The requests that a person may mean who types no whole id. A recipient finds its own.
+    pub(crate) async fn find_named(
+        &self,
+        peer: &Identity,
+        find: FindNamed,
+    ) -> Result<RequestList, Refusal> {
+        self.check_enrolled(peer, find.shard).await?;
+        if !(1..=TEXT_BYTES).contains(&find.name.len()) {
+            return Err(Refusal::Malformed(format!(
+                "a name must have 1 to {TEXT_BYTES} bytes"
+            )));
+        }
+        let now = clock::now();
+        let recipient = (peer.role == PeerRole::Recipient).then(|| peer.id.clone());
+        let (requests, more) = self
+            .query(find.shard, move |store| {
+                query::requests_named(store, &find.name, recipient.as_ref(), MAX_FOUND, now)
+            })
+            .await?;
+        let requests = requests.iter().map(request_summary).collect();
+        Ok(RequestList { requests, more })
+    }
+}
+
+/// A request as a line of a list.
+fn request_summary(found: &RequestView) -> RequestSummary {
+    let approvals = |role: Role| -> Vec<Slot> {
+        found
+            .decisions
+            .iter()
+            .map(|approval| &approval.statement)
+            .filter(|statement| statement.role == role && statement.decision == Decision::Approve)
+            .map(|statement| statement.slot)
+            .collect()
+    };
+    RequestSummary {
+        id: found.id,
+        jurisdiction: found.request.jurisdiction,
+        forum: found.request.forum,
+        authority: found.request.authority.clone(),
+        reference: found.request.reference.clone(),
+        state: found.state,
+        count: found.selection.count,
+        not_after: found.request.not_after,
+        workflow_approvals: approvals(Role::Workflow),
+        legal_approvals: approvals(Role::LegalReview),
+    }
+}

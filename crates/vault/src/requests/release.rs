@@ -1,0 +1,313 @@
+//! From approval to delivery: members log their releases and send partials, and the recipient collects partials and
+//! ciphertext. A recall or a freeze stops both.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use bailiwick_api::Refusal;
+use bailiwick_api::cluster::Accepted;
+use bailiwick_api::evidence::{
+    AppendRelease, Ciphertexts, MemberAnswer, MemberAnswered, PAGE_RECORDS, Partials,
+    ReadCiphertext, ReadPartials,
+};
+use bailiwick_api::request::{AcknowledgeDelivery, Freeze, LogAnswer, RequestView};
+use bailiwick_api::search::{FindRecords, FoundRecords};
+use bailiwick_envelope::search::SearchToken;
+use bailiwick_service::clock;
+use bailiwick_shard::{CommandBody, CommandVersion, MemberRefusal, Outcome, query, view};
+use bailiwick_types::limits::PARTIAL_CHUNK_RECORDS;
+use bailiwick_types::{Identity, Name, RejectionCode, RequestId, Role, ShardId, Slot};
+use tokio::time::Instant;
+
+use super::spool::{Allowance, SpoolError};
+use crate::Vault;
+use crate::proposals::{CallContext, refuse_unless, unexpected_outcome};
+use crate::queries::{read_inline, read_records, wait_deadline};
+
+/// The version since which a member's refusal is signed, and a leaf.
+const REFUSALS: CommandVersion = CommandVersion(3);
+/// Bytes of partials that one answer may carry: under a message, with room for framing.
+const PARTIALS_BYTES: usize = 3 << 20;
+/// How often the spool is searched for partials that have expired.
+const EXPIRY_PERIOD: Duration = Duration::from_secs(60);
+
+impl Vault {
+    pub(crate) async fn append_release(
+        &self,
+        call: &CallContext<'_>,
+        message: AppendRelease,
+    ) -> Result<MemberAnswered, Refusal> {
+        let body = match message.answer {
+            MemberAnswer::Release(intent) => {
+                // Each member reads the others' intents in the log, and could send them again once a decision was taken back.
+                self.check_seat(call.peer, message.shard, intent.role, intent.slot)
+                    .await?;
+                let body = CommandBody::RecordRelease { intent };
+                // The same intent is news after that: the shard knows whether it has its leaf.
+                return match self.propose_as(&call.peer.id, message.shard, body).await? {
+                    Outcome::ReleaseLogged { leaf_index, .. } => Ok(MemberAnswered {
+                        leaf_index: Some(leaf_index),
+                    }),
+                    outcome => Err(unexpected_outcome(&outcome)),
+                };
+            }
+            MemberAnswer::RefuseSigned(refusal) if self.versions.are_applied(REFUSALS) => {
+                CommandBody::RecordRefusal { refusal }
+            }
+            MemberAnswer::RefuseSigned(refusal) => {
+                unsigned_refusal(refusal.request, refusal.role, refusal.slot, refusal.reason)
+            }
+            MemberAnswer::Refuse {
+                request,
+                role,
+                slot,
+                reason,
+            } => unsigned_refusal(request, role, slot, reason),
+        };
+        self.propose(call, message.shard, body).await?;
+        Ok(MemberAnswered { leaf_index: None })
+    }
+
+    /// Keeps a partial for the recipient, if it comes from its own member and that member's release is
+    /// in the log.
+    pub(crate) async fn put_partial(
+        &self,
+        peer: &Identity,
+        message: bailiwick_api::evidence::PutPartial,
+    ) -> Result<Accepted, Refusal> {
+        let place = message.partial.place;
+        self.check_leads(message.shard)?;
+        self.check_seat(peer, message.shard, place.role, place.slot)
+            .await?;
+        // A quorum confirms the leader before anything is handed out.
+        let read = self.leader_view(message.shard).await?;
+        let (found, frozen) = read_inline(|| {
+            let frozen = query::shard_info(&read)?.is_none_or(|info| info.frozen.is_some());
+            let found = query::request(&read, place.request, clock::now())?;
+            let quorum = query::release_quorum(&read, place.request)?;
+            Ok((found.zip(quorum), frozen))
+        })?;
+        let (view, quorum) =
+            found.ok_or(Refusal::NotFound(format!("request {}", place.request)))?;
+        let logged = (place.role, place.slot, place.leaf_index);
+        let is_logged =
+            view.releases.contains(&logged) && peer.role.committee() == Some(place.role);
+        refuse_unless(is_logged, RejectionCode::ReleaseNotLogged, || {
+            "partial: its release is not in the log".to_owned()
+        })?;
+        let is_releasing = !frozen && !view.state.is_end();
+        refuse_unless(is_releasing, RejectionCode::NotReleasing, || {
+            "partial: the request was recalled, or the jurisdiction is frozen".to_owned()
+        })?;
+        let allowance = Allowance::of(view.selection.count as usize, quorum.periods);
+        self.spool
+            .put(message.partial, allowance, clock::now())
+            .map_err(|error| match error {
+                SpoolError::Full => Refusal::Overloaded,
+                oversize => Refusal::Malformed(oversize.to_string()),
+            })?;
+        Ok(Accepted)
+    }
+
+    pub(crate) async fn read_partials(
+        &self,
+        recipient: &Name,
+        read: ReadPartials,
+    ) -> Result<Partials, Refusal> {
+        let (records, releasing) = {
+            let view = self
+                .request_of_recipient(recipient, read.shard, read.request)
+                .await?;
+            let is_alive = view.state.may_release() && clock::now() < view.request.not_after;
+            let releasing = if is_alive { view.releases } else { Vec::new() };
+            (view.selection.count, releasing)
+        };
+        self.check_leads(read.shard)?;
+        let store = self.leader_view(read.shard).await?;
+        let wanted = read_inline(|| query::release_quorum(&store, read.request))?
+            .map_or([0; 2], |quorum| partials_needed(quorum, records));
+        let until = wait_deadline(read.wait_ms);
+        let mut changes = self.spool.changes();
+        loop {
+            changes.borrow_and_update();
+            self.spool
+                .wait_for_quorum(&read.request, read.known, wanted)
+                .await;
+            self.spool.expire(clock::now());
+            let (partials, held) = self.spool.read(&read.request, read.known, PARTIALS_BYTES);
+            // Checked after the wait, because this process may have been suspended meanwhile. Partials
+            // of a recalled request, or during a freeze, are not handed out.
+            let released =
+                partials.is_empty() || self.may_release(read.shard, read.request).await?;
+            if released && !partials.is_empty() {
+                return Ok(Partials { partials, held });
+            }
+            let step = if released {
+                until
+            } else {
+                until.min(Instant::now() + Duration::from_millis(200))
+            };
+            // Woken by a partial, or it is time to look again.
+            let _ = tokio::time::timeout_at(step, changes.changed()).await;
+            if Instant::now() >= until {
+                let is_missing = |&(role, slot, _): &(Role, Slot, u64)| {
+                    !self.spool.has_member(&read.request, (role, slot))
+                };
+                if releasing.iter().any(is_missing) {
+                    // Nobody came for it in time, and it was forgotten. Members check everything again.
+                    self.cosigning(read.shard).ask_again(read.request);
+                }
+                let held = if released { held } else { read.known };
+                let partials = Vec::new();
+                return Ok(Partials { partials, held });
+            }
+        }
+    }
+
+    /// Forgets partials in time, also where nothing is released or fetched any more. Never returns.
+    pub(crate) async fn expire_partials(self: Arc<Self>) {
+        loop {
+            tokio::time::sleep(EXPIRY_PERIOD).await;
+            self.spool.expire(clock::now());
+        }
+    }
+
+    /// The ciphertext of a selection whose release is under way, for the recipient that the request
+    /// names and for nobody else.
+    pub(crate) async fn read_ciphertext(
+        &self,
+        recipient: &Name,
+        read: ReadCiphertext,
+    ) -> Result<Ciphertexts, Refusal> {
+        if read.shard.partition > 0 {
+            return self.read_part_ciphertext(recipient, read).await;
+        }
+        let count = self
+            .request_of_recipient(recipient, read.shard, read.request)
+            .await?
+            .selection
+            .count;
+        let limit = read.limit.min(PAGE_RECORDS);
+        let store = self.linearizable_view(read.shard).await?;
+        let page = read_records(count.min(limit), move || {
+            query::ciphertexts(&store, read.request, read.from, limit)
+        })
+        .await?;
+        let missing = Refusal::NotFound(format!("request {}", read.request));
+        page.ok_or(missing)
+    }
+
+    /// The records that have the tokens of a search whose release is under way, for the same recipient.
+    pub(crate) async fn find_records(
+        &self,
+        recipient: &Name,
+        message: FindRecords,
+    ) -> Result<FoundRecords, Refusal> {
+        let (shard, request) = (message.shard, message.request);
+        self.request_of_recipient(recipient, shard, request).await?;
+        let tokens: Vec<_> = message
+            .tokens
+            .into_iter()
+            .map(|(index, token)| (index, SearchToken(token)))
+            .collect();
+        self.query(shard, move |store| {
+            query::records_of_tokens(store, request, &tokens)
+        })
+        .await?
+        .ok_or(Refusal::NotFound(format!("search {request}")))
+    }
+
+    /// The request, for the recipient that it names.
+    async fn request_of_recipient(
+        &self,
+        recipient: &Name,
+        shard: ShardId,
+        id: RequestId,
+    ) -> Result<RequestView, Refusal> {
+        let missing = Refusal::NotFound(format!("request {id}"));
+        // The recipient of a request never changes: this node's own copy is enough if it has the
+        // request.
+        let applied = match self.local_view(shard) {
+            Ok(store) => read_inline(|| query::request(&store, id, clock::now()))?,
+            Err(_) => None,
+        };
+        let found = match applied {
+            Some(found) => Some(found),
+            None => self.linearizable_request(shard, id).await?,
+        };
+        let is_theirs = |found: &RequestView| found.request.recipient.name == *recipient;
+        found.filter(is_theirs).ok_or(missing)
+    }
+
+    /// Whether a request may be released now: it was neither recalled, nor is an approval missing since one was taken back,
+    /// nor is the jurisdiction frozen.
+    pub(crate) async fn may_release(&self, shard: ShardId, id: RequestId) -> Result<bool, Refusal> {
+        let view = self.linearizable_view(shard).await?;
+        read_inline(|| {
+            let frozen = query::shard_info(&view)?.is_none_or(|info| info.frozen.is_some());
+            let state = query::request_state(&view, id, clock::now())?;
+            Ok(!frozen && state.is_some_and(|state| !state.is_end() && !state.is_pending()))
+        })
+    }
+
+    pub(crate) async fn acknowledge_delivery(
+        &self,
+        call: &CallContext<'_>,
+        message: AcknowledgeDelivery,
+    ) -> Result<Accepted, Refusal> {
+        let (request, count) = (message.request, message.count);
+        let body = CommandBody::RecordDelivery { request, count };
+        self.propose(call, message.shard, body).await?;
+        self.spool.remove(&request);
+        Ok(Accepted)
+    }
+
+    /// Refuses while a node of an earlier release could not read the leaf.
+    pub(crate) async fn log_answer(
+        &self,
+        call: &CallContext<'_>,
+        message: LogAnswer,
+    ) -> Result<Accepted, Refusal> {
+        let (request, manifest) = (message.request, message.manifest);
+        let body = CommandBody::LogAnswer { request, manifest };
+        let missing = "a leaf for answers, before all nodes are upgraded,";
+        self.versions.serve(body.version(), missing)?;
+        self.propose(call, message.shard, body).await?;
+        Ok(Accepted)
+    }
+
+    pub(crate) async fn freeze(
+        &self,
+        call: &CallContext<'_>,
+        message: Freeze,
+    ) -> Result<Accepted, Refusal> {
+        let reason = message.reason;
+        let body = match message.frozen {
+            true => CommandBody::Freeze { reason },
+            false => CommandBody::Unfreeze,
+        };
+        self.propose(call, message.shard, body).await?;
+        self.wait_for_partitions(message.shard).await
+    }
+}
+
+/// A refusal without a signature: the member's connection vouches for it.
+fn unsigned_refusal(request: RequestId, role: Role, slot: Slot, reason: String) -> CommandBody {
+    CommandBody::RefuseRelease {
+        refusal: MemberRefusal {
+            request,
+            role,
+            slot,
+            reason,
+        },
+        signature: None,
+    }
+}
+
+/// How many partials of each role open so many records: one from each member that must act for each key
+/// period. Nobody waits for a quorum if the selection comes in many chunks.
+fn partials_needed(quorum: view::ReleaseQuorum, records: u32) -> [usize; 2] {
+    let is_one_chunk = records as usize <= PARTIAL_CHUNK_RECORDS;
+    let periods = if is_one_chunk { quorum.periods } else { 0 };
+    quorum.members.map(|members| usize::from(members) * periods)
+}

@@ -1,0 +1,445 @@
+//! The spool: sealed partials on their way to the recipient, in memory, with a lifetime.
+//!
+//! Partials never enter Raft. An approver streams them to the leader; when that node is lost it
+//! sends them again to the next. What lies here is sealed to the recipient.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Mutex, MutexGuard};
+use std::time::Duration;
+
+use bailiwick_envelope::release::SealedPartial;
+use bailiwick_types::limits::{PARTIAL_BYTES, PARTIAL_CHUNK_RECORDS, SPOOL_LIFETIME};
+use bailiwick_types::{RequestId, Role, Slot, Timestamp};
+use tokio::sync::watch;
+use tokio::time::{Instant, timeout_at};
+
+use crate::lock;
+
+/// Most bytes of all partials held: room for 14 members' values of about 500,000 records.
+const SPOOL_BYTES: usize = 512 << 20;
+/// How long partials wait for the others that are needed to open the records.
+const QUORUM_WAIT: Duration = Duration::from_millis(2);
+/// A sealed partial without its records: encapsulated key, place, selection, signature.
+const PARTIAL_HEAD_BYTES: usize = 4096;
+/// A record's values in a partial: at most 20 of a member's holder sets (4-of-7), 41 bytes each, and
+/// its index.
+const PARTIAL_RECORD_BYTES: usize = 1024;
+
+/// How much one member may store for one request.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Allowance {
+    /// The longest partial.
+    longest: usize,
+    /// Partials.
+    partials: usize,
+    /// Bytes of all of them.
+    pub(crate) bytes: usize,
+}
+
+impl Allowance {
+    /// What a member needs for a selection: full chunks of records, and an unfinished one for each key period. Twice
+    /// that, since who answers again after a crash may have another leaf.
+    pub(super) fn of(records: usize, periods: usize) -> Self {
+        let bytes =
+            |partials, records| partials * PARTIAL_HEAD_BYTES + records * PARTIAL_RECORD_BYTES;
+        let partials = records / PARTIAL_CHUNK_RECORDS + periods;
+        Self {
+            longest: bytes(1, records.min(PARTIAL_CHUNK_RECORDS)),
+            partials: 2 * partials,
+            bytes: 2 * bytes(partials, records),
+        }
+    }
+}
+
+/// Why a partial is not taken.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub(crate) enum SpoolError {
+    /// Longer than a partial of its selection can be: the approver's fault.
+    #[error("a partial of {0} bytes is too long for its selection")]
+    Oversize(usize),
+    /// More partials than a member needs for a selection: the approver's fault.
+    #[error("more partials than the selection needs")]
+    TooMany,
+    /// No room until others are delivered or expire.
+    #[error("the spool is full")]
+    Full,
+}
+
+#[derive(Default)]
+struct Delivery {
+    partials: Vec<SealedPartial>,
+    /// When the last new partial came. Repeats do not count, or one member could keep all others' for ever.
+    last_put: Timestamp,
+}
+
+#[derive(Default)]
+struct Contents {
+    bytes: usize,
+    deliveries: BTreeMap<RequestId, Delivery>,
+}
+
+/// All partials that this node holds.
+#[derive(Default)]
+pub(crate) struct Spool {
+    held: Mutex<Contents>,
+    changed: watch::Sender<u64>,
+}
+
+impl Spool {
+    fn held(&self) -> MutexGuard<'_, Contents> {
+        lock(&self.held)
+    }
+
+    /// Takes a partial, within what its member may leave here for its request; one that is there already
+    /// (same place) is dropped: its member repeats itself after a lost leader.
+    ///
+    /// # Errors
+    /// [`SpoolError`] when it is too long or there is no room.
+    pub(super) fn put(
+        &self,
+        partial: SealedPartial,
+        allowance: Allowance,
+        now: Timestamp,
+    ) -> Result<(), SpoolError> {
+        let length = partial.sealed.len();
+        if length > PARTIAL_BYTES.min(allowance.longest) {
+            return Err(SpoolError::Oversize(length));
+        }
+        let mut held = self.held();
+        expire(&mut held, now);
+        if held.bytes + length > SPOOL_BYTES {
+            return Err(SpoolError::Full);
+        }
+        let delivery = held.deliveries.entry(partial.place.request).or_default();
+        if delivery
+            .partials
+            .iter()
+            .any(|known| known.place == partial.place)
+        {
+            return Ok(());
+        }
+        let member = (partial.place.role, partial.place.slot);
+        let lengths: Vec<usize> = delivery
+            .partials
+            .iter()
+            .filter(|known| (known.place.role, known.place.slot) == member)
+            .map(|known| known.sealed.len())
+            .collect();
+        let bytes = lengths.iter().sum::<usize>() + length;
+        if lengths.len() >= allowance.partials || bytes > allowance.bytes {
+            return Err(SpoolError::TooMany);
+        }
+        delivery.partials.push(partial);
+        delivery.last_put = now;
+        held.bytes += length;
+        drop(held);
+        self.changed.send_modify(|changes| *changes += 1);
+        Ok(())
+    }
+
+    /// The partials of a request after the first `known`, at most `bytes` of them but at least one;
+    /// and how many there are in all.
+    pub(super) fn read(
+        &self,
+        request: &RequestId,
+        known: u32,
+        bytes: usize,
+    ) -> (Vec<SealedPartial>, u32) {
+        let held = self.held();
+        let Some(delivery) = held.deliveries.get(request) else {
+            return (Vec::new(), 0);
+        };
+        let mut taken = 0;
+        let page = delivery
+            .partials
+            .iter()
+            .skip(known as usize)
+            .take_while(|partial| {
+                let first = taken == 0;
+                taken += partial.sealed.len();
+                first || taken <= bytes
+            })
+            .cloned()
+            .collect();
+        (page, delivery.partials.len() as u32)
+    }
+
+    /// Waits a moment for a quorum's partials, `wanted` of each role in the order of [`Role::ALL`], once there are more
+    /// than the first `known`. Members release together, within a millisecond, and fewer of them open nothing: a
+    /// recipient that was given the first alone would have to ask again for the others.
+    pub(super) async fn wait_for_quorum(
+        &self,
+        request: &RequestId,
+        known: u32,
+        wanted: [usize; 2],
+    ) {
+        let until = Instant::now() + QUORUM_WAIT;
+        let mut changes = self.changes();
+        while self.is_short(request, known, wanted) {
+            if timeout_at(until, changes.changed()).await.is_err() {
+                return;
+            }
+        }
+    }
+
+    /// Whether something new is here, but not `wanted` of each role, one for each member and key period.
+    fn is_short(&self, request: &RequestId, known: u32, wanted: [usize; 2]) -> bool {
+        let held = self.held();
+        let Some(delivery) = held.deliveries.get(request) else {
+            return false;
+        };
+        let places = || delivery.partials.iter().map(|partial| &partial.place);
+        let of_role = |role: Role| {
+            // A member that answers again, after a crash, has another leaf.
+            places()
+                .filter(|place| place.role == role)
+                .map(|place| (place.slot, place.kid))
+                .collect::<BTreeSet<_>>()
+                .len()
+        };
+        places().len() > known as usize
+            && Role::ALL
+                .into_iter()
+                .zip(wanted)
+                .any(|(role, wanted)| of_role(role) < wanted)
+    }
+
+    /// Whether a member has a partial of a request here.
+    pub(crate) fn has_member(&self, request: &RequestId, member: (Role, Slot)) -> bool {
+        self.held().deliveries.get(request).is_some_and(|delivery| {
+            delivery
+                .partials
+                .iter()
+                .any(|partial| (partial.place.role, partial.place.slot) == member)
+        })
+    }
+
+    /// Forgets the partials that nobody has fetched in time.
+    pub(super) fn expire(&self, now: Timestamp) {
+        expire(&mut self.held(), now);
+    }
+
+    /// Forgets a request's partials: it was delivered or recalled.
+    pub(super) fn remove(&self, request: &RequestId) {
+        let mut held = self.held();
+        if let Some(delivery) = held.deliveries.remove(request) {
+            held.bytes -= length_of(&delivery);
+        }
+    }
+
+    /// Forgets a request's partials whose releases were logged before this leaf.
+    pub(super) fn remove_before(&self, request: &RequestId, leaf_index: u64) {
+        let mut held = self.held();
+        let Some(delivery) = held.deliveries.get_mut(request) else {
+            return;
+        };
+        let before = length_of(delivery);
+        delivery
+            .partials
+            .retain(|partial| partial.place.leaf_index >= leaf_index);
+        let freed = before - length_of(delivery);
+        held.bytes -= freed;
+    }
+
+    /// Wakes when a partial arrives.
+    pub(super) fn changes(&self) -> watch::Receiver<u64> {
+        self.changed.subscribe()
+    }
+
+    /// Bytes held.
+    pub(crate) fn bytes(&self) -> usize {
+        self.held().bytes
+    }
+}
+
+fn length_of(delivery: &Delivery) -> usize {
+    delivery
+        .partials
+        .iter()
+        .map(|partial| partial.sealed.len())
+        .sum()
+}
+
+fn expire(held: &mut Contents, now: Timestamp) {
+    let mut freed = 0;
+    held.deliveries.retain(|_, delivery| {
+        let alive = now.since(delivery.last_put) <= SPOOL_LIFETIME;
+        if !alive {
+            freed += length_of(delivery);
+        }
+        alive
+    });
+    held.bytes -= freed;
+}
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_envelope::release::PartialPlace;
+    use bailiwick_types::KeyId;
+
+    use super::*;
+
+    const ROOM: Allowance = Allowance {
+        longest: PARTIAL_BYTES,
+        partials: 9,
+        bytes: SPOOL_BYTES,
+    };
+
+    fn partial(request: u8, slot: u8, length: usize) -> SealedPartial {
+        let place = PartialPlace {
+            request: RequestId([request; 32]),
+            leaf_index: 1,
+            kid: KeyId([1; 32]),
+            role: Role::Workflow,
+            slot: Slot::new(slot).expect("a slot"),
+            chunk: 0,
+        };
+        SealedPartial {
+            place,
+            sealed: vec![0; length],
+        }
+    }
+
+    #[test]
+    fn repeats_are_dropped_and_pages_continue() {
+        let spool = Spool::default();
+        for slot in [1, 1, 2] {
+            spool
+                .put(partial(1, slot, 10), ROOM, Timestamp(1))
+                .expect("room");
+        }
+        let request = RequestId([1; 32]);
+        let (page, held) = spool.read(&request, 0, 10);
+        assert_eq!((page.len(), held), (1, 2));
+        assert_eq!(spool.read(&request, 1, 10).0.len(), 1);
+        assert_eq!(spool.bytes(), 20);
+        spool.remove(&request);
+        assert_eq!((spool.bytes(), spool.read(&request, 0, 10).1), (0, 0));
+    }
+
+    /// Attack: a look that took a decision back is sent again when members have released anew.
+    #[test]
+    fn what_is_released_anew_stays() {
+        let (spool, request) = (Spool::default(), RequestId([1; 32]));
+        let put = |leaf_index| {
+            let mut next = partial(1, 1, 10);
+            next.place.leaf_index = leaf_index;
+            spool.put(next, ROOM, Timestamp(1)).expect("room");
+        };
+        put(3);
+        spool.remove_before(&request, 5);
+        assert_eq!((spool.bytes(), spool.read(&request, 0, 10).1), (0, 0));
+        put(6);
+        for unknown in [request, RequestId([2; 32])] {
+            spool.remove_before(&unknown, 5);
+        }
+        assert_eq!((spool.bytes(), spool.read(&request, 0, 10).1), (10, 1));
+    }
+
+    /// A recipient needs a quorum's partials, and gets them in one answer; whoever does not come is not waited for.
+    #[tokio::test]
+    async fn the_first_partial_waits_a_moment_for_a_quorums() {
+        let (spool, request) = (Spool::default(), RequestId([1; 32]));
+        let put = |slot| spool.put(partial(1, slot, 10), ROOM, Timestamp(1));
+        put(1).expect("room");
+        let read = async |known, wanted| {
+            spool.wait_for_quorum(&request, known, [wanted, 0]).await;
+            spool.read(&request, known, 100).0.len()
+        };
+        let second = async {
+            tokio::task::yield_now().await;
+            put(2)
+        };
+        let (together, second) = tokio::join!(read(0, 2), second);
+        assert_eq!((together, second), (2, Ok(())));
+        assert_eq!(read(1, 3).await, 1);
+    }
+
+    #[test]
+    fn partials_expire_and_oversize_is_refused() {
+        let spool = Spool::default();
+        let first = partial(1, 1, 10);
+        spool.put(first, ROOM, Timestamp(0)).expect("room");
+        let later = Timestamp(0)
+            .plus(SPOOL_LIFETIME)
+            .plus(std::time::Duration::from_secs(1));
+        spool.put(partial(2, 1, 5), ROOM, later).expect("room");
+        assert_eq!(spool.bytes(), 5);
+        let long = partial(3, 1, PARTIAL_BYTES + 1);
+        assert_eq!(
+            spool.put(long, ROOM, later),
+            Err(SpoolError::Oversize(PARTIAL_BYTES + 1))
+        );
+    }
+
+    /// No other release has to come for it, and a member that repeats itself puts nothing off.
+    #[test]
+    fn partials_expire_in_a_quiet_vault() {
+        let (spool, request) = (Spool::default(), RequestId([1; 32]));
+        let member = |slot| (Role::Workflow, Slot::new(slot).expect("a slot"));
+        let end = Timestamp(0).plus(SPOOL_LIFETIME);
+        for at in [Timestamp(0), end] {
+            spool.put(partial(1, 1, 10), ROOM, at).expect("room");
+        }
+        spool.expire(end);
+        assert!(spool.has_member(&request, member(1)));
+        assert!(!spool.has_member(&request, member(2)));
+        spool.expire(end.plus(Duration::from_secs(1)));
+        assert!(!spool.has_member(&request, member(1)));
+        assert_eq!(spool.bytes(), 0);
+    }
+
+    /// A history over ninety daily periods has a chunk for each day, however few records. All of them are taken.
+    #[test]
+    fn a_long_history_has_room_for_a_partial_of_each_day() {
+        const DAYS: u8 = 90;
+        let (spool, allowance) = (Spool::default(), Allowance::of(90, 90));
+        for leaf_index in [1, 2] {
+            for day in 0..DAYS {
+                let mut next = partial(1, 1, 2000);
+                next.place.kid = KeyId([day; 32]);
+                next.place.leaf_index = leaf_index;
+                let taken = spool.put(next, allowance, Timestamp(1));
+                assert_eq!(taken, Ok(()), "day {day}, leaf {leaf_index}");
+            }
+        }
+        let (_, held) = spool.read(&RequestId([1; 32]), 0, 0);
+        assert_eq!(held, 2 * u32::from(DAYS));
+    }
+
+    /// However it divides its bytes: neither many partials nor long ones.
+    #[test]
+    fn a_member_cannot_fill_the_spool() {
+        let spool = Spool::default();
+        let two = Allowance {
+            partials: 2,
+            ..ROOM
+        };
+        for chunk in 0..3 {
+            let mut next = partial(1, 1, 10);
+            next.place.chunk = chunk;
+            let taken = spool.put(next, two, Timestamp(1));
+            assert_eq!(
+                taken,
+                if chunk < 2 {
+                    Ok(())
+                } else {
+                    Err(SpoolError::TooMany)
+                }
+            );
+        }
+        assert_eq!(
+            spool.put(partial(1, 2, 10), two, Timestamp(1)),
+            Ok(()),
+            "others are unaffected"
+        );
+        let of_few = Allowance::of(10, 90);
+        let long = partial(2, 1, of_few.longest);
+        let taken = (0..90).map_while(|chunk| {
+            let mut next = long.clone();
+            next.place.chunk = chunk;
+            spool.put(next, of_few, Timestamp(1)).ok()
+        });
+        assert!(taken.count() * of_few.longest <= of_few.bytes);
+    }
+}

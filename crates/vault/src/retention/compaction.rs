@@ -1,0 +1,77 @@
+//! After records were deleted, every replica rewrites its log and its store's file, so that they are gone from the
+//! disk.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use bailiwick_service::clock;
+use bailiwick_service::disk_space::disk_space;
+use bailiwick_shard::query;
+use bailiwick_types::{GroupId, ShardId};
+use tokio::time::Instant;
+
+use crate::Vault;
+use crate::queries::read_blocking;
+
+/// How often a replica checks for deleted records.
+const CHECK_PERIOD: Duration = Duration::from_secs(20);
+/// Pause between two rewrites of log and file, which copy everything that is left.
+const COMPACTION_PERIOD: Duration = Duration::from_secs(10 * 60);
+
+impl Vault {
+    /// Removes deleted records from this replica's log and file, as long as the group is here.
+    pub(crate) async fn compact_deletions(self: Arc<Self>, shard: ShardId, group: GroupId) {
+        let Some(mut applied) = self.host.watch_applied(group) else {
+            return;
+        };
+        let (mut forgotten, mut last): ((u64, u64, u64), Option<Instant>) = ((0, 0, 0), None);
+        let mut settled = false;
+        loop {
+            tokio::select! {
+                () = tokio::time::sleep(CHECK_PERIOD) => {}
+                () = self.stop.cancelled() => return,
+            }
+            // Only a command deletes.
+            if settled && !applied.has_changed().unwrap_or(true) {
+                continue;
+            }
+            applied.borrow_and_update();
+            settled = false;
+            let Ok(store) = self.host.read_local(group) else {
+                return;
+            };
+            let now = clock::now();
+            let looked = read_blocking(move || {
+                let forgotten = query::forgotten(&store)?;
+                Ok((query::retention(&store, now)?, forgotten))
+            })
+            .await;
+            let Ok((view, old)) = looked else {
+                continue;
+            };
+            let rested = last.is_none_or(|last| last.elapsed() >= COMPACTION_PERIOD);
+            let gone = (view.deleted, view.shredded, old);
+            settled = gone == forgotten;
+            if gone == forgotten || !rested {
+                continue;
+            }
+            let free = disk_space(&self.config.data).map_or(0, |disk| disk.free);
+            match self.host.forget_applied(group, free).await {
+                Ok(whole) => {
+                    let records = view.deleted - forgotten.0.min(view.deleted);
+                    let left = if whole {
+                        "the log and the store"
+                    } else {
+                        "the log"
+                    };
+                    tracing::info!(%shard, records, "deleted records are gone from {left}");
+                    forgotten = gone;
+                }
+                Err(error) => {
+                    tracing::warn!(%shard, %error, "deleted records are still on this node's disk")
+                }
+            }
+            last = Some(Instant::now());
+        }
+    }
+}

@@ -1,0 +1,231 @@
+//! What time brings in a group, proposed by its leader: changes and holds are settled, records that are due are
+//! deleted step by step, key periods end, and quarters of the report begin.
+
+use std::time::Duration;
+
+use bailiwick_api::Refusal;
+use bailiwick_service::clock;
+use bailiwick_shard::{CommandBody, CommandVersion, Outcome, query};
+use bailiwick_types::store::{ReadStore, StoreError};
+use bailiwick_types::{GroupId, Quarter, ShardId, Timestamp};
+use tokio::time::Instant;
+
+use crate::Vault;
+use crate::proposals::unexpected_outcome;
+use crate::queries::{read_blocking, read_inline, read_refusal};
+
+/// Between two steps of a sweep: 16,000 records a second and group, twice what is written at most.
+const STEP_PERIOD: Duration = Duration::from_millis(250);
+/// How often a leader checks whether anything is due.
+const IDLE_PERIOD: Duration = Duration::from_secs(10);
+/// Pause before the end of a key period is tried again.
+const ERASURE_RETRY: Duration = Duration::from_secs(60);
+
+impl Vault {
+    /// Proposes what is due while this node leads the group. Never returns.
+    pub(crate) async fn run_maintenance(&self, shard: ShardId, group: GroupId) {
+        let mut state = None;
+        loop {
+            let more = self.maintain_once(shard, group, &mut state).await;
+            if let Err(refusal) = &more {
+                tracing::debug!(%shard, %refusal, "maintenance is not finished yet");
+            }
+            let pause = match more {
+                Ok(true) => STEP_PERIOD,
+                _ => IDLE_PERIOD,
+            };
+            tokio::time::sleep(pause).await;
+        }
+    }
+
+    /// One look; whether there is more to do at once.
+    async fn maintain_once(
+        &self,
+        shard: ShardId,
+        group: GroupId,
+        state: &mut Option<LeaderState>,
+    ) -> Result<bool, Refusal> {
+        if !self.host.is_leader(group) {
+            *state = None;
+            return Ok(false);
+        }
+        let (store, now) = (self.host.read_local(group), clock::now());
+        let store = store.map_err(read_refusal)?;
+        let indexes = self
+            .versions
+            .are_applied(CommandBody::IndexPeriods.version());
+        let due = read_blocking(move || DueWork::of(&store, shard, now)).await?;
+        let state = state.get_or_insert_with(|| LeaderState {
+            allowed_before: due.may_delete_until,
+            ends_after: Instant::now(),
+        });
+        if due.count {
+            self.open_report_period(shard).await;
+        }
+        for body in due.activations {
+            if self.versions.are_applied(body.version())
+                && let Err(refusal) = self.propose_own(shard, body).await
+            {
+                tracing::debug!(%shard, %refusal, "a new command version is not in use yet");
+            }
+        }
+        if due.settle {
+            self.propose_own(shard, CommandBody::Settle).await?;
+        }
+        // A group that does not answer keeps what it has, and holds up nothing here.
+        if shard.partition == 0
+            && due.partitions > 1
+            && let Err(refusal) = self.notify_partitions(shard, due.partitions).await
+        {
+            tracing::warn!(%shard, %refusal, "cannot tell the partitions which records to keep");
+        }
+        let has_new_notice = due.may_delete_until != state.allowed_before;
+        let sweep = due.sweep && self.knows_all_holds(shard, has_new_notice).await;
+        let steps = [
+            (due.index && indexes).then_some(CommandBody::IndexPeriods),
+            due.forget.then_some(CommandBody::Forget),
+            sweep.then_some(CommandBody::SweepAndLog),
+        ];
+        let mut more = false;
+        for step in steps.into_iter().flatten() {
+            more |= self.propose_step(shard, step).await?;
+        }
+        // In each round both, so that neither starves the other.
+        let Some(step) = due.erase.filter(|step| state.may_end_periods(step)) else {
+            return Ok(more);
+        };
+        let ended = self.propose_next_erasure(shard, step).await;
+        if !matches!(ended, Ok(true)) {
+            // Another group may not answer. Whoever waits for it in each round sweeps next to nothing.
+            state.ends_after = Instant::now() + ERASURE_RETRY;
+        }
+        match ended {
+            Err(refusal) if !more => Err(refusal),
+            ended => Ok(more || ended.unwrap_or(false)),
+        }
+    }
+
+    /// Whether a group may sweep as far as holds go. A home group of an earlier release confirms nothing: then it takes a
+    /// notice that came since this node leads.
+    async fn knows_all_holds(&self, shard: ShardId, has_new_notice: bool) -> bool {
+        shard.partition == 0
+            || self
+                .confirm_notified(shard)
+                .await
+                .is_ok_and(|is_confirmed| is_confirmed || has_new_notice)
+    }
+
+    /// Has the group take a step; whether there is more of it to do.
+    pub(crate) async fn propose_step(
+        &self,
+        shard: ShardId,
+        body: CommandBody,
+    ) -> Result<bool, Refusal> {
+        match self.propose_own(shard, body).await? {
+            Outcome::Swept { more, .. } => Ok(more),
+            outcome => Err(unexpected_outcome(&outcome)),
+        }
+    }
+
+    /// Has cases counted for the quarterly report from the first one on, and a quarter closed that is over.
+    /// While a node does not apply that command yet nothing is counted, and everything else goes on.
+    pub(crate) async fn open_report_period(&self, shard: ShardId) {
+        let Some(group) = self
+            .group(shard)
+            .ok()
+            .filter(|group| self.host.is_leader(*group))
+        else {
+            return;
+        };
+        let Ok(store) = self.host.read_local(group) else {
+            return;
+        };
+        let counted = read_inline(|| query::report_period(&store));
+        if !counted.is_ok_and(|counted| counted < Some(Quarter::of(clock::now()))) {
+            return;
+        }
+        // A quarter is counted to its end as the version says that is adopted when it begins.
+        let newest = CommandBody::Adopt(CommandVersion::NEWEST);
+        let adopted = read_inline(|| query::adopted_version(&store));
+        if adopted.is_ok_and(|adopted| adopted < CommandVersion::NEWEST)
+            && self.versions.are_applied(newest.version())
+            && let Err(refusal) = self.propose_own(shard, newest).await
+        {
+            tracing::debug!(%shard, %refusal, "a new command version is not in use yet");
+        }
+        if let Err(refusal) = self.propose_own(shard, CommandBody::OpenReportPeriod).await {
+            tracing::debug!(%shard, %refusal, "the report's new quarter is not open yet");
+        }
+    }
+}
+
+/// What the leader remembers while it leads.
+struct LeaderState {
+    /// Until when its group might delete, by its home group's word, when it began to lead.
+    allowed_before: Option<Timestamp>,
+    /// When key periods may go on to end that wait for other groups.
+    ends_after: Instant,
+}
+
+impl LeaderState {
+    fn may_end_periods(&self, step: &CommandBody) -> bool {
+        matches!(step, CommandBody::ClosePeriod { .. }) || self.ends_after <= Instant::now()
+    }
+}
+
+/// What is due in a group.
+#[derive(Default)]
+struct DueWork {
+    partitions: u16,
+    /// Until when a group of several may delete.
+    may_delete_until: Option<Timestamp>,
+    settle: bool,
+    sweep: bool,
+    /// A quarter of the report is to be opened or closed.
+    count: bool,
+    activations: Vec<CommandBody>,
+    erase: Option<CommandBody>,
+    index: bool,
+    forget: bool,
+}
+
+impl DueWork {
+    fn of(store: &dyn ReadStore, shard: ShardId, now: Timestamp) -> Result<Self, StoreError> {
+        let partitions = query::partitions(store)?;
+        let may_delete_until = query::may_delete_until(store)?;
+        let forget = query::must_forget(store, now)?;
+        let known = Self {
+            partitions,
+            may_delete_until,
+            forget,
+            ..Self::default()
+        };
+        if query::shard_info(store)?.is_none_or(|info| info.frozen.is_some()) {
+            return Ok(known);
+        }
+        let is_home = shard.partition == 0;
+        // What nobody asked about is reported too, as zeros, once there is something to ask about.
+        let behind = query::report_period(store)? < Some(Quarter::of(now));
+        Ok(Self {
+            settle: query::must_settle(store, now)?,
+            sweep: query::retention(store, now)?.due_since.is_some(),
+            count: is_home && behind && !query::certificates(store)?.is_empty(),
+            activations: activations(store, shard)?,
+            erase: query::next_erasure(store, now)?,
+            index: is_home && query::must_index(store, now)?,
+            ..known
+        })
+    }
+}
+
+/// Commands that take effect for good as soon as every node applies them.
+fn activations(store: &dyn ReadStore, shard: ShardId) -> Result<Vec<CommandBody>, StoreError> {
+    let mut activations = Vec::new();
+    if shard.partition == 0 && !query::counts_blocks(store)? {
+        activations.push(CommandBody::CountBlocks);
+    }
+    if query::adopted_version(store)? < CommandVersion::NEWEST {
+        activations.push(CommandBody::Adopt(CommandVersion::NEWEST));
+    }
+    Ok(activations)
+}

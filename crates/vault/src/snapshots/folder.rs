@@ -1,0 +1,446 @@
+//! The folder of scheduled snapshots: what must not be there, and what has served its time.
+//!
+//! A group's leader prunes the files of its group when it writes another one. What a node wrote before
+//! another one led, or before its region was allowed no more, is looked after here. A file's name says what
+//! to look at; its header decides.
+
+use std::collections::BTreeMap;
+use std::io;
+use std::path::{Path, PathBuf};
+use std::time::{Duration, Instant};
+
+use bailiwick_api::placement::{FolderReport, Violation};
+use bailiwick_service::config::SnapshotsSection;
+use bailiwick_service::files;
+use bailiwick_shard::directory::ClusterView;
+use bailiwick_storage::BackupFile;
+use bailiwick_types::{NodeId, Region, ShardId};
+
+use crate::Vault;
+use crate::backup::{EXTENSION, SnapshotHeader};
+
+/// The extension of a file that is being written, or never was finished.
+const UNFINISHED: &str = "part";
+/// What has served its time by the own clock stays for so long, at most: a clock that ran ahead is set right meanwhile.
+const PAUSE: Duration = Duration::from_secs(24 * 3600);
+/// Clocks are set back by up to so much without a mistake.
+const SET_BACK: Duration = Duration::from_secs(3600);
+
+/// A file that is to go.
+#[derive(Debug)]
+struct ExpiredSnapshot {
+    path: PathBuf,
+    header: SnapshotHeader,
+    /// Whether its jurisdiction is allowed here.
+    may_stay: bool,
+    /// Whether the folder has nothing newer of the group, which may have nothing else left.
+    is_last: bool,
+}
+
+/// The files that have served their time, each with when this was found.
+#[derive(Default)]
+pub(super) struct ServedFiles(BTreeMap<PathBuf, Instant>);
+
+impl ServedFiles {
+    /// Notes what has served its time now. Returns what may go: what was found so long ago, and what is not allowed here.
+    fn settled(
+        &mut self,
+        mut expired: Vec<ExpiredSnapshot>,
+        pause: Duration,
+    ) -> Vec<ExpiredSnapshot> {
+        self.0
+            .retain(|path, _| expired.iter().any(|file| file.path == *path));
+        expired.retain(|file| {
+            let found = self.0.entry(file.path.clone()).or_insert_with(Instant::now);
+            !file.may_stay || found.elapsed() >= pause
+        });
+        expired
+    }
+}
+
+/// By what a node judges its folder.
+struct FolderRules<'a> {
+    view: &'a ClusterView,
+    node: NodeId,
+    region: &'a Region,
+}
+
+/// The snapshots of a folder, by name; none when there is no folder yet.
+pub(super) fn snapshot_files(folder: &Path) -> io::Result<Vec<PathBuf>> {
+    let mut paths = files::entries(folder)?;
+    let is_ours = |end: &std::ffi::OsStr| end == EXTENSION || end == UNFINISHED;
+    paths.retain(|path| path.extension().is_some_and(is_ours));
+    paths.sort();
+    Ok(paths)
+}
+
+/// The subject that a file's name begins with; time and index follow. That of a further partition has one part more.
+fn subject_of(path: &Path) -> Option<&str> {
+    path.file_stem()?.to_str()?.rsplitn(3, '-').nth(2)
+}
+
+/// The finished files with their subjects, those of one subject from the oldest to the newest.
+pub(super) fn finished(files: &[PathBuf]) -> impl Iterator<Item = (&str, &PathBuf)> {
+    files
+        .iter()
+        .filter(|path| path.extension().is_some_and(|end| end == EXTENSION))
+        .filter_map(|path| Some((subject_of(path)?, path)))
+}
+
+/// The newest file of each group, but for those that a wrong clock has dated in the future.
+pub(super) fn newest_of(files: &[PathBuf]) -> BTreeMap<&str, &PathBuf> {
+    finished(files)
+        .filter(|(_, path)| age_of(path).is_some())
+        .collect()
+}
+
+/// The shard of a subject; none for the directory.
+fn shard_of(subject: &str) -> Option<ShardId> {
+    let (code, partition) = subject.split_once('-').unwrap_or((subject, "0"));
+    Some(ShardId {
+        jurisdiction: code.parse().ok()?,
+        partition: partition.parse().ok()?,
+    })
+}
+
+fn header_of(path: &Path) -> Result<SnapshotHeader, String> {
+    let header = BackupFile::header_of(path).map_err(|error| error.to_string())?;
+    serde_json::from_slice(&header).map_err(|error| error.to_string())
+}
+
+/// How long ago a file was written, if the disk says so. A date in the future says nothing: a clock was wrong, or is.
+pub(super) fn age_of(path: &Path) -> Option<Duration> {
+    let written_at = path.metadata().ok()?.modified().ok()?;
+    match written_at.elapsed() {
+        Ok(age) => Some(age),
+        Err(ahead) => (ahead.duration() <= SET_BACK).then_some(Duration::ZERO),
+    }
+}
+
+/// How long a file is kept that nobody replaces.
+fn lifetime(section: &SnapshotsSection) -> Duration {
+    Duration::from_secs(section.every_seconds).saturating_mul(section.keep)
+}
+
+impl FolderRules<'_> {
+    fn may_hold(&self, shard: Option<ShardId>) -> bool {
+        shard.is_none_or(|shard| self.view.may_hold(shard.jurisdiction, self.region))
+    }
+
+    fn has_place(&self, shard: Option<ShardId>) -> bool {
+        let placed = |shard| {
+            self.view
+                .group_of(shard)
+                .is_some_and(|group| group.belongs_on(self.node))
+        };
+        shard.is_none_or(placed)
+    }
+
+    /// What may not be here any more; and what is older than `age`, but for the last one of a group that
+    /// is still placed here. Files of another cluster are never deleted.
+    fn expired(&self, folder: &Path, age: Duration) -> io::Result<Vec<ExpiredSnapshot>> {
+        let files = snapshot_files(folder)?;
+        let mut last: BTreeMap<&str, &PathBuf> = finished(&files).collect();
+        last.extend(newest_of(&files));
+        let mut expired = Vec::new();
+        for path in &files {
+            let Some(subject) = subject_of(path) else {
+                continue;
+            };
+            let shard = shard_of(subject);
+            let (may_stay, is_last) = (self.may_hold(shard), last.get(subject) == Some(&path));
+            let is_recent = age_of(path).is_none_or(|so_far| so_far <= age);
+            if may_stay && (is_recent || (is_last && self.has_place(shard))) {
+                continue;
+            }
+            if let Ok(header) = header_of(path)
+                && header.cluster == self.view.cluster
+                && header.shard() == shard
+            {
+                expired.push(ExpiredSnapshot {
+                    path: path.clone(),
+                    header,
+                    may_stay,
+                    is_last: may_stay && is_last,
+                });
+            }
+        }
+        Ok(expired)
+    }
+}
+
+/// Adds to a report what must not be in the folder, and what does not say what it is. A file of another
+/// cluster is judged by the rule that it carries.
+pub(crate) fn check(folder: &Path, view: &ClusterView, region: &Region, report: &mut FolderReport) {
+    let violation = |path: &Path, reason| Violation {
+        file: path.display().to_string(),
+        reason,
+    };
+    let files = match snapshot_files(folder) {
+        Ok(files) => files,
+        Err(error) => {
+            report.unread.push(violation(folder, error.to_string()));
+            return;
+        }
+    };
+    for path in files {
+        let header = match header_of(&path) {
+            Ok(header) => header,
+            Err(reason) => {
+                report.unread.push(violation(&path, reason));
+                continue;
+            }
+        };
+        let Some(jurisdiction) = header.jurisdiction else {
+            continue;
+        };
+        let may_stay = if header.cluster == view.cluster {
+            view.may_hold(jurisdiction, region)
+        } else {
+            header.allowed_regions.contains(region)
+        };
+        if !may_stay {
+            let reason = format!("a snapshot of {jurisdiction}, which is not allowed in {region}");
+            report.violations.push(violation(&path, reason));
+        }
+    }
+}
+
+impl Vault {
+    /// Deletes the files that are spent, by what this node has applied of the directory and by what its
+    /// leader says.
+    pub(super) async fn delete_expired_snapshots(
+        &self,
+        section: &SnapshotsSection,
+        served: &mut ServedFiles,
+    ) {
+        let Some(own) = self.local_directory() else {
+            return;
+        };
+        let expired = self.expired_snapshots(section, own).await;
+        let known = served.settled(expired, lifetime(section).min(PAUSE));
+        if known.is_empty() {
+            return;
+        }
+        let Some(view) = self.current_directory().await else {
+            return;
+        };
+        let mut expired = self.expired_snapshots(section, view.clone()).await;
+        expired.retain(|file| known.iter().any(|known| known.path == file.path));
+        for ExpiredSnapshot {
+            path,
+            header,
+            is_last,
+            ..
+        } in expired
+        {
+            // Of a group that has lost its voters the last file may be all that is left.
+            if is_last && !self.is_in_use(&view, &header).await {
+                continue;
+            }
+            match tokio::fs::remove_file(&path).await {
+                Ok(()) => tracing::info!(path = %path.display(), "deleted an expired snapshot"),
+                Err(error) => {
+                    tracing::error!(path = %path.display(), %error, "cannot delete an expired snapshot");
+                }
+            }
+        }
+    }
+
+    /// Whether a snapshot's group goes on with all that is in it.
+    async fn is_in_use(&self, view: &ClusterView, header: &SnapshotHeader) -> bool {
+        match view.groups.iter().find(|group| group.id == header.group) {
+            Some(group) => self.is_safe_elsewhere(group, header.index).await,
+            None => false,
+        }
+    }
+
+    async fn expired_snapshots(
+        &self,
+        section: &SnapshotsSection,
+        view: ClusterView,
+    ) -> Vec<ExpiredSnapshot> {
+        let age = lifetime(section);
+        let folder = section.folder.clone();
+        let (node, region) = (self.config.node, self.config.region.clone());
+        let looked = tokio::task::spawn_blocking(move || {
+            let rules = FolderRules {
+                view: &view,
+                node,
+                region: &region,
+            };
+            rules.expired(&folder, age)
+        })
+        .await;
+        match looked {
+            Ok(Ok(expired)) => expired,
+            Ok(Err(error)) => {
+                tracing::error!(%error, "cannot read the snapshot folder");
+                Vec::new()
+            }
+            Err(_) => Vec::new(),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::time::SystemTime;
+
+    use bailiwick_shard::directory::{Autopilot, GroupEntry, JurisdictionEntry, JurisdictionState};
+    use bailiwick_storage::BackupEncoder;
+    use bailiwick_types::{ClusterId, Digest, GroupId, Jurisdiction, Timestamp};
+
+    use super::*;
+
+    const OURS: ClusterId = ClusterId([1; 16]);
+    const DAY: Duration = Duration::from_secs(86_400);
+
+    fn code(text: &str) -> Jurisdiction {
+        text.parse().expect("a code")
+    }
+
+    fn region(text: &str) -> Region {
+        text.parse().expect("a region")
+    }
+
+    /// France has left the region; Germany is placed on node 4, Italy on another node of the region.
+    fn view() -> ClusterView {
+        let places = [("FR", "us", 7), ("DE", "eu", 4), ("IT", "eu", 5)];
+        let group = |(at, (text, _, node)): (usize, &(&str, &str, u64))| GroupEntry {
+            id: GroupId(at as u32 + 1),
+            shard: ShardId::home(code(text)),
+            voters: vec![NodeId(*node)],
+            first_voters: vec![NodeId(*node)],
+            members: vec![NodeId(*node)],
+            begun: true,
+        };
+        let rules = |(text, allowed, _): &(&str, &str, u64)| JurisdictionEntry {
+            jurisdiction: code(text),
+            allowed_regions: vec![region(allowed)],
+            replicas: 1,
+            partitions: 1,
+            policy: Digest([0; 32]),
+            leaving_regions: Vec::new(),
+            state: JurisdictionState::Serving,
+            version: 1,
+        };
+        ClusterView {
+            cluster: OURS,
+            trust_domain: "bailiwick.example".parse().expect("a name"),
+            version: 1,
+            nodes: Vec::new(),
+            standings: Vec::new(),
+            removed: Vec::new(),
+            directory_voters: Vec::new(),
+            directory_members: Vec::new(),
+            jurisdictions: places.iter().map(rules).collect(),
+            groups: places.iter().enumerate().map(group).collect(),
+            autopilot: Autopilot::default(),
+        }
+    }
+
+    /// Writes a file as of a day of January, so many days old; returns its name.
+    fn write(folder: &Path, cluster: ClusterId, of: Option<&str>, day: u8, age: u32) -> String {
+        let header = SnapshotHeader {
+            program: "0".to_owned(),
+            cluster,
+            trust_domain: "bailiwick.example".parse().expect("a name"),
+            group: GroupId(0),
+            jurisdiction: of.map(code),
+            partition: 0,
+            allowed_regions: vec![region("eu")],
+            node: NodeId(4),
+            taken_at: format!("2026-01-{day:02}T00:00:00Z"),
+            linearizable: true,
+            term: 1,
+            index: 1,
+            log_time: Timestamp(0),
+            records: 0,
+            leaves: 0,
+            root: Digest([0; 32]),
+            checkpoint: None,
+        };
+        let text = serde_json::to_vec(&header).expect("encodes");
+        let (encoder, mut bytes) = BackupEncoder::begin(&text, 0).expect("begins");
+        bytes.extend_from_slice(&encoder.finish());
+        let name = header.file_name();
+        let path = folder.join(&name);
+        std::fs::write(&path, bytes).expect("written");
+        let file = std::fs::File::options().write(true).open(path);
+        let then = SystemTime::now() - DAY * age;
+        file.and_then(|file| file.set_modified(then)).expect("aged");
+        name
+    }
+
+    /// A clock was months ahead when a file was written: the newest one of the true time is still the group's last.
+    #[test]
+    fn what_is_dated_in_the_future_is_no_groups_last_file() {
+        let folder = tempfile::tempdir().expect("a folder");
+        let at = folder.path();
+        write(at, OURS, Some("DE"), 1, 9);
+        let ahead = at.join(write(at, OURS, Some("DE"), 2, 0));
+        let file = std::fs::File::options().write(true).open(ahead);
+        let then = SystemTime::now() + DAY * 90;
+        file.and_then(|file| file.set_modified(then))
+            .expect("dated");
+        let (view, region) = (view(), region("eu"));
+        let rules = FolderRules {
+            view: &view,
+            node: NodeId(4),
+            region: &region,
+        };
+        let expired = rules.expired(at, DAY).expect("looked through");
+        assert!(expired.is_empty(), "{expired:?}");
+    }
+
+    #[test]
+    fn what_left_the_region_or_has_served_its_time_goes_and_the_last_of_a_group_here_stays() {
+        let folder = tempfile::tempdir().expect("a folder");
+        let at = folder.path();
+        let french = write(at, OURS, Some("FR"), 9, 0);
+        write(at, ClusterId([2; 16]), Some("FR"), 8, 9);
+        let earlier = write(at, OURS, Some("DE"), 1, 9);
+        write(at, OURS, Some("DE"), 2, 8);
+        write(at, OURS, None, 1, 9);
+        let italian = write(at, OURS, Some("IT"), 1, 9);
+        let (view, region) = (view(), region("eu"));
+        let rules = FolderRules {
+            view: &view,
+            node: NodeId(4),
+            region: &region,
+        };
+        let expired = || rules.expired(at, DAY).expect("looked through");
+        let places = |files: Vec<ExpiredSnapshot>| {
+            let place = |file: ExpiredSnapshot| (file.path, file.is_last);
+            files.into_iter().map(place).collect::<Vec<_>>()
+        };
+        let expected = [(earlier, false), (french.clone(), false), (italian, true)]
+            .map(|(name, last)| (at.join(name), last));
+        assert_eq!(places(expired()), expected);
+
+        // By a clock that runs ahead all but the last ones have served their time: it can be set right first.
+        let mut served = ServedFiles::default();
+        let at_once = places(served.settled(expired(), PAUSE));
+        assert_eq!(at_once, expected[1..2], "it is not allowed here");
+        assert_eq!(places(served.settled(expired(), Duration::ZERO)), expected);
+        served.settled(Vec::new(), PAUSE);
+        assert!(served.0.is_empty(), "the clock is right again");
+
+        let mut report = FolderReport {
+            node: NodeId(4),
+            name: "vault-4".parse().expect("a name"),
+            region: region.clone(),
+            files: 0,
+            bytes: 0,
+            shards: Vec::new(),
+            violations: Vec::new(),
+            unread: Vec::new(),
+        };
+        std::fs::write(at.join("DE-20260103T000000Z-000000000003.part"), "").expect("written");
+        check(at, &view, &region, &mut report);
+        let named: Vec<_> = report.violations.iter().map(|found| &found.file).collect();
+        assert_eq!(named, [&at.join(french).display().to_string()]);
+        assert_eq!(report.unread.len(), 1, "{:?}", report.unread);
+    }
+}

@@ -1,0 +1,290 @@
+//! Snapshots on a schedule. Each group's leader writes them, so that there is one copy of each group and not one per
+//! voter.
+
+use std::collections::BTreeMap;
+use std::io::Write;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::time::{Duration, SystemTime};
+
+use anyhow::Context;
+use bailiwick_api::snapshot::SaveSnapshot;
+use bailiwick_consensus::{GroupKind, SavedSnapshot};
+use bailiwick_service::clock;
+use bailiwick_service::config::SnapshotsSection;
+use bailiwick_service::files::sync_folder;
+use bailiwick_storage::BackupEncoder;
+use bailiwick_types::ShardId;
+
+use super::capture::header_text;
+use super::folder::{ServedFiles, age_of, finished, newest_of, snapshot_files};
+use crate::Vault;
+use crate::backup::{SnapshotHeader, verify};
+use crate::metrics::groups::GroupLabels;
+
+/// How often the schedule looks what is due; a shorter period looks that often.
+const SCHEDULE_PERIOD: Duration = Duration::from_secs(10);
+
+impl Vault {
+    /// Writes what is due and deletes what is spent, as long as the node runs.
+    pub(crate) async fn run_snapshot_schedule(self: Arc<Self>) {
+        let Some(section) = self.config.snapshots.clone() else {
+            return;
+        };
+        let period = Duration::from_secs(section.every_seconds);
+        let mut served = ServedFiles::default();
+        loop {
+            self.delete_expired_snapshots(&section, &mut served).await;
+            // Where the folder cannot be read, the attempt to write says why.
+            let files = snapshot_files(&section.folder).unwrap_or_default();
+            // What a wrong clock has dated in the future does not put off the next one.
+            let newest = newest_of(&files);
+            for status in self.host.group_status() {
+                let shard = match status.kind {
+                    GroupKind::Directory => None,
+                    GroupKind::Shard(shard) => Some(shard),
+                };
+                if self.host.is_leader(status.id) && is_due(&newest, shard, period) {
+                    let labels = GroupLabels::of(status.id.0, status.kind);
+                    self.snapshot_group(&section, &labels, shard).await;
+                }
+            }
+            tokio::select! {
+                () = tokio::time::sleep(period.min(SCHEDULE_PERIOD)) => {}
+                () = self.stop.cancelled() => return,
+            }
+        }
+    }
+
+    async fn snapshot_group(
+        &self,
+        section: &SnapshotsSection,
+        labels: &GroupLabels,
+        shard: Option<ShardId>,
+    ) {
+        let snapshots = &self.snapshots;
+        let subject = subject(shard);
+        // Counted from zero, so that the first failure is an increase.
+        let failures = snapshots.failures.get_or_create_owned(labels);
+        match self.write_scheduled(section, shard).await {
+            Ok((path, bytes)) => {
+                let now = i64::try_from(clock::now().seconds()).unwrap_or(i64::MAX);
+                snapshots.last_success.get_or_create(labels).set(now);
+                let bytes = i64::try_from(bytes).unwrap_or(i64::MAX);
+                snapshots.size.get_or_create(labels).set(bytes);
+                tracing::info!(subject, bytes, path = %path.display(), "snapshot written and verified");
+            }
+            Err(error) => {
+                failures.inc();
+                tracing::error!(
+                    subject,
+                    error = format!("{error:#}"),
+                    "scheduled snapshot failed"
+                );
+            }
+        }
+    }
+
+    async fn write_scheduled(
+        &self,
+        section: &SnapshotsSection,
+        shard: Option<ShardId>,
+    ) -> anyhow::Result<(PathBuf, u64)> {
+        let _permit = self.snapshots.permits.acquire().await?;
+        let asked = SaveSnapshot {
+            shard,
+            linearizable: true,
+            checkpoint: shard
+                .and_then(|shard| self.cosigning(shard).cosigned())
+                .map(|(_, note)| note),
+        };
+        let (saved, header) = self.snapshot_of(asked).await?;
+        let section = section.clone();
+        tokio::task::spawn_blocking(move || {
+            let (path, bytes) = write_file(&section.folder, &saved, &header)?;
+            prune(&section, &header.subject(), &path)?;
+            Ok((path, bytes))
+        })
+        .await?
+    }
+}
+
+/// Whether a group's newest file is old enough, or of unknown age. The folder remembers it across restarts.
+fn is_due(newest: &BTreeMap<&str, &PathBuf>, shard: Option<ShardId>, period: Duration) -> bool {
+    newest
+        .get(subject(shard).as_str())
+        .and_then(|path| age_of(path))
+        .is_none_or(|age| age >= period)
+}
+
+fn subject(shard: Option<ShardId>) -> String {
+    match shard {
+        None => "directory".to_owned(),
+        Some(shard) if shard.partition == 0 => shard.jurisdiction.to_string(),
+        Some(shard) => format!("{}-{}", shard.jurisdiction, shard.partition),
+    }
+}
+
+/// The files of a group, the oldest first. What is dated in the future was written before anything else: a clock was wrong.
+fn snapshots_of<'a>(files: &'a [PathBuf], subject: &str) -> Vec<&'a PathBuf> {
+    let mut found: Vec<_> = finished(files)
+        .filter(|(of, _)| *of == subject)
+        .map(|(_, path)| path)
+        .collect();
+    // Looked at once each: what time changes meanwhile would be no order.
+    found.sort_by_cached_key(|path| age_of(path).is_some());
+    found
+}
+
+/// Deletes the oldest files of a group, but never the one that was just `written`, whatever its date.
+fn prune(section: &SnapshotsSection, subject: &str, written: &Path) -> anyhow::Result<()> {
+    let files = snapshot_files(&section.folder)?;
+    let kept = snapshots_of(&files, subject);
+    let keep = usize::try_from(section.keep).unwrap_or(usize::MAX);
+    let surplus = kept.len().saturating_sub(keep);
+    for path in kept
+        .into_iter()
+        .filter(|path| *path != written)
+        .take(surplus)
+    {
+        std::fs::remove_file(path).with_context(|| format!("cannot delete {}", path.display()))?;
+    }
+    Ok(())
+}
+
+/// Writes a snapshot file whole and durable, reads it back, and only then gives it its name.
+fn write_file(
+    folder: &Path,
+    saved: &SavedSnapshot,
+    header: &SnapshotHeader,
+) -> anyhow::Result<(PathBuf, u64)> {
+    use std::os::unix::fs::OpenOptionsExt;
+    std::fs::create_dir_all(folder)
+        .with_context(|| format!("cannot create {}", folder.display()))?;
+    let path = folder.join(header.file_name());
+    let part = path.with_extension("part");
+    let mut file = std::fs::OpenOptions::new()
+        .write(true)
+        .create(true)
+        .truncate(true)
+        .mode(0o600)
+        .open(&part)
+        .with_context(|| format!("cannot create {}", part.display()))?;
+    let text = header_text(header)?;
+    let (mut encoder, start) = BackupEncoder::begin(&text, saved.length())?;
+    file.write_all(&start)?;
+    let mut offset = 0;
+    loop {
+        let bytes = saved.read(offset, 1 << 20)?;
+        if bytes.is_empty() {
+            break;
+        }
+        offset += bytes.len() as u64;
+        encoder.pass(&bytes);
+        file.write_all(&bytes)?;
+    }
+    file.write_all(&encoder.finish())?;
+    // Its age is read by this node's clock, and a file server's may differ. Some let nobody set the date.
+    if let Err(error) = file.set_modified(SystemTime::now()) {
+        tracing::debug!(%error, "cannot set a snapshot's date");
+    }
+    file.sync_all()?;
+    verify(&part).context("the written snapshot does not verify")?;
+    std::fs::rename(&part, &path)?;
+    sync_folder(folder)?;
+    Ok((path.clone(), path.metadata()?.len()))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_oldest_files_of_a_group_go_and_no_others() {
+        let folder = tempfile::tempdir().expect("a folder");
+        let section = SnapshotsSection {
+            folder: folder.path().to_owned(),
+            every_seconds: 60,
+            keep: 2,
+        };
+        for name in [
+            "FR-20260101T000000Z-9.bwsave",
+            "FR-20260102T000000Z-10.bwsave",
+            "FR-20260103T000000Z-11.bwsave",
+            "FR-1-20260101T000000Z-9.bwsave",
+            "DE-20260101T000000Z-9.bwsave",
+            "FR-20260101T000000Z-8.part",
+        ] {
+            std::fs::write(folder.path().join(name), "").expect("written");
+        }
+        let written = folder.path().join("FR-20260103T000000Z-11.bwsave");
+        prune(&section, "FR", &written).expect("pruned");
+        let files = snapshot_files(folder.path()).expect("listed");
+        let names = |subject| {
+            snapshots_of(&files, subject)
+                .iter()
+                .filter_map(|path| path.file_name().map(ToOwned::to_owned))
+                .collect::<Vec<_>>()
+        };
+        assert_eq!(
+            names("FR"),
+            [
+                "FR-20260102T000000Z-10.bwsave",
+                "FR-20260103T000000Z-11.bwsave"
+            ]
+        );
+        assert_eq!(names("FR-1").len(), 1);
+        assert_eq!(names("DE").len(), 1);
+        let shard = Some(ShardId::home("FR".parse().expect("a code")));
+        let newest = newest_of(&files);
+        assert!(!is_due(&newest, shard, Duration::from_secs(60)));
+        assert!(is_due(&newest, shard, Duration::ZERO));
+        assert!(is_due(&newest, None, Duration::from_secs(60)));
+        let unreadable = folder.path().join("FR-20260104T000000Z-12.bwsave");
+        let newest = BTreeMap::from([("FR", &unreadable)]);
+        assert!(is_due(&newest, shard, Duration::from_secs(60)));
+    }
+
+    /// A clock that was months ahead is right again: the next snapshot is not put off by as much, and replaces one of those
+    /// that it has dated wrongly.
+    #[test]
+    fn what_a_wrong_clock_has_dated_puts_nothing_off() {
+        let folder = tempfile::tempdir().expect("a folder");
+        let write = |day: u8, month: u8| {
+            let name = format!("FR-2026{month:02}{day:02}T000000Z-9.bwsave");
+            let path = folder.path().join(name);
+            std::fs::write(&path, "").expect("written");
+            path
+        };
+        let ahead = write(1, 9);
+        let file = std::fs::File::options().write(true).open(&ahead);
+        let then = SystemTime::now() + Duration::from_secs(90 * 86_400);
+        file.and_then(|file| file.set_modified(then))
+            .expect("dated");
+        let (shard, hour) = (
+            Some(ShardId::home("FR".parse().expect("a code"))),
+            Duration::from_secs(3600),
+        );
+        let files = snapshot_files(folder.path()).expect("listed");
+        assert!(is_due(&newest_of(&files), shard, hour));
+
+        let section = SnapshotsSection {
+            folder: folder.path().to_owned(),
+            every_seconds: 3600,
+            keep: 1,
+        };
+        let right = write(2, 6);
+        prune(&section, "FR", &right).expect("pruned");
+        let files = snapshot_files(folder.path()).expect("listed");
+        assert_eq!(files, [right]);
+        assert!(!is_due(&newest_of(&files), shard, hour));
+
+        // A file server's clock dates the next one ahead: it stays all the same.
+        let next = write(3, 6);
+        let file = std::fs::File::options().write(true).open(&next);
+        file.and_then(|file| file.set_modified(then))
+            .expect("dated");
+        prune(&section, "FR", &next).expect("pruned");
+        assert_eq!(snapshot_files(folder.path()).expect("listed"), [next]);
+    }
+}

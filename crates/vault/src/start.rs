@@ -1,0 +1,233 @@
+//! Starts a vault node from its configuration, and stops it in order.
+
+use std::path::Path;
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+use anyhow::Context;
+use arc_swap::ArcSwap;
+use bailiwick_client::{Cluster, ClusterOptions};
+use bailiwick_consensus::{GroupKind, GroupSpec, Host, HostOptions, RaftTimings, machines_up_to};
+use bailiwick_envelope::{IdentityKey, SigningKey};
+use bailiwick_service::config::VaultConfig;
+use bailiwick_service::config::vault::NOTE_KEY;
+use bailiwick_service::data_lock::DataLock;
+use bailiwick_service::{clock, files, health, process, service};
+use bailiwick_shard::CommandVersion;
+use bailiwick_transport::{Hello, Server, ServerOptions, TlsIdentity};
+use bailiwick_types::{GroupId, NodeId};
+use futures::future::BoxFuture;
+use tokio::task::JoinSet;
+use tokio_util::sync::CancellationToken;
+
+use super::cluster::joining::disk_id;
+use super::cluster::versions::Versions;
+use super::cosigning::witnesses::OutsideWitness;
+use super::metrics::Scrape;
+use super::metrics::counters::VaultMetrics;
+use super::publication::published::PublishedLogs;
+use super::requests::spool::Spool;
+use super::snapshots::Snapshots;
+use super::{AllowedRegions, Vault};
+use crate::backup::abandoned_nodes::abandoned_nodes;
+use crate::backup::restore::is_unfinished;
+
+/// How long another group's leader may take to answer this one: below what clients wait.
+const PEER_DEADLINE: Duration = Duration::from_secs(5);
+/// Most voters of the directory; the other nodes are learners.
+const DIRECTORY_VOTERS: usize = 5;
+
+/// What a vault may be started with besides its configuration.
+#[derive(Clone, Copy, Debug)]
+pub struct VaultOptions {
+    /// The newest command version that it applies. Below [`CommandVersion::NEWEST`] it behaves in the
+    /// cluster like an earlier build, so that tests can play an upgrade.
+    pub commands: CommandVersion,
+    /// The versions of the protocol that it speaks.
+    pub hello: Hello,
+}
+
+impl Default for VaultOptions {
+    fn default() -> Self {
+        Self {
+            commands: CommandVersion::NEWEST,
+            hello: Hello::default(),
+        }
+    }
+}
+
+/// Runs a vault node until `stop`.
+///
+/// # Errors
+/// When the configuration, the disk or a socket does not allow it to start.
+pub fn run(
+    config: VaultConfig,
+    options: VaultOptions,
+    stop: CancellationToken,
+) -> BoxFuture<'static, anyhow::Result<()>> {
+    Box::pin(async move {
+        service::begin(&config.log)?;
+        let tls = service::load_identity(&config.tls, &config.trust_domain)?;
+        service::prepare_data(&config.data)?;
+        let _lock = DataLock::take(&config.data)?;
+        anyhow::ensure!(
+            !is_unfinished(&config.data),
+            "a restore into {} was interrupted: empty the folder and restore again",
+            config.data.display()
+        );
+        let log_was_there = config.data.join("wal").exists();
+        let disk = disk_id(&config.data, log_was_there).context("cannot check this node's disk")?;
+        let allowed = AllowedRegions::default();
+        let versions = Arc::new(Versions::new(options.commands));
+        let mut host = host_options(&config, options, &tls, &allowed);
+        let drawn = versions.clone();
+        host.incarnations = Arc::new(move || drawn.draw_incarnation());
+        host.severed = abandoned_nodes(&config.data)
+            .context("cannot read which nodes were given up for lost")?;
+        let host = Host::start(host).context("cannot open the stores")?;
+        let mut registry = prometheus_client::registry::Registry::default();
+        let vault = Arc::new(Vault {
+            note_key: note_key(&config.data)?,
+            spool: Spool::default(),
+            cosigning: Mutex::default(),
+            notices: Mutex::default(),
+            groups: ArcSwap::default(),
+            metrics: VaultMetrics::register(&mut registry),
+            snapshots: Snapshots::register(&mut registry),
+            published: PublishedLogs::open(&config.data)
+                .context("cannot read the published checkpoints")?,
+            witnesses: config
+                .witnesses
+                .iter()
+                .map(OutsideWitness::new)
+                .collect::<Result<_, _>>()
+                .context("witnesses")?,
+            started_at: clock::now(),
+            peers: Cluster::new(ClusterOptions {
+                seeds: config
+                    .seeds
+                    .iter()
+                    .map(|seed| seed.address.clone())
+                    .collect(),
+                tls: tls.clone(),
+                deadline: PEER_DEADLINE,
+            }),
+            host,
+            allowed_regions: allowed,
+            learned_peers: Mutex::default(),
+            retired: ArcSwap::default(),
+            disk,
+            versions,
+            config,
+            stop: stop.clone(),
+        });
+        vault.set_peers(vault.seeds());
+        let listener = service::listen(&vault.config.listen).await?;
+        process::register(&mut registry, vault.clone(), &tls, &vault.config.data);
+        let serving = ServerOptions {
+            hello: options.hello,
+            ..ServerOptions::default()
+        };
+        let server =
+            Server::serve(listener, tls, vault.clone(), serving).context("cannot serve")?;
+        let server = Arc::new(server);
+        registry.register_collector(Box::new(Scrape {
+            vault: vault.clone(),
+            server: server.clone(),
+        }));
+        health::serve(&vault.config.health, vault.clone(), registry, stop.clone()).await?;
+        vault.serve_public().await?;
+        tracing::info!(node = %vault.config.node, listen = vault.config.listen, "vault node is up");
+        let entered = match vault.wait_to_join().await {
+            Ok(joins) => vault.start_directory(joins).await,
+            Err(refusal) => Err(refusal),
+        };
+        // They end with the set.
+        let mut work = JoinSet::new();
+        if entered.is_ok() {
+            work.spawn(vault.clone().follow_directory());
+            work.spawn(vault.clone().run_snapshot_schedule());
+            work.spawn(vault.clone().reconcile());
+            work.spawn(vault.clone().expire_partials());
+            stop.cancelled().await;
+            tracing::info!("vault node is stopping");
+        }
+        server.shutdown();
+        vault.host.shutdown().await;
+        match entered {
+            // A node that was told to stop while it waited has done nothing wrong.
+            Err(_) if stop.is_cancelled() => Ok(()),
+            entered => entered,
+        }
+    })
+}
+
+fn host_options(
+    config: &VaultConfig,
+    build: VaultOptions,
+    tls: &Arc<TlsIdentity>,
+    allowed: &AllowedRegions,
+) -> HostOptions {
+    let mut options = HostOptions::new(config.node, config.data.clone(), tls.clone());
+    options.timings = RaftTimings {
+        heartbeat: Duration::from_millis(config.raft.heartbeat_ms),
+        election_min: Duration::from_millis(config.raft.election_min_ms),
+        election_max: Duration::from_millis(config.raft.election_max_ms),
+        ..RaftTimings::default()
+    };
+    options.store.cache_bytes = usize::from(config.cache_mib) << 20;
+    options.hello = build.hello;
+    if build.commands < CommandVersion::NEWEST {
+        options.machines = machines_up_to(build.commands);
+    }
+    let (allowed, region) = (allowed.clone(), config.region.clone());
+    // A node refuses by itself what its region does not allow, and what it does not know.
+    options.placement = Arc::new(move |kind| match kind {
+        GroupKind::Directory => true,
+        GroupKind::Shard(shard) => allowed
+            .load()
+            .get(&shard.jurisdiction)
+            .is_some_and(|regions| regions.contains(&region)),
+    });
+    options
+}
+
+/// This node's note key: drawn once, listed with the log, signs only what is committed and applied.
+fn note_key(data: &Path) -> anyhow::Result<SigningKey> {
+    let path = data.join(NOTE_KEY);
+    if !path.exists() {
+        let mut secret = zeroize::Zeroizing::new([0; 32]);
+        rand::Rng::fill_bytes(&mut rand::rng(), secret.as_mut_slice());
+        files::write_secret(&path, &secret)?;
+    }
+    let key = files::read_signing_key(&path)?;
+    tracing::info!(key = %IdentityKey::of(&key), "this key signs checkpoints: approvers' trust files must list it");
+    Ok(key)
+}
+
+impl Vault {
+    /// Opens the directory. A node that joins an existing cluster does not create one.
+    async fn start_directory(&self, joins: bool) -> anyhow::Result<()> {
+        let seeds = if joins { &[][..] } else { &self.config.seeds };
+        let mut ids: Vec<NodeId> = seeds.iter().map(|seed| seed.id).collect();
+        ids.sort();
+        let most = ids.len().min(DIRECTORY_VOTERS);
+        let voters = if most > 0 && most.is_multiple_of(2) {
+            most - 1
+        } else {
+            most
+        };
+        let learners = ids.split_off(voters);
+        let spec = GroupSpec {
+            id: GroupId::DIRECTORY,
+            kind: GroupKind::Directory,
+            voters: ids,
+            learners,
+        };
+        self.host
+            .ensure_group(spec)
+            .await
+            .context("cannot start the directory")?;
+        self.check_build().await
+    }
+}
