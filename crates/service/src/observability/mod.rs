@@ -5,4 +5,5 @@ pub mod exposition;
 pub mod health;
 pub mod probe;
 pub mod process;
+mod targets;
 pub mod telemetry;
