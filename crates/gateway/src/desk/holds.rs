@@ -6,24 +6,21 @@ use std::time::Duration;
 use bailiwick_api::desk::{HoldDetail, HoldList, HoldPart, HoldSigned, OfHold, PlaceHold};
 use bailiwick_api::desk::{OfJurisdiction, SignedObject};
 use bailiwick_api::hold::{DecideHold, HoldStep, HoldView};
+use bailiwick_casework::holds::NewHold;
 use bailiwick_client::holds;
-use bailiwick_client::intake::scope_line;
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::hold::{HoldDecision, HoldOrder};
 use bailiwick_envelope::preservation::HoldOrigin;
 use bailiwick_service::clock;
 use bailiwick_service::http::{Call, Problem, canonical, check_signature, signed};
-use bailiwick_threshold::pseudonym;
 use bailiwick_transport::Operation;
-use bailiwick_types::account::spellings;
 use bailiwick_types::limits::{ACCOUNT_BYTES, SCOPE_LINES};
-use bailiwick_types::{Category, Identity, Jurisdiction, Timestamp};
+use bailiwick_types::{Identity, Jurisdiction, Timestamp};
 
 use super::Desk;
 use super::orders::salts;
 
 const HOUR: Duration = Duration::from_secs(3600);
-const DAY: Duration = Duration::from_secs(24 * 3600);
 /// Most days of a hold that a policy may allow.
 const DAYS: std::ops::RangeInclusive<u32> = 1..=366;
 
@@ -108,34 +105,19 @@ impl Desk {
         let custody = self.custody(code)?;
         let hour = HOUR.as_secs();
         let placed_at = Timestamp::from_seconds(clock::now().seconds() / hour * hour);
-        let kinds = match &ask.kinds {
-            Some(kinds) if !kinds.is_empty() => kinds.clone(),
-            _ => Category::ALL.to_vec(),
-        };
-        let lines = ask
-            .subjects
-            .iter()
-            .flat_map(|account| spellings(account))
-            .map(|account| {
-                let subject = pseudonym(&custody.pseudonyms, &account);
-                scope_line(subject, kinds.clone(), Timestamp(0), placed_at.plus(HOUR))
-            });
-        let mut scope: Vec<_> = lines.collect();
-        scope.sort();
-        scope.dedup();
-        Ok(HoldOrder {
-            jurisdiction: code,
-            scope,
-            authority: match origin {
-                HoldOrigin::Authority(ticket) => ticket.authority.clone(),
-                HoldOrigin::Moderation(_) => self.config.name.clone(),
-            },
-            basis: ask.basis.clone(),
-            entered_by: caller.id.clone(),
+        let hold = NewHold {
+            accounts: &ask.subjects,
+            kinds: ask.kinds.as_deref().unwrap_or_default(),
+            from: Timestamp(0),
+            to: placed_at.plus(HOUR),
+            origin,
+            service: &self.config.name,
+            basis: &ask.basis,
+            entered_by: &caller.id,
             placed_at,
-            expires_at: placed_at.plus(DAY * ask.days),
-            salt: salts(custody, caller, ask)?[0],
-        })
+            days: ask.days,
+        };
+        Ok(hold.order(code, &custody.pseudonyms, salts(custody, caller, ask)?[0]))
     }
 }
 

@@ -4,8 +4,7 @@
 //! Not here: what a person states about a case. That is signed by the person (`requests`, `signers`).
 
 use axum::http::StatusCode;
-use bailiwick_answer::impossibility::{Certificate, Impossibility};
-use bailiwick_answer::letter::only_for_part;
+use bailiwick_answer::impossibility::Certificate;
 use bailiwick_answer::reply::is_wrongly_entered;
 use bailiwick_answer::{Heading, Language, Reply};
 use bailiwick_api::desk::{
@@ -14,6 +13,8 @@ use bailiwick_api::desk::{
 };
 use bailiwick_api::queue::{QueueEntry, Urgency};
 use bailiwick_api::request::{RequestState, RequestView};
+use bailiwick_casework::correspondence::OrderSaid;
+use bailiwick_casework::letter::Draft;
 use bailiwick_casework::review::views;
 use bailiwick_client::intake::{Intake, read_request, scope_line};
 use bailiwick_client::office_queue::office_queue;
@@ -214,48 +215,32 @@ pub(super) async fn letter(
         };
         Problem::new(StatusCode::CONFLICT, "request", "no_letter", reason)
     })?;
-    let heading = desk.heading(&view);
     let places: Vec<Jurisdiction> = desk.custodies.keys().copied().collect();
     let is_part = is_for_part(&desk.cluster, &view, &places).await?;
-    match part.kind {
-        LetterKind::Letter => {
-            let letter = reply.letter(view.state == RequestState::NoData, is_part);
-            Ok(LetterText {
-                subject: letter.subject(language).to_owned(),
-                text: letter.write(&heading, language),
-            })
-        }
-        LetterKind::AnnexIii => {
-            let mut form = form(&view, reply)?;
-            if is_part {
-                form.explanation = only_for_part(language).to_owned();
-            }
-            let text = form.write(&heading, language);
-            let subject = text.lines().next().unwrap_or_default().to_owned();
-            Ok(LetterText { subject, text })
-        }
-    }
+    let draft = Draft {
+        heading: desk.heading(&view),
+        language,
+        reply,
+        // The desk keeps nothing of an order, so its details are left to be filled in.
+        order: &OrderSaid::default(),
+        view: Some(&view),
+        is_part,
+    };
+    Ok(match part.kind {
+        LetterKind::Letter => draft.letter(),
+        LetterKind::AnnexIii => draft.form(certificate(&view)?, None, false),
+    })
 }
 
-/// The form that answers a European order. What only the order says is left to be filled in.
-fn form(view: &RequestView, reply: Reply) -> Result<Impossibility, Problem> {
-    let case = view.case.as_ref();
-    let certificate = case
+/// Returns the kind of European order that a request is for.
+fn certificate(view: &RequestView) -> Result<Certificate, Problem> {
+    view.case
+        .as_ref()
         .and_then(|case| Certificate::of(&case.ticket.instrument))
         .ok_or_else(|| {
             let reason = "Annex III applies only to European orders: send a letter instead";
             Problem::input("kind", "no_form", reason)
-        })?;
-    Ok(Impossibility {
-        certificate,
-        issued_at: None,
-        validated_by: None,
-        enforcing_authority: None,
-        code: reply.code,
-        explanation: String::new(),
-        questions: reply.questions,
-        is_preserved: view.state.is_open(),
-    })
+        })
 }
 
 pub(super) async fn sent(
