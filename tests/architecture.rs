@@ -1,5 +1,5 @@
-//! Which crate may use which, held against `cargo metadata`: arrows run only as listed, pure crates draw in nothing
-//! that has a clock, a socket or a file, and openraft stays in one crate. docs/architecture.md has an overview.
+//! Checks the drawing of the crates in docs/architecture.md against `cargo metadata`, and other rules for the sources:
+//! pure crates use no clock, socket or file, and openraft stays in one crate.
 #![allow(
     clippy::unwrap_used,
     reason = "a test that cannot read its own workspace must fail"
@@ -11,87 +11,8 @@ use std::process::Command;
 
 use serde_json::Value;
 
-/// Which of our crates each of our crates may use.
-const ARROWS: &[(&str, &[&str])] = &[
-    ("types", &[]),
-    ("tlog", &[]),
-    ("envelope", &["types", "tlog"]),
-    ("threshold", &["types", "envelope"]),
-    ("policy", &["types", "envelope"]),
-    ("intake", &["types", "envelope", "policy"]),
-    ("report", &["types", "envelope", "tlog"]),
-    ("answer", &["types", "envelope"]),
-    ("signature", &["types"]),
-    ("shard", &["types", "envelope", "tlog", "policy"]),
-    (
-        "disclosure",
-        &[
-            "types",
-            "envelope",
-            "tlog",
-            "threshold",
-            "policy",
-            "signature",
-        ],
-    ),
-    ("storage", &["types"]),
-    ("transport", &["types"]),
-    ("api", &["types", "envelope"]),
-    (
-        "consensus",
-        &["types", "envelope", "shard", "storage", "transport"],
-    ),
-    (
-        "client",
-        &["types", "envelope", "tlog", "threshold", "transport", "api"],
-    ),
-    (
-        "node",
-        &[
-            "types",
-            "envelope",
-            "tlog",
-            "threshold",
-            "policy",
-            "answer",
-            "shard",
-            "disclosure",
-            "storage",
-            "transport",
-            "api",
-            "consensus",
-            "client",
-        ],
-    ),
-    (
-        "console",
-        &[
-            "types", "envelope", "policy", "intake", "answer", "api", "node",
-        ],
-    ),
-    (
-        "cli",
-        &[
-            "types",
-            "envelope",
-            "tlog",
-            "threshold",
-            "policy",
-            "shard",
-            "disclosure",
-            "transport",
-            "api",
-            "consensus",
-            "client",
-            "node",
-            "console",
-            "report",
-            "answer",
-            "signature",
-            "intake",
-        ],
-    ),
-];
+/// For each node of a graph, the nodes that its arrows point to.
+type Arrows = BTreeMap<String, BTreeSet<String>>;
 
 /// Crates without tokio, sockets, files, clocks or OS randomness.
 const PURE: &[&str] = &[
@@ -117,8 +38,8 @@ fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap()
 }
 
-/// The normal (not dev) dependencies of each of our crates, by short name.
-fn dependencies() -> BTreeMap<String, BTreeSet<String>> {
+/// The normal (not dev) dependencies of each of our crates, by short name, without the stories and the benchmarks.
+fn dependencies() -> Arrows {
     let output = Command::new(env!("CARGO"))
         .args([
             "metadata",
@@ -140,6 +61,9 @@ fn dependencies() -> BTreeMap<String, BTreeSet<String>> {
         .as_array()
         .unwrap()
         .iter()
+        .filter(|package| {
+            package["name"] != "bailiwick-tests" && package["name"] != "bailiwick-benches"
+        })
         .map(|package| {
             let names = package["dependencies"]
                 .as_array()
@@ -155,26 +79,148 @@ fn dependencies() -> BTreeMap<String, BTreeSet<String>> {
         .collect()
 }
 
+/// The section of the architecture page on the crates.
+fn section() -> String {
+    let page = std::fs::read_to_string(root().join("docs/architecture.md")).unwrap();
+    page.split_once("\n## Crates\n").unwrap().1.to_owned()
+}
+
+/// Reads the drawing. A line is `a & b --> c & d`, or the name of a crate alone.
+fn drawing() -> Arrows {
+    let section = section();
+    let (_, chart) = section.split_once("flowchart TD\n").unwrap();
+    let (chart, _) = chart.split_once("```").unwrap();
+    let lines = chart
+        .lines()
+        .map(str::trim)
+        .filter(|line| !line.starts_with("subgraph ") && *line != "end");
+    let mut arrows = Arrows::new();
+    for line in lines {
+        let (users, used) = line.split_once(" --> ").unwrap_or((line, ""));
+        let used: Vec<String> = used.split_terminator(" & ").map(str::to_owned).collect();
+        for user in users.split(" & ") {
+            arrows
+                .entry(user.to_owned())
+                .or_default()
+                .extend(used.clone());
+        }
+        for name in used {
+            arrows.entry(name).or_default();
+        }
+    }
+    arrows
+}
+
+/// Returns the nodes that can be reached from `start` along one arrow or more.
+fn reachable<'a>(arrows: &'a Arrows, start: &str) -> BTreeSet<&'a str> {
+    let mut found = BTreeSet::new();
+    let mut next: Vec<&String> = arrows[start].iter().collect();
+    while let Some(name) = next.pop() {
+        if found.insert(name.as_str()) {
+            next.extend(&arrows[name]);
+        }
+    }
+    found
+}
+
 #[test]
-fn arrows_run_only_as_listed() {
+fn the_crates_use_each_other_as_drawn() {
+    let drawing = drawing();
     let dependencies = dependencies();
-    let listed: BTreeSet<&str> = ARROWS.iter().map(|(name, _)| *name).collect();
-    for name in dependencies
-        .keys()
-        .filter(|name| !["tests", "benches"].contains(&name.as_str()))
-    {
+    assert_eq!(
+        Vec::from_iter(drawing.keys()),
+        Vec::from_iter(dependencies.keys()),
+        "the drawing has every crate, and no other"
+    );
+    for (name, libraries) in &dependencies {
+        let ours: BTreeSet<&str> = libraries
+            .iter()
+            .filter_map(|library| library.strip_prefix("bailiwick-"))
+            .collect();
+        let allowed = reachable(&drawing, name);
+        for used in &ours {
+            assert!(allowed.contains(used), "{name} must not use {used}");
+        }
+        for drawn in &drawing[name] {
+            assert!(ours.contains(drawn.as_str()), "{name} does not use {drawn}");
+        }
+    }
+}
+
+#[test]
+fn few_crates_use_the_vault_and_none_uses_a_test_crate() {
+    let drawing = drawing();
+    let users = |used: &str| -> Vec<&str> {
+        drawing
+            .keys()
+            .map(String::as_str)
+            .filter(|name| reachable(&drawing, name).contains(used))
+            .collect()
+    };
+    assert_eq!(users("vault"), ["cli", "node"]);
+    for name in ["features", "testkit"] {
+        assert!(users(name).is_empty(), "{name} is only for tests");
+    }
+}
+
+/// Otherwise `cargo test -p NAME` would build libraries again, with other features.
+#[test]
+fn the_features_crate_names_every_library() {
+    let dependencies = dependencies();
+    for (name, libraries) in &dependencies {
+        let missing: Vec<&String> = libraries
+            .difference(&dependencies["features"])
+            .filter(|library| !library.starts_with("bailiwick-"))
+            .collect();
         assert!(
-            listed.contains(name.as_str()),
-            "crate {name} is not in the architecture"
+            missing.is_empty(),
+            "{name} uses {missing:?}: add that to crates/features/Cargo.toml"
         );
     }
-    for (name, allowed) in ARROWS {
-        let ours = dependencies[*name]
-            .iter()
-            .filter_map(|d| d.strip_prefix("bailiwick-"));
-        for used in ours {
-            assert!(allowed.contains(&used), "{name} must not use {used}");
+}
+
+#[test]
+fn commands_do_not_import_each_other_in_a_cycle() {
+    let folder = root().join("crates/commands/src");
+    let mut code: BTreeMap<String, String> = BTreeMap::new();
+    for file in sources(&folder) {
+        let path = file.strip_prefix(&folder).unwrap().with_extension("");
+        let module = path.iter().next().unwrap().to_str().unwrap();
+        let mut text = std::fs::read_to_string(&file).unwrap();
+        if path == Path::new(module) || path == Path::new(module).join("mod") {
+            text = text.replace("super::", "crate::");
         }
+        code.entry(module.to_owned()).or_default().push_str(&text);
+    }
+    let imports = |text: &str| -> BTreeSet<String> {
+        text.split("crate::")
+            .skip(1)
+            .flat_map(|path| match path.strip_prefix('{') {
+                Some(list) => list.split(';').next().unwrap().split(',').collect(),
+                None => vec![path],
+            })
+            .filter_map(|path| {
+                path.trim_start()
+                    .split(|c: char| !c.is_alphanumeric() && c != '_')
+                    .next()
+            })
+            .filter(|module| code.contains_key(*module))
+            .map(str::to_owned)
+            .collect()
+    };
+    let mut arrows = Arrows::new();
+    for (module, text) in &code {
+        let mut used = imports(text);
+        used.remove(module);
+        arrows.insert(module.clone(), used);
+    }
+    assert!(
+        arrows["request"].contains("caller"),
+        "the imports were read"
+    );
+    for module in arrows.keys() {
+        let is_in_cycle = reachable(&arrows, module).contains(module.as_str());
+        assert!(!is_in_cycle, "{module} is part of a cycle: {arrows:#?}");
     }
 }
 
@@ -217,7 +263,7 @@ fn pure_crates_are_pure() {
 fn openraft_stays_in_one_crate() {
     for (name, uses) in dependencies() {
         assert!(
-            name == "consensus" || !uses.contains("openraft"),
+            ["consensus", "features"].contains(&name.as_str()) || !uses.contains("openraft"),
             "{name} must not use openraft"
         );
     }
@@ -227,7 +273,7 @@ fn openraft_stays_in_one_crate() {
 #[test]
 fn a_vault_proposes_in_one_place() {
     let mut places = Vec::new();
-    for file in sources(&root().join("crates/node/src")) {
+    for file in sources(&root().join("crates/vault/src")) {
         let code: String = std::fs::read_to_string(&file)
             .unwrap()
             .split_whitespace()
@@ -241,14 +287,13 @@ fn a_vault_proposes_in_one_place() {
 
 #[test]
 fn the_architecture_page_names_every_crate() {
-    let page = std::fs::read_to_string(root().join("docs/architecture.md")).unwrap();
-    let (_, crates) = page.split_once("\n## Crates\n").unwrap();
-    let named: BTreeSet<&str> = crates
+    let section = section();
+    let named: BTreeSet<&str> = section
         .lines()
         .filter_map(|line| line.strip_prefix("| ")?.split_once('|'))
         .flat_map(|(_, names)| names.split('`').skip(1).step_by(2))
         .collect();
-    assert_eq!(named, ARROWS.iter().map(|(name, _)| *name).collect());
+    assert_eq!(named, drawing().keys().map(String::as_str).collect());
 }
 
 #[test]
