@@ -82,7 +82,11 @@ fn compile(source: &Path, externs: &[String], scratch: &Path) -> Vec<Rejection> 
         .filter(|diagnostic| diagnostic["level"] == "error")
         .filter_map(|error| {
             let spans = error["spans"].as_array()?;
-            let place = spans.iter().find(|span| span["is_primary"] == true)?;
+            let mut place = spans.iter().find(|span| span["is_primary"] == true)?;
+            // An error inside a macro counts for the line that calls the macro.
+            while place["expansion"].is_object() {
+                place = &place["expansion"]["span"];
+            }
             Some(Rejection {
                 line: place["line_start"].as_u64()?,
                 code: error["code"]["code"].as_str().map(str::to_owned),

@@ -114,6 +114,7 @@ impl Sample {
     }
 
     /// Makes the last signature that was saved, with a function that signs bytes.
+    #[cfg(feature = "tools")]
     pub(crate) fn sign(mut self, sign: impl FnOnce(&[u8]) -> Vec<u8>) -> Self {
         let last = |word: &[u8]| {
             let place = self.bytes.windows(word.len()).rposition(|at| at == word);
