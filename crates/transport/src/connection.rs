@@ -12,14 +12,14 @@ use bailiwick_types::Identity;
 use bailiwick_types::limits::MESSAGE_BYTES;
 use bytes::Bytes;
 use futures::future::BoxFuture;
-use tokio::io::{AsyncWriteExt, ReadHalf, WriteHalf, split};
-use tokio::net::TcpStream;
+use tokio::io::{AsyncRead, AsyncWrite, AsyncWriteExt, ReadHalf, WriteHalf, split};
 use tokio::sync::oneshot;
 use tokio::time::timeout;
 use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
 use tokio_util::sync::{CancellationToken, DropGuard};
 
+use crate::dial::dial;
 use crate::duplex::{AddStream, Link, lock};
 use crate::error::{CallError, ConnectError, StreamError};
 use crate::frame::{Frame, FrameError, Hello, Kind, call_error, split_error};
@@ -29,6 +29,7 @@ use crate::limits::{
 };
 use crate::operation::Operation;
 use crate::peer::{ExpectedPeer, peer_identity};
+use crate::relay;
 use crate::stream::{StreamReceiver, StreamSender, StreamState};
 use crate::tls::{ALPN_FRAMES, TlsIdentity, no_server_name};
 use crate::validity::{NoLongerValid, PendingHandshake, Validity};
@@ -37,7 +38,7 @@ use crate::wire::{FrameReader, LinkClosed, ReadError, WriterTiming, spawn_writer
 /// How to connect.
 #[derive(Debug, Clone)]
 pub struct ConnectOptions {
-    /// For TCP, TLS and hello together. Default 5 s.
+    /// The deadline for opening the TCP connection, and again for TLS and hello. Default 5 s.
     pub connect_timeout: Duration,
     /// What this side says first.
     pub hello: Hello,
@@ -97,26 +98,42 @@ impl Connection {
         expect: ExpectedPeer,
         options: ConnectOptions,
     ) -> BoxFuture<'a, Result<Self, ConnectError>> {
+        Self::connect_by(None, address, tls, expect, options)
+    }
+
+    /// Connects to `address` through the vault at the other end of this connection; see [`relay`].
+    ///
+    /// # Errors
+    /// As [`Connection::connect`]. A relay that refuses, or cannot reach the address either, shows as a failed handshake.
+    pub fn relay_to<'a>(
+        &'a self,
+        address: &'a str,
+        tls: &'a Arc<TlsIdentity>,
+        expect: ExpectedPeer,
+        options: ConnectOptions,
+    ) -> BoxFuture<'a, Result<Self, ConnectError>> {
+        Self::connect_by(Some(self), address, tls, expect, options)
+    }
+
+    fn connect_by<'a>(
+        via: Option<&'a Self>,
+        address: &'a str,
+        tls: &'a Arc<TlsIdentity>,
+        expect: ExpectedPeer,
+        mut options: ConnectOptions,
+    ) -> BoxFuture<'a, Result<Self, ConnectError>> {
         Box::pin(async move {
-            let mut offered = options.clone();
-            let established = async {
-                match establish(address, tls, &expect, &offered).await {
-                    // A server of before ranges knows one version and refuses all others by its own.
-                    Err(ConnectError::Protocol { theirs, oldest, .. })
-                        if (oldest..offered.hello.protocol).contains(&theirs) =>
-                    {
-                        offered.hello.protocol = theirs;
-                        establish(address, tls, &expect, &offered).await
-                    }
-                    established => established,
+            let established = match establish(via, address, tls, &expect, &options).await {
+                // A server of before ranges knows one version and refuses all others by its own.
+                Err(ConnectError::Protocol { theirs, oldest, .. })
+                    if (oldest..options.hello.protocol).contains(&theirs) =>
+                {
+                    options.hello.protocol = theirs;
+                    establish(via, address, tls, &expect, &options).await
                 }
+                established => established,
             };
-            let established = timeout(options.connect_timeout, established)
-                .await
-                .map_err(|_| ConnectError::Timeout {
-                    address: address.to_owned(),
-                })??;
-            Ok(Self::start(established, &options))
+            Ok(Self::start(established?, &options))
         })
     }
 
@@ -364,7 +381,13 @@ impl Shared {
     }
 }
 
-type Reader = FrameReader<ReadHalf<TlsStream<TcpStream>>>;
+/// The bytes below TLS: a TCP connection, or a stream through a relay.
+trait Socket: AsyncRead + AsyncWrite + Send + Unpin {}
+
+impl<T: AsyncRead + AsyncWrite + Send + Unpin> Socket for T {}
+
+type Secured = TlsStream<Box<dyn Socket>>;
+type Reader = FrameReader<ReadHalf<Secured>>;
 
 /// What a connection begins with.
 struct Established {
@@ -372,10 +395,41 @@ struct Established {
     validity: Validity,
     hello: Hello,
     reader: Reader,
-    writer: WriteHalf<TlsStream<TcpStream>>,
+    writer: WriteHalf<Secured>,
 }
 
 async fn establish(
+    via: Option<&Connection>,
+    address: &str,
+    tls: &Arc<TlsIdentity>,
+    expect: &ExpectedPeer,
+    options: &ConnectOptions,
+) -> Result<Established, ConnectError> {
+    let timed_out = |_| ConnectError::Timeout {
+        address: address.to_owned(),
+    };
+    let socket = timeout(options.connect_timeout, open_socket(via, address))
+        .await
+        .map_err(timed_out)?
+        .map_err(|source| ConnectError::Unreachable {
+            address: address.to_owned(),
+            source,
+        })?;
+    let handshake = shake_hands(socket, address, tls, expect, options);
+    timeout(options.connect_timeout, handshake)
+        .await
+        .map_err(timed_out)?
+}
+
+async fn open_socket(via: Option<&Connection>, address: &str) -> std::io::Result<Box<dyn Socket>> {
+    Ok(match via {
+        Some(via) => Box::new(relay::open(via, address).await?),
+        None => Box::new(dial(address).await?),
+    })
+}
+
+async fn shake_hands(
+    socket: Box<dyn Socket>,
     address: &str,
     tls: &Arc<TlsIdentity>,
     expect: &ExpectedPeer,
@@ -385,12 +439,6 @@ async fn establish(
         address: address.to_owned(),
         source,
     };
-    let unreachable = |source| ConnectError::Unreachable {
-        address: address.to_owned(),
-        source,
-    };
-    let socket = TcpStream::connect(address).await.map_err(unreachable)?;
-    socket.set_nodelay(true).map_err(unreachable)?;
     let pending = PendingHandshake::new(tls);
     let connector = TlsConnector::from(tls.client_config_for(expect));
     let stream = connector
@@ -418,7 +466,7 @@ async fn establish(
     })
 }
 
-fn established_peer(stream: &TlsStream<TcpStream>) -> Result<Identity, std::io::Error> {
+fn established_peer(stream: &Secured) -> Result<Identity, std::io::Error> {
     let (_, session) = stream.get_ref();
     if session.alpn_protocol() != Some(ALPN_FRAMES) {
         return Err(std::io::Error::other(
@@ -432,7 +480,7 @@ fn established_peer(stream: &TlsStream<TcpStream>) -> Result<Identity, std::io::
 /// certificate shows here, as a failing read.
 async fn exchange_hello(
     reader: &mut Reader,
-    writer: &mut WriteHalf<TlsStream<TcpStream>>,
+    writer: &mut WriteHalf<Secured>,
     options: &ConnectOptions,
     failed: impl Fn(std::io::Error) -> ConnectError,
 ) -> Result<Hello, ConnectError> {

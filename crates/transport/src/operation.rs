@@ -123,6 +123,14 @@ operations! {
     CompareReplicas = 0x023c, "compare-replicas", OPERATORS => Vault;
     /// Decide that a node's replica is the right one, or replace its content by the leader's.
     MendReplica = 0x023d, "mend-replica", OPERATORS => Vault;
+    /// Carry a connection to another vault, which the caller cannot reach directly.
+    Relay = 0x0250, "relay", VAULT_CLIENTS => Vault;
+    /// A service's report on its own health and configuration.
+    ReportService = 0x0251, "report-service", &[Edge, Intake, ApproverWorkflow, ApproverLegalReview] => Vault;
+    /// The latest reports that this node has of services, and its own.
+    ReadServices = 0x0252, "read-services", &[Operator, Auditor] => Vault;
+    /// Why members have not released a request, as they reported it to this node.
+    ReadObstacles = 0x0253, "read-obstacles", REQUEST_READERS => Vault;
     /// Open a sealing session.
     OpenSession = 0x0300, "open-session", EDGES => Vault;
     /// Append a block of sealed records.

@@ -63,6 +63,8 @@ bailiwick_types::debug_as!(Pool: "Pool");
 #[derive(Default)]
 struct Slot {
     connection: Option<Connection>,
+    /// Whether the peer was ever reached. One that has not started yet is not logged as lost.
+    was_connected: bool,
     failures: u32,
     /// Why the last attempt failed.
     reason: String,
@@ -79,7 +81,8 @@ impl Pool {
         }
     }
 
-    /// The open connection to an address, or a new one; concurrent callers share one attempt.
+    /// The open connection to an address, or a new one; concurrent callers share one attempt. The attempt goes on when
+    /// its caller gives up: over a long distance, connecting takes longer than many calls wait.
     ///
     /// # Errors
     /// [`ConnectError::BackingOff`] without any attempt while the wait after a failure runs,
@@ -92,8 +95,7 @@ impl Pool {
         purpose: Purpose,
     ) -> BoxFuture<'a, Result<Connection, ConnectError>> {
         Box::pin(async move {
-            let slot = self.slot(address, purpose);
-            let mut state = slot.lock().await;
+            let mut state = self.slot(address, purpose).lock_owned().await;
             drop(state.connection.take_if(|open| open.is_closed()));
             if let Some(connection) = &state.connection {
                 return match expect.check(connection.peer()) {
@@ -110,23 +112,49 @@ impl Pool {
                     reason: state.reason.clone(),
                 });
             }
-            let options = self.options.connect.clone();
-            match Connection::connect(address, &self.tls, expect.clone(), options).await {
-                Ok(connection) => {
-                    *state = Slot {
-                        connection: Some(connection.clone()),
-                        ..Slot::default()
-                    };
-                    Ok(connection)
-                }
-                Err(error) => {
-                    state.failures = state.failures.saturating_add(1);
-                    state.reason = error.to_string();
-                    state.retry_at = Some(Instant::now() + self.backoff(state.failures));
-                    Err(error)
-                }
-            }
+            let (pool, to, expect) = (self.clone(), address.to_owned(), expect.clone());
+            let attempt = tokio::spawn(async move { pool.connect(&mut state, &to, expect).await });
+            attempt.await.map_err(|error| ConnectError::Unreachable {
+                address: address.to_owned(),
+                source: error.into(),
+            })?
         })
+    }
+
+    /// Makes one attempt, and records its outcome in the slot.
+    async fn connect(
+        &self,
+        slot: &mut Slot,
+        address: &str,
+        expect: ExpectedPeer,
+    ) -> Result<Connection, ConnectError> {
+        let options = self.options.connect.clone();
+        match Connection::connect(address, &self.tls, expect, options).await {
+            Ok(connection) => {
+                if slot.failures > 0 && slot.was_connected {
+                    tracing::info!(address, peer = %connection.peer().id, "a peer is back");
+                }
+                *slot = Slot {
+                    connection: Some(connection.clone()),
+                    was_connected: true,
+                    ..Slot::default()
+                };
+                Ok(connection)
+            }
+            Err(error) => {
+                if slot.failures == 0 && slot.was_connected {
+                    tracing::warn!(
+                        address,
+                        error = &error as &dyn std::error::Error,
+                        "lost a peer"
+                    );
+                }
+                slot.failures = slot.failures.saturating_add(1);
+                slot.reason = error.to_string();
+                slot.retry_at = Some(Instant::now() + self.backoff(slot.failures));
+                Err(error)
+            }
+        }
     }
 
     /// Closes the connections to an address, such as after its node was removed.

@@ -124,6 +124,11 @@ impl ServerHandle {
         self.context.stop.cancel();
     }
 
+    /// The peers that have a connection now.
+    pub fn peers(&self) -> Vec<Identity> {
+        lock(&self.context.open).by_peer.keys().cloned().collect()
+    }
+
     /// What it counted.
     pub fn counters(&self) -> &Counters {
         &self.context.counters

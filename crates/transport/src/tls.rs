@@ -290,21 +290,26 @@ impl TlsIdentity {
                 if stamps == seen {
                     continue;
                 }
-                let reloaded = tokio::task::spawn_blocking(move || identity.reload()).await;
-                match reloaded {
-                    Ok(Ok(())) => {
-                        tracing::info!("certificate, authorities and revocations reloaded");
-                        seen = stamps;
-                    }
-                    Ok(Err(error)) => {
-                        tracing::error!(%error, "cannot reload the TLS files; the old ones stay in use")
-                    }
-                    Err(error) => {
-                        tracing::error!(%error, "could not check the TLS files for changes")
-                    }
+                if identity.reload_and_log().await {
+                    seen = stamps;
                 }
             }
         })
+    }
+
+    /// Reloads on a thread that may block, logs the outcome, and returns whether it worked.
+    pub async fn reload_and_log(self: Arc<Self>) -> bool {
+        match tokio::task::spawn_blocking(move || self.reload()).await {
+            Ok(Ok(())) => {
+                tracing::info!("certificate, authorities and revocations reloaded");
+                return true;
+            }
+            Ok(Err(error)) => {
+                tracing::error!(%error, "cannot reload the TLS files; the old ones stay in use");
+            }
+            Err(error) => tracing::error!(%error, "could not check the TLS files for changes"),
+        }
+        false
     }
 }
 

@@ -22,27 +22,31 @@ const DEADLINE: Duration = Duration::from_secs(5);
 const MAY: [(&str, &str); 11] = [
     (
         "vault-2",
-        "raft-append raft-vote raft-pre-vote raft-snapshot raft-transfer raft-checkpoint raft-member raft-digest \
+        "relay \
+         raft-append raft-vote raft-pre-vote raft-snapshot raft-transfer raft-checkpoint raft-member raft-digest \
          directory read-clock status read-certificate read-directory begin-node report-groups report-commands read-versions \
          read-followers step-group log-lookup log-lookups read-publication freeze-part read-part-inputs mirror-home \
          check-release check-notified list-certificates",
     ),
     (
         "edge-1",
-        "directory read-clock open-session append-block append-records session-status confirm-session read-certificate \
+        "relay report-service \
+         directory read-clock open-session append-block append-records session-status confirm-session read-certificate \
          list-certificates append-searchable search-support",
     ),
     ("backend-1", ""),
     (
         "intake-1",
-        "directory read-clock read-certificate read-log submit-request submit-with-files recall-request read-request \
+        "relay report-service read-obstacles \
+         directory read-clock read-certificate read-log submit-request submit-with-files recall-request read-request \
          read-versions list-requests find-named hold list-labels look-up look-up-accounts state-case read-register read-holds \
          erase-subject decide review-queue office-queue decide-panel decide-hold hand-in-change find-requests \
          list-certificates",
     ),
     (
         "workflow-1",
-        "directory read-clock read-certificate read-log acknowledge-session offer-keys sign-certificate cosign \
+        "relay report-service read-obstacles \
+         directory read-clock read-certificate read-log acknowledge-session offer-keys sign-certificate cosign \
          record-erasure confirm-closing read-held attend read-request list-requests find-named read-evidence \
          read-part append-release put-partial read-order read-files confirm-selection assess name-voters \
          compare-replica read-frozen read-period-index \
@@ -51,7 +55,8 @@ const MAY: [(&str, &str); 11] = [
     ),
     (
         "legal-1",
-        "directory read-clock read-certificate read-log acknowledge-session offer-keys sign-certificate cosign \
+        "relay report-service read-obstacles \
+         directory read-clock read-certificate read-log acknowledge-session offer-keys sign-certificate cosign \
          record-erasure confirm-closing read-held attend read-request list-requests find-named read-evidence \
          read-part append-release put-partial read-order read-files confirm-selection assess name-voters \
          compare-replica read-frozen read-period-index \
@@ -60,18 +65,21 @@ const MAY: [(&str, &str); 11] = [
     ),
     (
         "anna",
-        "directory read-clock read-certificate read-log decide look-again read-request list-requests find-named state-case \
+        "relay read-obstacles \
+         directory read-clock read-certificate read-log decide look-again read-request list-requests find-named state-case \
          decide-panel decide-hold read-holds read-register review-queue find-requests \
          list-certificates",
     ),
     (
         "desk-1",
-        "directory read-clock read-certificate read-log read-request list-requests find-named read-partials \
+        "relay read-obstacles \
+         directory read-clock read-certificate read-log read-request list-requests find-named read-partials \
          read-ciphertext acknowledge-delivery log-answer list-certificates find-records",
     ),
     (
         "operator-1",
-        "directory read-clock read-certificate read-log status administer-cluster create-jurisdiction \
+        "relay read-services read-obstacles \
+         directory read-clock read-certificate read-log status administer-cluster create-jurisdiction \
          change-policy enrol revoke save-snapshot read-directory change-directory report-groups \
          transfer-group check-placement read-replicas compare-replicas mend-replica read-versions \
          read-followers session-status call-for-keys \
@@ -81,13 +89,15 @@ const MAY: [(&str, &str); 11] = [
     ),
     (
         "auditor-1",
-        "directory read-clock read-certificate read-log status read-directory report-groups check-placement \
+        "relay read-services read-obstacles \
+         directory read-clock read-certificate read-log status read-directory report-groups check-placement \
          read-replicas read-versions read-followers read-request list-requests find-named list-labels look-up \
          look-up-accounts read-register read-holds review-queue read-erasures read-rosters list-certificates",
     ),
     (
         "witness",
-        "directory read-clock read-certificate list-certificates read-log",
+        "relay \
+         directory read-clock read-certificate list-certificates read-log",
     ),
 ];
 

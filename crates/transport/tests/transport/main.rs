@@ -7,5 +7,6 @@ mod floods;
 mod identity;
 mod matrix;
 mod reload;
+mod routes;
 mod streams;
 mod support;

@@ -20,6 +20,10 @@ raft-member: vault
 raft-digest: vault
 directory: vault edge intake approver-workflow approver-legal-review reviewer recipient operator auditor witness
 read-clock: vault edge intake approver-workflow approver-legal-review reviewer recipient operator auditor witness
+relay: vault edge intake approver-workflow approver-legal-review reviewer recipient operator auditor witness
+report-service: edge intake approver-workflow approver-legal-review
+read-services: operator auditor
+read-obstacles: intake approver-workflow approver-legal-review reviewer recipient operator auditor
 status: operator auditor vault
 administer-cluster: operator
 create-jurisdiction: operator
