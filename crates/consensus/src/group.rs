@@ -1,5 +1,7 @@
 //! What a group is, who takes part in it, and how it is doing.
 
+use std::fmt;
+
 use bailiwick_types::{GroupId, NodeId, ShardId};
 use serde::{Deserialize, Serialize};
 
@@ -10,6 +12,16 @@ pub enum GroupKind {
     Directory,
     /// One partition of a jurisdiction.
     Shard(ShardId),
+}
+
+/// The group's name for people: `directory`, or a shard such as `FR/0`.
+impl fmt::Display for GroupKind {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Directory => formatter.write_str("directory"),
+            Self::Shard(shard) => fmt::Display::fmt(shard, formatter),
+        }
+    }
 }
 
 /// A group as the directory describes it.

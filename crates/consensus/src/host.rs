@@ -94,7 +94,10 @@ impl Host {
             myself: myself.clone(),
         });
         let maintenance = tokio::spawn(maintain(host.myself.clone()));
-        let idle = tokio::spawn(crate::leadership::idle_groups::watch(host.myself.clone()));
+        let idle = tokio::spawn(crate::leadership::idle_groups::watch(
+            host.myself.clone(),
+            host.timings().heartbeat,
+        ));
         let compare = tokio::spawn(crate::consistency::exchange::watch(host.myself.clone()));
         *lock(&host.tasks) = vec![maintenance, idle, compare];
         host
@@ -360,7 +363,7 @@ impl Host {
             match change.await {
                 Ok(()) => return,
                 Err(error) => {
-                    tracing::warn!(group = %spec.id, %error, "the learners cannot be added yet")
+                    tracing::warn!(group = %spec.kind, %error, "the learners cannot be added yet")
                 }
             }
         }
@@ -556,7 +559,7 @@ async fn maintain(host: Weak<Host>) {
             {
                 let machine = group.machine.clone();
                 if let Err(error) = blocking(move || machine.checkpoint()).await {
-                    tracing::error!(group = %group.id, %error, "checkpoint failed");
+                    tracing::error!(group = %group.kind, %error, "checkpoint failed");
                 }
             }
         }

@@ -78,9 +78,12 @@ pub(crate) fn configuration(id: GroupId, timings: &RaftTimings) -> Result<Config
     let election_min = millis(timings.election_min);
     // openraft: two heartbeats and a tick (a fifth of one) must fit into an election timeout.
     let suppress = heartbeat * 5 / 2 < election_min;
+    // openraft discards the answer to a heartbeat that takes longer than its interval, so a short interval limits the
+    // distance between nodes. It gets the longest one that fits, and `idle_groups` sends the heartbeats in between.
+    let heartbeat_deadline = heartbeat.max(election_min.saturating_sub(heartbeat) / 5 * 4);
     let config = Config {
         cluster_name: format!("group {id}"),
-        heartbeat_interval: heartbeat,
+        heartbeat_interval: heartbeat_deadline,
         heartbeat_min_interval: suppress.then_some(heartbeat),
         election_timeout_min: election_min,
         election_timeout_max: millis(timings.election_max),
@@ -166,7 +169,7 @@ impl HostedGroup {
         let raft = Raft::new(member.0, config, network, log, machine.clone())
             .await
             .map_err(|error| HostError::Stopped(spec.id, error.to_string()))?;
-        let (leadership, watcher) = watch_leadership(&raft, spec.id, member);
+        let (leadership, watcher) = watch_leadership(&raft, spec.kind, member);
         let further_copies = FurtherCopies::watch(&raft, options.timings.copies_patience);
         let group = Self {
             id: spec.id,
@@ -383,7 +386,7 @@ impl HostedGroup {
 /// Tells of every change of the leader; the task ends with the group.
 fn watch_leadership(
     raft: &Raft,
-    group: GroupId,
+    group: GroupKind,
     own: MemberId,
 ) -> (watch::Receiver<Option<NodeId>>, JoinHandle<()>) {
     // Whoever this node was before leads nothing.

@@ -14,8 +14,8 @@ use super::{Finding, certificate};
 
 /// How long one peer may take.
 const DEADLINE: Duration = Duration::from_secs(5);
-/// A longer round trip may need other Raft timings.
-const SLOW: Duration = Duration::from_millis(100);
+/// The first call takes four round trips, and the default Raft timings suit round trips of up to 300 ms.
+const SLOW: Duration = Duration::from_millis(4 * 300);
 
 /// Asks all peers at once. Without a valid certificate none can be asked; another check reports
 /// that.

@@ -404,7 +404,7 @@ impl HostedGroup {
             let Some(group) = group.upgrade() else { return };
             let digest = digest
                 .unwrap_or_else(|error| {
-                    tracing::error!(group = %group.id, %error, "computing the digest of the content failed");
+                    tracing::error!(group = %group.kind, %error, "computing the digest of the content failed");
                     None
                 })
                 .map(Some);

@@ -112,7 +112,7 @@ impl Host {
                 self.apply_agreement(&group, agreement).await
             };
             if let Err(error) = concluded.await {
-                tracing::error!(group = %group.id, %error, "comparing the replicas failed");
+                tracing::error!(group = %group.kind, %error, "comparing the replicas failed");
             }
             group.note_laggards(&answered);
             self.compare_contents_if_due(&group).await;
@@ -195,16 +195,16 @@ impl Host {
             blocking(move || machine.save_agreement(agreement)).await?;
             match agreement {
                 Agreement::Agrees => {
-                    tracing::info!(group = %group.id, "this replica matches the others and serves again")
+                    tracing::info!(group = %group.kind, "this replica matches the others and serves again")
                 }
                 Agreement::Chosen => {
-                    tracing::warn!(group = %group.id, "an operator chose this replica as the correct one")
+                    tracing::warn!(group = %group.kind, "an operator chose this replica as the correct one")
                 }
                 Agreement::Differs { index } => {
-                    tracing::error!(group = %group.id, index, "alarm: this replica differs from most others and has stopped serving")
+                    tracing::error!(group = %group.kind, index, "alarm: this replica differs from most others and has stopped serving")
                 }
                 Agreement::Disputed { index } => {
-                    tracing::error!(group = %group.id, index, "alarm: replicas differ and no majority agrees; all of them have stopped serving")
+                    tracing::error!(group = %group.kind, index, "alarm: replicas differ and no majority agrees; all of them have stopped serving")
                 }
             }
         }
@@ -221,7 +221,7 @@ impl Host {
                 && let Err(error) = self.transfer_leader(group.id, successor.node).await
             {
                 // Again after the next comparison.
-                tracing::warn!(group = %group.id, to = %successor.node, %error, "leadership transfer failed; trying again later");
+                tracing::warn!(group = %group.kind, to = %successor.node, %error, "leadership transfer failed; trying again later");
             }
         }
         Ok(())
@@ -235,9 +235,9 @@ impl Host {
             return;
         }
         match self.have_contents_digested(group).await {
-            Ok(index) => tracing::info!(group = %group.id, index, "comparing whole contents"),
+            Ok(index) => tracing::info!(group = %group.kind, index, "comparing whole contents"),
             Err(error) => {
-                tracing::info!(group = %group.id, %error, "whole contents cannot be compared yet")
+                tracing::info!(group = %group.kind, %error, "whole contents cannot be compared yet")
             }
         }
     }

@@ -131,7 +131,7 @@ impl Host {
                 sleep(LOOK).await;
             }
             group.update_candidacy();
-            tracing::info!(group = %id, "this replica now has the leader's content");
+            tracing::info!(group = %group.kind, "this replica now has the leader's content");
             Ok(())
         })
     }
@@ -177,7 +177,7 @@ impl Host {
         tokio::spawn(async move {
             let _sending = sending;
             if let Err(error) = send(&group, &network, to, above).await {
-                tracing::warn!(group = %group.id, to = %to.node(), error, "sending the content failed");
+                tracing::warn!(group = %group.kind, to = %to.node(), error, "sending the content failed");
             }
         });
         Ok(())

@@ -13,7 +13,7 @@ use std::time::Duration;
 
 use bailiwick_types::NodeId;
 use tokio::task::JoinHandle;
-use tokio::time::{sleep, timeout};
+use tokio::time::{Instant, sleep, timeout};
 
 use crate::host::Host;
 use crate::hosted_group::HostedGroup;
@@ -24,7 +24,8 @@ use crate::membership::member_id::MemberId;
 const RECHECK_IDLE: Duration = Duration::from_millis(250);
 /// Before the first candidate asks: the others need the same evidence by then.
 const FIRST_CANDIDATE_DELAY: Duration = Duration::from_millis(5);
-/// Every further candidate waits this much longer, so that votes are not split. A vote is two syncs.
+/// Every further candidate waits this much longer, so that votes are not split. A vote is two syncs. The
+/// round trip to the failed node is added, as an estimate of the distance between the candidates.
 const CANDIDATE_STAGGER: Duration = Duration::from_millis(80);
 /// Pause before a candidate that nobody heard asks again.
 const RETRY_PAUSE: Duration = Duration::from_millis(100);
@@ -100,6 +101,7 @@ async fn watch(host: Weak<Host>, node: NodeId) {
             continue;
         }
         let timings = host.timings().clone();
+        let dialled = Instant::now();
         let pause = match timeout(timings.election_min, host.links().reach(node)).await {
             Ok(Ok(closed)) => {
                 host.failure_detector().note(node, false);
@@ -110,8 +112,10 @@ async fn watch(host: Weak<Host>, node: NodeId) {
             Ok(Err(error)) if error.refused() => {
                 if host.failure_detector().note(node, true) {
                     tracing::warn!(%node, groups = led.len(), "a leader's process has ended");
+                    let stagger = CANDIDATE_STAGGER + dialled.elapsed();
                     for group in led {
-                        tokio::spawn(stand_for_election(Arc::downgrade(&host), group, node));
+                        let host = Arc::downgrade(&host);
+                        tokio::spawn(stand_for_election(host, group, node, stagger));
                     }
                 }
                 timings.heartbeat
@@ -125,14 +129,19 @@ async fn watch(host: Weak<Host>, node: NodeId) {
 }
 
 /// Stands for election in a group whose leader has ended, when this node's rank comes up.
-async fn stand_for_election(host: Weak<Host>, group: Arc<HostedGroup>, failed: NodeId) {
+async fn stand_for_election(
+    host: Weak<Host>,
+    group: Arc<HostedGroup>,
+    failed: NodeId,
+    stagger: Duration,
+) {
     let Some(rank) = candidate_rank(&group, failed) else {
         return;
     };
     if group.end_lease(failed).await.is_err() {
         return;
     }
-    sleep(FIRST_CANDIDATE_DELAY + CANDIDATE_STAGGER * rank).await;
+    sleep(FIRST_CANDIDATE_DELAY + stagger * rank).await;
     for _ in 0..ATTEMPTS {
         let Some(host) = host.upgrade() else { return };
         if group.leader() != Some(failed) || !host.failure_detector().has_failed(failed) {

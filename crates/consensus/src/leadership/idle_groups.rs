@@ -1,8 +1,8 @@
-//! Stops the ticks of idle groups, so that a node of hundreds of groups does not spend its
-//! processor on their ticks and heartbeats.
+//! Paces the heartbeats of leaders, and stops the ticks of idle groups, so that a node of hundreds of
+//! groups does not spend its processor on them.
 //!
-//! openraft ticks every group of a node fifty times a second, and its leaders show that they live ten
-//! times. A group without work for [`IDLE_AFTER`] is not ticked: its leader is made to show that it
+//! By default the leader of an active group sends ten heartbeats a second.
+//! A group without work for [`IDLE_AFTER`] is not ticked: its leader is made to show that it
 //! lives just often enough that the lease never runs out, and its followers look up as soon as they
 //! have not heard it for as long as a lease. From then on they tick again, and are where they would
 //! have been: a silent leader is replaced no later than in an active group.
@@ -18,7 +18,7 @@ use crate::hosted_group::HostedGroup;
 
 /// A group in which nothing was appended for this long is idle.
 const IDLE_AFTER: Duration = Duration::from_secs(3);
-/// How often all groups are looked at.
+/// All groups are checked at least this often.
 const CHECK_PERIOD: Duration = Duration::from_millis(100);
 
 /// What happened last in a group, and whether it is idle.
@@ -31,6 +31,8 @@ pub(crate) struct Activity {
     idle: AtomicBool,
     /// Whether a leader without a quorum keeps silent.
     silent: AtomicBool,
+    /// Whether the quorum took longer than one check to answer the last heartbeat.
+    distant: AtomicBool,
 }
 
 impl Activity {
@@ -42,6 +44,7 @@ impl Activity {
             heartbeat: AtomicU64::new(0),
             idle: AtomicBool::new(false),
             silent: AtomicBool::new(false),
+            distant: AtomicBool::new(false),
         }
     }
 
@@ -113,12 +116,17 @@ impl HostedGroup {
         let activity = &self.activity;
         let quiet = activity.since(&activity.work) >= IDLE_AFTER;
         match self.leader() {
-            Some(leader) if quiet && leader == host.node() => {
-                self.pause_ticks();
-                // The next look would be too late to keep the lease.
-                if activity.since(&activity.heartbeat) + CHECK_PERIOD >= lease && !self.is_silent()
-                {
+            Some(leader) if leader == host.node() => {
+                let interval = if quiet {
+                    self.pause_ticks();
+                    self.idle_interval(lease)
+                } else {
+                    self.resume_ticks();
+                    host.timings().heartbeat
+                };
+                if activity.since(&activity.heartbeat) >= interval && !self.is_silent() {
                     activity.note(&activity.heartbeat);
+                    activity.distant.store(false, Ordering::Relaxed);
                     // It only asks; a stopped group has nobody to convince.
                     let _ = self.raft.trigger().heartbeat().await;
                 }
@@ -127,12 +135,33 @@ impl HostedGroup {
             _ => self.resume_ticks(),
         }
     }
+
+    /// The time between two heartbeats of an idle leader. The lease runs from the moment a heartbeat is sent, and is
+    /// renewed only when the answer arrives, so the leader of a distant quorum must send the next one much earlier.
+    fn idle_interval(&self, lease: Duration) -> Duration {
+        let activity = &self.activity;
+        let sent = activity.since(&activity.heartbeat);
+        if self
+            .since_contact()
+            .is_none_or(|since| since > sent + CHECK_PERIOD)
+        {
+            activity.distant.store(true, Ordering::Relaxed);
+        }
+        if activity.distant.load(Ordering::Relaxed) {
+            lease / 3
+        } else {
+            lease.saturating_sub(CHECK_PERIOD)
+        }
+    }
 }
 
 /// Looks at all groups as long as the host lives.
-pub(crate) async fn watch(host: Weak<Host>) {
+pub(crate) async fn watch(host: Weak<Host>, heartbeat: Duration) {
+    // A whole number of checks makes one heartbeat interval.
+    let checks = heartbeat.as_micros().div_ceil(CHECK_PERIOD.as_micros());
+    let period = heartbeat / u32::try_from(checks).unwrap_or(u32::MAX).max(1);
     loop {
-        sleep(CHECK_PERIOD).await;
+        sleep(period).await;
         let Some(host) = host.upgrade() else { return };
         let lease = host.timings().election_max;
         for group in host.all() {

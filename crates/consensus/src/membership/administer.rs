@@ -303,13 +303,13 @@ impl Host {
             let changed = group.raft.change_membership_if(change, false, [expected]);
             match timeout(STEP_DEADLINE, changed).await {
                 Ok(Ok(_)) => {
-                    tracing::warn!(group = %group.id, ?nodes, "removed members that had lost their logs; their nodes will rejoin")
+                    tracing::warn!(group = %group.kind, ?nodes, "removed members that had lost their logs; their nodes will rejoin")
                 }
                 Ok(Err(error)) => {
-                    tracing::debug!(group = %group.id, %error, "members that lost their logs cannot be removed yet")
+                    tracing::debug!(group = %group.kind, %error, "members that lost their logs cannot be removed yet")
                 }
                 Err(_) => {
-                    tracing::debug!(group = %group.id, "no quorum to remove members that lost their logs")
+                    tracing::debug!(group = %group.kind, "no quorum to remove members that lost their logs")
                 }
             }
         });

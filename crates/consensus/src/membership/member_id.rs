@@ -145,7 +145,7 @@ pub(crate) async fn assign(
     let record = vote_record(&Vote::new(0, member.0), drawn).map_err(HostError::storage)?;
     written(|done| log.save_vote(record, done)).await?;
     if member != first {
-        tracing::info!(group = %spec.id, "this node joins the group as a new member");
+        tracing::info!(group = %spec.kind, "this node joins the group as a new member");
     }
     Ok(member)
 }

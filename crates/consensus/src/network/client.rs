@@ -240,7 +240,7 @@ impl RaftNetworkV2<Types> for Peer {
         S: Stream<Item = AppendEntriesRequest<Types>> + OptionalSend + Unpin + 'static,
     {
         if self.single {
-            let stream = self.one_by_one(input, option.soft_ttl());
+            let stream = self.one_by_one(input, option.hard_ttl());
             return Box::pin(async move { Ok(Box::pin(stream) as BoxStream<'s, _>) });
         }
         let (answers, receiver) = mpsc::channel(APPENDS_UNDER_WAY);
@@ -327,7 +327,7 @@ impl Peer {
                 Ok(StreamEnd::Idle) => {}
                 Ok(StreamEnd::Closed | StreamEnd::SessionOver) => return,
                 Err(error) => {
-                    tracing::debug!(to = %self.to.node(), group = %self.network.target.group, %error, "append stream ended");
+                    tracing::debug!(to = %self.to.node(), group = %self.network.target.kind, %error, "append stream ended");
                     // Nobody listens any more when openraft gave the session up.
                     let _ = answers.send(Err(rpc_error(error))).await;
                     return;

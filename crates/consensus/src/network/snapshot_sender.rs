@@ -49,7 +49,8 @@ pub(crate) async fn send_snapshot(
     // openraft tries again and again, and to write a large group's snapshot takes minutes: not for a member that is down.
     let reached = timeout(4 * network.patience, network.links.reach(to.node()));
     drop(reached.await.map_err(|_| LinkError::Timeout)??);
-    let (group, node) = (network.target.group, to.node());
+    let group = network.target.kind;
+    let node = to.node();
     let last = index_of(snapshot.meta.last_log_id);
     let transfer = SnapshotTransfer::begin(&network.machine, to, last);
     tracing::info!(%group, %node, last, "writing a snapshot for a member");
@@ -79,7 +80,8 @@ async fn write_and_send(
     let header = address(Addressee::new(network.target, to), head).map_err(LinkError::Malformed)?;
     let (sender, mut receiver) = open_transfer(network, to, header).await?;
     send_file(reader, sender).await?;
-    let (group, node) = (network.target.group, to.node());
+    let group = network.target.kind;
+    let node = to.node();
     tracing::info!(%group, %node, bytes = length, "snapshot sent; waiting for the member to load it");
     let loaded = async {
         match receiver.recv().await {

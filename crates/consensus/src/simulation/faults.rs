@@ -192,10 +192,16 @@ async fn part(cluster: Arc<Cluster>) {
 /// Messages are late, overtake each other, and get lost.
 async fn storm(cluster: Arc<Cluster>) {
     let lost = cluster.chance.within(0..150);
-    cluster.note(|| format!("{lost} of 1000 messages get lost"));
+    // Some storms are a long distance instead, over which every message is late.
+    let delay = if lost < 30 {
+        ms(120, 180)
+    } else {
+        us(50, 200_000)
+    };
+    cluster.note(|| format!("{lost} of 1000 messages get lost, and the others take {delay:?}"));
     cluster.network.change(|conditions| {
         conditions.lost = lost;
-        conditions.delay = us(50, 200_000);
+        conditions.delay = delay;
     });
     sleep(cluster.chance.time(&ms(200, 4000))).await;
     cluster.network.calm();

@@ -17,6 +17,7 @@
 mod chance;
 mod clients;
 mod directory;
+mod distance;
 mod environment;
 mod faults;
 mod history;
@@ -46,7 +47,7 @@ use self::node::{DiskLatency, End, Node};
 use self::records::BEGINNING;
 use crate::group::{GroupKind, GroupSpec};
 use crate::locks::lock;
-use crate::options::Clock;
+use crate::options::{Clock, RaftTimings};
 
 /// Faults happen for this long, in the simulation's time.
 const STORM: Duration = Duration::from_secs(5);
@@ -105,6 +106,7 @@ struct Cluster {
     history: Arc<History>,
     network: Arc<Network>,
     tls: Arc<TlsIdentity>,
+    timings: RaftTimings,
     nodes: BTreeMap<NodeId, Arc<Node>>,
     groups: Vec<Group>,
     directory: Mutex<BTreeMap<GroupId, Entry>>,
@@ -321,73 +323,87 @@ impl Cluster {
     }
 }
 
-/// Runs a seed to its end.
-async fn live(seed: u64, tls: Arc<TlsIdentity>, is_told: bool) -> run::Report {
-    let chance = Arc::new(SeededRandom::new(seed));
-    let network = Network::new(chance.clone());
-    let latency = || DiskLatency {
-        sync: match chance.within(0..3) {
-            0 => us(50, 500),
-            1 => us(500, 5000),
-            _ => ms(5, 60),
-        },
-        answer: us(1, 300),
-    };
-    let count = 3 + chance.within(0..3).min(1);
-    let nodes: BTreeMap<NodeId, Arc<Node>> = (1..=count)
-        .map(|id| (NodeId(id), Node::new(id, seed << 8, latency())))
-        .collect();
-    let group = |(id, state): (u32, &str)| {
-        let mut voters: Vec<NodeId> = nodes.keys().copied().collect();
-        while voters.len() > 3 {
-            voters.remove(chance.within(0..voters.len() as u64) as usize);
-        }
-        Group {
-            id: GroupId(id),
-            shard: ShardId::home(state.parse().unwrap()),
-            voters,
-        }
-    };
-    let groups: Vec<Group> = [(1, "FR"), (2, "DE")].into_iter().map(group).collect();
-    let entry = |group: &Group| Entry {
-        voters: group.voters.clone(),
-        members: Default::default(),
-        has_begun: false,
-    };
-    let directory = groups.iter().map(|group| (group.id, entry(group)));
-    let (failed, failures) = mpsc::unbounded_channel();
-    let cluster = Arc::new(Cluster {
-        history: Arc::default(),
-        network,
-        tls,
-        nodes,
-        directory: Mutex::new(directory.collect()),
-        groups,
-        phase: watch::Sender::new(Phase::Beginning),
-        failed,
-        counts: Mutex::default(),
-        waiting: Arc::default(),
-        begun: Instant::now(),
-        trace: Mutex::default(),
-        is_told,
-        pauses: ms(5, 400),
-        quiet: ms(20, 2000),
-        outages: ms(1, 2500),
-        chance,
-    });
-    tokio::spawn(faults::bury(cluster.clone(), failures));
-    for node in cluster.nodes.values() {
-        faults::start(&cluster, node).await;
-    }
-    let begun = async {
-        for group in &cluster.groups {
-            tokio::spawn(directory::steer(cluster.clone(), group.clone()));
-            while !cluster.entry(group).has_begun {
-                sleep(LOOK).await;
+impl Cluster {
+    /// Draws the nodes and groups of a seed. No node runs yet.
+    fn new(seed: u64, timings: RaftTimings, is_told: bool) -> Arc<Self> {
+        let chance = Arc::new(SeededRandom::new(seed));
+        let network = Network::new(chance.clone());
+        let latency = || DiskLatency {
+            sync: match chance.within(0..3) {
+                0 => us(50, 500),
+                1 => us(500, 5000),
+                _ => ms(5, 60),
+            },
+            answer: us(1, 300),
+        };
+        let count = 3 + chance.within(0..3).min(1);
+        let nodes: BTreeMap<NodeId, Arc<Node>> = (1..=count)
+            .map(|id| (NodeId(id), Node::new(id, seed << 8, latency())))
+            .collect();
+        let group = |(id, state): (u32, &str)| {
+            let mut voters: Vec<NodeId> = nodes.keys().copied().collect();
+            while voters.len() > 3 {
+                voters.remove(chance.within(0..voters.len() as u64) as usize);
             }
+            Group {
+                id: GroupId(id),
+                shard: ShardId::home(state.parse().unwrap()),
+                voters,
+            }
+        };
+        let groups: Vec<Group> = [(1, "FR"), (2, "DE")].into_iter().map(group).collect();
+        let entry = |group: &Group| Entry {
+            voters: group.voters.clone(),
+            members: Default::default(),
+            has_begun: false,
+        };
+        let directory = groups.iter().map(|group| (group.id, entry(group)));
+        let (failed, failures) = mpsc::unbounded_channel();
+        let cluster = Arc::new(Self {
+            history: Arc::default(),
+            network,
+            tls: run::IDENTITY.clone(),
+            timings,
+            nodes,
+            directory: Mutex::new(directory.collect()),
+            groups,
+            phase: watch::Sender::new(Phase::Beginning),
+            failed,
+            counts: Mutex::default(),
+            waiting: Arc::default(),
+            begun: Instant::now(),
+            trace: Mutex::default(),
+            is_told,
+            pauses: ms(5, 400),
+            quiet: ms(20, 2000),
+            outages: ms(1, 2500),
+            chance,
+        });
+        tokio::spawn(faults::bury(cluster.clone(), failures));
+        cluster
+    }
+
+    /// Starts all nodes, and returns whether every group found a leader in time.
+    async fn begin(self: &Arc<Self>) -> bool {
+        for node in self.nodes.values() {
+            faults::start(self, node).await;
         }
-    };
-    if tokio::time::timeout(RECOVERY, begun).await.is_err() {
+        let begun = async {
+            for group in &self.groups {
+                tokio::spawn(directory::steer(self.clone(), group.clone()));
+                while !self.entry(group).has_begun {
+                    sleep(LOOK).await;
+                }
+            }
+        };
+        tokio::time::timeout(RECOVERY, begun).await.is_ok()
+    }
+}
+
+/// Runs a seed to its end.
+async fn live(seed: u64, is_told: bool) -> run::Report {
+    let cluster = Cluster::new(seed, node::timings(), is_told);
+    if !cluster.begin().await {
         cluster.describe();
         let text = "a group does not begin though nothing is wrong".to_owned();
         cluster.history.violated(text);

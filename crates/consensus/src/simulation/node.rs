@@ -167,7 +167,7 @@ impl Node {
         let mut options = HostOptions::new(self.id, Default::default(), cluster.tls.clone());
         options.disk = self.disk.shared();
         options.clock = self.clock.clone();
-        options.timings = timings();
+        options.timings = cluster.timings.clone();
         options.wal.segment_bytes = 64 << 10;
         options.wal.cache_bytes = 32 << 10;
         options.wal.retained_bytes = 256 << 10;

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 use std::process::{Command, Output};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use std::sync::{Arc, Mutex};
+use std::sync::{Arc, LazyLock, Mutex};
 use std::time::{Duration, Instant};
 
 use bailiwick_transport::{TlsFiles, TlsIdentity};
@@ -38,6 +38,8 @@ pub(super) struct Report {
 }
 
 /// An identity that the simulated network never shows.
+pub(super) static IDENTITY: LazyLock<Arc<TlsIdentity>> = LazyLock::new(identity);
+
 fn identity() -> Arc<TlsIdentity> {
     let folder = tempfile::tempdir().unwrap();
     let file = |name: &str| folder.path().join(name);
@@ -68,16 +70,20 @@ fn watch(seed: u64) {
     });
 }
 
-/// Runs a seed on a thread of its own, whose randomness follows from it.
-fn run(seed: u64, is_told: bool) -> Report {
-    let tls = identity();
+/// Runs a story on a thread of its own, whose time is simulated and whose randomness follows from the seed.
+pub(super) fn simulate<T: Send + 'static>(
+    seed: u64,
+    story: impl AsyncFnOnce() -> T + Send + 'static,
+) -> T {
+    // The key is drawn here, so that it takes nothing from the seed's randomness.
+    LazyLock::force(&IDENTITY);
     let thread = std::thread::spawn(move || {
         environment::make_up(seed);
         let runtime = tokio::runtime::Builder::new_current_thread()
             .enable_time()
             .build()
             .unwrap();
-        runtime.block_on(live(seed, tls, is_told))
+        runtime.block_on(story())
     });
     thread.join().unwrap()
 }
@@ -90,7 +96,8 @@ fn a_seed_holds() {
         watch(seed);
     }
     let seed = seed.unwrap_or(0);
-    let report = run(seed, std::env::var_os(TOLD).is_some());
+    let is_told = std::env::var_os(TOLD).is_some();
+    let report = simulate(seed, async move || live(seed, is_told).await);
     let Counts {
         acknowledged,
         records,
