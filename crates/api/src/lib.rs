@@ -26,6 +26,7 @@ pub mod resupply;
 pub mod roster;
 pub mod schema;
 pub mod search;
+pub mod services;
 pub mod session;
 pub mod snapshot;
 

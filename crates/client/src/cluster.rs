@@ -2,6 +2,8 @@
 //! leader. A call is repeated until its deadline: every command carries its own idempotency, so that
 //! a repeated one is the same one.
 
+mod detours;
+
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -9,7 +11,8 @@ use std::time::Duration;
 use bailiwick_api::Refusal;
 use bailiwick_api::cluster::{Accepted, ClusterDescription, GroupDescription};
 use bailiwick_transport::{
-    CallError, Connection, ExpectedPeer, Operation, Pool, PoolOptions, Purpose, TlsIdentity,
+    CallError, ConnectError, ConnectOptions, Connection, ExpectedPeer, Operation, Pool,
+    PoolOptions, Purpose, TlsIdentity,
 };
 use bailiwick_types::{Name, NodeId, RejectionCode, ShardId, codec};
 use bytes::Bytes;
@@ -23,6 +26,7 @@ use serde::de::DeserializeOwned;
 use tokio::time::Instant;
 
 use crate::lock;
+use detours::Detours;
 
 /// First wait between two attempts; doubled up to [`BACKOFF_CEILING`], with jitter.
 const BACKOFF: Duration = Duration::from_millis(10);
@@ -35,7 +39,7 @@ const DISTRUSTED_FOR: Duration = Duration::from_secs(30);
 const STAGGER: Duration = Duration::from_millis(300);
 /// The voters of a group are asked who leads it for this long; then one of them is tried.
 const LOCATE: Duration = Duration::from_secs(1);
-/// Longest that connecting may take: three round trips around the globe, and a busy machine.
+/// Longest that TCP may take to connect, and again the handshake: two round trips around the globe, and a lost packet.
 const CONNECT: Duration = Duration::from_secs(2);
 /// Longest single attempt, besides what the callee was asked to wait.
 const ATTEMPT: Duration = Duration::from_secs(4);
@@ -108,8 +112,9 @@ struct Inner {
     pool: Pool,
     /// The last description, until a failure says that it may be out of date.
     description: Mutex<Option<ClusterDescription>>,
-    /// Addresses of the last description.
-    known: Mutex<Vec<String>>,
+    /// The last description, even if it is out of date.
+    known: Mutex<Option<ClusterDescription>>,
+    detours: Mutex<Detours>,
     leaders: Mutex<BTreeMap<Option<ShardId>, String>>,
     /// Addresses that could not be reached, and when: others are tried first for [`UNREACHABLE_FOR`].
     unreachable: Mutex<BTreeMap<String, Instant>>,
@@ -132,8 +137,10 @@ enum Attempt {
 impl Cluster {
     /// A cluster behind these seeds; nothing is dialled yet.
     pub fn new(options: ClusterOptions) -> Self {
-        let mut pool = PoolOptions::default();
-        pool.connect.connect_timeout = CONNECT;
+        let pool = PoolOptions {
+            connect: connect_options(),
+            ..PoolOptions::default()
+        };
         let pool = Pool::new(options.tls.clone(), pool);
         let (description, known, leaders, unreachable, doubted) = Default::default();
         Self {
@@ -142,6 +149,7 @@ impl Cluster {
                 pool,
                 description,
                 known,
+                detours: Mutex::default(),
                 leaders,
                 unreachable,
                 doubted,
@@ -240,20 +248,18 @@ impl Cluster {
     }
 
     /// The seeds, and every node that was ever described: a cluster outlives its seeds.
-    fn addresses(&self) -> Vec<String> {
+    pub(crate) fn addresses(&self) -> Vec<String> {
         let mut addresses = self.inner.options.seeds.clone();
-        addresses.extend(lock(&self.inner.known).iter().cloned());
+        if let Some(known) = &*lock(&self.inner.known) {
+            addresses.extend(known.nodes.iter().map(|node| node.address.clone()));
+        }
         addresses.sort();
         addresses.dedup();
         addresses
     }
 
     fn learn(&self, description: &ClusterDescription) {
-        *lock(&self.inner.known) = description
-            .nodes
-            .iter()
-            .map(|node| node.address.clone())
-            .collect();
+        *lock(&self.inner.known) = Some(description.clone());
         *lock(&self.inner.description) = Some(description.clone());
     }
 
@@ -638,10 +644,24 @@ impl Cluster {
         deadline: Duration,
     ) -> Result<Connection, AskError> {
         let expect = ExpectedPeer::vault();
-        let connecting = self
-            .inner
-            .pool
-            .connection(address, &expect, Purpose::Interactive);
+        let connecting = async {
+            if let Some(detour) = self.detour(address) {
+                return Ok(detour);
+            }
+            let pool = &self.inner.pool;
+            let connected = pool
+                .connection(address, &expect, Purpose::Interactive)
+                .await;
+            if let Err(
+                ConnectError::Unreachable { .. }
+                | ConnectError::Timeout { .. }
+                | ConnectError::BackingOff { .. },
+            ) = &connected
+            {
+                self.seek_detour(address);
+            }
+            connected
+        };
         // A node that swallows packets must not use up the time of the others.
         tokio::time::timeout(deadline, connecting)
             .await
@@ -672,8 +692,20 @@ impl Cluster {
         let reply = connection
             .call(operation, payload, left)
             .await
+            .inspect_err(|error| {
+                if *error == CallError::Deadline {
+                    self.seek_detour(address);
+                }
+            })
             .map_err(AskError::Call)?;
         Ok((connection.peer().id.clone(), reply))
+    }
+}
+
+fn connect_options() -> ConnectOptions {
+    ConnectOptions {
+        connect_timeout: CONNECT,
+        ..ConnectOptions::default()
     }
 }
 

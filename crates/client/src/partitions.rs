@@ -143,6 +143,13 @@ impl CustodySealing {
         }
     }
 
+    /// Calls [`Sealing::refresh_certificate`] for every partition.
+    pub fn refresh_certificate(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            futures::future::join_all(self.parts().iter().map(Sealing::refresh_certificate)).await;
+        })
+    }
+
     /// The lanes of a partition; none until the cluster has described the jurisdiction.
     pub fn of(&self, partition: u16) -> Option<&Sealing> {
         self.parts().get(usize::from(partition))

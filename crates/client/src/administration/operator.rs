@@ -6,6 +6,7 @@ use bailiwick_api::cluster::{
 };
 use bailiwick_api::placement::FolderReport;
 use bailiwick_api::request::Freeze;
+use bailiwick_api::services::Services;
 use bailiwick_api::session::{CallForKeys, CallForKeysReply, Certificates, ReadCertificates};
 use bailiwick_envelope::proposal::PolicyStatement;
 use bailiwick_transport::Operation;
@@ -231,6 +232,35 @@ impl Operator {
                 (node, answered)
             });
             Ok(futures::future::join_all(asked).await)
+        })
+    }
+
+    /// What all vaults together know of the services, each service once. `None` when no vault tells: those of earlier
+    /// releases do not.
+    pub fn services(&self) -> BoxFuture<'_, Option<Services>> {
+        Box::pin(async move {
+            let asked = self
+                .cluster
+                .addresses()
+                .into_iter()
+                .map(|address| async move {
+                    self.cluster
+                        .call_node::<(), Services>(&address, Operation::ReadServices, None)
+                        .await
+                });
+            let answers = futures::future::join_all(asked).await;
+            let mut all = answers.into_iter().flatten().reduce(|mut all, more| {
+                all.connected.extend(more.connected);
+                all.jurisdictions.extend(more.jurisdictions);
+                all
+            })?;
+            all.connected
+                .sort_by_key(|one| (one.role, one.name.clone(), one.report.is_none()));
+            all.connected
+                .dedup_by_key(|one| (one.role, one.name.clone()));
+            all.jurisdictions.sort_by_key(|one| one.jurisdiction);
+            all.jurisdictions.dedup_by_key(|one| one.jurisdiction);
+            Some(all)
         })
     }
 

@@ -19,7 +19,6 @@ use hyper::header::{CONTENT_TYPE, HOST};
 use hyper::{Request, Response, StatusCode, body::Incoming};
 use hyper_util::rt::TokioIo;
 use rustls::pki_types::ServerName;
-use tokio::net::TcpStream;
 use tokio::sync::Mutex;
 use tokio::time::timeout;
 use tokio_rustls::TlsConnector;
@@ -212,8 +211,9 @@ impl EdgeClient {
 
     async fn connect(&self) -> Result<Kept, EdgeFailure> {
         let failed = |error: std::io::Error| self.unreachable(&error);
-        let stream = TcpStream::connect(&self.address).await.map_err(failed)?;
-        stream.set_nodelay(true).map_err(failed)?;
+        let stream = bailiwick_transport::dial(&self.address)
+            .await
+            .map_err(failed)?;
         let pending = PendingHandshake::new(&self.tls);
         let mut config = (*self.tls.client_config_http_for(&ExpectedPeer::edge())).clone();
         // One call at a time: HTTP/2 would buy nothing but its flow control.

@@ -18,7 +18,6 @@ use hyper::{Method, Request};
 use hyper_util::rt::TokioIo;
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, ServerName};
-use tokio::net::TcpStream;
 use tokio::time::timeout;
 use tokio_rustls::TlsConnector;
 
@@ -198,10 +197,9 @@ impl Web {
     }
 
     async fn connect(&self) -> Result<SendRequest<Full<Bytes>>, WebError> {
-        let stream = TcpStream::connect(&self.address)
+        let stream = bailiwick_transport::dial(&self.address)
             .await
             .map_err(|error| self.failed(&error))?;
-        let _ = stream.set_nodelay(true);
         let Some(tls) = &self.tls else {
             return self.speak(stream).await;
         };

@@ -52,6 +52,28 @@ async fn alone(answers: Vec<Answer>) -> Vault {
 }
 
 #[tokio::test]
+async fn a_leader_that_only_a_follower_can_reach_is_called_through_that_follower() {
+    // To the client, the leader's address says nothing at all.
+    let silent = TcpListener::bind("127.0.0.1:0").await.expect("binds");
+    let cut = silent.local_addr().expect("bound").to_string();
+    let listener = TcpListener::bind("127.0.0.1:0").await.expect("binds");
+    let addresses = [
+        listener.local_addr().expect("bound").to_string(),
+        cut.clone(),
+    ];
+    let follower = Vault::on(listener, move |operation, _| match operation {
+        Operation::Directory => answer(&directory(&addresses)),
+        _ => Err(Refusal::NotLeader {
+            leader: Some((NodeId(2), cut.clone())),
+        }),
+    });
+    let leader = Vault::start(|_, _| answer(&stored())).await;
+    follower.relay_to(&leader);
+    let cluster = cluster(&[&follower], "edge", 3 * SOON);
+    assert_eq!(append(&cluster).await.expect("answered"), stored());
+}
+
+#[tokio::test]
 async fn a_follower_is_left_for_its_leader_and_not_asked_again() {
     let leader = Arc::new(std::sync::OnceLock::<String>::new());
     let listener = TcpListener::bind("127.0.0.1:0").await.expect("binds");

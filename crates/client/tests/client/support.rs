@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
-use std::sync::{Arc, Mutex};
+use std::sync::{Arc, Mutex, OnceLock};
 use std::time::Duration;
 
 use bailiwick_api::Refusal;
@@ -87,6 +87,8 @@ struct Scripted {
     asked: Mutex<Vec<(Operation, Bytes)>>,
     /// The longest that a caller gave it for an answer.
     patience: Mutex<Duration>,
+    /// Where it relays to, whichever address is asked for.
+    relays_to: OnceLock<String>,
 }
 
 impl Handler for Scripted {
@@ -116,10 +118,16 @@ impl Handler for Scripted {
         _peer: Arc<Identity>,
         _operation: Operation,
         _header: Bytes,
-        _sender: StreamSender,
-        _receiver: StreamReceiver,
+        sender: StreamSender,
+        receiver: StreamReceiver,
     ) -> BoxFuture<'_, Result<(), bailiwick_transport::Refusal>> {
-        Box::pin(async { Ok(()) })
+        Box::pin(async {
+            if let Some(address) = self.relays_to.get() {
+                let socket = bailiwick_transport::dial(address).await.expect("connects");
+                bailiwick_transport::relay::copy_both_ways(socket, sender, receiver).await;
+            }
+            Ok(())
+        })
     }
 }
 
@@ -154,6 +162,7 @@ impl Vault {
             script: Box::new(script),
             asked: Mutex::default(),
             patience: Mutex::default(),
+            relays_to: OnceLock::new(),
         });
         let options = ServerOptions::default();
         let server =
@@ -163,6 +172,10 @@ impl Vault {
 
     pub(crate) fn address(&self) -> String {
         self.server.local_addr().to_string()
+    }
+
+    pub(crate) fn relay_to(&self, other: &Self) {
+        self.scripted.relays_to.get_or_init(|| other.address());
     }
 
     pub(crate) fn stop(&self) {

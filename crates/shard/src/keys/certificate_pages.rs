@@ -67,7 +67,10 @@ pub fn newest_certificates(
 }
 
 /// The number of the newest certificate. They are numbered from 1 without a gap.
-fn newest(store: &dyn ReadStore) -> Result<u32, StoreError> {
+///
+/// # Errors
+/// [`StoreError`] when the disk fails.
+pub fn newest(store: &dyn ReadStore) -> Result<u32, StoreError> {
     match store.last(CERTIFICATES)? {
         Some((key, _)) => tail_u32(CERTIFICATES, &key),
         None => Ok(0),

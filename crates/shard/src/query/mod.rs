@@ -20,7 +20,9 @@ use bailiwick_types::{Digest, Role, SessionId, Slot};
 
 use crate::administration::enrolment;
 use crate::command::HomeState;
-pub use crate::keys::certificate_pages::{certificate_page, newest_certificates};
+pub use crate::keys::certificate_pages::{
+    certificate_page, newest as newest_certificate_number, newest_certificates,
+};
 use crate::keys::certificates as certificate_rows;
 use crate::log::{continuation, log_nodes, store_error};
 pub use crate::partitions::part_evidence::{

@@ -233,6 +233,7 @@ impl Lane {
         let now = self.shared.log_time.now();
         if let Some(session) = self.current.take()
             && !session.sealer.is_exhausted(now)
+            && self.shared.is_live(&session)
             && session.has_tokens == self.shared.tokens.are_taken().await
         {
             let (sealer, lifetime) = (&session.sealer, self.shared.identity.session_lifetime);

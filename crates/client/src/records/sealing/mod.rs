@@ -21,7 +21,8 @@ use std::time::Duration;
 use bailiwick_envelope::SigningKey;
 use bailiwick_threshold::RecordToSeal;
 use bailiwick_types::limits::BLOCK_RECORDS;
-use bailiwick_types::{Name, ShardId, SubjectPseudonym};
+use bailiwick_types::{CertificateId, Name, ShardId, SubjectPseudonym};
+use futures::future::BoxFuture;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc, oneshot};
 
 use crate::certificates::LiveCertificate;
@@ -138,6 +139,7 @@ impl Sealing {
             shard,
             identity,
             live: tokio::sync::Mutex::new(None),
+            live_id: Mutex::new(None),
             ready: AtomicBool::new(false),
             frozen: AtomicBool::new(false),
             failed: Mutex::new(None),
@@ -235,6 +237,16 @@ impl Sealing {
         }
     }
 
+    /// Reads the key certificates again now. If a newer one covers the present, the next records are sealed under it, so
+    /// that the reviewers whom it adds can decide on them. After a failure the current sessions stay in use.
+    pub fn refresh_certificate(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            if let Err(error) = self.shared.read_live().await {
+                tracing::debug!(shard = %self.shared.shard, %error, "cannot read the key certificates");
+            }
+        })
+    }
+
     /// Whether a session was confirmed and none has failed since.
     pub fn is_ready(&self) -> bool {
         self.shared.ready.load(Ordering::Relaxed)
@@ -307,6 +319,8 @@ struct Shared {
     shard: ShardId,
     identity: Arc<SealingIdentity>,
     live: tokio::sync::Mutex<Option<(LiveCertificate, tokio::time::Instant)>>,
+    /// The id of the certificate that was read last. A session under another one is not used any more.
+    live_id: Mutex<Option<CertificateId>>,
     tokens: TokenSupport,
     ready: AtomicBool,
     frozen: AtomicBool,

@@ -9,11 +9,12 @@ use bailiwick_threshold::{
 };
 use bailiwick_transport::Operation;
 use bailiwick_types::limits::SESSION_BLOCKS;
-use bailiwick_types::{Name, RejectionCode};
+use bailiwick_types::{CertificateId, Name, RejectionCode};
 
 use super::Shared;
 use crate::certificates::{CertificatesError, LiveCertificate, live_certificate};
 use crate::cluster::CallFailure;
+use crate::lock;
 
 /// How long a session may take to be confirmed: the shard fails it after 60 s.
 const CONFIRMATION: Duration = Duration::from_secs(65);
@@ -28,6 +29,8 @@ pub(super) struct Session {
     pub(super) sealer: Sealer,
     /// Whether records can get search tokens in it.
     pub(super) has_tokens: bool,
+    /// The certificate to whose members its key was dealt.
+    pub(super) certificate: CertificateId,
 }
 
 /// Why a session did not open.
@@ -94,6 +97,7 @@ impl Shared {
     /// nothing is sealed under a session that could not be opened again.
     pub(super) async fn open(&self) -> Result<Session, OpenError> {
         let live = self.live().await?;
+        let certificate = live.certificate.id();
         // A disk that did not take the mark is tried again before another session is opened in vain.
         self.mark_period()?;
         let high_water = self.identity.high_water.mark(self.shard.jurisdiction);
@@ -148,7 +152,11 @@ impl Shared {
             match state {
                 SessionState::Confirmed | SessionState::Degraded => {
                     return match self.unconfirmed.is_open(sealer.sid(), &by).await {
-                        true => Ok(Session { sealer, has_tokens }),
+                        true => Ok(Session {
+                            sealer,
+                            has_tokens,
+                            certificate,
+                        }),
                         false => Err(OpenError::Contradicted(by)),
                     };
                 }
@@ -173,9 +181,28 @@ impl Shared {
         {
             return Ok(live.clone());
         }
+        self.read_into(&mut cached).await
+    }
+
+    /// Reads the live certificate, however recently it was read before.
+    pub(super) async fn read_live(&self) -> Result<LiveCertificate, CertificatesError> {
+        self.read_into(&mut *self.live.lock().await).await
+    }
+
+    async fn read_into(
+        &self,
+        cached: &mut Option<(LiveCertificate, tokio::time::Instant)>,
+    ) -> Result<LiveCertificate, CertificatesError> {
         let jurisdiction = self.shard.jurisdiction;
+        let now = self.log_time.now();
         let live = live_certificate(&self.cluster, &self.identity.trust, jurisdiction, now).await?;
         *cached = Some((live.clone(), tokio::time::Instant::now()));
+        *lock(&self.live_id) = Some(live.certificate.id());
         Ok(live)
+    }
+
+    /// Whether a session is under the certificate that was read last.
+    pub(super) fn is_live(&self, session: &Session) -> bool {
+        *lock(&self.live_id) == Some(session.certificate)
     }
 }

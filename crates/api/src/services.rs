@@ -1,0 +1,146 @@
+//! What services report about themselves, so that an operator can see the whole system from any vault.
+//!
+//! Edges, approvers and desks send a report to every vault every few seconds. Vaults keep the latest one in memory.
+//!
+//! # Security
+//! Reports are neither signed nor logged, and a vault can invent them. They inform people; nothing is released or trusted
+//! because of them.
+
+use bailiwick_types::{
+    Digest, Jurisdiction, Name, PeerRole, RequestId, Role, Threshold, Timestamp,
+};
+use serde::{Deserialize, Serialize};
+
+/// `Operation::ReportService`: how a service is doing.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct ServiceReport {
+    /// The program's version.
+    pub version: String,
+    /// Why it is not ready, one line each.
+    pub missing: Vec<String>,
+    /// What needs an operator although it is ready, one line each.
+    pub degraded: Vec<String>,
+    /// When its TLS certificate expires.
+    pub certificate_expires: Timestamp,
+    /// When the first of its revocation lists expires.
+    pub revocations_expire: Option<Timestamp>,
+    /// The jurisdictions that it serves.
+    pub jurisdictions: Vec<JurisdictionReport>,
+}
+
+/// A service's configuration and state in one jurisdiction.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct JurisdictionReport {
+    /// The jurisdiction.
+    pub jurisdiction: Jurisdiction,
+    /// The digest of the part of its trust file on which all services must agree: the log's name and the roster.
+    pub trust: Digest,
+    /// The digests of its policies for this jurisdiction. An edge has none.
+    pub policies: Vec<Digest>,
+    /// Whether an approver's budget allows no orders at all.
+    pub lacks_order_budget: bool,
+    /// Why an approver refused to sign the latest key certificate.
+    pub refused_keys: Option<String>,
+    /// The approved requests that an approver cannot release yet, each with the reason.
+    pub waiting: Vec<(RequestId, String)>,
+}
+
+impl JurisdictionReport {
+    /// A report without policies, refusals or waiting requests.
+    pub fn new(jurisdiction: Jurisdiction, trust: Digest) -> Self {
+        Self {
+            jurisdiction,
+            trust,
+            policies: Vec::new(),
+            lacks_order_budget: false,
+            refused_keys: None,
+            waiting: Vec::new(),
+        }
+    }
+}
+
+/// A vault's answer to a report.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct ReportAnswer {
+    /// The jurisdictions in which most approvers have another trust digest than the reporting service.
+    pub other_trust: Vec<Jurisdiction>,
+    /// For an edge, the number of the newest key certificate of each of its jurisdictions on this vault.
+    pub newest_certificates: Vec<(Jurisdiction, u32)>,
+}
+
+/// What `Operation::ReadServices` answers (empty request).
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Services {
+    /// The answering vault, and the edges, approvers and desks that are connected to it.
+    pub connected: Vec<ConnectedService>,
+    /// The jurisdictions whose home group this vault leads.
+    pub jurisdictions: Vec<JurisdictionNeeds>,
+}
+
+/// What a jurisdiction needs of its services, and how long its keys last.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct JurisdictionNeeds {
+    /// The jurisdiction.
+    pub jurisdiction: Jurisdiction,
+    /// The first instant without keys.
+    pub keys_until: Timestamp,
+    /// How many members of each committee must act under the current keys. Empty without current keys.
+    pub thresholds: Vec<(Role, Threshold)>,
+    /// The enrolled edges.
+    pub edges: Vec<Name>,
+    /// The digest of the policy in force.
+    pub policy: Option<Digest>,
+    /// Whether it is frozen.
+    pub frozen: bool,
+    /// Whether it is retired, and so needs no edges or new keys.
+    pub retired: bool,
+}
+
+impl JurisdictionNeeds {
+    /// A jurisdiction without committees, edges or a policy.
+    pub fn new(jurisdiction: Jurisdiction, keys_until: Timestamp) -> Self {
+        Self {
+            jurisdiction,
+            keys_until,
+            thresholds: Vec::new(),
+            edges: Vec::new(),
+            policy: None,
+            frozen: false,
+            retired: false,
+        }
+    }
+}
+
+/// A service that is connected to a vault.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct ConnectedService {
+    /// The role in its certificate.
+    pub role: PeerRole,
+    /// The name in its certificate.
+    pub name: Name,
+    /// Its latest report. Earlier releases, and programs that use the client library, send none.
+    pub report: Option<ServiceReport>,
+}
+
+impl ConnectedService {
+    /// A service with its latest report.
+    pub fn new(role: PeerRole, name: Name, report: Option<ServiceReport>) -> Self {
+        Self { role, name, report }
+    }
+
+    /// Its report about one jurisdiction.
+    pub fn in_jurisdiction(&self, code: Jurisdiction) -> Option<&JurisdictionReport> {
+        let reports = &self.report.as_ref()?.jurisdictions;
+        reports.iter().find(|report| report.jurisdiction == code)
+    }
+}
+
+/// What `Operation::ReadObstacles` answers to a [`crate::request::ReadRequest`]: members, each with the reason why it cannot
+/// release the request yet.
+pub type Obstacles = Vec<(Name, String)>;

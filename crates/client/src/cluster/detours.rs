@@ -1,0 +1,177 @@
+//! Reaches a vault through another one when the direct route is cut.
+//!
+//! A client that reaches a majority but not the leader would otherwise be stuck, because the group itself is healthy and
+//! elects no other leader. The search for a detour runs in the background, so it never delays the move to a new leader.
+
+use std::collections::BTreeMap;
+use std::collections::btree_map::Entry;
+use std::sync::{Arc, Weak};
+use std::time::Duration;
+
+use bailiwick_api::cluster::ClusterDescription;
+use bailiwick_transport::{CallError, Connection, ExpectedPeer, Operation, Purpose};
+use bailiwick_types::{NodeId, VaultNode};
+use bytes::Bytes;
+use tokio::time::{sleep, timeout};
+
+use super::{CONNECT, Cluster, Inner, connect_options};
+use crate::lock;
+
+/// How often the direct route is tried while a detour is in use.
+const RETRY_DIRECT: Duration = Duration::from_secs(10);
+/// The pause after a search that found no detour.
+const SEARCH_PAUSE: Duration = Duration::from_secs(2);
+/// Most relays that one search tries.
+const RELAYS_TRIED: usize = 4;
+
+/// Detours by the address that they lead to. An entry without a connection is a search under way.
+pub(super) type Detours = BTreeMap<String, Option<Connection>>;
+
+impl Cluster {
+    /// The relayed connection to an address, if one is in use.
+    pub(super) fn detour(&self, address: &str) -> Option<Connection> {
+        let detour = lock(&self.inner.detours).get(address).cloned().flatten();
+        detour.filter(|connection| !connection.is_closed())
+    }
+
+    /// Starts to look for a detour to a vault that did not answer, unless a search is under way.
+    pub(super) fn seek_detour(&self, address: &str) {
+        if let Entry::Vacant(entry) = lock(&self.inner.detours).entry(address.to_owned()) {
+            entry.insert(None);
+            tokio::spawn(keep_detour(Arc::downgrade(&self.inner), address.to_owned()));
+        }
+    }
+
+    /// Connects directly and checks that the vault answers: a connection stays open for a while after its route is cut.
+    async fn answering(&self, address: &str) -> Option<Connection> {
+        let expect = ExpectedPeer::vault();
+        let pool = &self.inner.pool;
+        let connection = pool
+            .connection(address, &expect, Purpose::Interactive)
+            .await
+            .ok()?;
+        match connection
+            .call(Operation::ReadClock, Bytes::new(), CONNECT)
+            .await
+        {
+            Err(CallError::Deadline | CallError::Closed | CallError::NotSent) => None,
+            _ => Some(connection),
+        }
+    }
+
+    async fn find_detour(&self, address: &str) -> Option<Connection> {
+        let mut relays = relays(lock(&self.inner.known).as_ref()?, address);
+        rand::seq::SliceRandom::shuffle(relays.as_mut_slice(), &mut rand::rng());
+        for via in relays.into_iter().take(RELAYS_TRIED) {
+            let Some(relay) = self.answering(&via).await else {
+                continue;
+            };
+            let relayed = relay.relay_to(
+                address,
+                self.tls(),
+                ExpectedPeer::vault(),
+                connect_options(),
+            );
+            if let Ok(connection) = relayed.await {
+                tracing::warn!(
+                    address,
+                    via,
+                    "cannot reach a vault directly; using another vault as a relay"
+                );
+                return Some(connection);
+            }
+        }
+        None
+    }
+}
+
+/// Finds a detour and keeps it until the direct route works again, or until the cluster is dropped.
+async fn keep_detour(inner: Weak<Inner>, address: String) {
+    while let Some(inner) = inner.upgrade() {
+        let cluster = Cluster { inner };
+        let kept = cluster.detour(&address);
+        let detour = if cluster.answering(&address).await.is_some() {
+            if kept.is_some() {
+                tracing::info!(address, "the vault can be reached directly again");
+            }
+            None
+        } else if let Some(kept) = kept {
+            Some(kept)
+        } else {
+            cluster.find_detour(&address).await
+        };
+        lock(&cluster.inner.detours).insert(address.clone(), detour.clone());
+        let Some(detour) = detour else {
+            sleep(SEARCH_PAUSE).await;
+            lock(&cluster.inner.detours).remove(&address);
+            return;
+        };
+        drop(cluster);
+        let _ = timeout(RETRY_DIRECT, detour.closed()).await;
+    }
+}
+
+/// The addresses of the vaults that may relay to `address`. A relay sees only TLS records. Even so, it must be in a region
+/// that already has a replica of every shard on the target, so that no jurisdiction's data travels through another region.
+fn relays(cluster: &ClusterDescription, address: &str) -> Vec<String> {
+    let Some(target) = cluster.nodes.iter().find(|node| node.address == address) else {
+        return Vec::new();
+    };
+    let is_allowed = |relay: &&VaultNode| {
+        let is_beside = |id: &NodeId| {
+            cluster
+                .node(*id)
+                .is_some_and(|voter| voter.region == relay.region)
+        };
+        cluster
+            .groups
+            .iter()
+            .filter(|group| group.shard.is_some() && group.voters.contains(&target.id))
+            .all(|group| group.voters.iter().any(is_beside))
+    };
+    cluster
+        .nodes
+        .iter()
+        .filter(|relay| relay.id != target.id)
+        .filter(is_allowed)
+        .map(|relay| relay.address.clone())
+        .collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_api::cluster::GroupDescription;
+    use bailiwick_types::{GroupId, ShardId};
+
+    use super::*;
+
+    #[test]
+    fn a_relay_is_in_a_region_that_holds_the_same_shards() {
+        let node = |(id, region): (u64, &str)| VaultNode {
+            id: NodeId(id),
+            name: format!("vault-{id}").parse().expect("a name"),
+            region: region.parse().expect("a region"),
+            address: format!("vault-{id}:9311"),
+        };
+        let group = |id, code: Option<&str>, voters: [u64; 3]| GroupDescription {
+            id: GroupId(id),
+            shard: code.map(|code| ShardId::home(code.parse().expect("a code"))),
+            voters: voters.map(NodeId).into(),
+            leader: None,
+        };
+        let cluster = ClusterDescription {
+            cluster: None,
+            version: 1,
+            answered_by: NodeId(1),
+            nodes: [(1, "eu"), (2, "eu"), (3, "ch"), (4, "us")]
+                .map(node)
+                .into(),
+            groups: vec![group(0, None, [1, 2, 4]), group(1, Some("FR"), [1, 2, 3])],
+        };
+        assert_eq!(
+            relays(&cluster, "vault-1:9311"),
+            ["vault-2:9311", "vault-3:9311"]
+        );
+        assert!(relays(&cluster, "elsewhere:9311").is_empty());
+    }
+}
