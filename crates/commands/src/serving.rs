@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use bailiwick_approver::wrapping::KeystoreError;
 use bailiwick_service::config::ConfigError;
 use bailiwick_service::failure::{Failure, FailureKind, WithRemedy};
+use bailiwick_service::lifecycle::supervise;
 use clap::Args;
 use futures::future::BoxFuture;
 use tokio_util::sync::CancellationToken;
@@ -40,7 +41,8 @@ pub fn run(
     start: impl FnOnce(CancellationToken) -> BoxFuture<'static, anyhow::Result<()>>,
 ) -> Result<(), Failure> {
     let stop = options.exit_with_parent;
-    block_on(async move { check_exit(what, start(shutdown_token(stop)).await) })
+    let service = async move { check_exit(what, start(shutdown_token(stop)).await) };
+    block_on(supervise(Some(options.config.clone()), service))
 }
 
 /// The failure of a service.

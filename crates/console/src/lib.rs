@@ -38,7 +38,7 @@ use std::time::{Duration, Instant};
 use anyhow::Context;
 use axum::Router;
 use axum::routing::{get, post};
-use bailiwick_service::{CancellationToken, files, hide_memory, telemetry};
+use bailiwick_service::{CancellationToken, files, service};
 use bailiwick_types::Digest;
 use futures::future::BoxFuture;
 use tokio::net::TcpListener;
@@ -168,8 +168,7 @@ pub fn run(
     stop: CancellationToken,
 ) -> BoxFuture<'static, anyhow::Result<()>> {
     Box::pin(async move {
-        hide_memory().context("keep orders out of core dumps")?;
-        telemetry::start_logging(&config.log).context("log.filter")?;
+        service::begin(&config.log)?;
         let (name, listen) = (config.name.clone(), config.listen.clone());
         let certificate = config
             .tls

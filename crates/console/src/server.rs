@@ -8,6 +8,7 @@ use anyhow::Context;
 use axum::Router;
 use bailiwick_service::CancellationToken;
 use bailiwick_service::http::{accept_connections, serve_router};
+use bailiwick_service::lifecycle::Hangups;
 use rustls::ServerConfig;
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
@@ -16,8 +17,8 @@ use tokio_rustls::TlsAcceptor;
 
 use crate::config::BrowserTls;
 
-/// Connections at once; a further one waits in the socket's backlog.
-const CONNECTIONS: usize = 256;
+/// Connections at once. Silent ones make way for further ones.
+const CONNECTIONS: usize = 512;
 /// Longest handshake.
 const HANDSHAKE: Duration = Duration::from_secs(10);
 /// How often the certificate's files are looked at.
@@ -66,13 +67,14 @@ impl Certificate {
         current.clone()
     }
 
-    /// Reads the files again whenever they have changed.
+    /// Reads the files again whenever they have changed, and on SIGHUP.
     pub(crate) async fn watch(&self) {
         let mut seen = self.stamps();
+        let mut hangups = Hangups::listen();
         loop {
-            tokio::time::sleep(RELOAD).await;
+            let is_asked = tokio::time::timeout(RELOAD, hangups.next()).await.is_ok();
             let stamps = self.stamps();
-            if stamps == seen {
+            if stamps == seen && !is_asked {
                 continue;
             }
             match read(&self.files) {

@@ -3,10 +3,11 @@
 //! ```text
 //! config         the parts that all configurations share, and the vault's configuration
 //! service        how a service starts and listens
+//! lifecycle      how its process reacts to a panic and to SIGHUP
 //! http           the HTTPS server with its routes and errors; the local socket of a console
 //! trust_in_use   the trust file that a service uses, also while the file on disk is damaged
 //! host           the machine's clock, files, disk space, memory and terminal
-//! observability  health, metrics and log lines
+//! observability  health, metrics, log lines, and reports to the vaults
 //! failure        how a command fails: what happened, why, and what to do
 //! ```
 
@@ -14,6 +15,7 @@ pub mod config;
 pub mod failure;
 mod host;
 pub mod http;
+pub mod lifecycle;
 mod observability;
 pub mod service;
 pub mod trust_in_use;
@@ -21,5 +23,5 @@ pub mod trust_in_use;
 pub use host::hardening::hide_memory;
 pub use host::{clock, data_lock, disk_space, files, hardening, terminal};
 pub use http::local;
-pub use observability::{exposition, health, probe, process, telemetry};
+pub use observability::{exposition, health, probe, process, reporting, telemetry};
 pub use tokio_util::sync::CancellationToken;

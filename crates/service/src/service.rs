@@ -9,10 +9,12 @@ use bailiwick_client::TrustFile;
 use bailiwick_envelope::departed_members::members_without_reviewers;
 use bailiwick_transport::{TlsFiles, TlsIdentity};
 use bailiwick_types::{Jurisdiction, Name, PeerRole};
+use rustix::process::{Resource, getrlimit, setrlimit};
 use tokio::net::TcpListener;
 
 use crate::config::LogSection;
 use crate::hardening::hide_memory;
+use crate::lifecycle::Hangups;
 use crate::trust_in_use::TrustInUse;
 use crate::{disk_space, files, telemetry};
 
@@ -25,7 +27,14 @@ const RELOAD_PERIOD: Duration = Duration::from_secs(30);
 /// When the system or the log's filter does not allow it.
 pub fn begin(log: &LogSection) -> anyhow::Result<()> {
     hide_memory().context("cannot keep secrets out of core dumps")?;
-    telemetry::start_logging(log).context("log.filter")
+    telemetry::start_logging(log).context("log.filter")?;
+    // The usual soft limit of 1,024 files is less than the listeners' connections together.
+    let mut files = getrlimit(Resource::Nofile);
+    files.current = files.maximum;
+    if let Err(error) = setrlimit(Resource::Nofile, files) {
+        tracing::warn!(%error, "cannot raise the limit on open files");
+    }
+    Ok(())
 }
 
 /// Loads the own certificate, and looks at its files for changes from now on.
@@ -35,8 +44,22 @@ pub fn begin(log: &LogSection) -> anyhow::Result<()> {
 pub fn load_identity(files: &TlsFiles, trust_domain: &Name) -> anyhow::Result<Arc<TlsIdentity>> {
     let tls = TlsIdentity::load(files.clone(), trust_domain.clone())
         .context("cannot load the TLS identity")?;
-    tls.watch(RELOAD_PERIOD);
+    keep_current(&tls);
     Ok(tls)
+}
+
+/// Reloads an identity when its files change and on SIGHUP, until it is dropped.
+pub fn keep_current(tls: &Arc<TlsIdentity>) {
+    tls.watch(RELOAD_PERIOD);
+    let tls = Arc::downgrade(tls);
+    let mut hangups = Hangups::listen();
+    tokio::spawn(async move {
+        loop {
+            hangups.next().await;
+            let Some(tls) = tls.upgrade() else { return };
+            tls.reload_and_log().await;
+        }
+    });
 }
 
 /// Compares the own certificate with what the configuration says of this service.

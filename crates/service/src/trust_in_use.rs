@@ -59,6 +59,7 @@ impl<T> TrustInUse<T> {
                     files::create_private_folder(&folder(data))
                         .and_then(|()| files::replace(&copy, text.as_bytes()))
                         .with_context(|| format!("cannot write {}", copy.display()))?;
+                    tracing::info!(path = %path.display(), "trust file loaded");
                     return Ok(Self { trust, fault: None });
                 }
                 some => (anyhow::anyhow!(some.join("; ")), Some(trust)),

@@ -21,7 +21,7 @@ use bailiwick_envelope::request::Purpose;
 use bailiwick_service::config::LogSection;
 use bailiwick_service::failure::calls::disclosure_failure;
 use bailiwick_service::failure::{Failure, ForFile, OrFail};
-use bailiwick_service::telemetry;
+use bailiwick_service::{lifecycle, telemetry};
 use bailiwick_threshold::Opening;
 use bailiwick_types::Jurisdiction;
 use clap::{Args, Subcommand};
@@ -123,7 +123,7 @@ pub fn run(verb: &DiscloseVerb, global: &GlobalOptions) -> Result<(), Failure> {
         DiscloseVerb::Serve(options) => {
             telemetry::start_logging(&LogSection::default()).expect("the default filter is valid");
             let stop = shutdown_token(options.exit_with_parent);
-            Box::pin(serve::run(caller, options, stop)).await
+            lifecycle::supervise(None, Box::pin(serve::run(caller, options, stop))).await
         }
     })
 }

@@ -58,8 +58,6 @@ const WAIT_SECONDS: u64 = 15;
 const LOOK: Duration = Duration::from_secs(60);
 /// How long a clerk waits for a delivery to be acknowledged. The answer is there, and it is tried again.
 const PROMPTLY: Duration = Duration::from_secs(5);
-/// How often the certificate's files are looked at.
-const RELOAD: Duration = Duration::from_secs(30);
 const DAY: Duration = Duration::from_secs(24 * 60 * 60);
 
 /// `bailiwick disclose serve`.
@@ -107,8 +105,7 @@ pub async fn run(
 ) -> Result<(), Failure> {
     let profile = caller.profile.clone();
     let tls = identity(&profile)?;
-    // It ends with the identity.
-    tls.watch(RELOAD);
+    bailiwick_service::service::keep_current(&tls);
     let caller = Caller {
         cluster: Cluster::new(ClusterOptions {
             seeds: profile.seeds.clone(),

@@ -28,9 +28,10 @@ use tokio::net::{UnixListener, UnixStream};
 use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
 
+use super::admission::{Listener, accept_connections};
 use super::body::discard;
 use super::problem::refuse;
-use super::server::{Listener, accept_connections, aged, serve_router};
+use super::server::{aged, serve_router};
 use crate::files::optional;
 
 /// Connections at once; a console needs one for each page that it is making.

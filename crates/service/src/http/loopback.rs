@@ -7,7 +7,8 @@ use axum::Router;
 use tokio::net::{TcpListener, TcpStream};
 use tokio_util::sync::CancellationToken;
 
-use super::server::{accept_connections, aged, serve_router};
+use super::admission::accept_connections;
+use super::server::{aged, serve_router};
 
 /// Connections at once; a browser opens some six.
 const CONNECTIONS: usize = 32;

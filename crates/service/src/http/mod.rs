@@ -3,6 +3,7 @@
 //! other. The console beside a service is answered from such a table on a socket of its own.
 //! Pages for the own user are served on a port of this machine.
 
+mod admission;
 mod body;
 #[cfg(test)]
 mod body_tests;
@@ -13,8 +14,9 @@ mod route;
 mod server;
 mod signed_objects;
 
+pub use admission::{Listener, accept_connections};
 pub use loopback::serve_own_user;
 pub use problem::{Problem, refuse};
 pub use route::{Call, Route, Service, document, get, post, router};
-pub use server::{Listener, accept_connections, serve, serve_plain, serve_router};
+pub use server::{serve, serve_plain, serve_router};
 pub use signed_objects::{canonical, check_signature, signed};

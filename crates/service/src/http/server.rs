@@ -2,7 +2,6 @@
 //! authorisation lets do what the service is for; others hear 403. And plain HTTP for what is everybody's.
 
 use std::convert::Infallible;
-use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -16,19 +15,21 @@ use hyper_util::rt::{TokioExecutor, TokioIo, TokioTimer};
 use hyper_util::server::conn::auto;
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::{TcpListener, TcpStream};
-use tokio::sync::Semaphore;
 use tokio_rustls::TlsAcceptor;
 use tokio_util::sync::CancellationToken;
 use tower::ServiceExt;
 
+use super::admission::{Place, accept_connections};
 use super::route::closed_to;
 
-/// Connections at once; a further one waits in the socket's backlog.
+/// Connections at once; see `admission` for what happens to a further one.
 const CONNECTIONS: usize = 512;
 /// Longest handshake.
 const HANDSHAKE: Duration = Duration::from_secs(5);
 /// Longest wait for a request's header.
 const HEADER: Duration = Duration::from_secs(10);
+/// An HTTP/2 peer that has been silent for this long is pinged, and has as long again to answer.
+const PING: Duration = Duration::from_secs(20);
 /// How long the answers under way may take when a connection ends in order.
 const LAST_ANSWERS: Duration = Duration::from_secs(10);
 /// A connection is closed at this age, so that every peer proves itself again.
@@ -79,54 +80,6 @@ where
         Closing::Graceful
     };
     serve_http(stream, service, ends).await;
-}
-
-/// Where connections come in.
-pub trait Listener {
-    /// A connection.
-    type Stream;
-
-    /// The next one.
-    fn next(&self) -> impl Future<Output = io::Result<Self::Stream>> + Send;
-}
-
-impl Listener for TcpListener {
-    type Stream = TcpStream;
-
-    async fn next(&self) -> io::Result<TcpStream> {
-        self.accept().await.map(|(stream, _)| stream)
-    }
-}
-
-/// Has every connection served by a task of its own, at most `limit` at once.
-pub async fn accept_connections<Source: Listener, Served>(
-    listener: Source,
-    limit: usize,
-    stop: &CancellationToken,
-    serve: impl Fn(Source::Stream) -> Served,
-) where
-    Served: Future<Output = ()> + Send + 'static,
-{
-    let connections = Arc::new(Semaphore::new(limit));
-    loop {
-        let Ok(permit) = connections.clone().acquire_owned().await else {
-            return;
-        };
-        let accepted = tokio::select! {
-            accepted = listener.next() => accepted,
-            () = stop.cancelled() => return,
-        };
-        let Ok(stream) = accepted else {
-            // Out of file descriptors, most likely: let some close.
-            tokio::time::sleep(Duration::from_millis(50)).await;
-            continue;
-        };
-        let served = serve(stream);
-        tokio::spawn(async move {
-            let _permit = permit;
-            served.await;
-        });
-    }
 }
 
 /// How a connection ends.
@@ -205,7 +158,18 @@ async fn serve_http<Stream, Service>(
     builder
         .http2()
         .timer(TokioTimer::new())
+        .keep_alive_interval(PING)
+        .keep_alive_timeout(PING)
         .max_concurrent_streams(64);
+    let place = Place::current();
+    let service = hyper::service::service_fn(move |request: hyper::Request<Incoming>| {
+        let under_way = place.as_ref().map(Place::begin_request);
+        let answer = service.call(request);
+        async move {
+            let _under_way = under_way;
+            answer.await
+        }
+    });
     let served = builder.serve_connection(TokioIo::new(stream), service);
     tokio::pin!(served);
     let ending = tokio::select! {

@@ -104,6 +104,13 @@ pub trait Health: Send + Sync + 'static {
     fn before_scrape(&self) {}
 }
 
+/// [`Health::degraded`], and the faults that any service can have.
+pub(super) fn all_degraded(service: &dyn Health) -> Vec<String> {
+    let mut lines = service.degraded();
+    lines.extend(super::telemetry::log_fault());
+    lines
+}
+
 /// The body of `/v1/sys/health`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct HealthReport {
@@ -140,7 +147,7 @@ impl HealthReport {
         };
         let standing = service.standing(&missing);
         let degraded = match missing.is_empty() {
-            true => service.degraded(),
+            true => all_degraded(service),
             false => Vec::new(),
         };
         Self {
@@ -226,12 +233,7 @@ pub async fn serve(
         .route("/v1/sys/health", get(sys_health))
         .route("/metrics", get(metrics))
         .with_state(state);
-    tokio::spawn(async move {
-        let served = axum::serve(listener, router).with_graceful_shutdown(stop.cancelled_owned());
-        if let Err(error) = served.await {
-            tracing::error!(%error, "the health port stopped listening");
-        }
-    });
+    tokio::spawn(crate::http::serve_plain(listener, router, stop));
     Ok(())
 }
 

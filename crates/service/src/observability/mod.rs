@@ -3,7 +3,9 @@
 
 pub mod exposition;
 pub mod health;
+mod log_queue;
 pub mod probe;
 pub mod process;
+pub mod reporting;
 mod targets;
 pub mod telemetry;

@@ -15,7 +15,7 @@ use rustix::time::{ClockId, clock_gettime};
 use crate::clock;
 use crate::disk_space::disk_space;
 use crate::exposition::{Exposition, Unlabelled};
-use crate::health::{Health, ServiceKind};
+use crate::health::{Health, ServiceKind, all_degraded};
 
 /// Collects what every service has.
 struct ProcessMetrics {
@@ -64,6 +64,17 @@ impl ProcessMetrics {
         let ready = f64::from(u8::from(self.service.missing().is_empty()));
         let help = "1 when the service is ready, as /readyz reports";
         metrics.gauge("bailiwick_ready", None, help, [(Unlabelled, ready)])?;
+        let degraded = f64::from(u8::from(!all_degraded(&*self.service).is_empty()));
+        let help = "1 when something needs an operator although the service may be ready; /readyz says what";
+        metrics.gauge("bailiwick_degraded", None, help, [(Unlabelled, degraded)])?;
+        let dropped = super::telemetry::dropped_lines() as f64;
+        let help = "Log lines that were dropped because the log could not be written";
+        metrics.counter(
+            "bailiwick_log_lines_dropped",
+            None,
+            help,
+            [(Unlabelled, dropped)],
+        )?;
         let end = self.tls.not_after().seconds() as f64;
         metrics.gauge(
             "bailiwick_tls_certificate_expiry_timestamp",

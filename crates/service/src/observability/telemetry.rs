@@ -1,47 +1,129 @@
 //! Logging. No identifier, hashed or not, enters a log line or a span; metrics are in `exposition`.
 
 use std::io::IsTerminal;
+use std::sync::{Mutex, OnceLock, PoisonError};
+use std::time::{Duration, Instant};
 
 use tracing::Dispatch;
-use tracing_subscriber::EnvFilter;
 use tracing_subscriber::filter::ParseError;
 use tracing_subscriber::fmt::MakeWriter;
+use tracing_subscriber::layer::SubscriberExt;
 use tracing_subscriber::util::SubscriberInitExt;
+use tracing_subscriber::{EnvFilter, Layer, Registry, fmt, reload};
 
+use super::log_queue::LogQueue;
 use super::targets::{StableTargets, translate_filter};
 use crate::config::{LogFormat, LogSection};
+
+/// A process that ends waits at most this long for its last lines to be written.
+const LAST_LINES: Duration = Duration::from_secs(2);
+/// Health reports dropped lines for this long.
+const DROPS_REPORTED: Duration = Duration::from_secs(10 * 60);
+
+type FilterHandle = reload::Handle<EnvFilter, Registry>;
+
+struct Log {
+    queue: LogQueue,
+    filter: FilterHandle,
+    /// The count of dropped lines, and when that count was first seen.
+    last_drop: Mutex<(u64, Instant)>,
+}
+
+static LOG: OnceLock<Log> = OnceLock::new();
 
 /// Starts logging to standard error for the whole process; a second call does nothing.
 ///
 /// # Errors
 /// The filter's error when it does not parse.
 pub fn start_logging(section: &LogSection) -> Result<(), ParseError> {
-    let logger = logger(section, std::io::stderr, std::io::stderr().is_terminal())?;
-    if logger.try_init().is_err() {
-        tracing::debug!("logging has already been started");
-    }
+    let filter = filter(section)?;
+    LOG.get_or_init(|| {
+        let queue = LogQueue::new(std::io::stderr());
+        let writer = queue.clone();
+        let has_colours = std::io::stderr().is_terminal();
+        let (logger, filter) = logger(filter, section.format, move || writer.clone(), has_colours);
+        if logger.try_init().is_err() {
+            tracing::debug!("logging has already been started");
+        }
+        Log {
+            queue,
+            filter,
+            last_drop: Mutex::new((0, Instant::now())),
+        }
+    });
     Ok(())
 }
 
-fn logger<W>(section: &LogSection, writer: W, has_colours: bool) -> Result<Dispatch, ParseError>
-where
-    W: for<'a> MakeWriter<'a> + Send + Sync + 'static,
-{
-    // The Raft library tells of every restart and reconnection at length; what matters of that is
-    // told by our own lines. Whoever names it in the filter gets what they ask for.
+fn filter(section: &LogSection) -> Result<EnvFilter, ParseError> {
+    // The Raft library logs every restart and reconnection at length, and our own lines cover what matters of that. A
+    // filter that names it gets what it asks for.
     let quiet = if section.filter.contains("openraft") {
         ""
     } else {
         ",openraft=error"
     };
-    let filter = EnvFilter::try_new(translate_filter(&format!("{}{quiet}", section.filter)))?;
-    let builder = tracing_subscriber::fmt()
-        .with_env_filter(filter)
+    EnvFilter::try_new(translate_filter(&format!("{}{quiet}", section.filter)))
+}
+
+fn logger<W>(
+    filter: EnvFilter,
+    format: LogFormat,
+    writer: W,
+    has_colours: bool,
+) -> (Dispatch, FilterHandle)
+where
+    W: for<'a> MakeWriter<'a> + Send + Sync + 'static,
+{
+    let (filter, handle) = reload::Layer::new(filter);
+    let lines = fmt::layer()
         .with_ansi(has_colours)
         .with_writer(StableTargets(writer));
-    Ok(match section.format {
-        LogFormat::Json => builder.json().flatten_event(true).into(),
-        LogFormat::Text => builder.into(),
+    let lines = match format {
+        LogFormat::Json => lines.json().flatten_event(true).boxed(),
+        LogFormat::Text => lines.boxed(),
+    };
+    (Registry::default().with(filter).with(lines).into(), handle)
+}
+
+/// Replaces the filter. The format stays as it is.
+pub(crate) fn set_filter(section: &LogSection) -> anyhow::Result<()> {
+    let filter = filter(section)?;
+    if let Some(log) = LOG.get() {
+        log.filter.reload(filter)?;
+    }
+    Ok(())
+}
+
+/// Whether [`start_logging`] has run.
+pub(crate) fn is_logging() -> bool {
+    LOG.get().is_some()
+}
+
+/// Waits briefly for queued lines to be written, before the process ends.
+pub(crate) fn flush_log() {
+    if let Some(log) = LOG.get() {
+        log.queue.drain(LAST_LINES);
+    }
+}
+
+/// How many lines were dropped since the process started.
+pub(crate) fn dropped_lines() -> u64 {
+    LOG.get().map_or(0, |log| log.queue.dropped())
+}
+
+/// A line for the health report, if log lines were dropped recently.
+pub(crate) fn log_fault() -> Option<String> {
+    let dropped = dropped_lines();
+    let mut last = LOG
+        .get()?
+        .last_drop
+        .lock()
+        .unwrap_or_else(PoisonError::into_inner);
+    if last.0 != dropped {
+        *last = (dropped, Instant::now());
+    }
+    (dropped > 0 && last.1.elapsed() < DROPS_REPORTED).then(|| {
+        format!("log lines were dropped ({dropped} so far): check the log's disk or reader")
     })
 }
 
@@ -56,7 +138,16 @@ mod tests {
             filter: filter.to_owned(),
             format,
         };
-        let logger = logger(&section, file.reopen().expect("the file"), false).expect("a filter");
+        // The logger starts with another filter, so that every case also covers a reload.
+        let (logger, handle) = logger(
+            EnvFilter::new("error"),
+            format,
+            file.reopen().expect("the file"),
+            false,
+        );
+        handle
+            .reload(super::filter(&section).expect("a filter"))
+            .expect("reloads");
         tracing::dispatcher::with_default(&logger, || {
             tracing::debug!(target: "bailiwick_vault::cosigning::driver", "not bailiwick_vault");
             tracing::debug!(target: "bailiwick_approver::wrapping::pin", "a line");

@@ -1,0 +1,253 @@
+//! Accepts connections up to a limit, and makes room by closing those that do nothing.
+//!
+//! Without this, a client that opens many connections and sends nothing takes every place. When the limit is reached, a
+//! new connection replaces the oldest one that has not sent a request yet, or else one that has been idle for long. A
+//! connection with a request under way is never closed to make room.
+
+use std::io;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
+use std::time::Duration;
+
+use tokio::net::{TcpListener, TcpStream};
+use tokio::time::{Instant, sleep};
+use tokio_util::sync::CancellationToken;
+
+/// A connection that has sent no request after this long is closed. It covers the TLS handshake too.
+const FIRST_REQUEST: Duration = Duration::from_secs(15);
+/// A new connection keeps its place for at least this long: a handshake and a request from the other side of the world.
+/// A listener with 512 places thus works through 512 silent connections a second.
+const NEW_GRACE: Duration = Duration::from_secs(1);
+/// A connection that has been used keeps its place for at least this long after its last request.
+const USED_GRACE: Duration = Duration::from_secs(30);
+/// The pause before a full listener looks for room again, and after `accept` has failed.
+const RETRY: Duration = Duration::from_millis(20);
+
+tokio::task_local! {
+    /// The place of the connection that the current task serves.
+    static PLACE: Arc<Place>;
+}
+
+/// Where connections come in.
+pub trait Listener {
+    /// A connection.
+    type Stream;
+
+    /// The next one.
+    fn next(&self) -> impl Future<Output = io::Result<Self::Stream>> + Send;
+}
+
+impl Listener for TcpListener {
+    type Stream = TcpStream;
+
+    async fn next(&self) -> io::Result<TcpStream> {
+        self.accept().await.map(|(stream, _)| stream)
+    }
+}
+
+/// Has every connection served by a task of its own, at most `limit` at once. `serve` must answer through
+/// [`super::serve_router`], which notes each request.
+pub async fn accept_connections<Source: Listener, Served>(
+    listener: Source,
+    limit: usize,
+    stop: &CancellationToken,
+    serve: impl Fn(Source::Stream) -> Served,
+) where
+    Served: Future<Output = ()> + Send + 'static,
+{
+    let mut places: Vec<Weak<Place>> = Vec::new();
+    while let Some(accepted) = stop.run_until_cancelled(listener.next()).await {
+        let Ok(stream) = accepted else {
+            // Out of file descriptors, most likely: let some close.
+            sleep(RETRY).await;
+            continue;
+        };
+        while !make_room(&mut places, limit) {
+            if stop.run_until_cancelled(sleep(RETRY)).await.is_none() {
+                return;
+            }
+        }
+        let place = Arc::new(Place::new());
+        places.push(Arc::downgrade(&place));
+        let served = PLACE.scope(place.clone(), serve(stream));
+        tokio::spawn(async move {
+            tokio::select! {
+                () = served => {}
+                () = place.closed.cancelled() => {}
+                () = place.stays_silent() => {}
+            }
+        });
+    }
+}
+
+/// Returns whether there is room for one more connection, and closes another one for that if it may.
+fn make_room(places: &mut Vec<Weak<Place>>, limit: usize) -> bool {
+    if places.len() >= limit {
+        places.retain(|place| place.strong_count() > 0);
+    }
+    if places.len() < limit {
+        return true;
+    }
+    let now = Instant::now();
+    let spare = places
+        .iter()
+        .enumerate()
+        .filter_map(|(index, place)| Some((place.upgrade()?.spare_rank(now)?, index)))
+        .min();
+    let Some((_, index)) = spare else {
+        return false;
+    };
+    if let Some(place) = places.swap_remove(index).upgrade() {
+        place.closed.cancel();
+    }
+    true
+}
+
+/// One connection's place among the limit.
+pub(super) struct Place {
+    usage: Mutex<Usage>,
+    closed: CancellationToken,
+}
+
+struct Usage {
+    was_used: bool,
+    under_way: usize,
+    idle_since: Instant,
+}
+
+impl Place {
+    fn new() -> Self {
+        Self {
+            usage: Mutex::new(Usage {
+                was_used: false,
+                under_way: 0,
+                idle_since: Instant::now(),
+            }),
+            closed: CancellationToken::new(),
+        }
+    }
+
+    /// The place of the connection that the current task serves.
+    pub(super) fn current() -> Option<Arc<Self>> {
+        PLACE.try_with(Arc::clone).ok()
+    }
+
+    /// Notes a request, which is under way until the result is dropped.
+    pub(super) fn begin_request(self: &Arc<Self>) -> RequestUnderWay {
+        let mut usage = self.usage();
+        usage.was_used = true;
+        usage.under_way += 1;
+        RequestUnderWay(self.clone())
+    }
+
+    fn usage(&self) -> MutexGuard<'_, Usage> {
+        self.usage.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// `None` if the connection must stay. Of the others, the one with the lowest rank is closed first.
+    fn spare_rank(&self, now: Instant) -> Option<(bool, Instant)> {
+        let usage = self.usage();
+        let grace = if usage.was_used {
+            USED_GRACE
+        } else {
+            NEW_GRACE
+        };
+        (usage.under_way == 0 && usage.idle_since + grace <= now)
+            .then_some((usage.was_used, usage.idle_since))
+    }
+
+    /// Resolves if the first request does not come in time.
+    async fn stays_silent(&self) {
+        sleep(FIRST_REQUEST).await;
+        if self.usage().was_used {
+            std::future::pending::<()>().await;
+        }
+    }
+}
+
+/// Keeps a connection from being closed to make room.
+pub(super) struct RequestUnderWay(Arc<Place>);
+
+impl Drop for RequestUnderWay {
+    fn drop(&mut self) {
+        let mut usage = self.0.usage();
+        usage.under_way -= 1;
+        usage.idle_since = Instant::now();
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::net::SocketAddr;
+
+    use axum::Router;
+    use axum::routing::get;
+    use tokio::io::{AsyncReadExt, AsyncWriteExt};
+    use tokio::time::timeout;
+
+    use super::*;
+    use crate::http::serve_router;
+
+    /// What connections send before they fall silent.
+    const OPENINGS: [&[u8]; 3] = [
+        b"",
+        b"GET / HT",
+        b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\x04\0\0\0\0\0",
+    ];
+
+    async fn listen(limit: usize) -> io::Result<SocketAddr> {
+        let listener = TcpListener::bind("127.0.0.1:0").await?;
+        let address = listener.local_addr()?;
+        let slow = || async {
+            sleep(3 * NEW_GRACE).await;
+            "slow"
+        };
+        let router = Router::new()
+            .route("/", get(|| async { "quick" }))
+            .route("/slow", get(slow));
+        tokio::spawn(async move {
+            let serve = |stream| serve_router(stream, router.clone(), std::future::pending());
+            accept_connections(listener, limit, &CancellationToken::new(), serve).await;
+        });
+        Ok(address)
+    }
+
+    async fn send(address: SocketAddr, bytes: &[u8]) -> io::Result<TcpStream> {
+        let mut stream = TcpStream::connect(address).await?;
+        stream.write_all(bytes).await?;
+        Ok(stream)
+    }
+
+    /// Everything that arrives until the server closes the connection.
+    async fn rest(mut stream: TcpStream, patience: Duration) -> io::Result<Vec<u8>> {
+        let mut rest = Vec::new();
+        timeout(patience, stream.read_to_end(&mut rest)).await??;
+        Ok(rest)
+    }
+
+    #[tokio::test]
+    async fn silent_connections_make_way_and_a_request_under_way_does_not() -> io::Result<()> {
+        let address = listen(8).await?;
+        let slow = send(address, b"GET /slow HTTP/1.0\r\n\r\n").await?;
+        let mut silent = Vec::new();
+        for opening in OPENINGS.iter().cycle().take(15) {
+            silent.push(send(address, opening).await?);
+        }
+        let quick = send(address, b"GET / HTTP/1.0\r\n\r\n").await?;
+        assert!(rest(quick, FIRST_REQUEST / 2).await?.ends_with(b"quick"));
+        assert!(rest(slow, FIRST_REQUEST).await?.ends_with(b"slow"));
+        Ok(())
+    }
+
+    #[tokio::test]
+    async fn a_silent_connection_is_closed_even_when_there_is_room() -> io::Result<()> {
+        let address = listen(8).await?;
+        let mut silent = Vec::new();
+        for opening in OPENINGS {
+            silent.push(send(address, opening).await?);
+        }
+        for stream in silent {
+            rest(stream, FIRST_REQUEST + 10 * NEW_GRACE).await?;
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,135 @@
+//! The queue between the code that logs and standard error.
+//!
+//! A full disk, a closed pipe or a reader that has stalled must not hold up a service. Lines go through a bounded queue to
+//! a thread of their own. A line that does not fit into the queue, or cannot be written, is dropped and counted.
+
+use std::io::{self, Write};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::{Duration, Instant};
+
+use tracing_appender::non_blocking::{NonBlocking, NonBlockingBuilder};
+
+/// Lines that may wait: about 2 MiB at 250 bytes each.
+const QUEUED_LINES: usize = 8192;
+/// How often [`LogQueue::drain`] checks the queue.
+const DRAIN_POLL: Duration = Duration::from_millis(2);
+
+/// A writer that never blocks and never fails. Each `write` is one line. Clones share the queue.
+#[derive(Clone)]
+pub(super) struct LogQueue {
+    sender: NonBlocking,
+    counts: Arc<Counts>,
+}
+
+#[derive(Default)]
+struct Counts {
+    offered: AtomicU64,
+    written: AtomicU64,
+    failed: AtomicU64,
+}
+
+impl LogQueue {
+    /// Starts the thread that writes to `output`. It runs until the process ends.
+    pub(super) fn new(output: impl Write + Send + 'static) -> Self {
+        let counts = Arc::new(Counts::default());
+        let (sender, guard) = NonBlockingBuilder::default()
+            .buffered_lines_limit(QUEUED_LINES)
+            .lossy(true)
+            .thread_name("log")
+            .finish(CountingOutput {
+                output,
+                counts: counts.clone(),
+            });
+        // Dropping the guard prints to standard output when the queue is stuck, and that can block too.
+        std::mem::forget(guard);
+        Self { sender, counts }
+    }
+
+    /// How many lines were dropped.
+    pub(super) fn dropped(&self) -> u64 {
+        self.sender.error_counter().dropped_lines() as u64
+            + self.counts.failed.load(Ordering::Relaxed)
+    }
+
+    /// Waits until the lines offered so far are written or dropped, but no longer than `patience`.
+    pub(super) fn drain(&self, patience: Duration) {
+        let offered = self.counts.offered.load(Ordering::Relaxed);
+        let until = Instant::now() + patience;
+        while self.counts.written.load(Ordering::Relaxed) + self.dropped() < offered
+            && Instant::now() < until
+        {
+            std::thread::sleep(DRAIN_POLL);
+        }
+    }
+}
+
+impl Write for LogQueue {
+    fn write(&mut self, line: &[u8]) -> io::Result<usize> {
+        self.counts.offered.fetch_add(1, Ordering::Relaxed);
+        self.sender.write(line)
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        Ok(())
+    }
+}
+
+/// Counts the lines that the output takes and those that it refuses.
+struct CountingOutput<W> {
+    output: W,
+    counts: Arc<Counts>,
+}
+
+impl<W: Write> Write for CountingOutput<W> {
+    fn write(&mut self, line: &[u8]) -> io::Result<usize> {
+        let count = match self.output.write_all(line) {
+            Ok(()) => &self.counts.written,
+            Err(_) => &self.counts.failed,
+        };
+        count.fetch_add(1, Ordering::Relaxed);
+        Ok(line.len())
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::io::Read;
+
+    use super::*;
+
+    const PATIENCE: Duration = Duration::from_secs(20);
+
+    #[test]
+    fn lines_arrive_until_the_pipe_closes_and_are_counted_afterwards() -> io::Result<()> {
+        let (mut reader, writer) = io::pipe()?;
+        let mut queue = LogQueue::new(writer);
+        queue.write_all(b"one\n")?;
+        let mut line = [0; 4];
+        reader.read_exact(&mut line)?;
+        assert_eq!((&line, queue.dropped()), (b"one\n", 0));
+
+        drop(reader);
+        queue.write_all(b"two\n")?;
+        queue.write_all(b"three\n")?;
+        queue.drain(PATIENCE);
+        assert_eq!(queue.dropped(), 2);
+        Ok(())
+    }
+
+    #[test]
+    fn a_stalled_reader_holds_up_no_caller() -> io::Result<()> {
+        let (_reader, writer) = io::pipe()?;
+        let mut queue = LogQueue::new(writer);
+        for _ in 0..3 * QUEUED_LINES {
+            queue.write_all(&[b'x'; 250])?;
+        }
+        queue.drain(Duration::from_millis(10));
+        assert!(queue.dropped() > QUEUED_LINES as u64);
+        Ok(())
+    }
+}

@@ -1,0 +1,219 @@
+//! Sends a service's state to the vaults of its jurisdictions, where `bailiwick status` reads it.
+//!
+//! Operators cannot ask approvers directly: these listen on no port, and half of them belong to another organisation.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use bailiwick_api::cluster::ClusterDescription;
+use bailiwick_api::services::{JurisdictionReport, ReportAnswer, ServiceReport};
+use bailiwick_client::{Cluster, TrustFile};
+use bailiwick_envelope::certificate::TrustRoster;
+use bailiwick_envelope::sha256;
+use bailiwick_transport::{Operation, TlsIdentity};
+use bailiwick_types::{Digest, Jurisdiction, Role};
+use futures::future::join_all;
+use tokio::time::{Instant, sleep};
+use tokio_util::sync::CancellationToken;
+
+use super::health::{Health, all_degraded};
+
+/// How often a service reports, and how long it waits for a vault's answer.
+pub const REPORT_PERIOD: Duration = Duration::from_secs(2);
+/// How often it asks which vaults hold its jurisdictions.
+const DESCRIBE_PERIOD: Duration = Duration::from_secs(30);
+
+/// A service that reports to the vaults.
+pub trait Reporting: Health {
+    /// Its configuration and state in each of its jurisdictions.
+    fn jurisdictions(&self) -> Vec<JurisdictionReport>;
+
+    /// Where it keeps how its trust file compares with those of others.
+    fn trust_comparison(&self) -> &TrustComparison;
+
+    /// Called when a jurisdiction has a new key certificate.
+    fn certificate_added(self: Arc<Self>, _jurisdiction: Jurisdiction) {}
+}
+
+/// The jurisdictions in which most approvers have another roster than this service.
+#[derive(Debug, Default)]
+pub struct TrustComparison(Mutex<BTreeSet<Jurisdiction>>);
+
+impl TrustComparison {
+    /// One line for each, for the health report.
+    pub fn faults(&self) -> Vec<String> {
+        self.differing().iter().map(describe_difference).collect()
+    }
+
+    fn differing(&self) -> MutexGuard<'_, BTreeSet<Jurisdiction>> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn update(&self, differing: BTreeSet<Jurisdiction>) {
+        let mut known = self.differing();
+        for code in differing.difference(&known) {
+            tracing::warn!("{}", describe_difference(code));
+        }
+        *known = differing;
+    }
+}
+
+fn describe_difference(code: &Jurisdiction) -> String {
+    format!(
+        "{code}: its trust file lists other members or reviewers than those of most approvers, so it \
+         may refuse new keys; update the file and restart the service"
+    )
+}
+
+/// The digest of the part of a trust file on which all services must agree. The order of entries does not matter.
+pub fn trust_digest(origin: &str, roster: &TrustRoster) -> Digest {
+    let mut lines = BTreeSet::from([format!("origin {origin}")]);
+    for role in Role::ALL {
+        let committee = roster.committee(role);
+        lines.insert(format!("{role} needs {}", committee.needed));
+        for member in &committee.members {
+            let seat = format!("{role} {}", member.slot);
+            lines.insert(format!(
+                "{seat} is {} {} {}",
+                member.name, member.organisation, member.identity
+            ));
+            lines.extend(
+                member
+                    .reviewers
+                    .iter()
+                    .map(|reviewer| format!("{seat} has {}", reviewer.key)),
+            );
+        }
+    }
+    sha256(Vec::from_iter(lines).join("\n").as_bytes())
+}
+
+/// The report of a service that has a client's trust file, for those of `codes` that the file lists.
+pub fn trusted_jurisdictions(
+    trust: &TrustFile,
+    codes: impl Iterator<Item = Jurisdiction>,
+) -> Vec<JurisdictionReport> {
+    codes
+        .filter_map(|code| trust.jurisdiction(code))
+        .map(|one| {
+            JurisdictionReport::new(one.jurisdiction, trust_digest(&one.origin, &one.roster))
+        })
+        .collect()
+}
+
+/// The part of a report that every service has. It may read the disk.
+pub fn report_of(service: &dyn Health, tls: &TlsIdentity) -> ServiceReport {
+    let mut report = ServiceReport::default();
+    report.version = env!("CARGO_PKG_VERSION").to_owned();
+    report.missing = service.missing();
+    report.degraded = all_degraded(service);
+    report.certificate_expires = tls.not_after();
+    report.revocations_expire = tls.revocation_lists().iter().map(|list| list.ends).min();
+    report
+}
+
+/// Reports in the background until `stop`.
+pub fn start(service: Arc<dyn Reporting>, cluster: Cluster, stop: CancellationToken) {
+    tokio::spawn(stop.run_until_cancelled_owned(run(service, cluster)));
+}
+
+async fn run(service: Arc<dyn Reporting>, cluster: Cluster) {
+    let mut vaults = BTreeSet::new();
+    let mut describe_at = Instant::now();
+    let mut certificates = NewestCertificates::default();
+    loop {
+        let mut report = report_of(&*service, cluster.tls());
+        report.jurisdictions = service.jurisdictions();
+        if Instant::now() >= describe_at
+            && let Ok(description) = cluster.describe().await
+        {
+            let found = vaults_of(&description, &report.jurisdictions);
+            // While a cluster is being set up, the next jurisdiction may appear at any moment.
+            let existing = description.jurisdictions();
+            if report
+                .jurisdictions
+                .iter()
+                .all(|one| existing.contains(&one.jurisdiction))
+            {
+                describe_at = Instant::now() + DESCRIBE_PERIOD;
+            }
+            vaults = found;
+        }
+        let calls = vaults.iter().map(|address| {
+            cluster.call_node_within::<_, ReportAnswer>(
+                address,
+                Operation::ReportService,
+                Some(&report),
+                REPORT_PERIOD,
+            )
+        });
+        // Vaults that are down, or of an earlier release, are left out.
+        let answers: Vec<ReportAnswer> = join_all(calls).await.into_iter().flatten().collect();
+        if !answers.is_empty() {
+            let differing = answers.iter().flat_map(|answer| &answer.other_trust);
+            service
+                .trust_comparison()
+                .update(differing.copied().collect());
+        }
+        for code in certificates.update(&answers) {
+            service.clone().certificate_added(code);
+        }
+        sleep(REPORT_PERIOD).await;
+    }
+}
+
+/// The addresses of the voters of these jurisdictions' home groups.
+fn vaults_of(cluster: &ClusterDescription, served: &[JurisdictionReport]) -> BTreeSet<String> {
+    served
+        .iter()
+        .filter_map(|one| cluster.group(bailiwick_types::ShardId::home(one.jurisdiction)))
+        .flat_map(|group| &group.voters)
+        .filter_map(|id| Some(cluster.node(*id)?.address.clone()))
+        .collect()
+}
+
+/// The number of each jurisdiction's newest key certificate.
+#[derive(Default)]
+struct NewestCertificates {
+    numbers: BTreeMap<Jurisdiction, u32>,
+    just_added: BTreeSet<Jurisdiction>,
+}
+
+impl NewestCertificates {
+    /// Returns the jurisdictions that have a new certificate. Each is returned in two rounds, because no cosigned
+    /// checkpoint may cover the certificate in the first.
+    fn update(&mut self, answers: &[ReportAnswer]) -> BTreeSet<Jurisdiction> {
+        let mut added = BTreeSet::new();
+        for (code, number) in answers
+            .iter()
+            .flat_map(|answer| &answer.newest_certificates)
+        {
+            let known = self.numbers.entry(*code).or_insert(*number);
+            if *number > *known {
+                *known = *number;
+                added.insert(*code);
+            }
+        }
+        let before = std::mem::replace(&mut self.just_added, added);
+        &before | &self.just_added
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_trust_digest_follows_the_roster_and_not_its_order() {
+        let file: TrustFile =
+            toml::from_str(include_str!("../../../../config/trust.toml")).expect("the sample");
+        let trust = &file.jurisdictions[0];
+        let digest = |roster: &TrustRoster| trust_digest(&trust.origin, roster);
+        let mut roster = trust.roster.clone();
+        roster.workflow.members.reverse();
+        assert_eq!(digest(&roster), digest(&trust.roster));
+        roster.legal_review.members[0].reviewers.pop();
+        assert_ne!(digest(&roster), digest(&trust.roster));
+    }
+}
