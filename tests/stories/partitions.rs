@@ -346,13 +346,13 @@ async fn the_log_commits_to_the_partitions(cluster: &Running) -> anyhow::Result<
 }
 
 /// Five groups are led by the three nodes of their region and one of another: an approver attends each of
-/// them, over one connection to each node.
+/// them, over one connection to each node. A second one carries its reports.
 fn approvers_share_their_connections(cluster: &Running) -> anyhow::Result<()> {
     for approver in ["workflow-1", "legal-1"] {
         let counts = cluster.connections(approver)?;
         ensure!(!counts.is_empty(), "{approver} attends nobody");
         ensure!(
-            counts.values().all(|count| *count == 1),
+            counts.values().all(|count| *count <= 2),
             "{approver}: {counts:?}"
         );
     }

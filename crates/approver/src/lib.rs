@@ -8,6 +8,7 @@
 //! release      the checks before a release, and the release itself
 //! keys         its private keys, from the draft of a certificate to their destruction
 //! succession   members that succeed others, and what they need of old sessions
+//! report       what it tells the vaults about itself
 //! console      what its reviewers read and hand in
 //! wrapping     its private keys at rest
 //! ```
@@ -22,6 +23,7 @@ mod metrics;
 mod orders;
 mod own_trust;
 mod release;
+mod report;
 mod succession;
 pub mod wrapping;
 
@@ -31,6 +33,7 @@ use std::sync::{Arc, OnceLock};
 
 use anyhow::Context;
 use arc_swap::ArcSwapOption;
+use bailiwick_client::{Cluster, ClusterOptions};
 use bailiwick_disclosure::{
     JurisdictionTrust, LogFollower, MemberKeys, PolicyCopies, Seat, TrustFile,
 };
@@ -40,7 +43,7 @@ use bailiwick_service::data_lock::DataLock;
 use bailiwick_service::hardening::lock_memory;
 use bailiwick_service::health::{self, Health, ServiceKind};
 use bailiwick_service::trust_in_use::{TrustInUse, read_policy};
-use bailiwick_service::{files, process, service};
+use bailiwick_service::{files, process, reporting, service};
 use bailiwick_threshold::PseudonymKey;
 use bailiwick_transport::TlsIdentity;
 use bailiwick_types::{Digest, Jurisdiction, Name, PeerRole, SelectionId};
@@ -104,6 +107,7 @@ struct Approver {
     followed: BTreeMap<Jurisdiction, ArcSwapOption<LogFollower>>,
     /// Why the console is not answered.
     console_fault: OnceLock<String>,
+    reasons: report::Reasons,
 }
 
 /// Runs an approver until `stop`.
@@ -161,6 +165,7 @@ pub fn run(
                 .map(|of| (*of, ArcSwapOption::empty()))
                 .collect(),
             console_fault: OnceLock::new(),
+            reasons: report::Reasons::default(),
             keys: Arc::new(Mutex::new(keys)),
             keystore,
             trust_in_use,
@@ -179,6 +184,12 @@ pub fn run(
         process::register(&mut registry, approver.clone(), &approver.tls, &config.data);
         health::serve(&config.health, approver.clone(), registry, stop.clone()).await?;
         console::start(&approver, stop.clone());
+        let cluster = Cluster::new(ClusterOptions {
+            seeds: config.seeds.clone(),
+            tls: approver.tls.clone(),
+            deadline: reporting::REPORT_PERIOD,
+        });
+        reporting::start(approver.clone(), cluster, stop.clone());
         tracing::info!(name = %config.name, "approver is up");
         stop.cancelled().await;
         while followers.join_next().await.is_some() {}
@@ -294,11 +305,19 @@ impl Health for Approver {
     }
 
     fn degraded(&self) -> Vec<String> {
+        let without_budget = self
+            .config
+            .jurisdictions
+            .iter()
+            .filter(|code| self.trust(**code).is_ok_and(|trust| trust.budget().orders.allows_none()))
+            .map(|code| format!("{code}: its trust file has no budget of orders, so it answers none: set `budget.orders`"));
         self.trust_in_use
             .fault
             .iter()
             .chain(self.console_fault.get())
             .cloned()
+            .chain(self.reasons.trust.faults())
+            .chain(without_budget)
             .collect()
     }
 }

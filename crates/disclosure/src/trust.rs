@@ -78,6 +78,13 @@ pub struct OrderBudget {
     pub subjects_per_officer_day: u32,
 }
 
+impl OrderBudget {
+    /// Whether a limit for authorities is zero, so that no order can ever be answered.
+    pub fn allows_none(&self) -> bool {
+        self.requests_per_authority_day == 0 || self.subjects_per_authority_day == 0
+    }
+}
+
 /// How many records an approver lets out.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]

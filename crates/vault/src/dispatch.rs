@@ -87,6 +87,9 @@ impl Vault {
             Operation::NameVoters => answer(payload, |m| self.name_voters(peer, m)).await,
             Operation::ReadFollowers => encoded(&self.read_followers()),
             Operation::ReadVersions => encoded(&self.read_versions().await?),
+            Operation::ReportService => encoded(&self.report_service(peer, payload)?),
+            Operation::ReadServices => encoded(&self.read_services()?),
+            Operation::ReadObstacles => answer(payload, |m| self.read_obstacles(peer, m)).await,
             Operation::ReadClock => encoded(&clock::now()),
             Operation::ReportGroups => encoded(&self.host.group_reports()),
             Operation::StepGroup => answer(payload, |m| self.step_group(peer, m)).await,
@@ -287,6 +290,7 @@ impl Handler for Vault {
             }
             let served = match operation {
                 Operation::Attend => self.attend(&peer, &header, sender, receiver).await,
+                Operation::Relay => self.relay(&peer, &header, sender, receiver).await,
                 Operation::SaveSnapshot => self.save_snapshot(&header, sender).await,
                 _ => Err(Refusal::NotFound(format!(
                     "stream {operation} on this node"

@@ -55,6 +55,7 @@ use bailiwick_shard::directory::DiskId;
 use bailiwick_types::{GroupId, Jurisdiction, Name, Region, ShardId, Timestamp, VaultNode};
 use tokio_util::sync::CancellationToken;
 
+use cluster::services::ServiceBoard;
 use cluster::versions::Versions;
 use cosigning::state::Cosigning;
 use cosigning::witnesses::OutsideWitness;
@@ -92,6 +93,7 @@ pub struct Vault {
     /// The id by which the directory knows this node's disk.
     disk: DiskId,
     versions: Arc<Versions>,
+    services: ServiceBoard,
     metrics: VaultMetrics,
     snapshots: Snapshots,
     published: PublishedLogs,

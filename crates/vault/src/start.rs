@@ -12,7 +12,7 @@ use bailiwick_envelope::{IdentityKey, SigningKey};
 use bailiwick_service::config::VaultConfig;
 use bailiwick_service::config::vault::NOTE_KEY;
 use bailiwick_service::data_lock::DataLock;
-use bailiwick_service::{clock, files, health, process, service};
+use bailiwick_service::{clock, files, health, lifecycle, process, service};
 use bailiwick_shard::CommandVersion;
 use bailiwick_transport::{Hello, Server, ServerOptions, TlsIdentity};
 use bailiwick_types::{GroupId, NodeId};
@@ -21,6 +21,7 @@ use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
 
 use super::cluster::joining::disk_id;
+use super::cluster::services::ServiceBoard;
 use super::cluster::versions::Versions;
 use super::cosigning::witnesses::OutsideWitness;
 use super::metrics::Scrape;
@@ -89,6 +90,7 @@ pub fn run(
         let vault = Arc::new(Vault {
             note_key: note_key(&config.data)?,
             spool: Spool::default(),
+            services: ServiceBoard::default(),
             cosigning: Mutex::default(),
             notices: Mutex::default(),
             groups: ArcSwap::default(),
@@ -131,6 +133,7 @@ pub fn run(
         let server =
             Server::serve(listener, tls, vault.clone(), serving).context("cannot serve")?;
         let server = Arc::new(server);
+        vault.services.watch(&server);
         registry.register_collector(Box::new(Scrape {
             vault: vault.clone(),
             server: server.clone(),
@@ -177,6 +180,10 @@ fn host_options(
     };
     options.store.cache_bytes = usize::from(config.cache_mib) << 20;
     options.hello = build.hello;
+    options.fatal = Arc::new(|reason| {
+        tracing::error!(reason, "the disk failed; this process ends");
+        lifecycle::abort();
+    });
     if build.commands < CommandVersion::NEWEST {
         options.machines = machines_up_to(build.commands);
     }

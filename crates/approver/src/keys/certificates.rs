@@ -245,6 +245,8 @@ impl JurisdictionFollower {
             None => {
                 let offered = keys.offer(digest, &self.trust, &kept);
                 drop(keys);
+                let refusal = offered.as_ref().err().map(ToString::to_string);
+                self.approver.reasons.note_keys(shard.jurisdiction, refusal);
                 let Ok(offer) = offered else { return Ok(()) };
                 let message = OfferKeys {
                     shard: self.shard,
@@ -267,6 +269,8 @@ impl JurisdictionFollower {
                     Err(error) => Err(error),
                 };
                 drop(keys);
+                let refusal = signed.as_ref().err().map(ToString::to_string);
+                self.approver.reasons.note_keys(shard.jurisdiction, refusal);
                 let signature = match signed {
                     Ok(signature) => signature,
                     Err(error) => {

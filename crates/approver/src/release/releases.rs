@@ -160,6 +160,12 @@ impl JurisdictionFollower {
         let (unsupplied, over_budget) = (&metrics.unsupplied, &metrics.over_budget);
         unsupplied.set(jurisdiction, waiting(Release::is_unsupplied));
         over_budget.set(jurisdiction, waiting(Release::is_over_budget));
+        self.approver
+            .reasons
+            .retain_waiting(jurisdiction, |request| {
+                let release = self.releases.get(request);
+                release.is_some_and(|release| release.is_over_budget() || release.is_unsupplied())
+            });
         Ok(())
     }
 
@@ -258,11 +264,18 @@ impl JurisdictionFollower {
 
     fn say(&self, request: RequestId, news: &ReleaseNews) {
         let shard = self.shard;
+        let waits = |reason| {
+            self.approver
+                .reasons
+                .note_waiting(shard.jurisdiction, request, reason)
+        };
         match news {
             ReleaseNews::OverBudget(refusal) => {
+                waits(format!("its budget for today has no room: {refusal}"));
                 tracing::warn!(%shard, %request, %refusal, "the request waits: it exceeds this member's budget for today");
             }
             ReleaseNews::Unsupplied => {
+                waits("it has not yet received its keys for older records".to_owned());
                 tracing::warn!(
                     %shard,
                     %request,

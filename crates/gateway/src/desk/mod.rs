@@ -24,12 +24,14 @@ use std::time::Duration;
 use anyhow::Context;
 use arc_swap::ArcSwap;
 use bailiwick_api::desk::DESK_BODY_BYTES;
+use bailiwick_api::services::JurisdictionReport;
 use bailiwick_client::leaders::LeaderWatch;
 use bailiwick_client::{Cluster, ClusterOptions, TrustFile};
 use bailiwick_envelope::request::Recipient;
 use bailiwick_policy::{Policy, Register};
 use bailiwick_service::health::{self, Health, ServiceKind};
 use bailiwick_service::http::local::{LocalCaller, serve_local};
+use bailiwick_service::reporting::{self, Reporting, TrustComparison};
 use bailiwick_service::{files, http, process, service};
 use bailiwick_threshold::PseudonymKey;
 use bailiwick_transport::{Operation, TlsIdentity};
@@ -67,6 +69,7 @@ struct Desk {
     trust: TrustFile,
     /// What is wrong with the trust file on disk.
     trust_fault: Option<String>,
+    trust_comparison: TrustComparison,
     recipients: BTreeMap<Name, Recipient>,
     custodies: BTreeMap<Jurisdiction, Custody>,
     /// Whom its people call back. Empty: nobody.
@@ -154,6 +157,7 @@ pub fn run(config: DeskConfig, stop: CancellationToken) -> BoxFuture<'static, an
         let listener = service::listen(&config.listen).await?;
         process::register(&mut registry, desk.clone(), &tls, &config.data);
         health::serve(&config.health, desk.clone(), registry, stop.clone()).await?;
+        reporting::start(desk.clone(), desk.cluster.clone(), stop.clone());
         tracing::info!(name = %config.name, listen = config.listen, "desk is up");
         let router = http::router(routes::routes(), DESK_BODY_BYTES, desk.clone());
         http::serve(listener, tls, Operation::UseDesk, router, stop).await;
@@ -198,6 +202,7 @@ impl Desk {
             leaders: LeaderWatch::start(cluster.clone(), jurisdictions),
             trust: trusted.trust,
             trust_fault: trusted.fault,
+            trust_comparison: TrustComparison::default(),
             recipients: recipients(&config)?,
             custodies,
             register: register(&config)?,
@@ -233,6 +238,25 @@ impl Desk {
     }
 }
 
+impl Reporting for Desk {
+    fn jurisdictions(&self) -> Vec<JurisdictionReport> {
+        let mut reports =
+            reporting::trusted_jurisdictions(&self.trust, self.custodies.keys().copied());
+        for report in &mut reports {
+            report.policies.extend(
+                self.policies
+                    .get(&report.jurisdiction)
+                    .map(|file| file.policy.digest()),
+            );
+        }
+        reports
+    }
+
+    fn trust_comparison(&self) -> &TrustComparison {
+        &self.trust_comparison
+    }
+}
+
 impl Health for Desk {
     fn kind(&self) -> ServiceKind {
         ServiceKind::Desk
@@ -263,6 +287,7 @@ impl Health for Desk {
             .iter()
             .chain(self.console_fault.get())
             .cloned()
+            .chain(self.trust_comparison.faults())
             .chain(without_leader)
             .collect()
     }

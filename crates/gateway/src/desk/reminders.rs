@@ -34,7 +34,6 @@ use rustls::pki_types::{CertificateDer, ServerName};
 use rustls::{ClientConfig, RootCertStore};
 use sha2::Sha256;
 use tokio::io::{AsyncRead, AsyncWrite};
-use tokio::net::TcpStream;
 use tokio_rustls::TlsConnector;
 use zeroize::Zeroizing;
 
@@ -111,7 +110,7 @@ impl Webhook {
 
     async fn post(&self, reminder: &Reminder) -> anyhow::Result<StatusCode> {
         let body = serde_json::to_vec(reminder)?;
-        let stream = TcpStream::connect((self.host.as_str(), self.port)).await?;
+        let stream = bailiwick_transport::dial((self.host.as_str(), self.port)).await?;
         match &self.tls {
             None => self.exchange(stream, body).await,
             Some(tls) => {

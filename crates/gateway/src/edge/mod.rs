@@ -13,6 +13,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
+use bailiwick_api::services::JurisdictionReport;
 use bailiwick_client::leaders::LeaderWatch;
 use bailiwick_client::normalise::{RangePolicy, RecordKey, Rules};
 use bailiwick_client::partitions::CustodySealing;
@@ -21,6 +22,7 @@ use bailiwick_client::{Cluster, ClusterOptions};
 use bailiwick_envelope::{HashTag, MacTag, SigningKey, hash, mac};
 use bailiwick_service::exposition::JurisdictionGauge;
 use bailiwick_service::health::{self, Health, ServiceKind};
+use bailiwick_service::reporting::{self, Reporting, TrustComparison};
 use bailiwick_service::{files, http, process, service};
 use bailiwick_threshold::PseudonymKey;
 use bailiwick_transport::{Operation, TlsIdentity};
@@ -57,6 +59,9 @@ struct Edge {
     metrics: EdgeMetrics,
     /// What is wrong with the trust file on disk.
     trust_fault: Option<String>,
+    /// The trust digests that it reports.
+    trust_reports: Vec<JurisdictionReport>,
+    trust_comparison: TrustComparison,
 }
 
 /// Runs an edge until `stop`.
@@ -76,6 +81,7 @@ pub fn run(config: EdgeConfig, stop: CancellationToken) -> BoxFuture<'static, an
         let listener = service::listen(&config.listen).await?;
         process::register(&mut registry, edge.clone(), &tls, &config.data);
         health::serve(&config.health, edge.clone(), registry, stop.clone()).await?;
+        reporting::start(edge.clone(), edge.cluster.clone(), stop.clone());
         tracing::info!(name = %config.name, listen = config.listen, "edge is up");
         let router = api::router(edge.clone());
         http::serve(listener, tls, Operation::PutRecords, router, stop).await;
@@ -153,6 +159,8 @@ impl Edge {
             custodies,
             metrics,
             trust_fault: trusted.fault,
+            trust_reports: reporting::trusted_jurisdictions(&identity.trust, codes.into_iter()),
+            trust_comparison: TrustComparison::default(),
         })
     }
 }
@@ -204,6 +212,24 @@ fn record_key(config: &EdgeConfig, signing: &SigningKey) -> anyhow::Result<Recor
     Ok(RecordKey::new(mac(&seed, MacTag::Record, &own.0)))
 }
 
+impl Reporting for Edge {
+    fn jurisdictions(&self) -> Vec<JurisdictionReport> {
+        self.trust_reports.clone()
+    }
+
+    fn trust_comparison(&self) -> &TrustComparison {
+        &self.trust_comparison
+    }
+
+    fn certificate_added(self: Arc<Self>, jurisdiction: Jurisdiction) {
+        tokio::spawn(async move {
+            if let Some(custody) = self.custodies.get(&jurisdiction) {
+                custody.sealing.refresh_certificate().await;
+            }
+        });
+    }
+}
+
 impl Health for Edge {
     fn kind(&self) -> ServiceKind {
         ServiceKind::Edge
@@ -238,6 +264,7 @@ impl Health for Edge {
         self.trust_fault
             .iter()
             .cloned()
+            .chain(self.trust_comparison.faults())
             .chain(self.obstacles().iter().map(Obstacle::to_string))
             .collect()
     }

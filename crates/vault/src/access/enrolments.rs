@@ -15,6 +15,14 @@ impl Vault {
         call: &CallContext<'_>,
         message: Enrol,
     ) -> Result<Accepted, Refusal> {
+        let (kind, name) = match &message.who {
+            Enrolment::Edge { name, .. } => (EnrolmentKind::Edge, name.clone()),
+            Enrolment::Intake { name } => (EnrolmentKind::Intake, name.clone()),
+            Enrolment::Recipient { name, .. } => (EnrolmentKind::Recipient, name.clone()),
+            Enrolment::Panel { name, .. } | Enrolment::PanelPasskey { name, .. } => {
+                (EnrolmentKind::Panel, name.clone())
+            }
+        };
         let body = match message.who {
             Enrolment::Edge { name, key } => CommandBody::EnrolEdge { edge: name, key },
             Enrolment::Intake { name } => CommandBody::EnrolIntake { name },
@@ -33,6 +41,7 @@ impl Vault {
             }
         };
         self.propose(call, message.shard, body).await?;
+        tracing::info!(by = %call.peer, group = %message.shard, ?kind, %name, "an identity was enrolled");
         self.wait_for_partitions(message.shard).await
     }
 
@@ -41,6 +50,7 @@ impl Vault {
         call: &CallContext<'_>,
         message: Revoke,
     ) -> Result<Accepted, Refusal> {
+        let name = message.name.clone();
         let body = match message.kind {
             EnrolmentKind::Edge => CommandBody::RevokeEdge { edge: message.name },
             EnrolmentKind::Intake => CommandBody::RevokeIntake { name: message.name },
@@ -48,6 +58,7 @@ impl Vault {
             EnrolmentKind::Panel => CommandBody::RevokePanel { name: message.name },
         };
         self.propose(call, message.shard, body).await?;
+        tracing::info!(by = %call.peer, group = %message.shard, kind = ?message.kind, %name, "an enrolment was revoked");
         self.wait_for_partitions(message.shard).await
     }
 

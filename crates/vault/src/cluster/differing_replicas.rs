@@ -58,7 +58,7 @@ impl Vault {
     /// Repairs a replica of this node. The operator has saved what only this replica has.
     pub(crate) async fn mend_replica(&self, message: MendReplica) -> Result<Accepted, Refusal> {
         let group = self.group(message.shard)?;
-        tracing::warn!(%group, mend = ?message.mend, "an operator is repairing a replica");
+        tracing::warn!(group = self.group_name(group), mend = ?message.mend, "an operator is repairing a replica");
         let host = self.host.clone();
         // It continues when the operator stops waiting: a large store takes longer than a call may.
         tokio::spawn(async move {

@@ -52,6 +52,17 @@ impl Vault {
         };
         self.propose_to_directory(call, DirectoryCommandBody::CreateJurisdiction(body))
             .await
+            .inspect(|_| tracing::info!(by = %call.peer, jurisdiction = %message.jurisdiction, "a jurisdiction was created"))
+    }
+
+    /// A group's name for the log, such as `FR/0`; its number if the directory no longer lists it.
+    pub(crate) fn group_name(&self, id: GroupId) -> String {
+        match self.directory().groups.iter().find(|group| group.id == id) {
+            Some(group) => group
+                .shard
+                .map_or("directory".to_owned(), |shard| shard.to_string()),
+            None => id.to_string(),
+        }
     }
 
     /// An operator changes the directory. The key makes a retry the same command.

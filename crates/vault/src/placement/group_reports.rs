@@ -73,13 +73,17 @@ impl Vault {
         let committed = match self.host.known_committed(id) {
             Ok(committed) => committed,
             Err(error) => {
-                tracing::error!(group = %id, %error, "cannot read how far a group's log is committed: the group stays here");
+                tracing::error!(group = self.group_name(id), %error, "cannot read how far a group's log is committed: the group stays here");
                 return false;
             }
         };
         let may = self.is_safe_elsewhere(group, committed).await;
         if !may {
-            tracing::info!(group = %id, committed, "keeping a group until enough other nodes have all of it");
+            tracing::info!(
+                group = self.group_name(id),
+                committed,
+                "keeping a group until enough other nodes have all of it"
+            );
         }
         may
     }

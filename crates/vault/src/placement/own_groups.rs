@@ -122,7 +122,7 @@ impl Vault {
                 tokio::spawn(self.clone().lead_group(group.shard, group.id));
                 tokio::spawn(self.clone().compact_deletions(group.shard, group.id));
             }
-            Err(error) => tracing::error!(group = %group.id, %error, "cannot start a group"),
+            Err(error) => tracing::error!(group = %group.shard, %error, "cannot start a group"),
         }
     }
 
@@ -132,9 +132,12 @@ impl Vault {
         groups.retain(|_, known| *known != group);
         self.groups.store(Arc::new(groups));
         match self.host.remove_group(group).await {
-            Ok(()) => tracing::info!(%group, "deleted a group that other nodes run now"),
+            Ok(()) => tracing::info!(
+                group = self.group_name(group),
+                "deleted a group that other nodes run now"
+            ),
             Err(error) => {
-                tracing::error!(%group, %error, "cannot delete a group that other nodes run now")
+                tracing::error!(group = self.group_name(group), %error, "cannot delete a group that other nodes run now")
             }
         }
     }

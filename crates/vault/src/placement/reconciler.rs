@@ -136,7 +136,7 @@ impl Vault {
                 let group = *group;
                 let body = DirectoryCommandBody::GroupMembers { group, members };
                 if let Err(refusal) = self.propose_own_to_directory(body).await {
-                    tracing::warn!(%group, %refusal, "a group's members are not recorded in the directory yet");
+                    tracing::warn!(group = self.group_name(group), %refusal, "a group's members are not recorded in the directory yet");
                 }
                 // The next check sees what follows from it.
                 continue;
@@ -192,9 +192,14 @@ impl Vault {
                 .await
             {
                 Ok(_) => {
-                    tracing::warn!(%group, "the node that was to create a group is lost: placing the group anew")
+                    tracing::warn!(
+                        group = self.group_name(group),
+                        "the node that was to create a group is lost: placing the group anew"
+                    )
                 }
-                Err(refusal) => tracing::warn!(%group, %refusal, "cannot place a group anew"),
+                Err(refusal) => {
+                    tracing::warn!(group = self.group_name(group), %refusal, "cannot place a group anew")
+                }
             }
         }
         true
@@ -270,9 +275,11 @@ impl Vault {
             self.ask_for_step(leader, &step).await
         };
         match taken {
-            Ok(()) => tracing::info!(%group, step = ?what, "changed a group's members"),
+            Ok(()) => {
+                tracing::info!(group = self.group_name(group), step = ?what, "changed a group's members")
+            }
             Err(refusal) => {
-                tracing::info!(%group, step = ?what, %refusal, "a group's members are not changed yet");
+                tracing::info!(group = self.group_name(group), step = ?what, %refusal, "a group's members are not changed yet");
             }
         }
     }

@@ -100,7 +100,7 @@ impl Vault {
             .save_snapshot(group, view, number)
             .await
             .map_err(|error| {
-                tracing::error!(%group, %error, "cannot write a snapshot");
+                tracing::error!(group = self.group_name(group), %error, "cannot write a snapshot");
                 Refusal::Store
             })?;
         let header = self.header(group, &asked, facts, &saved).await?;

@@ -1,0 +1,95 @@
+//! What an approver tells the vaults about itself, so that people can see why it does not sign keys or release a request.
+
+use std::collections::BTreeMap;
+use std::sync::{Mutex, MutexGuard, PoisonError};
+
+use bailiwick_api::services::JurisdictionReport;
+use bailiwick_service::reporting::{Reporting, TrustComparison, trust_digest};
+use bailiwick_types::{Jurisdiction, RequestId};
+
+use crate::Approver;
+
+/// Most waiting requests that are reported over all jurisdictions: about 100 KiB.
+const WAITING_REPORTED: usize = 512;
+
+/// The reasons why this member holds something back.
+#[derive(Default)]
+pub(crate) struct Reasons {
+    by_jurisdiction: Mutex<BTreeMap<Jurisdiction, HeldBack>>,
+    pub(crate) trust: TrustComparison,
+}
+
+#[derive(Default)]
+struct HeldBack {
+    keys: Option<String>,
+    requests: BTreeMap<RequestId, String>,
+}
+
+impl Reasons {
+    fn lock(&self) -> MutexGuard<'_, BTreeMap<Jurisdiction, HeldBack>> {
+        self.by_jurisdiction
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Notes why the latest key certificate was refused, or with `None` that it was signed.
+    pub(crate) fn note_keys(&self, code: Jurisdiction, refusal: Option<String>) {
+        self.lock().entry(code).or_default().keys = refusal;
+    }
+
+    /// Notes why a request waits.
+    pub(crate) fn note_waiting(&self, code: Jurisdiction, request: RequestId, reason: String) {
+        self.lock()
+            .entry(code)
+            .or_default()
+            .requests
+            .insert(request, reason);
+    }
+
+    /// Forgets the requests that no longer wait.
+    pub(crate) fn retain_waiting(&self, code: Jurisdiction, waits: impl Fn(&RequestId) -> bool) {
+        if let Some(held) = self.lock().get_mut(&code) {
+            held.requests.retain(|request, _| waits(request));
+        }
+    }
+}
+
+impl Reporting for Approver {
+    fn jurisdictions(&self) -> Vec<JurisdictionReport> {
+        let held = self.reasons.lock();
+        let mut room = WAITING_REPORTED;
+        let mut reports = Vec::new();
+        for trust in self
+            .config
+            .jurisdictions
+            .iter()
+            .filter_map(|code| self.trust(*code).ok())
+        {
+            let code = trust.jurisdiction();
+            let mut report =
+                JurisdictionReport::new(code, trust_digest(trust.origin(), trust.roster()));
+            report.policies = trust
+                .policies()
+                .iter()
+                .map(|policy| policy.digest)
+                .collect();
+            report.lacks_order_budget = trust.budget().orders.allows_none();
+            if let Some(held) = held.get(&code) {
+                report.refused_keys.clone_from(&held.keys);
+                report.waiting = held
+                    .requests
+                    .iter()
+                    .take(room)
+                    .map(|(request, reason)| (*request, reason.clone()))
+                    .collect();
+                room -= report.waiting.len();
+            }
+            reports.push(report);
+        }
+        reports
+    }
+
+    fn trust_comparison(&self) -> &TrustComparison {
+        &self.reasons.trust
+    }
+}

@@ -1,0 +1,226 @@
+//! The latest reports of edges, approvers and desks, kept in memory for `bailiwick status` and `request show`.
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, OnceLock, Weak};
+use std::time::Duration;
+
+use bailiwick_api::Refusal;
+use bailiwick_api::request::ReadRequest;
+use bailiwick_api::services::{
+    ConnectedService, JurisdictionNeeds, Obstacles, ReportAnswer, ServiceReport, Services,
+};
+use bailiwick_service::clock;
+use bailiwick_service::reporting::report_of;
+use bailiwick_shard::query;
+use bailiwick_transport::{Operation, ServerHandle, allowed};
+use bailiwick_types::store::{ReadStore, StoreError};
+use bailiwick_types::{Digest, Identity, Jurisdiction, Name, PeerRole, ShardId};
+use bytes::Bytes;
+use tokio::time::Instant;
+
+use crate::dispatch::decoded;
+use crate::queries::{read_in_place, read_inline};
+use crate::{Vault, lock};
+
+/// A report is forgotten after this long.
+const REPORT_LIFETIME: Duration = Duration::from_secs(30);
+/// Longest report in bytes: 250 jurisdictions with a few lines each.
+const REPORT_BYTES: usize = 256 << 10;
+/// Most reports that are kept: as many as the server has connections, and at most 256 MiB.
+const REPORTS: usize = 1024;
+
+type Reports = BTreeMap<(PeerRole, Name), (Instant, ServiceReport)>;
+
+/// What this node knows of the services around it.
+#[derive(Default)]
+pub(crate) struct ServiceBoard {
+    reports: Mutex<Reports>,
+    server: OnceLock<Weak<ServerHandle>>,
+}
+
+impl ServiceBoard {
+    /// Sets the server whose peers count as connected.
+    pub(crate) fn watch(&self, server: &Arc<ServerHandle>) {
+        self.server.get_or_init(|| Arc::downgrade(server));
+    }
+
+    /// Keeps a report, and returns the jurisdictions in which most approvers have another trust digest.
+    fn note(&self, from: (PeerRole, Name), report: &ServiceReport) -> Vec<Jurisdiction> {
+        let mut reports = lock(&self.reports);
+        reports.retain(|_, (at, _)| at.elapsed() < REPORT_LIFETIME);
+        if reports.len() < REPORTS || reports.contains_key(&from) {
+            reports.insert(from, (Instant::now(), report.clone()));
+        }
+        let mut digests: BTreeMap<Jurisdiction, Vec<Digest>> = BTreeMap::new();
+        let of_approvers = reports
+            .iter()
+            .filter(|((role, _), _)| role.committee().is_some())
+            .flat_map(|(_, (_, report))| &report.jurisdictions);
+        for one in of_approvers {
+            digests.entry(one.jurisdiction).or_default().push(one.trust);
+        }
+        report
+            .jurisdictions
+            .iter()
+            .filter(|own| {
+                let all = digests
+                    .get(&own.jurisdiction)
+                    .map_or(&[][..], Vec::as_slice);
+                2 * all.iter().filter(|digest| **digest != own.trust).count() > all.len()
+            })
+            .map(|own| own.jurisdiction)
+            .collect()
+    }
+
+    /// The services that have a connection now, each with its report.
+    fn connected(&self) -> Vec<ConnectedService> {
+        let server = self.server.get().and_then(Weak::upgrade);
+        let reports = lock(&self.reports);
+        server
+            .into_iter()
+            .flat_map(|server| server.peers())
+            .filter(|peer| allowed(peer.role, Operation::ReportService))
+            .map(|peer| {
+                let report = reports
+                    .get(&(peer.role, peer.id.clone()))
+                    .filter(|(at, _)| at.elapsed() < REPORT_LIFETIME)
+                    .map(|(_, report)| report.clone());
+                ConnectedService::new(peer.role, peer.id, report)
+            })
+            .collect()
+    }
+}
+
+impl Vault {
+    pub(crate) fn report_service(
+        &self,
+        peer: &Identity,
+        payload: &Bytes,
+    ) -> Result<ReportAnswer, Refusal> {
+        if payload.len() > REPORT_BYTES {
+            return Err(Refusal::Malformed(format!(
+                "a report has at most {REPORT_BYTES} bytes"
+            )));
+        }
+        let report: ServiceReport = decoded(payload)?;
+        let mut answer = ReportAnswer::default();
+        answer.other_trust = self.services.note((peer.role, peer.id.clone()), &report);
+        if peer.role == PeerRole::Edge {
+            let newest = |code| {
+                let store = self
+                    .host
+                    .inspect(self.group(ShardId::home(code)).ok()?)
+                    .ok()?;
+                Some((
+                    code,
+                    read_inline(|| query::newest_certificate_number(&store)).ok()?,
+                ))
+            };
+            answer.newest_certificates = report
+                .jurisdictions
+                .iter()
+                .filter_map(|one| newest(one.jurisdiction))
+                .collect();
+        }
+        Ok(answer)
+    }
+
+    pub(crate) fn read_services(&self) -> Result<Services, Refusal> {
+        let mut services = Services::default();
+        services.connected = self.services.connected();
+        let own = report_of(self, self.peers.tls());
+        services.connected.push(ConnectedService::new(
+            PeerRole::Vault,
+            self.name().clone(),
+            Some(own),
+        ));
+        for (shard, group) in self.groups.load().iter() {
+            if shard.partition == 0
+                && self.host.is_leader(*group)
+                && let Ok(store) = self.host.read_local(*group)
+            {
+                let mut needs = read_in_place(|| needs(shard.jurisdiction, &store))?;
+                needs.retired = self.retired.load().contains(&shard.jurisdiction);
+                services.jurisdictions.push(needs);
+            }
+        }
+        Ok(services)
+    }
+
+    /// Tells a caller who may read a request why members have not released it.
+    pub(crate) async fn read_obstacles(
+        &self,
+        peer: &Identity,
+        message: ReadRequest,
+    ) -> Result<Obstacles, Refusal> {
+        let code = message.shard.jurisdiction;
+        let view = self
+            .read_request(
+                peer,
+                ReadRequest {
+                    wait_ms: 0,
+                    ..message
+                },
+            )
+            .await?;
+        let mut obstacles: Obstacles = self
+            .services
+            .connected()
+            .iter()
+            .filter(|service| service.role.committee().is_some())
+            .filter_map(|member| {
+                let waiting = &member.in_jurisdiction(code)?.waiting;
+                let (_, reason) = waiting.iter().find(|(request, _)| *request == view.id)?;
+                Some((member.name.clone(), reason.clone()))
+            })
+            .collect();
+        obstacles.sort();
+        Ok(obstacles)
+    }
+}
+
+fn needs(code: Jurisdiction, store: &dyn ReadStore) -> Result<JurisdictionNeeds, StoreError> {
+    let overview = query::overview(store, clock::now())?;
+    let mut needs = JurisdictionNeeds::new(code, overview.covered_until);
+    needs.thresholds = overview.thresholds.into_iter().flatten().collect();
+    if let Some(home) = query::home_state(store)? {
+        needs.edges = home.edges.into_iter().map(|(name, _)| name).collect();
+    }
+    if let Some(info) = query::shard_info(store)? {
+        needs.policy = info.policy.map(|(digest, _)| digest);
+        needs.frozen = info.frozen.is_some();
+    }
+    Ok(needs)
+}
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_api::services::JurisdictionReport;
+
+    use super::*;
+
+    #[test]
+    fn a_service_is_told_when_most_approvers_have_another_trust_file() {
+        let board = ServiceBoard::default();
+        let differs = |role, name: &str, trust| {
+            let mut report = ServiceReport::default();
+            report.jurisdictions = vec![JurisdictionReport::new(
+                "FR".parse().expect("a code"),
+                Digest([trust; 32]),
+            )];
+            !board
+                .note((role, name.parse().expect("a name")), &report)
+                .is_empty()
+        };
+        assert!(
+            !differs(PeerRole::Edge, "edge-1", 1),
+            "there is nothing to compare with"
+        );
+        assert!(!differs(PeerRole::ApproverWorkflow, "workflow-1", 1));
+        assert!(!differs(PeerRole::ApproverLegalReview, "legal-1", 2));
+        assert!(!differs(PeerRole::Edge, "edge-1", 1), "half is not most");
+        assert!(!differs(PeerRole::ApproverLegalReview, "legal-2", 2));
+        assert!(differs(PeerRole::Edge, "edge-1", 1));
+        assert!(differs(PeerRole::ApproverWorkflow, "workflow-1", 1));
+    }
+}
