@@ -1,6 +1,8 @@
 //! What an operator watches: health codes of real services, and that pages, alert rules and dashboard speak of
 //! metrics that a real scrape has. `promtool` judges the rules and runs their own tests.
 
+mod running;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 #[cfg(feature = "tools")]
@@ -11,6 +13,7 @@ use bailiwick_cli::dev::stage::home;
 use bailiwick_node::health::{HealthReport, ServiceKind, Standing};
 use bailiwick_tests::desk::start_desk;
 use bailiwick_tests::http::{ask, get};
+use bailiwick_tests::joiner::operated;
 use bailiwick_tests::scrape::{Scrape, promised, promised_names};
 use bailiwick_tests::{
     PATIENCE, Running, eventually, failed, inside, ip, prepared_blank_cluster, rewrite, window,
@@ -161,6 +164,17 @@ async fn over_budget(cluster: &Running) -> anyhow::Result<()> {
         .await
     };
     are_waiting(1.0).await?;
+    eventually("`request show` to name the member", PATIENCE, async || {
+        let shown = operated(
+            cluster,
+            binary(),
+            &["request", "show", &request.to_string()],
+        )
+        .await?;
+        let reason = shown["held back by"].as_str().unwrap_or_default();
+        Ok(reason.starts_with("workflow-1: its budget").then_some(()))
+    })
+    .await?;
     // Nobody takes its values any more when the recipient has what the others sent.
     let (recipient, opened) = cluster
         .stage
@@ -426,7 +440,11 @@ async fn what_an_operator_watches_is_true_of_a_real_cluster() -> anyhow::Result<
         check_names(scrape)?;
     }
     check_uses(&scrapes)?;
-    check_figures(&scrapes)
+    check_figures(&scrapes)?;
+    running::status_shows_a_healthy_system(&cluster).await?;
+    running::sighup_reloads(&cluster).await?;
+    running::a_vault_relays_only_to_vaults(&cluster).await?;
+    running::status_names_what_is_wrong(&mut cluster).await
 }
 
 #[test]

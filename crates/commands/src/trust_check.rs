@@ -57,8 +57,19 @@ pub fn warnings(trust: &TrustFile) -> Vec<String> {
                  decision, the records are released before anybody can take it back"
             )
         });
+    let without_budget = trust
+        .jurisdictions()
+        .filter(|one| one.budget().orders.allows_none())
+        .map(|one| {
+            let code = one.jurisdiction();
+            format!(
+                "{code}: the budget of orders is missing or 0: an approver that uses this file never \
+                 releases records for an order; set the limits in `[jurisdictions.budget.orders]`"
+            )
+        });
     let people: Vec<Members<'_>> = trust.jurisdictions().map(people).collect();
     without_voters
+        .chain(without_budget)
         .chain(without_wait)
         .chain(partial_departures(&people))
         .collect()
@@ -262,6 +273,17 @@ mod tests {
         assert!(told[0].starts_with("FR: the log's name, bailiwick.example/FR"));
         let owned = SAMPLE.replace("bailiwick.example/FR", "log.example.org/FR");
         assert_eq!(said(&owned), Vec::<String>::new());
+    }
+
+    #[test]
+    fn a_file_without_a_budget_of_orders_is_named() {
+        let without: Vec<&str> = SAMPLE
+            .lines()
+            .filter(|line| !line.contains("_per_authority_day"))
+            .collect();
+        let told = warnings(&TrustFile::parse(&without.join("\n")).unwrap());
+        assert_eq!(told.len(), 1, "{told:?}");
+        assert!(told[0].starts_with("FR: the budget of orders is missing or 0"));
     }
 
     #[test]

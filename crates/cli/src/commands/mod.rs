@@ -93,11 +93,14 @@ pub enum Verb {
         #[arg(value_enum, default_value = "desk")]
         service: HttpService,
     },
-    /// Show all nodes, groups, leaders and lag in log entries. The exit code is 1 if a group does not work.
+    /// Show the whole system: vaults, committees, edges, keys and certificates. The exit code is 1 if a group does not work.
     Status {
         /// Only this jurisdiction.
         #[arg(long)]
         jurisdiction: Option<Jurisdiction>,
+        /// Exit with 1 if anything needs an operator, not only if a group does not work.
+        #[arg(long)]
+        check: bool,
     },
     /// Set up and change a cluster.
     #[command(subcommand)]
@@ -179,7 +182,10 @@ pub fn run(arguments: &Arguments) -> Result<(), Failure> {
         Verb::Witness(options) => service::witness(options),
         Verb::Console(options) => console::run(options, global),
         Verb::Openapi { service } => openapi::run(*service),
-        Verb::Status { jurisdiction } => status::run(*jurisdiction, global),
+        Verb::Status {
+            jurisdiction,
+            check,
+        } => status::run(*jurisdiction, *check, global),
         Verb::Operator(verb) => operator::run(verb, global),
         Verb::Key(verb) => key::run(verb, global),
         Verb::Record(verb) => record::run(verb, global),

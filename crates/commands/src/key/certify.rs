@@ -1,5 +1,6 @@
 //! `bailiwick key certify`: asks the committees for keys, and waits until they have signed.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use bailiwick_api::session::{
@@ -310,6 +311,15 @@ pub(crate) fn watch<'a>(
                 told = line;
             }
             if begun.elapsed() >= wait {
+                let refusals = refusals(operator, code).await;
+                if !refusals.is_empty() {
+                    return Err(Failure::new(
+                        FailureKind::Unknown,
+                        format!("the certificate of {code} is not valid yet"),
+                        format!("{told}; {}", refusals.join("; ")),
+                        "make the members' trust files and policies agree; `bailiwick status` shows which differ",
+                    ));
+                }
                 return Err(Failure::new(
                     FailureKind::Unknown,
                     format!("the certificate of {code} is not valid yet"),
@@ -320,6 +330,27 @@ pub(crate) fn watch<'a>(
             tokio::time::sleep((begun.elapsed() / 8).clamp(WATCH, WATCH_CEILING)).await;
         }
     })
+}
+
+/// The members that report a refusal to sign, grouped by their reason.
+async fn refusals(operator: &Operator, code: Jurisdiction) -> Vec<String> {
+    let services = operator.services().await.unwrap_or_default();
+    let mut by_reason: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
+    for member in &services.connected {
+        if let Some(reason) = member
+            .in_jurisdiction(code)
+            .and_then(|report| report.refused_keys.as_deref())
+        {
+            by_reason
+                .entry(reason)
+                .or_default()
+                .push(member.name.as_str());
+        }
+    }
+    by_reason
+        .iter()
+        .map(|(reason, names)| format!("refused by {}: {reason}", names.join(", ")))
+        .collect()
 }
 
 /// The newest valid certificate that fits a plan.

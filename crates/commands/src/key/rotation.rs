@@ -2,7 +2,8 @@
 //! certificates ahead of time.
 //!
 //! A timer runs `rotate` every day. It asks for keys only where they end within the given number of
-//! days, or where they live longer or shorter than the policy keeps records.
+//! days, where they live longer or shorter than the policy keeps records, or where their
+//! certificate lacks a reviewer of the trust file.
 
 use std::time::Duration;
 
@@ -13,6 +14,7 @@ use bailiwick_client::operator::Operator;
 use bailiwick_envelope::certificate::Period;
 use bailiwick_envelope::schedule::Retention;
 use bailiwick_service::failure::{Failure, FailureKind, OrFail};
+use bailiwick_service::reporting::REPORT_PERIOD;
 use bailiwick_types::{Jurisdiction, Timestamp};
 use clap::Args;
 use futures::StreamExt as _;
@@ -188,9 +190,9 @@ pub async fn rotate(caller: &Caller, options: &RotateOptions) -> Result<(), Fail
     Err(Failure::new(
         FailureKind::Unknown,
         format!("{} jurisdictions have no new keys yet", failed.len()),
-        format!("not all members of {} have answered", failed.join(", ")),
-        "make sure that these members' approvers are running; the next run continues with the \
-         same requests",
+        format!("not all members of {} have signed", failed.join(", ")),
+        "`bailiwick status` shows whether these members are down or refuse; the next run continues \
+         with the same requests",
     ))
 }
 
@@ -221,9 +223,13 @@ async fn rotate_one(
     let stated = retention.as_ref().ok().and_then(Option::as_ref);
     let Coverage {
         keys_until,
-        fitting_until: until,
+        fitting_until,
         mismatch,
     } = Coverage::of(&keys, stated, now);
+    let lacks_reviewer = keys
+        .lacks_reviewer_from(now, &trust.roster)
+        .filter(|from| *from < fitting_until);
+    let until = lacks_reviewer.unwrap_or(fitting_until);
     let wait = Duration::from_secs(options.wait_seconds);
     let enough = now.plus(Duration::from_secs(DAY) * u32::from(options.ahead_days));
     if until >= enough {
@@ -254,7 +260,11 @@ async fn rotate_one(
         } == draft.call
     };
     let mut tell = |line: String| output::note(&line);
-    if let Some(mismatch) = mismatch.filter(|_| until < keys_until) {
+    if lacks_reviewer.is_some() {
+        tell(format!(
+            "{code}: the keys from {until} on were certified without a reviewer of the trust file; they are being replaced"
+        ));
+    } else if let Some(mismatch) = mismatch.filter(|_| until < keys_until) {
         tell(format!(
             "{code}: from {until} on {mismatch}; they are being replaced"
         ));
@@ -276,6 +286,10 @@ async fn rotate_one(
             .await
             .map(|_| call.not_after),
     };
+    if certified.is_ok() && lacks_reviewer == Some(now) {
+        // Edges learn of the certificate with their next report, and read it in that round and the next.
+        tokio::time::sleep(3 * REPORT_PERIOD).await;
+    }
     match certified {
         Ok(until) => row(Some(until), "certified".to_owned(), false),
         Err(failure) => row(Some(keys_until), failure.why, true),

@@ -10,7 +10,7 @@ use bailiwick_api::session::Certificates;
 use bailiwick_envelope::certificate::{CertificateBody, Period, TrustRoster};
 use bailiwick_envelope::proposal::{PolicyTerms, RetentionTerms};
 use bailiwick_envelope::schedule::Retention;
-use bailiwick_types::{Category, Timestamp};
+use bailiwick_types::{Category, Role, Timestamp};
 
 use super::DAY;
 
@@ -59,6 +59,42 @@ impl<'a> SealingKeys<'a> {
             .min()
             .map_or(period.not_after, |next| next.min(period.not_after));
         Some((period, next))
+    }
+
+    /// The first instant from `now` on at which edges seal to a certificate that lacks one of the roster's reviewers. That
+    /// reviewer cannot decide on the records stored under it.
+    pub(crate) fn lacks_reviewer_from(
+        &self,
+        now: Timestamp,
+        roster: &TrustRoster,
+    ) -> Option<Timestamp> {
+        let lacks_reviewer = |body: &CertificateBody| {
+            Role::ALL.into_iter().any(|role| {
+                roster.committee(role).members.iter().any(|trusted| {
+                    let member = body.committee(role).member(trusted.slot);
+                    member.is_some_and(|member| {
+                        trusted
+                            .reviewers
+                            .iter()
+                            .any(|one| !member.reviewers.contains(&one.key))
+                    })
+                })
+            })
+        };
+        let mut instant = now;
+        loop {
+            let (_, next) = self.at(instant)?;
+            let covers =
+                |period: &Period| period.not_before <= instant && instant < period.not_after;
+            if lacks_reviewer(
+                self.bodies
+                    .iter()
+                    .rfind(|body| body.periods.iter().any(covers))?,
+            ) {
+                return Some(instant);
+            }
+            instant = next;
+        }
     }
 
     /// The first instant from `now` on without keys that `fit`.

@@ -11,12 +11,14 @@ pub mod new;
 pub mod search;
 pub mod state;
 
-use bailiwick_api::request::{RequestState, RequestSummary};
+use bailiwick_api::request::{ReadRequest, RequestState, RequestSummary, RequestView};
+use bailiwick_api::services::Obstacles;
 use bailiwick_client::Cluster;
 use bailiwick_client::intake::{Intake, list_requests, watch_request};
 use bailiwick_client::named::RequestName;
 use bailiwick_service::failure::{Failure, OrFail};
-use bailiwick_types::{Jurisdiction, RequestId, Slot};
+use bailiwick_transport::Operation;
+use bailiwick_types::{Jurisdiction, RequestId, ShardId, Slot};
 use clap::Subcommand;
 use serde::Serialize;
 
@@ -110,6 +112,24 @@ pub enum RequestVerb {
 /// Requests of one page of a list.
 const PAGE: u32 = 500;
 
+/// Why members have not released a request yet. Vaults of earlier releases do not tell.
+async fn obstacles(caller: &Caller, view: &RequestView) -> Vec<(&'static str, String)> {
+    let message = ReadRequest {
+        shard: ShardId::home(view.request.jurisdiction),
+        request: view.id,
+        unless: None,
+        wait_ms: 0,
+    };
+    let asked = caller
+        .cluster
+        .call(Some(message.shard), Operation::ReadObstacles, &message);
+    let obstacles: Obstacles = asked.await.unwrap_or_default();
+    obstacles
+        .into_iter()
+        .map(|(member, reason)| ("held back by", format!("{member}: {reason}")))
+        .collect()
+}
+
 /// Runs the verb.
 ///
 /// # Errors
@@ -125,6 +145,7 @@ pub fn run(verb: &RequestVerb, global: &GlobalOptions) -> Result<(), Failure> {
             let view = read_named(caller, request, *jurisdiction).await?;
             let trust = caller.profile.trust_of(view.request.jurisdiction).ok();
             let mut fields = details(&view, trust.as_ref());
+            fields.extend(obstacles(caller, &view).await);
             // A clerk who names a case may have entered it in several jurisdictions.
             if !caller.profile.pseudonym_keys.is_empty() {
                 fields.extend(other_requests(&caller.cluster, &view).await);

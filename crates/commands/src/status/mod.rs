@@ -1,15 +1,16 @@
-//! `bailiwick status`: all nodes, their groups, leaders and lag, as each node reports them. The
-//! exit code is 1 if a group does not work, so scripts can use it.
+//! `bailiwick status`: all nodes with their groups, leaders and lag, and the services around them. The exit code is 1 if
+//! a group does not work, and with `--check` if anything needs an operator.
 
 mod faults;
+mod services;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use bailiwick_api::approver::Unfollowed;
 use bailiwick_api::cluster::{GroupStatus, NodeStatus, VersionsInForce};
 use bailiwick_client::operator::Operator;
-use bailiwick_client::{CallFailure, Cluster};
+use bailiwick_client::{CallFailure, Cluster, TrustFile};
 use bailiwick_service::failure::{Failure, OrFail, ToFailure};
 use bailiwick_transport::Operation;
 use bailiwick_types::{GroupId, Jurisdiction, VaultNode};
@@ -17,14 +18,18 @@ use serde::Serialize;
 use tokio::time::Instant;
 
 use crate::options::GlobalOptions;
-use crate::output::Output;
+use crate::output::{Output, listed};
 use faults::{GroupFault, at_risk, ensure_no_faults, group_name, leaderless_groups};
+use services::{JurisdictionRow, Overview};
 
 /// An election takes at most this long. A group without a leader is checked again before it counts
 /// as a fault.
 const ELECTION: Duration = Duration::from_secs(5);
 /// The interval between two checks.
 const AGAIN: Duration = Duration::from_millis(500);
+
+/// The width at which long lines are wrapped.
+const COLUMNS: usize = 80;
 
 /// A row of the table: one group on one node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -134,17 +139,109 @@ struct Document {
     at_risk: Vec<String>,
     /// Groups that do not work.
     faults: Vec<GroupFault>,
+    /// Whether every jurisdiction can store records; `None` if the vaults are too old to tell.
+    stores_records: Option<bool>,
+    /// Whether every jurisdiction can answer orders, likewise.
+    answers_orders: Option<bool>,
+    /// The services, likewise.
+    system: Option<Overview>,
+    /// Everything that needs an operator, one line each.
+    problems: Vec<String>,
+    /// The jurisdictions that lack a working group.
+    #[serde(skip)]
+    stopped: BTreeSet<Jurisdiction>,
+}
+
+impl Document {
+    /// The jurisdictions that cannot do something; `None` if that is unknown.
+    fn unable(&self, can: fn(&JurisdictionRow) -> bool) -> Option<BTreeSet<Jurisdiction>> {
+        let rows = self.system.iter().flat_map(|system| &system.jurisdictions);
+        let mut unable = self.stopped.clone();
+        unable.extend(
+            rows.clone()
+                .filter(|row| !can(row))
+                .map(|row| row.jurisdiction),
+        );
+        (!unable.is_empty() || rows.count() > 0).then_some(unable)
+    }
+
+    /// The first line: whether records can be stored, and whether orders can be answered.
+    fn verdict(&self) -> String {
+        let word = |can| match self.unable(can) {
+            None if self.system.is_none() => "unknown".to_owned(),
+            None => "NO".to_owned(),
+            Some(unable) if unable.is_empty() => "yes".to_owned(),
+            Some(unable) => format!("NO ({})", listed(unable, "")),
+        };
+        format!(
+            "records can be stored: {}; orders can be answered: {}",
+            word(|row| row.stores_records),
+            word(|row| row.answers_orders)
+        )
+    }
+
+    /// The problems of the vaults, one line each.
+    fn vault_problems(&self) -> Vec<String> {
+        let ineligible = self.may_not_lead.iter().map(|voter| {
+            format!(
+                "{} may not lead {}: its note key is missing from the trust files of {}",
+                voter.node,
+                voter.jurisdiction,
+                voter.unknown_to.join(", ")
+            )
+        });
+        let at_risk = (!self.at_risk.is_empty()).then(|| {
+            format!(
+                "one more vault failure would stop {}",
+                self.at_risk.join(", ")
+            )
+        });
+        let faults = self
+            .faults
+            .iter()
+            .map(|fault| format!("does not work: {}: {}", fault.group, fault.found));
+        ineligible
+            .chain(self.down.iter().map(UnreachableNode::describe))
+            .chain(at_risk)
+            .chain(faults)
+            .collect()
+    }
+
+    /// Fills in the fields that follow from the others.
+    fn conclude(&mut self) {
+        let all_can = |can| match self.unable(can) {
+            Some(unable) => Some(unable.is_empty()),
+            None => self.system.as_ref().map(|_| false),
+        };
+        let stores_records = all_can(|row| row.stores_records);
+        self.answers_orders = all_can(|row| row.answers_orders);
+        self.stores_records = stores_records;
+        self.problems = self.vault_problems();
+        match &self.system {
+            Some(system) => self.problems.extend(system.problems.iter().cloned()),
+            None => self
+                .problems
+                .push("the vaults are too old to report on approvers and edges".to_owned()),
+        }
+        if self.problems.is_empty() && self.stores_records == Some(false) {
+            self.problems
+                .push("no jurisdiction can store records".to_owned());
+        }
+    }
 }
 
 /// Runs the verb.
 ///
 /// # Errors
-/// [`Failure`] (unreachable) when no node answers, (refused) when a group does not work.
-pub fn run(only: Option<Jurisdiction>, global: &GlobalOptions) -> Result<(), Failure> {
+/// [`Failure`] (unreachable) when no node answers, (refused) when a group does not work or `check` finds a problem.
+pub fn run(only: Option<Jurisdiction>, check: bool, global: &GlobalOptions) -> Result<(), Failure> {
     global.with_caller(async |caller| {
+        // Without a trust file, members are counted but not named.
+        let trust = caller.profile.trust_file().ok();
         let until = Instant::now() + ELECTION;
         let (document, up) = loop {
-            let (document, up) = Box::pin(read_status(&caller.cluster, only)).await?;
+            let (document, up) =
+                Box::pin(read_status(&caller.cluster, trust.as_ref(), only)).await?;
             if document.faults.is_empty() || Instant::now() >= until {
                 break (document, up);
             }
@@ -155,21 +252,29 @@ pub fn run(only: Option<Jurisdiction>, global: &GlobalOptions) -> Result<(), Fai
         } else {
             print(&document, up, caller.output);
         }
-        ensure_no_faults(&document.faults)
+        ensure_no_faults(&document.faults)?;
+        match document.problems.first() {
+            Some(first) if check => Err(Failure::refused(
+                "the system needs an operator",
+                first.clone(),
+                "fix the problems that are listed; docs/runbooks.md describes the steps",
+            )),
+            _ => Ok(()),
+        }
     })
 }
 
 /// Asks every node once; also returns how many answered.
 async fn read_status(
     cluster: &Cluster,
+    trust: Option<&TrustFile>,
     only: Option<Jurisdiction>,
 ) -> Result<(Document, usize), Failure> {
     let what = "could not reach the cluster";
     let description = cluster.describe().await.or_fail(what)?;
-    let statuses = Operator::new(cluster.clone())
-        .status()
-        .await
-        .or_fail(what)?;
+    let operator = Operator::new(cluster.clone());
+    let (statuses, services) = tokio::join!(operator.status(), operator.services());
+    let statuses = statuses.or_fail(what)?;
     let (mut nodes, mut down) = (Vec::new(), Vec::new());
     let (mut commands, mut may_not_lead) = (None, Vec::new());
     for (node, answered) in statuses {
@@ -200,8 +305,24 @@ async fn read_status(
         }
     }
     may_not_lead.retain(|found| only.is_none_or(|code| found.shard.jurisdiction == code));
-    let document = Document {
-        faults: leaderless_groups(&description, &nodes, only),
+    let faults = leaderless_groups(&description, &nodes, only);
+    let mut document = Document {
+        stopped: description
+            .groups
+            .iter()
+            .filter(|group| {
+                faults
+                    .iter()
+                    .any(|fault| fault.group == group_name(group.shard))
+            })
+            .filter_map(|group| Some(group.shard?.jurisdiction))
+            .collect(),
+        faults,
+        stores_records: None,
+        answers_orders: None,
+        system: services
+            .map(|services| Overview::of(&services, trust, only, bailiwick_client::now())),
+        problems: Vec::new(),
         at_risk: at_risk(&description, &nodes, only),
         cluster: description.cluster.map(|id| id.to_string()),
         commands,
@@ -212,12 +333,14 @@ async fn read_status(
             .collect(),
         down,
     };
+    document.conclude();
     Ok((document, nodes.len()))
 }
 
 fn print(document: &Document, up: usize, output: Output) {
     let cluster = document.cluster.as_deref().unwrap_or("not initialised");
     let all = up + document.down.len();
+    say_wrapped(output, &document.verdict());
     output.say(&format!("cluster {cluster}, {up} of {all} nodes up"));
     if let Some(commands) = &document.commands {
         output.say(&describe_versions(commands));
@@ -239,24 +362,34 @@ fn print(document: &Document, up: usize, output: Output) {
             }),
         ],
     );
-    for voter in &document.may_not_lead {
-        output.say(&format!(
-            "{} may not lead {}: its note key is missing from the trust files of {}",
-            voter.node,
-            voter.jurisdiction,
-            voter.unknown_to.join(", ")
-        ));
+    if let Some(system) = &document.system {
+        system.print(output);
     }
-    for node in &document.down {
-        output.say(&node.describe());
+    // Scripts search the lines about vaults, so these are never wrapped.
+    let of_vaults = document.vault_problems();
+    for line in &of_vaults {
+        output.say(line);
     }
-    if !document.at_risk.is_empty() {
-        let names = document.at_risk.join(", ");
-        output.say(&format!("one more vault failure would stop {names}"));
+    for line in &document.problems[of_vaults.len()..] {
+        say_wrapped(output, line);
     }
-    for fault in &document.faults {
-        output.say(&format!("does not work: {}: {}", fault.group, fault.found));
+}
+
+/// Prints a line, and continues it indented where it is wider than the screen.
+fn say_wrapped(output: Output, text: &str) {
+    let mut line = String::new();
+    for word in text.split_whitespace() {
+        if !line.is_empty() && line.len() + 1 + word.len() > COLUMNS {
+            output.say(&line);
+            line = " ".to_owned();
+        }
+        if !line.is_empty() {
+            line.push(' ');
+        }
+        // Other services wrote parts of the text, and must not control the terminal.
+        line.extend(word.chars().filter(|letter| !letter.is_control()));
     }
+    output.say(&line);
 }
 
 /// The version in force, and who holds back a newer one.

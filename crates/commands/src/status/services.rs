@@ -1,0 +1,530 @@
+//! Committees, edges, keys, certificates and configuration, judged from what the services report to the vaults.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use bailiwick_api::services::{ConnectedService, JurisdictionNeeds, Services};
+use bailiwick_client::TrustFile;
+use bailiwick_types::{Digest, Jurisdiction, Name, PeerRole, Role, Timestamp};
+use serde::Serialize;
+
+use crate::output::Output;
+
+const DAY_SECONDS: u64 = 24 * 60 * 60;
+/// Keys that end sooner need an operator.
+const KEY_NOTICE_DAYS: u64 = 5;
+/// So do certificates and revocation lists that expire sooner.
+const EXPIRY_NOTICE_DAYS: u64 = 7;
+
+/// The part of the status that is about services.
+#[derive(Debug, Default, Serialize)]
+pub(super) struct Overview {
+    pub(super) jurisdictions: Vec<JurisdictionRow>,
+    services: Vec<ServiceRow>,
+    next_expiry: Option<Expiry>,
+    /// Whether all services that report have the same trust digest.
+    same_trust: bool,
+    /// Whether all approvers and desks that report have the policy in force.
+    same_policy: bool,
+    /// What needs an operator, one line each.
+    #[serde(skip)]
+    pub(super) problems: Vec<String>,
+}
+
+#[derive(Debug, Serialize)]
+pub(super) struct JurisdictionRow {
+    pub(super) jurisdiction: Jurisdiction,
+    pub(super) stores_records: bool,
+    pub(super) answers_orders: bool,
+    workflow: Headcount,
+    legal_review: Headcount,
+    edges: Headcount,
+    key_days_left: u64,
+}
+
+/// How many services of one kind can do their work.
+#[derive(Debug, Serialize)]
+struct Headcount {
+    ready: usize,
+    all: usize,
+    needed: usize,
+}
+
+impl Headcount {
+    fn is_enough(&self) -> bool {
+        self.ready >= self.needed.max(1)
+    }
+
+    fn describe(&self) -> String {
+        format!("{} of {}, needs {}", self.ready, self.all, self.needed)
+    }
+}
+
+#[derive(Debug, Serialize)]
+struct ServiceRow {
+    name: Name,
+    role: PeerRole,
+    /// `None` for a service that sends no report.
+    version: Option<String>,
+    trust: BTreeMap<Jurisdiction, String>,
+}
+
+#[derive(Debug, Serialize)]
+struct Expiry {
+    what: String,
+    at: String,
+    days_left: u64,
+}
+
+fn days_left(end: Timestamp, now: Timestamp) -> u64 {
+    end.since(now).as_secs() / DAY_SECONDS
+}
+
+impl Overview {
+    /// Judges the services. The trust file, if the caller has one, names the members that should be there.
+    pub(super) fn of(
+        services: &Services,
+        trust: Option<&TrustFile>,
+        only: Option<Jurisdiction>,
+        now: Timestamp,
+    ) -> Self {
+        let mut overview = Self {
+            same_trust: true,
+            same_policy: true,
+            ..Self::default()
+        };
+        let is_shown = |code| only.is_none_or(|only| only == code);
+        for needs in services
+            .jurisdictions
+            .iter()
+            .filter(|needs| is_shown(needs.jurisdiction))
+        {
+            overview.add_jurisdiction(needs, &services.connected, trust, now);
+            overview.compare_configurations(needs, &services.connected);
+        }
+        let shown: Vec<&ConnectedService> = services
+            .connected
+            .iter()
+            .filter(|service| {
+                only.is_none_or(|code| {
+                    service.role == PeerRole::Vault || service.in_jurisdiction(code).is_some()
+                })
+            })
+            .collect();
+        for service in &shown {
+            overview.add_service(service, only);
+        }
+        overview.add_expiries(&shown, now);
+        let mut seen = BTreeSet::new();
+        overview.problems.retain(|line| seen.insert(line.clone()));
+        overview
+    }
+
+    fn add_jurisdiction(
+        &mut self,
+        needs: &JurisdictionNeeds,
+        connected: &[ConnectedService],
+        trust: Option<&TrustFile>,
+        now: Timestamp,
+    ) {
+        let code = needs.jurisdiction;
+        let [workflow, legal_review] = [Role::Workflow, Role::LegalReview]
+            .map(|role| self.count_committee(role, needs, connected, trust));
+        let edges = Headcount {
+            ready: self.count_ready(
+                PeerRole::Edge,
+                if needs.retired { &[] } else { &needs.edges },
+                code,
+                connected,
+            ),
+            all: needs.edges.len(),
+            needed: 1,
+        };
+        let key_days_left = days_left(needs.keys_until, now);
+        let has_keys = needs.keys_until > now;
+        if needs.frozen {
+            self.problems.push(format!("{code} is frozen"));
+        }
+        if !needs.retired && needs.edges.is_empty() {
+            self.problems.push(format!("{code} has no enrolled edge"));
+        }
+        if !needs.retired && key_days_left < KEY_NOTICE_DAYS {
+            self.problems.push(format!(
+                "{code} has keys for less than {KEY_NOTICE_DAYS} days: run `bailiwick key rotate`"
+            ));
+        }
+        let has_budget = |role, count: &Headcount| {
+            let without = connected
+                .iter()
+                .filter(|member| member.role == PeerRole::approver(role) && is_ready(member, code))
+                .filter(|member| {
+                    member
+                        .in_jurisdiction(code)
+                        .is_some_and(|report| report.lacks_order_budget)
+                });
+            count.ready >= count.needed + without.count()
+        };
+        let works = !needs.frozen && workflow.is_enough() && legal_review.is_enough();
+        self.jurisdictions.push(JurisdictionRow {
+            jurisdiction: code,
+            // A retired jurisdiction is not meant to store, so it does not count against the first line.
+            stores_records: needs.retired || (works && has_keys && edges.is_enough()),
+            answers_orders: works
+                && has_budget(Role::Workflow, &workflow)
+                && has_budget(Role::LegalReview, &legal_review),
+            workflow,
+            legal_review,
+            edges,
+            key_days_left,
+        });
+    }
+
+    fn count_committee(
+        &mut self,
+        role: Role,
+        needs: &JurisdictionNeeds,
+        connected: &[ConnectedService],
+        trust: Option<&TrustFile>,
+    ) -> Headcount {
+        let code = needs.jurisdiction;
+        let peer_role = PeerRole::approver(role);
+        let count = if let Some(trusted) = trust.and_then(|trust| trust.jurisdiction(code)) {
+            let committee = trusted.roster.committee(role);
+            let names: Vec<Name> = committee
+                .members
+                .iter()
+                .map(|member| member.name.clone())
+                .collect();
+            Headcount {
+                ready: self.count_ready(peer_role, &names, code, connected),
+                all: names.len(),
+                needed: committee.needed.into(),
+            }
+        } else {
+            let threshold = needs
+                .thresholds
+                .iter()
+                .find(|(of, _)| *of == role)
+                .map(|(_, threshold)| threshold);
+            let ready = connected
+                .iter()
+                .filter(|member| member.role == peer_role && is_ready(member, code))
+                .count();
+            let all = threshold.map_or(ready, |threshold| threshold.members().into());
+            if ready < all {
+                self.problems.push(format!(
+                    "{code}: only {ready} of {all} {role} members are ready"
+                ));
+            }
+            Headcount {
+                ready,
+                all,
+                needed: threshold.map_or(2, |threshold| threshold.needed().into()),
+            }
+        };
+        if !count.is_enough() {
+            self.problems
+                .push(format!("{code}: the {role} committee has no quorum"));
+        }
+        count
+    }
+
+    /// Counts the services with these names that can work for a jurisdiction, and notes those that are down.
+    fn count_ready(
+        &mut self,
+        role: PeerRole,
+        names: &[Name],
+        code: Jurisdiction,
+        connected: &[ConnectedService],
+    ) -> usize {
+        let mut ready = 0;
+        for name in names {
+            match connected
+                .iter()
+                .find(|service| service.role == role && service.name == *name)
+            {
+                Some(service) => ready += usize::from(is_ready(service, code)),
+                None => self
+                    .problems
+                    .push(format!("{name} is down, or cannot reach any vault")),
+            }
+        }
+        ready
+    }
+
+    fn compare_configurations(
+        &mut self,
+        needs: &JurisdictionNeeds,
+        connected: &[ConnectedService],
+    ) {
+        let code = needs.jurisdiction;
+        let mut by_trust: BTreeMap<Digest, Vec<&str>> = BTreeMap::new();
+        for service in connected {
+            let Some(report) = service.in_jurisdiction(code) else {
+                continue;
+            };
+            let name = service.name.as_str();
+            by_trust.entry(report.trust).or_default().push(name);
+            if service.role != PeerRole::Edge
+                && needs
+                    .policy
+                    .is_some_and(|policy| !report.policies.contains(&policy))
+            {
+                self.same_policy = false;
+                self.problems.push(format!(
+                    "{name}: {code}: it does not have the policy in force"
+                ));
+            }
+            if let Some(reason) = &report.refused_keys {
+                self.problems.push(format!(
+                    "{name}: {code}: it refuses to sign new keys: {reason}"
+                ));
+            }
+            if let Some((_, reason)) = report.waiting.first() {
+                let count = report.waiting.len();
+                self.problems.push(format!(
+                    "{name}: {code}: approved requests wait ({count}): {reason}"
+                ));
+            }
+        }
+        if by_trust.len() > 1 {
+            self.same_trust = false;
+            let sides: Vec<String> = by_trust
+                .iter()
+                .map(|(digest, names)| format!("{} at {}", digest.short(), names.join(", ")))
+                .collect();
+            self.problems.push(format!(
+                "{code}: the trust files differ: {}",
+                sides.join("; ")
+            ));
+        }
+    }
+
+    fn add_service(&mut self, service: &ConnectedService, only: Option<Jurisdiction>) {
+        let name = &service.name;
+        let report = service.report.as_ref();
+        let lines = report
+            .into_iter()
+            .flat_map(|report| report.missing.iter().chain(&report.degraded))
+            .filter(|line| only.is_none_or(|code| concerns(line, code)));
+        self.problems
+            .extend(lines.map(|line| format!("{name}: {line}")));
+        self.services.push(ServiceRow {
+            name: name.clone(),
+            role: service.role,
+            version: report.map(|report| report.version.clone()),
+            trust: report
+                .into_iter()
+                .flat_map(|report| &report.jurisdictions)
+                .map(|one| (one.jurisdiction, one.trust.to_string()))
+                .collect(),
+        });
+    }
+
+    fn add_expiries(&mut self, services: &[&ConnectedService], now: Timestamp) {
+        let mut ends = Vec::new();
+        for service in services {
+            let Some(report) = &service.report else {
+                continue;
+            };
+            let name = &service.name;
+            ends.push((
+                report.certificate_expires,
+                format!("the certificate of {name}"),
+            ));
+            ends.extend(
+                report
+                    .revocations_expire
+                    .map(|end| (end, format!("a revocation list at {name}"))),
+            );
+        }
+        ends.sort();
+        let soon = ends
+            .iter()
+            .filter(|(end, _)| days_left(*end, now) < EXPIRY_NOTICE_DAYS);
+        self.problems
+            .extend(soon.map(|(end, what)| format!("{what} expires at {end}")));
+        self.next_expiry = ends.into_iter().next().map(|(end, what)| Expiry {
+            what,
+            at: end.to_string(),
+            days_left: days_left(end, now),
+        });
+    }
+
+    /// Prints the table of jurisdictions, and the lines about expiry and configuration.
+    pub(super) fn print(&self, output: Output) {
+        output.list(
+            &self.jurisdictions,
+            &[
+                ("code", |row| row.jurisdiction.to_string()),
+                ("workflow", |row| row.workflow.describe()),
+                ("legal review", |row| row.legal_review.describe()),
+                ("edges", |row| {
+                    format!("{} of {}", row.edges.ready, row.edges.all)
+                }),
+                ("days of keys", |row| row.key_days_left.to_string()),
+            ],
+        );
+        if let Some(Expiry {
+            what, days_left, ..
+        }) = &self.next_expiry
+        {
+            output.say(&format!("next to expire: {what} (days left: {days_left})"));
+        }
+        let word = |same| {
+            if same {
+                "the same everywhere"
+            } else {
+                "DIFFERENT"
+            }
+        };
+        output.say(&format!(
+            "trust files: {}; policies: {}",
+            word(self.same_trust),
+            word(self.same_policy)
+        ));
+        let silent: Vec<&str> = self
+            .services
+            .iter()
+            .filter(|service| service.version.is_none())
+            .map(|service| service.name.as_str())
+            .collect();
+        if !silent.is_empty() {
+            super::say_wrapped(
+                output,
+                &format!(
+                    "connected, but not compared (no report): {}",
+                    silent.join(", ")
+                ),
+            );
+        }
+    }
+}
+
+/// Whether a line of a health report is about this jurisdiction, or about the whole service. Lines about one begin with
+/// its code or the name of one of its groups.
+fn concerns(line: &str, code: Jurisdiction) -> bool {
+    let subject = line.split([':', '/']).next().unwrap_or_default();
+    subject
+        .parse::<Jurisdiction>()
+        .ok()
+        .is_none_or(|named| named == code)
+}
+
+/// A service that sends no report counts as ready while it is connected.
+fn is_ready(service: &ConnectedService, code: Jurisdiction) -> bool {
+    service.report.as_ref().is_none_or(|report| {
+        service.in_jurisdiction(code).is_some()
+            && !report.missing.iter().any(|line| concerns(line, code))
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
+    use bailiwick_api::services::{JurisdictionReport, ServiceReport};
+
+    use super::*;
+
+    const POLICY: Digest = Digest([9; 32]);
+
+    fn day(number: u64) -> Timestamp {
+        Timestamp::from_seconds(number * DAY_SECONDS)
+    }
+
+    /// Judges the sample trust file's six members and one edge on day 0, after `change`.
+    fn judge(change: impl FnOnce(&mut Services)) -> Overview {
+        let trust: TrustFile =
+            toml::from_str(include_str!("../../../../config/trust.toml")).unwrap();
+        let france = &trust.jurisdictions[0];
+        let mut report = ServiceReport::default();
+        report.certificate_expires = day(30);
+        report.jurisdictions = vec![JurisdictionReport::new(
+            france.jurisdiction,
+            Digest([1; 32]),
+        )];
+        report.jurisdictions[0].policies = vec![POLICY];
+        let mut needs = JurisdictionNeeds::new(france.jurisdiction, day(20));
+        needs.edges = vec!["edge-1".parse().unwrap()];
+        needs.policy = Some(POLICY);
+        let mut services = Services::default();
+        for role in [Role::Workflow, Role::LegalReview] {
+            for member in &france.roster.committee(role).members {
+                services.connected.push(ConnectedService::new(
+                    PeerRole::approver(role),
+                    member.name.clone(),
+                    Some(report.clone()),
+                ));
+            }
+        }
+        services.connected.push(ConnectedService::new(
+            PeerRole::Edge,
+            needs.edges[0].clone(),
+            Some(report),
+        ));
+        services.jurisdictions.push(needs);
+        change(&mut services);
+        Overview::of(&services, Some(&trust), None, day(0))
+    }
+
+    fn report(services: &mut Services, index: usize) -> &mut ServiceReport {
+        services.connected[index].report.as_mut().unwrap()
+    }
+
+    /// Whether records can be stored, and whether orders can be answered.
+    fn verdict(overview: &Overview) -> (bool, bool) {
+        let row = &overview.jurisdictions[0];
+        (row.stores_records, row.answers_orders)
+    }
+
+    #[test]
+    fn a_healthy_system_has_no_problems_even_with_a_service_that_sends_no_report() {
+        let overview = judge(|services| services.connected[0].report = None);
+        assert_eq!(overview.problems, Vec::<String>::new());
+        assert_eq!(verdict(&overview), (true, true));
+    }
+
+    #[test]
+    fn services_that_are_down_are_named_and_change_the_verdict() {
+        let one = judge(|services| drop(services.connected.remove(3)));
+        assert_eq!(one.problems, ["legal-1 is down, or cannot reach any vault"]);
+        assert_eq!(verdict(&one), (true, true));
+
+        let edge = judge(|services| services.connected.truncate(6));
+        assert_eq!(verdict(&edge), (false, true));
+
+        let committee = judge(|services| {
+            report(services, 4)
+                .missing
+                .push("FR: not connected to a leader".to_owned());
+            report(services, 5)
+                .missing
+                .push("DE: not connected to a leader".to_owned());
+            services.connected.remove(3);
+        });
+        assert_eq!(committee.jurisdictions[0].legal_review.ready, 1);
+        assert_eq!(verdict(&committee), (false, false));
+    }
+
+    #[test]
+    fn wrong_configuration_is_named() {
+        let overview = judge(|services| {
+            report(services, 6).jurisdictions[0].trust = Digest([2; 32]);
+            report(services, 6).revocations_expire = Some(day(2));
+            report(services, 0).jurisdictions[0].policies.clear();
+            report(services, 3).jurisdictions[0].lacks_order_budget = true;
+            report(services, 4).jurisdictions[0].lacks_order_budget = true;
+            services.jurisdictions[0].keys_until = day(1);
+        });
+        assert_eq!(verdict(&overview), (true, false));
+        assert!(!overview.same_trust && !overview.same_policy);
+        let problems = overview.problems.join("\n");
+        for line in [
+            "FR: the trust files differ",
+            "workflow-1: FR: it does not have the policy in force",
+            "a revocation list at edge-1 expires",
+            "FR has keys for less than 5 days",
+        ] {
+            assert!(problems.contains(line), "{line} is not in {problems}");
+        }
+    }
+}
