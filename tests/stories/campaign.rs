@@ -46,6 +46,8 @@ const SHORT: Duration = Duration::from_secs(60);
 const SEED: &str = "BAILIWICK_CAMPAIGN_SEED";
 /// Only kinds of faults whose name has one of these words in it, separated by commas.
 const FAULTS: &str = "BAILIWICK_CAMPAIGN_FAULTS";
+/// The round trip between two vaults in milliseconds, with jitter and 1 % loss. Without it the vaults are side by side.
+const ROUND_TRIP: &str = "BAILIWICK_CAMPAIGN_ROUND_TRIP_MS";
 /// Services that write where the faults are measured; one more writes to another jurisdiction of the same vaults.
 const SERVICES: u64 = 2;
 /// Records are taken again, and every vault is ready, so long after a fault was mended.
@@ -61,6 +63,7 @@ struct Plan {
     time: Option<Duration>,
     /// All kinds when empty.
     faults: String,
+    round_trip_ms: Option<u64>,
 }
 
 /// What was seen of a kind of fault.
@@ -94,6 +97,7 @@ impl Plan {
             rest_ms,
             time,
             faults: std::env::var(FAULTS).unwrap_or_default(),
+            round_trip_ms: number(ROUND_TRIP)?,
         })
     }
 
@@ -102,7 +106,11 @@ impl Plan {
             .time
             .map(|time| format!("{SECONDS}={} ", time.as_secs()));
         let faults = (!self.faults.is_empty()).then(|| format!("{FAULTS}='{}' ", self.faults));
-        let chosen = [seconds, faults].into_iter().flatten().collect::<String>();
+        let distance = self.round_trip_ms.map(|ms| format!("{ROUND_TRIP}={ms} "));
+        let chosen = [seconds, faults, distance]
+            .into_iter()
+            .flatten()
+            .collect::<String>();
         let seed = self.seed;
         format!(
             "{chosen}{SEED}={seed} cargo test -p bailiwick-tests --features tools campaign -- --nocapture"
@@ -125,7 +133,7 @@ async fn campaign(plan: &Plan) -> anyhow::Result<()> {
     println!("repeat with: {}", plan.command());
     let codes = [home(), JURISDICTIONS[1].0.parse()?];
     let begun = Instant::now();
-    let (mut machines, people) = Machines::start(BINARY).await?;
+    let (mut machines, people) = Machines::start(BINARY, plan.round_trip_ms).await?;
     println!(
         "{:6.1} s  the cluster is ready",
         begun.elapsed().as_secs_f64()
@@ -185,12 +193,20 @@ async fn strike(
     };
     let mut kinds: Vec<Fault> = Fault::ALL.into_iter().filter(is_chosen).collect();
     ensure!(!kinds.is_empty(), "no fault is called {}", plan.faults);
+    let mut calm_term = None;
     loop {
         kinds.shuffle(&mut rng);
         for fault in &kinds {
             let lasts = Duration::from_millis(rng.random_range(plan.lasts_ms.clone()));
             let leader = || async { Ok(people.leader().await.ok()) };
             let leader = eventually("a leader", RECOVERS, leader).await?;
+            let before = term(people).await?;
+            if plan.round_trip_ms.is_some() && calm_term.is_some_and(|calm| calm != before) {
+                memory.violation(format!(
+                    "an election without a fault, before {}",
+                    fault.name()
+                ));
+            }
             let struck = fault
                 .strike(machines, &leader, lasts, &mut rng)
                 .await
@@ -198,6 +214,14 @@ async fn strike(
             recover(machines, memory, struck.mended)
                 .await
                 .with_context(|| fault.name())?;
+            let after = term(people).await?;
+            if plan.round_trip_ms.is_some() && fault.spares_leader() && after != before {
+                memory.violation(format!(
+                    "{}: an election, although the leader was fine",
+                    fault.name()
+                ));
+            }
+            calm_term = Some(after);
             let since = if fault.leaves_quorum() {
                 struck.begun
             } else {
@@ -230,6 +254,23 @@ async fn strike(
             return Ok(figures);
         }
     }
+}
+
+/// The highest term of the group whose writes are measured.
+async fn term(people: &Stage) -> anyhow::Result<u64> {
+    let nodes = people
+        .operator()
+        .map_err(bailiwick_tests::failed)?
+        .status()
+        .await?;
+    nodes
+        .into_iter()
+        .filter_map(|(_, status)| status.ok())
+        .flat_map(|status| status.groups)
+        .filter(|group| group.shard == Some(bailiwick_types::ShardId::home(home())))
+        .map(|group| group.term)
+        .max()
+        .context("no vault tells its term")
 }
 
 /// Records are taken, and every vault says that it is ready.

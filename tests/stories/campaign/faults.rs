@@ -114,6 +114,11 @@ impl Fault {
         }
     }
 
+    /// Whether the leader and its quorum are left alone, so that there must be no election.
+    pub(super) fn spares_leader(self) -> bool {
+        matches!(self, Self::FollowerKilled | Self::FollowerCutOff)
+    }
+
     /// Whether a quorum is left while it lasts.
     pub(super) fn leaves_quorum(self) -> bool {
         !matches!(

@@ -65,9 +65,12 @@ impl Machines {
     ///
     /// # Errors
     /// When something is missing, or a process does not come up.
-    pub(super) async fn start(binary: &str) -> anyhow::Result<(Self, Stage)> {
+    pub(super) async fn start(
+        binary: &str,
+        round_trip_ms: Option<u64>,
+    ) -> anyhow::Result<(Self, Stage)> {
         let control = tempfile::tempdir()?;
-        let network = Network::new()?;
+        let network = Network::new(round_trip_ms)?;
         let (program, clocks) = program(control.path(), binary, &network)?;
         let names = services();
         let names: Vec<&str> = names.iter().map(String::as_str).collect();

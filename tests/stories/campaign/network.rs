@@ -9,8 +9,9 @@
 //! Where a packet goes is written down by hand, and a cut is a wrong address: packets leave and reach nobody, as on a
 //! broken line, and nobody is told.
 
+use std::io::{BufRead, BufReader};
 use std::path::Path;
-use std::process::Command;
+use std::process::{Child, Command, Stdio};
 
 use anyhow::{Context, ensure};
 use bailiwick_cli::dev::layout::VAULTS;
@@ -27,6 +28,26 @@ const NOBODY: u16 = 255;
 pub(super) struct Network {
     /// In the order of the vaults.
     machines: Vec<Namespace>,
+    /// The program that delays packets, if there is a distance. It ends when its input is closed with this value.
+    _cables: Option<Child>,
+}
+
+/// Starts `cables.py`, and waits until it has made its devices.
+fn long_cables(round_trip_ms: u64) -> anyhow::Result<Child> {
+    let mut cables = Command::new("python3")
+        .args(["-c", include_str!("cables.py"), &round_trip_ms.to_string()])
+        .args(VAULTS.map(|(number, _)| number.to_string()))
+        .stdin(Stdio::piped())
+        .stdout(Stdio::piped())
+        .spawn()
+        .context("run python3")?;
+    let mut said = String::new();
+    BufReader::new(cables.stdout.take().context("its output")?).read_line(&mut said)?;
+    ensure!(
+        said == "up\n",
+        "cannot make tap devices; is /dev/net/tun accessible?"
+    );
+    Ok(cables)
 }
 
 fn address(machine: u16) -> String {
@@ -46,11 +67,11 @@ fn run(command: &mut Command) -> anyhow::Result<()> {
 }
 
 impl Network {
-    /// Lays all cables. The process must be in a network namespace of its own already.
+    /// Lays all cables, with this round trip between two vaults. The process must be in a network namespace of its own already.
     ///
     /// # Errors
     /// When the system does not allow it.
-    pub(super) fn new() -> anyhow::Result<Self> {
+    pub(super) fn new(round_trip_ms: Option<u64>) -> anyhow::Result<Self> {
         let ip = |arguments: &str| run(Command::new("ip").args(arguments.split_whitespace()));
         ip("link set lo up")?;
         ip(&format!(
@@ -59,17 +80,24 @@ impl Network {
         ))?;
         ip(&format!("address add {}/24 dev hub", address(OTHERS)))?;
         ip("link set hub up")?;
+        let cables = round_trip_ms.map(long_cables).transpose()?;
         let mut machines = Vec::new();
         for (number, _) in VAULTS {
             let machine = Namespace::new()?;
             let (holder, own) = (machine.holder(), card(number));
-            ip(&format!(
-                "link add cable{number} type veth peer name cable address {own} netns {holder}"
-            ))?;
+            let far_end = format!("name cable address {own} netns {holder}");
+            if cables.is_some() {
+                ip(&format!("link set dev far{number} {far_end}"))?;
+            } else {
+                ip(&format!("link add cable{number} type veth peer {far_end}"))?;
+            }
             ip(&format!("link set cable{number} master hub up"))?;
             machines.push(machine);
         }
-        let network = Self { machines };
+        let network = Self {
+            machines,
+            _cables: cables,
+        };
         for (number, _) in VAULTS {
             network.ip(
                 number,
