@@ -61,6 +61,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} is running, but is not ready"
           runbook_url: docs/runbooks.md#alert-BailiwickNotReady
+      - alert: BailiwickDegraded
+        expr: bailiwick_degraded == 1
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.instance }} needs an operator; its /readyz says why"
+          runbook_url: docs/runbooks.md#alert-BailiwickDegraded
       - alert: BailiwickGroupStopped
         expr: bailiwick_group_running == 0
         labels: {severity: page}

@@ -58,6 +58,31 @@ tests:
       - alertname: BailiwickNotReady
         eval_time: 10m
         exp_alerts: []
+  - name: Degraded fires
+    interval: 1m
+    input_series:
+      - series: 'bailiwick_degraded{instance="edge-1:7461",job="bailiwick-edge"}'
+        values: '1x20'
+    alert_rule_test:
+      - alertname: BailiwickDegraded
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels:
+              instance: 'edge-1:7461'
+              job: 'bailiwick-edge'
+              severity: 'ticket'
+            exp_annotations:
+              summary: 'edge-1:7461 needs an operator; its /readyz says why'
+              runbook_url: docs/runbooks.md#alert-BailiwickDegraded
+  - name: Degraded is quiet
+    interval: 1m
+    input_series:
+      - series: 'bailiwick_degraded{instance="edge-1:7461",job="bailiwick-edge"}'
+        values: '1 1 1 0x20'
+    alert_rule_test:
+      - alertname: BailiwickDegraded
+        eval_time: 10m
+        exp_alerts: []
   - name: GroupWithoutLeader fires
     interval: 1m
     input_series:
