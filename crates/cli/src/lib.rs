@@ -6,12 +6,15 @@
 
 pub mod commands;
 pub mod diagnosis;
+mod help;
+#[cfg(test)]
+mod reference;
 
 use std::ffi::OsString;
 use std::process::ExitCode;
 
 use bailiwick_service::failure::FailureKind;
-use clap::Parser;
+use clap::FromArgMatches;
 
 use commands::Arguments;
 
@@ -26,7 +29,14 @@ where
     I: IntoIterator,
     I::Item: Into<OsString> + Clone,
 {
-    let arguments = match Arguments::try_parse_from(arguments) {
+    let mut command = help::command();
+    let parsed = command
+        .try_get_matches_from_mut(arguments)
+        .and_then(|mut matches| {
+            Arguments::from_arg_matches_mut(&mut matches)
+                .map_err(|error| error.format(&mut command))
+        });
+    let arguments = match parsed {
         Ok(arguments) => arguments,
         Err(error) => {
             let fine = error.print().is_ok() && !error.use_stderr();

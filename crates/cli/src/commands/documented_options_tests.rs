@@ -1,4 +1,4 @@
-//! Pages that leave lists of options to `--help` name no option that there is not.
+//! Checks that the guides mention only options that exist.
 
 use std::collections::BTreeSet;
 
@@ -6,8 +6,17 @@ use clap::{Command, CommandFactory};
 
 use super::Arguments;
 
-/// Their commands are this program's, but for `cargo`.
-const PAGES: [&str; 3] = ["api", "legal-process", "transparency"];
+/// The pages in which every option is one of this program's, except on lines that run `cargo`.
+const PAGES: [&str; 8] = [
+    "api",
+    "backup",
+    "clerks",
+    "legal-process",
+    "policies",
+    "reviewers",
+    "runbooks",
+    "transparency",
+];
 
 /// The long options of a command and of all below it.
 fn options(command: &Command) -> BTreeSet<String> {

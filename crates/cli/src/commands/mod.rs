@@ -68,9 +68,9 @@ pub struct Arguments {
 /// The commands.
 #[derive(Debug, Subcommand)]
 pub enum Verb {
-    /// Run a vault node.
+    /// Run a vault, which stores encrypted records.
     Vault(ServiceOptions),
-    /// Run an approver node.
+    /// Run an approver, which holds a share of the keys.
     Approver {
         /// The service's options.
         #[command(flatten)]
@@ -79,13 +79,15 @@ pub enum Verb {
         #[arg(long)]
         role: Option<Role>,
     },
-    /// Run an edge.
+    /// Run an edge, which receives and encrypts records.
     Edge(ServiceOptions),
-    /// Run an intake desk: the disclosure workflow's HTTP service.
+    /// Run an intake desk, which takes orders over HTTP.
     Desk(ServiceOptions),
-    /// Run an outside witness, which cosigns a log's checkpoint only if it extends the one before.
+    /// Run an outside witness of an audit log.
+    ///
+    /// A witness cosigns a checkpoint only if it extends the one before.
     Witness(ServiceOptions),
-    /// Run a console: the pages on which a member's reviewers decide.
+    /// Run the web pages for reviewers or clerks.
     Console(ConsoleOptions),
     /// Print the OpenAPI document of a service's HTTP API.
     Openapi {
@@ -93,7 +95,9 @@ pub enum Verb {
         #[arg(value_enum, default_value = "desk")]
         service: HttpService,
     },
-    /// Show the whole system: vaults, committees, edges, keys and certificates. The exit code is 1 if a group does not work.
+    /// Show the state of the whole system.
+    ///
+    /// Lists vaults, committees, edges, keys and certificates. The exit code is 1 if a group does not work.
     Status {
         /// Only this jurisdiction.
         #[arg(long)]
@@ -117,22 +121,26 @@ pub enum Verb {
     /// Enter and follow requests for disclosure.
     #[command(subcommand)]
     Request(RequestVerb),
-    /// Decide on a request as a reviewer, with your own key on this device.
+    /// Decide on a request as a reviewer.
+    ///
+    /// You sign with your own key on this device.
     #[command(subcommand)]
     Review(ReviewVerb),
-    /// Decide on a request as a member of the rights panel, with your own key on this device.
+    /// Decide on a request as a member of the rights panel.
+    ///
+    /// You sign with your own key on this device.
     #[command(subcommand)]
     Panel(PanelVerb),
     /// Receive disclosed records.
     #[command(subcommand)]
     Disclose(DiscloseVerb),
-    /// Read, mirror and verify a jurisdiction's transparency log.
+    /// Read, mirror and verify a jurisdiction's audit log.
     #[command(subcommand)]
     Log(LogVerb),
-    /// Check files before they are used.
+    /// Check configuration files before they are used.
     #[command(subcommand)]
     Config(ConfigVerb),
-    /// Write and test a jurisdiction's policy file, and propose and confirm it in a cluster.
+    /// Write, test and change a jurisdiction's policy.
     #[command(subcommand)]
     Policy(PolicyFileVerb),
     /// Build and verify the quarterly transparency report.
@@ -141,16 +149,20 @@ pub enum Verb {
     /// Create and verify the receipt of a disclosure.
     #[command(subcommand)]
     Receipt(ReceiptVerb),
-    /// Manage the register of authorities and their officers. Every change takes two people.
+    /// Manage the register of authorities and their officers.
+    ///
+    /// Every change takes two people.
     #[command(subcommand)]
     Authority(AuthorityVerb),
     /// Preserve records from deletion. A hold discloses nothing.
     #[command(subcommand)]
     Hold(HoldVerb),
-    /// Erase records at a subject's request, and show which keys are due for destruction.
+    /// Erase a user's records, and show which keys are due.
     #[command(subcommand)]
     Erase(EraseVerb),
-    /// Replace members that have left the committees, and show what their keys still open.
+    /// Replace approvers that have left a committee.
+    ///
+    /// Also shows what their keys can still open.
     #[command(subcommand)]
     Roster(RosterVerb),
     /// Print the completions for a shell.
@@ -160,7 +172,9 @@ pub enum Verb {
     },
     /// Run a whole cluster on this machine, for development only.
     Dev(DevOptions),
-    /// Run a demonstration from the first record to the receipt, and check every step.
+    /// Run a demonstration from the first record to the receipt.
+    ///
+    /// The demonstration checks every step.
     Demo(DemoOptions),
     /// An approver that returns wrong values; part of the demonstration.
     #[command(hide = true)]
