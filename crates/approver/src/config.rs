@@ -14,51 +14,54 @@ use crate::wrapping::MasterSource;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ApproverConfig {
-    /// The committee.
+    /// This approver's committee: `workflow` or `legal-review`.
     pub role: Role,
-    /// Its slot in the committees that it serves.
+    /// This approver's place in its committee, from 1 to 7.
     pub slot: Slot,
-    /// Its id, as in its certificate name and in the trust files.
+    /// This approver's id, as in its certificate and in the trust files.
     pub name: Name,
-    /// The organisation that runs it.
+    /// The organisation that runs this approver.
     pub organisation: Name,
-    /// The trust domain of all certificates.
+    /// The trust domain that all certificates of the cluster share.
     pub trust_domain: Name,
-    /// Its data folder: followed logs, and period keys.
+    /// The data folder, which holds the private keys and the approver's copy of the audit logs.
     pub data: PathBuf,
-    /// `host:port` of its health and metrics; loopback.
+    /// The `host:port` for health checks and metrics. It has no authentication, so keep it on loopback or a management
+    /// network.
     pub health: String,
-    /// Addresses of vault nodes.
+    /// The `host:port` of some vaults, through which the rest of the cluster is found.
     pub seeds: Vec<String>,
-    /// Its TLS identity.
+    /// The TLS certificate and key, and the certificate authorities to accept.
     pub tls: TlsFiles,
-    /// Its Ed25519 identity key: 32 bytes, hexadecimal.
+    /// The file with the approver's signing key, from `bailiwick key generate identity`.
     pub identity_key: PathBuf,
-    /// Its own trust file; the paths of its own policy copies and register in there are relative to it.
+    /// The approver's own trust file. The paths of policies and of the register in that file are relative to it.
     pub trust: PathBuf,
-    /// The pseudonym key of each jurisdiction that it serves: with it the approver sees by itself whom a
-    /// request asks for.
+    /// A table with the path of each jurisdiction's pseudonym key. The approver uses it to check which accounts a
+    /// request is about.
     pub pseudonym_keys: BTreeMap<Jurisdiction, PathBuf>,
-    /// What wraps its private keys at rest; without it they rest as files that only its user reads.
+    /// How the private keys are encrypted on disk: a table with one of `passphrase-file`, `key-file`, `credential` or
+    /// `pkcs11`. Without it, only file permissions protect them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub wrapping: Option<MasterSource>,
-    /// The jurisdictions that it serves.
+    /// The codes of the jurisdictions that this approver serves.
     pub jurisdictions: Vec<Jurisdiction>,
-    /// Days for which a period's keys are kept at least after its end, where the jurisdiction's policy states no
-    /// retention: no certificate is signed whose keys would be destroyed earlier.
+    /// For a policy without retention: the approver signs no certificate whose keys would be destroyed sooner than this
+    /// many days after the end of their period.
     #[serde(default = "least_days")]
     pub least_days: u16,
-    /// And at most: no certificate is signed whose keys would live on for longer.
+    /// For a policy without retention: the approver signs no certificate whose keys would be kept longer than this many
+    /// days after the end of their period.
     #[serde(default = "most_days")]
     pub most_days: u16,
-    /// Days for which keys that are due wait for one member more than is needed to keep capsules of held records.
-    /// Then the threshold suffices, with an alarm.
+    /// How many days to delay destroying due keys until one approver more than the quorum has capsules of the held
+    /// records. After that, a quorum is enough, and an alert fires.
     #[serde(default = "grace_days")]
     pub grace_days: u16,
-    /// Where it answers the console of its reviewers; nowhere when absent.
+    /// The socket for the reviewers' console. Without this section, there is none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub console: Option<ConsoleSection>,
-    /// Logging.
+    /// How the service writes its log messages.
     #[serde(default)]
     pub log: LogSection,
 }

@@ -12,29 +12,30 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ConsoleConfig {
-    /// Its id, for its log lines.
+    /// This console's name in its log messages.
     pub name: Name,
-    /// The kind of service that it asks.
+    /// The service beside which the console runs: `approver` or `desk`.
     pub serves: Serves,
-    /// That service's socket: the `[console]` section there names the same.
+    /// That service's Unix socket, as named in its `[console]` section.
     pub socket: PathBuf,
-    /// Of a desk's console: the socket of `bailiwick disclose serve`, from which clerks take answers. There are none when
-    /// absent.
+    /// For a desk's console: the socket of `bailiwick disclose serve`. Without it, clerks cannot download answers.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub packages: Option<PathBuf>,
-    /// Its data folder: who may sign in, and invitations; no key that could decide anything.
+    /// The data folder, which holds invitations and the people who may sign in. It holds no key that could sign a
+    /// decision.
     pub data: PathBuf,
-    /// What the browser's address bar shows: scheme, name, and the port unless it is 443; without a slash at the end.
+    /// The address that browsers show: the scheme, the name, and the port unless it is 443, without a final slash. If
+    /// it changes, all passkeys must be enrolled again.
     pub origin: String,
-    /// `host:port`. Without `[tls]` only an address of this machine.
+    /// The `host:port` for browsers. Without `[tls]`, it must be an address of this machine only.
     pub listen: String,
-    /// Minutes after which an idle session ends, 5 to 480.
+    /// The time after which an idle user is signed out, from 5 to 480 minutes.
     #[serde(default = "default_idle_minutes")]
     pub idle_minutes: u16,
-    /// Its certificate for browsers; left out behind a front door on the same machine that has one.
+    /// A certificate that browsers trust. Leave it out if a proxy on the same machine provides TLS.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub tls: Option<BrowserTls>,
-    /// Logging.
+    /// How the service writes its log messages.
     #[serde(default)]
     pub log: LogSection,
     /// The path below which all pages are, such as `/anna`. Only development clusters have one.

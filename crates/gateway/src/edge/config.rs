@@ -14,52 +14,55 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct EdgeConfig {
-    /// Its id, as in its certificate name and its enrolments.
+    /// This edge's id, as in its certificate and its enrolments.
     pub name: Name,
-    /// The trust domain of all certificates.
+    /// The trust domain that all certificates of the cluster share.
     pub trust_domain: Name,
-    /// Its data folder: the high-water mark of key periods; never a key or a record.
+    /// The data folder. It records the newest key period that was used, and never holds a key or a record.
     pub data: PathBuf,
-    /// `host:port` of its HTTPS API.
+    /// The `host:port` of the HTTPS API for backends.
     pub listen: String,
-    /// `host:port` of its health and metrics; loopback.
+    /// The `host:port` for health checks and metrics. It has no authentication, so keep it on loopback or a management
+    /// network.
     pub health: String,
-    /// Addresses of vault nodes.
+    /// The `host:port` of some vaults, through which the rest of the cluster is found.
     pub seeds: Vec<String>,
-    /// Its TLS identity.
+    /// The TLS certificate and key, and the certificate authorities to accept.
     pub tls: TlsFiles,
-    /// The Ed25519 key that signs headers and manifests: 32 bytes, hexadecimal.
+    /// The file with the edge's signing key, from `bailiwick key generate identity`.
     pub signing_key: PathBuf,
-    /// Its own trust file: whose key certificates it accepts.
+    /// The edge's own trust file, which says whose key certificates it accepts.
     pub trust: PathBuf,
-    /// The pseudonym key of each jurisdiction that it writes to.
+    /// A table with the path of the pseudonym key of each jurisdiction that this edge writes to.
     pub pseudonym_keys: BTreeMap<Jurisdiction, PathBuf>,
-    /// The key by which the id of a record follows from its content: 32 bytes, hexadecimal. All edges of a service need the
-    /// same, and nobody else may have it. Without one the edge derives its own from its signing key: a record that is sent
-    /// again is recognised by the same edge only.
+    /// The file with the key that derives a record's id from its content, as 64 hexadecimal digits. Give all edges the
+    /// same key, and give it to nothing else. Without it, a repeated record is recognised only if it goes through the
+    /// same edge.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub record_key: Option<PathBuf>,
-    /// The custody of records whose jurisdiction is unknown.
+    /// The jurisdiction that keeps records whose country is not known.
     pub unknown: Jurisdiction,
-    /// What to do with an unserved custody.
+    /// What to do with a record of a country that the cluster does not serve: `refuse` it, or store it in the `unknown`
+    /// jurisdiction.
     #[serde(default)]
     pub unserved: Unserved,
-    /// What to do with phone numbers whose range no numbering plan knows.
+    /// What to do with a phone number that is in no numbering plan: `refuse` it, store it only if its country is known
+    /// (`with-custody`), or else store it in the `unknown` jurisdiction.
     #[serde(default)]
     pub unplanned: Unplanned,
-    /// Territories with a code of their own, each with the state that has custody of its records.
+    /// A table of territories that have their own country code, each with the state that keeps its records.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub territories: BTreeMap<Jurisdiction, Jurisdiction>,
-    /// Accept addresses of documentation ranges; for demonstrations only.
+    /// Whether to accept IP addresses that are reserved for documentation. Use this only for demonstrations.
     #[serde(default)]
     pub allow_documentation_ranges: bool,
-    /// Sealing lanes per jurisdiction: blocks that may be under way at once.
+    /// How many blocks of one jurisdiction may be under way at once, from 1 to 16.
     #[serde(default = "default_lanes")]
     pub lanes: u8,
-    /// Length of a session in seconds, at most 3,600.
+    /// The length of a session, at most 3,600 seconds.
     #[serde(default = "default_session_seconds")]
     pub session_seconds: u64,
-    /// Logging.
+    /// How the service writes its log messages.
     #[serde(default)]
     pub log: LogSection,
 }

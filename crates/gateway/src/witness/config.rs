@@ -13,10 +13,10 @@ use serde::{Deserialize, Deserializer, Serialize};
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct WitnessedLog {
-    /// Its name, the first line of its checkpoints.
+    /// The log's name, which is the first line of its checkpoints.
     pub origin: String,
-    /// Its keys, any of which signs: the `log` lines of `bailiwick log policy`. Those of kinds that are not supported, such
-    /// as ML-DSA-44, are passed over.
+    /// The keys that may sign the log, from the `log` lines of `bailiwick log policy`. Keys of unsupported types, such
+    /// as ML-DSA-44, are ignored.
     #[serde(deserialize_with = "supported_keys")]
     pub keys: Vec<NoteVerifier>,
 }
@@ -37,19 +37,21 @@ fn supported_keys<'de, D: Deserializer<'de>>(
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct WitnessConfig {
-    /// The name that it cosigns under, such as `witness.example/w1`: a key name of C2SP `signed-note`.
+    /// The name under which the witness cosigns, such as `witness.example/w1`. It must be a valid key name of C2SP
+    /// `signed-note`.
     pub name: String,
-    /// Its Ed25519 key: 32 bytes, hexadecimal. It signs nothing else.
+    /// The file with the witness's signing key, from `bailiwick key generate identity`. Use it for nothing else.
     pub key: PathBuf,
-    /// Its data folder: the last checkpoint of each log.
+    /// The data folder, which holds the last checkpoint of each log.
     pub data: PathBuf,
-    /// `host:port` of `add-checkpoint`, plain HTTP; TLS is the front door's.
+    /// The `host:port` of the witness's API, over plain HTTP. Put a proxy with TLS in front of it.
     pub listen: String,
-    /// `host:port` of its health and metrics; loopback.
+    /// The `host:port` for health checks and metrics. It has no authentication, so keep it on loopback or a management
+    /// network.
     pub health: String,
-    /// The logs that it cosigns; another one is unknown to it.
+    /// The logs that the witness cosigns. It refuses all others.
     pub logs: Vec<WitnessedLog>,
-    /// Logging.
+    /// How the service writes its log messages.
     #[serde(default)]
     pub log: LogSection,
 }

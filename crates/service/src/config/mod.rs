@@ -54,9 +54,9 @@ pub enum ConfigError {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct LogSection {
-    /// A filter such as `info` or `bailiwick_node=debug,info`.
+    /// Which messages to log, such as `info` or `bailiwick_node=debug,info`.
     pub filter: String,
-    /// `json` or `text`.
+    /// The format of log lines: `json` or `text`.
     pub format: LogFormat,
 }
 

@@ -19,43 +19,45 @@ pub const MAX_SIZE_STEP: u16 = 1024;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct VaultConfig {
-    /// This node's number; never reused.
+    /// This vault's number. A number is never reused, not even after a lost disk.
     pub node: NodeId,
-    /// Its id, as in its certificate name.
+    /// This vault's id, as in its certificate.
     pub name: Name,
-    /// Where it stands, as in its certificate name.
+    /// This vault's region, as in its certificate. It decides which jurisdictions may be stored here.
     pub region: Region,
-    /// The trust domain of all certificates.
+    /// The trust domain that all certificates of the cluster share.
     pub trust_domain: Name,
-    /// Its data folder.
+    /// The data folder.
     pub data: PathBuf,
-    /// `host:port` of its frames.
+    /// The `host:port` on which other vaults and clients connect, over mutual TLS.
     pub listen: String,
-    /// `host:port` of its health and metrics; keep it on loopback or a management network.
+    /// The `host:port` for health checks and metrics. It has no authentication, so keep it on loopback or a management
+    /// network.
     pub health: String,
-    /// MiB of record stores' pages kept in memory, of all groups together.
+    /// The memory for caching the record stores, in MiB for all groups together.
     #[serde(default = "default_cache_mib")]
     pub cache_mib: u16,
-    /// A group that this node leads refuses new sessions at this many records. Default and maximum: two billion.
+    /// The number of records at which a group that this vault leads refuses new sessions. The default and maximum is
+    /// two billion.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub max_group_records: Option<u64>,
-    /// Its TLS identity.
+    /// The TLS certificate and key, and the certificate authorities to accept.
     pub tls: TlsFiles,
-    /// All vault nodes known when this file was written, this one included.
+    /// All vaults that were known when this file was written, including this one.
     pub seeds: Vec<Seed>,
     /// Raft's timings.
     #[serde(default)]
     pub raft: RaftSection,
-    /// Snapshots on a schedule; none when absent.
+    /// Scheduled snapshots. Without this section, none are made.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub snapshots: Option<SnapshotsSection>,
-    /// The logs for everybody; this node shows them to nobody when absent.
+    /// Publication of the audit logs. Without this section, this vault does not serve them to the public.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub public: Option<PublicSection>,
-    /// Outside witnesses of the logs that this node leads.
+    /// The outside witnesses that this vault asks to cosign the logs that it leads.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub witnesses: Vec<WitnessSection>,
-    /// Logging.
+    /// How the service writes its log messages.
     #[serde(default)]
     pub log: LogSection,
 }
@@ -136,13 +138,13 @@ impl VaultConfig {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Seed {
-    /// Its number.
+    /// The vault's number.
     pub id: NodeId,
-    /// Its id, as in its certificate name.
+    /// The vault's id, as in its certificate.
     pub name: Name,
-    /// Where it stands.
+    /// The vault's region.
     pub region: Region,
-    /// `host:port` of its frames.
+    /// The `host:port` at which the vault's `listen` port is reached.
     pub address: String,
 }
 
@@ -150,11 +152,11 @@ pub struct Seed {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct RaftSection {
-    /// Between two heartbeats.
+    /// The time between two heartbeats of a leader.
     pub heartbeat_ms: u64,
-    /// Least time without a leader before an election.
+    /// The shortest time without a leader before an election starts. It must be at least twice `heartbeat_ms`.
     pub election_min_ms: u64,
-    /// Most.
+    /// The longest time without a leader before an election starts.
     pub election_max_ms: u64,
 }
 
@@ -172,12 +174,12 @@ impl Default for RaftSection {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct SnapshotsSection {
-    /// Where: best another disk, which survives the loss of this node's.
+    /// The folder for the snapshots. Use another disk than the one for `data`.
     pub folder: PathBuf,
-    /// Seconds between two snapshots of a group.
+    /// The time between two snapshots of a group.
     #[serde(default = "an_hour")]
     pub every_seconds: u64,
-    /// How many of each group are kept; older ones are deleted.
+    /// How many snapshots of each group to keep. Older ones are deleted.
     #[serde(default = "default_snapshots_kept")]
     pub keep: u32,
 }
@@ -195,19 +197,19 @@ fn default_snapshots_kept() -> u32 {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct PublicSection {
-    /// `host:port`; the public's front door with its name, TLS and cache stands before it.
+    /// The `host:port` that serves the logs over plain HTTP. Put a proxy with TLS and a cache in front of it.
     pub listen: String,
-    /// Seconds of a period, at whose end all that it has brought to a log is published at once.
+    /// How often new leaves are published. Use the same value on all vaults.
     #[serde(default = "an_hour")]
     pub period_seconds: u64,
-    /// At a period's end the log is padded to a multiple of this many leaves, so that its size says nothing of a single
-    /// case; 0 pads nothing.
+    /// The log is padded to a multiple of this many leaves before it is published, so that its size reveals no single
+    /// case. 0 turns padding off.
     #[serde(default = "default_size_step")]
     pub size_step: u16,
-    /// What the public calls this place, before `/log`: for the commands on a log's page.
+    /// The public address of this server, without `/log`. The commands on a log's page use it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub url: Option<String>,
-    /// Where readers find the policies that say whom to believe: a log's page links there.
+    /// The address at which readers find the log policies. A log's page links to it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub policy_url: Option<String>,
 }
@@ -230,12 +232,12 @@ impl PublicSection {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct WitnessSection {
-    /// Its address, before `/add-checkpoint`.
+    /// The witness's address.
     pub url: String,
-    /// Its cosigner key: `name+id+key`.
+    /// The witness's public key, from the first line of its log.
     pub key: NoteVerifier,
-    /// Ask it for every checkpoint, and not only for those that are published: needed where approvers
-    /// release nothing without it. It then sees when a log grows, and tells whoever can reach it.
+    /// Whether to send the witness every checkpoint, and not only the published ones. Set this if approvers require the
+    /// witness, and then let only vaults reach it.
     #[serde(default)]
     pub every_checkpoint: bool,
 }
