@@ -39,18 +39,18 @@ const ALPN_HTTP: [&[u8]; 2] = [b"h2", b"http/1.1"];
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct TlsFiles {
-    /// The certificate and its intermediates, end entity first.
+    /// The PEM file with the certificate, followed by any intermediate certificates.
     pub certificate: PathBuf,
-    /// The private key.
+    /// The PEM file with the private key.
     pub key: PathBuf,
-    /// The authorities that peers must chain to whose role no family has.
+    /// The PEM file with the certificate authorities for all roles that are not in a family.
     pub authorities: PathBuf,
-    /// Authorities that vouch for some roles only, and are alone in that. A role of several families
-    /// may chain to each of them.
+    /// Certificate authorities that vouch only for certain roles. Those roles are then accepted from no other
+    /// authority. A role may be in several families.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub families: Vec<AuthorityFamily>,
-    /// Revocation lists. If given, every authority in use needs one here that has not run out: a
-    /// certificate whose status is unknown is refused.
+    /// The PEM file with the revocation lists. If it is set, every certificate authority in use needs a current list in
+    /// it, because a certificate of unknown status is refused.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub revocations: Option<PathBuf>,
 }
@@ -59,9 +59,9 @@ pub struct TlsFiles {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct AuthorityFamily {
-    /// The roles.
+    /// The roles for which this family vouches.
     pub roles: Vec<PeerRole>,
-    /// The authorities, PEM.
+    /// The PEM file with the family's certificate authorities.
     pub authorities: PathBuf,
 }
 

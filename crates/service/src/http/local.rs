@@ -47,10 +47,10 @@ const OVERFLOW_USER: u32 = 65_534;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ConsoleSection {
-    /// The socket.
+    /// The path of the Unix socket.
     pub socket: PathBuf,
-    /// The console's system user, by number: nobody else is answered, root neither. Left out, it is the service's own
-    /// user, for development.
+    /// The number of the console's system user. No other user is answered, not even root. The default is the service's
+    /// own user, which suits only development.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub user: Option<u32>,
 }
