@@ -85,6 +85,11 @@ pub fn not_read(file: &Path, error: &ReadError) -> Failure {
             error.to_string(),
             "sign it with `bailiwick order sign`, or enter it",
         ),
+        ReadError::Mail => Failure::usage(
+            what,
+            error.to_string(),
+            "drop it into the clerks' console, or save its attachments and read those",
+        ),
         ReadError::Pdf => Failure::usage(
             what,
             error.to_string(),

@@ -21,6 +21,8 @@ pub struct Objection {
     pub reason: Reason,
     /// The code that is answered to the authority; none where a person decides.
     pub code: Option<&'static str>,
+    /// What the rule looked at, such as the length of the period and its limit.
+    pub evidence: String,
 }
 
 /// What stands in an order's way under its forum's policy, were it received `now`. What is missing counts as stated. `None`
@@ -49,7 +51,13 @@ pub fn assess_order(
             Outcome::NeedsHuman { reason } => (*reason, None),
         };
         let rule = rule.to_string();
-        Some(Objection { rule, reason, code })
+        let evidence = finding.evidence.clone();
+        Some(Objection {
+            rule,
+            reason,
+            code,
+            evidence,
+        })
     });
     Some(objections.collect())
 }

@@ -193,6 +193,16 @@ impl Draft {
         Ok(())
     }
 
+    /// The first value of a field, if it has any.
+    pub fn value(&self, key: &str) -> Option<&str> {
+        self.values(key).first().map(String::as_str)
+    }
+
+    /// All values of a field.
+    pub fn values(&self, key: &str) -> &[String] {
+        self.entries.get(key).map_or(&[], |entry| &entry.values)
+    }
+
     /// Takes another draft's fields in the place of its own.
     #[must_use]
     pub fn with(mut self, other: &Self) -> Self {

@@ -10,6 +10,9 @@ pub enum ReadError {
     /// A PDF, which a person reads.
     #[error("this is a PDF: somebody must type what it says into a form")]
     Pdf,
+    /// An e-mail, which [`crate::Mail`] takes apart and a person reads.
+    #[error("this is an e-mail")]
+    Mail,
     /// An order in our own form, which `bailiwick_policy::Order` reads.
     #[error("this is an order in this program's own format already")]
     Own,

@@ -26,6 +26,7 @@ mod error;
 mod etsi;
 mod form;
 mod json;
+mod mail;
 mod received;
 mod value;
 mod xml;
@@ -34,6 +35,7 @@ pub use assessment::{Objection, assess, assess_order};
 pub use draft::{Assumption, Draft, DraftError, Input, Missing, input};
 pub use error::ReadError;
 pub use form::template::{Template, template};
+pub use mail::{Attachment, Mail};
 pub use received::{
     Address, Aim, Authority, Contact, Data, Document, Doubt, Identifier, Part, Received, Said,
 };
@@ -59,6 +61,9 @@ pub fn read(file: &[u8]) -> Result<Received, ReadError> {
     }
     if file.starts_with(b"%PDF") {
         return Err(ReadError::Pdf);
+    }
+    if mail::is_mail(file) {
+        return Err(ReadError::Mail);
     }
     let text = std::str::from_utf8(file)
         .map_err(|error| {

@@ -1,0 +1,174 @@
+//! An e-mail as a mail program saves it (`.eml`): its sender, subject, date, text and attachments.
+//!
+//! Nothing here shows who really sent it. Anybody can write any sender into an e-mail.
+
+use bailiwick_envelope::order::ATTACHMENTS;
+use bailiwick_types::Timestamp;
+use mail_parser::{Message, MessageParser, MimeHeaders};
+
+/// How deep an e-mail may be forwarded within others and still be taken apart.
+const FORWARDED: usize = 4;
+/// The headers of an e-mail are looked for in so many bytes. Mail servers add some kilobytes of their own.
+const HEADER_BYTES: usize = 256 << 10;
+
+/// An e-mail, decoded.
+#[derive(Clone, Default, PartialEq, Eq)]
+pub struct Mail {
+    /// The sender's name and address, as the e-mail claims them.
+    pub sender: String,
+    /// The subject.
+    pub subject: String,
+    /// When it says that it was sent.
+    pub sent_at: Option<Timestamp>,
+    /// Its text, followed by that of e-mails that it forwards. HTML is reduced to its text.
+    pub text: String,
+    /// Its attachments and pictures, and those of e-mails that it forwards; at most 64.
+    pub attachments: Vec<Attachment>,
+    /// How many more attachments it has.
+    pub left_out: usize,
+}
+
+/// A file within an e-mail.
+#[derive(Clone, PartialEq, Eq)]
+pub struct Attachment {
+    /// The name that the sender gave it; may be empty.
+    pub name: String,
+    /// Its contents.
+    pub contents: Vec<u8>,
+}
+
+bailiwick_types::debug_as!(Mail as mail: "Mail({} attachments, redacted)", mail.attachments.len());
+
+impl Mail {
+    /// Takes an e-mail apart. `None` if the file is not an e-mail.
+    pub fn parse(file: &[u8]) -> Option<Self> {
+        if !is_mail(file) {
+            return None;
+        }
+        let message = MessageParser::default().parse(without_mark(file))?;
+        let mut mail = Self {
+            sender: sender(&message),
+            subject: message.subject().unwrap_or_default().to_owned(),
+            sent_at: message
+                .date()
+                .filter(|date| date.is_valid())
+                .and_then(|date| u64::try_from(date.to_timestamp()).ok())
+                .map(Timestamp::from_seconds),
+            ..Self::default()
+        };
+        mail.add_contents(&message, FORWARDED);
+        Some(mail)
+    }
+
+    fn add_contents(&mut self, message: &Message<'_>, depth: usize) {
+        for text in (0..message.text_body_count()).filter_map(|at| message.body_text(at)) {
+            self.text.push_str(text.trim_end());
+            self.text.push('\n');
+        }
+        for part in message.attachments() {
+            match part.message() {
+                Some(forwarded) if depth > 0 => {
+                    let subject = forwarded.subject().unwrap_or_default();
+                    self.text += &format!("\n--- {}: {subject}\n", sender(forwarded));
+                    self.add_contents(forwarded, depth - 1);
+                }
+                _ if self.attachments.len() == ATTACHMENTS => self.left_out += 1,
+                _ => self.attachments.push(Attachment {
+                    name: part.attachment_name().unwrap_or_default().to_owned(),
+                    contents: part.contents().to_vec(),
+                }),
+            }
+        }
+    }
+}
+
+fn sender(message: &Message<'_>) -> String {
+    let from = message.from().and_then(|from| from.first());
+    match from.map(|from| (from.name(), from.address())) {
+        Some((Some(name), Some(address))) => format!("{name} <{address}>"),
+        Some((name, address)) => name.or(address).unwrap_or_default().to_owned(),
+        None => String::new(),
+    }
+}
+
+fn without_mark(file: &[u8]) -> &[u8] {
+    file.strip_prefix(b"\xef\xbb\xbf").unwrap_or(file)
+}
+
+/// Whether a file begins with the headers of an e-mail, among them its sender. The parser would accept any text.
+pub(crate) fn is_mail(file: &[u8]) -> bool {
+    let file = without_mark(file);
+    let is_name = |name: &[u8]| {
+        let is_plain = |byte: &u8| byte.is_ascii_alphanumeric() || b"-_.".contains(byte);
+        !name.is_empty() && name.iter().all(is_plain)
+    };
+    file[..file.len().min(HEADER_BYTES)]
+        .split(|byte| *byte == b'\n')
+        // A mailbox puts a line of its own before each e-mail.
+        .skip_while(|line| line.starts_with(b"From "))
+        .filter(|line| !line.starts_with(b" ") && !line.starts_with(b"\t"))
+        .map_while(|line| {
+            let name = &line[..line.iter().position(|byte| *byte == b':')?];
+            is_name(name).then_some(name)
+        })
+        .any(|name| name.eq_ignore_ascii_case(b"from"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const COURT: &[u8] = b"Received: from mx.example.org\r\n\tby mail.example.org\r\n\
+From: =?iso-8859-1?Q?Amtsgericht_M=FCnchen?= <poststelle@court.example.org>\r\n\
+Subject: =?utf-8?B?0JTQtdC70L4tNw==?=\r\n\
+Date: Mon, 21 Dec 2026 10:30:00 +0100\r\n\
+Content-Type: multipart/mixed; boundary=b\r\n\r\n\
+--b\r\nContent-Type: text/html; charset=windows-1251\r\n\r\n<p>Konto <b>\xc8\xe2\xe0\xed</b></p>\r\n\
+--b\r\nContent-Type: application/pdf; name=\"Beschluss.pdf\"\r\n\
+Content-Transfer-Encoding: base64\r\n\r\nJVBERi0xLjc=\r\n--b--\r\n";
+
+    #[test]
+    fn sender_subject_date_text_and_attachments_are_decoded() {
+        let mail = Mail::parse(COURT).expect("an e-mail");
+        assert_eq!(
+            mail.sender,
+            "Amtsgericht München <poststelle@court.example.org>"
+        );
+        assert_eq!(mail.subject, "Дело-7");
+        let sent_at = Timestamp::parse_rfc3339("2026-12-21T09:30:00Z").ok();
+        assert_eq!(mail.sent_at, sent_at);
+        assert_eq!(mail.text.trim(), "Konto Иван");
+        assert_eq!(mail.attachments[0].name, "Beschluss.pdf");
+        assert_eq!(mail.attachments[0].contents, b"%PDF-1.7");
+        assert_eq!(crate::read(COURT), Err(crate::ReadError::Mail));
+    }
+
+    #[test]
+    fn the_attachments_of_a_forwarded_e_mail_are_found() {
+        let head = b"From: reception@example.org\nContent-Type: multipart/mixed; boundary=f\n\n\
+--f\n\nFor you.\n--f\nContent-Type: message/rfc822\n\n";
+        let mail = Mail::parse(&[head, COURT, b"\n--f--\n"].concat()).expect("an e-mail");
+        assert_eq!(mail.sender, "reception@example.org");
+        assert!(mail.text.contains("For you.") && mail.text.contains("Иван"));
+        assert_eq!(mail.attachments[0].contents, b"%PDF-1.7");
+    }
+
+    #[test]
+    fn other_files_are_not_e_mails() {
+        for file in [
+            "",
+            "%PDF-1.7\nFrom: a",
+            "{\n\"from\": 1}",
+            "from = \"12:00\"",
+            "Note: a\n\nFrom: b",
+        ] {
+            assert_eq!(Mail::parse(file.as_bytes()), None, "{file}");
+        }
+    }
+
+    #[test]
+    fn an_e_mail_that_is_cut_off_anywhere_causes_no_panic() {
+        let readable = (0..COURT.len()).filter_map(|end| Mail::parse(&COURT[..end]));
+        assert!(readable.count() > 100);
+    }
+}
