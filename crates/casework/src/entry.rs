@@ -5,7 +5,7 @@
 //! package = {"order": the order's JSON as a text, "salt": .., "ticket": .., "validation": ..}
 //! ```
 //! A package is an order with its officer's signature. An order without one may be entered where the policy has no
-//! instruments, or accepts its authority's seal on a file that came with it; elsewhere it is never approved. An unsigned
+//! instruments, or accepts a seal or a call-back and the original comes with it; elsewhere it is never approved. An unsigned
 //! emergency is not even entered there: it would wait for people who cannot approve it.
 
 use std::time::Duration;
@@ -276,7 +276,7 @@ impl Entry<'_> {
                               authority back now, and ask for the signed order";
                 return Err(refuse(RefusalCode::Incomplete, "ticket", reason));
             }
-            None => self.sealed_case(&order, ask)?,
+            None => self.unsigned_case(&order, ask)?,
             Some(signed) => Some(CaseDocument {
                 order: ask.package.order.clone().into_bytes(),
                 order_salt: signed.salt,
@@ -320,8 +320,8 @@ impl Entry<'_> {
         })
     }
 
-    /// An order that no officer signed, where its authority's seal on a file may stand for that. The members verify it.
-    fn sealed_case(
+    /// An order that no officer signed, where a seal or a call-back may stand for that. The members verify either.
+    fn unsigned_case(
         &self,
         order: &Order,
         ask: &EnterRequest,
@@ -331,7 +331,8 @@ impl Entry<'_> {
             .law()
             .and_then(|law| law.instruments.get(&order.instrument));
         let has_files = self.sends_files && !ask.attachments.is_empty();
-        if !has_files || !instrument.is_some_and(|one| one.accepts_seals) {
+        if !has_files || !instrument.is_some_and(|one| one.accepts_seals || one.accepts_call_backs)
+        {
             return Ok(None);
         }
         let (text, order_salt) = (&ask.package.order, self.salts[0]);

@@ -317,6 +317,9 @@ fn origin(options: &PlaceHold) -> Result<HoldOrigin, Failure> {
 
 fn origin_text(origin: &HoldOrigin) -> String {
     match origin {
+        HoldOrigin::Authority(ticket) if ticket.signature.is_none() => {
+            format!("{}, not signed by an officer", ticket.authority)
+        }
         HoldOrigin::Authority(ticket) => format!("{} by {}", ticket.authority, ticket.officer),
         HoldOrigin::Moderation(reference) => format!("moderation case {reference}"),
     }

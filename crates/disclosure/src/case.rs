@@ -19,7 +19,9 @@ use bailiwick_envelope::order::{CaseDocument, OrderDocument, SealedFile, attachm
 use bailiwick_envelope::panel::PanelDecision;
 use bailiwick_envelope::request::{DisclosureRequest, Purpose, ScopeLine};
 use bailiwick_envelope::statement::{CaseStatement, Stated};
-use bailiwick_envelope::ticket::{OrderTicket, OrderValidation, TicketError, TicketPriority};
+use bailiwick_envelope::ticket::{
+    OfficerSignature, OrderTicket, OrderValidation, TicketError, TicketPriority,
+};
 use bailiwick_policy::case::{
     AuthorityFact, CallbackFact, CaseFacts, DocumentFact, EnforcingAnswer, HoldFact, NoticeFact,
     NotificationFact, OfficerFact, SignedBy,
@@ -321,6 +323,15 @@ struct Assembly<'a> {
     files: &'a [SealedFile],
 }
 
+/// Who vouches for an order, and when they did.
+struct OrderEvidence {
+    signed_by: SignedBy,
+    signed_at: Timestamp,
+    /// The first instant at which the signer could sign, and the first one after that time.
+    validity: (Timestamp, Timestamp),
+    validated_by: Option<Validator>,
+}
+
 impl Assembly<'_> {
     fn facts(&self, subjects: &SubjectsConfirmed, order: Order) -> Result<CaseFacts, CaseRefusal> {
         let findings =
@@ -333,7 +344,7 @@ impl Assembly<'_> {
             authority: authority.map(|entry| self.authority(entry)),
             officer: officer.map(|entry| self.officer(&order, entry)),
             document: self.document(subjects.document(), &order),
-            callback: self.callback(authority),
+            callback: self.callback(authority, &order),
             notification: self.notification(&order),
             notice: self.notice(&order),
             // What an open request asks about is kept from its own leaf on.
@@ -352,60 +363,109 @@ impl Assembly<'_> {
         })
     }
 
-    /// Whose signature the order has: its officer's or, where no officer signed it, its authority's on one of the files.
+    /// The evidence that the order is genuine: its officer's signature or, without one, whatever the forum's policy
+    /// accepts in its place. A seal comes before a call-back.
     fn document(&self, document: &OrderDocument, order: &Order) -> Option<DocumentFact> {
-        let register = self.sources.register;
-        let (signed_by, signed_at, validity, validated_by) = match self.case.ticket.verify() {
-            Ok(signed) => {
-                // A pinned key has its validity from the register; one that is not pinned has none.
-                let officer = register.officer(&order.authority, &order.officer);
-                let unpinned = (signed.signed_at, signed.signed_at);
-                let validity =
-                    officer.map_or(unpinned, |known| (known.valid_from, known.valid_until));
-                let signed_by = SignedBy::Officer(signed.key);
-                (signed_by, signed.signed_at, validity, self.validator(order))
+        let evidence = match self.case.ticket.verify() {
+            Ok(signed) => self.officers_signature(order, signed),
+            Err(TicketError::Unsigned) => {
+                // The rules of another custody jurisdiction leave this to the forum. If the forum accepts nothing, the
+                // order must count as unsigned there, too.
+                let law = self.sources.policies.of(order.forum)?.law()?;
+                let instrument = law.instruments.get(&order.instrument)?;
+                let can_be_compared = !document.attachments.is_empty();
+                let by_call = instrument.accepts_call_backs && can_be_compared;
+                instrument
+                    .accepts_seals
+                    .then(|| self.seal(document, order))
+                    .flatten()
+                    .or_else(|| by_call.then(|| self.transcription(order)))?
             }
-            Err(TicketError::Unsigned) if self.accepts_seals(order) => {
-                let files = ReceivedFiles::open(document, self.files);
-                let received_at = self.place.logged_at;
-                let authority = register.authority(&order.authority)?;
-                let (file, seal) = files.signed_by(authority, received_at)?;
-                let signed_at = seal.signed_at.unwrap_or(received_at);
-                let validity = (seal.valid_from, seal.valid_until);
-                let (validator, validation) = match self.sealing_validator(order, &files) {
-                    Some((validator, file)) => (Some(validator), Some(file)),
-                    None => (self.validator(order), None),
-                };
-                let signed_by = SignedBy::Seal {
-                    file,
-                    validation,
-                    not_revoked: seal.revocation == Revocation::NotRevoked,
-                };
-                (signed_by, signed_at, validity, validator)
-            }
-            Err(TicketError::Unsigned | TicketError::Signature(_)) => return None,
+            Err(TicketError::Signature(_)) => return None,
         };
-        let (certificate_from, certificate_until) = validity;
+        let (certificate_from, certificate_until) = evidence.validity;
         Some(DocumentFact {
             digest: document.digest(),
             attachments: attachments_digest(&document.attachments),
-            signed_by,
-            signed_at,
+            signed_by: evidence.signed_by,
+            signed_at: evidence.signed_at,
             certificate_from,
             certificate_until,
+            validated_by: evidence.validated_by,
+        })
+    }
+
+    fn officers_signature(&self, order: &Order, signed: &OfficerSignature) -> OrderEvidence {
+        // A pinned key has its validity from the register; one that is not pinned has none.
+        let register = self.sources.register;
+        let officer = register.officer(&order.authority, &order.officer);
+        let unpinned = (signed.signed_at, signed.signed_at);
+        OrderEvidence {
+            signed_by: SignedBy::Officer(signed.key),
+            signed_at: signed.signed_at,
+            validity: officer.map_or(unpinned, |known| (known.valid_from, known.valid_until)),
+            validated_by: self.validator(order),
+        }
+    }
+
+    /// The authority's seal on one of the order's files.
+    fn seal(&self, document: &OrderDocument, order: &Order) -> Option<OrderEvidence> {
+        let files = ReceivedFiles::open(document, self.files);
+        let received_at = self.place.logged_at;
+        let authority = self.sources.register.authority(&order.authority)?;
+        let (file, seal) = files.signed_by(authority, received_at)?;
+        let (validated_by, validation) = match self.sealing_validator(order, &files) {
+            Some((validator, file)) => (Some(validator), Some(file)),
+            None => (self.validator(order), None),
+        };
+        Some(OrderEvidence {
+            signed_by: SignedBy::Seal {
+                file,
+                validation,
+                not_revoked: seal.revocation == Revocation::NotRevoked,
+            },
+            signed_at: seal.signed_at.unwrap_or(received_at),
+            validity: (seal.valid_from, seal.valid_until),
             validated_by,
         })
     }
 
-    /// Whether the forum's policy accepts seals. The rules of another custody jurisdiction leave that to it: where it has no
-    /// such law, the order must count as unsigned there, too.
-    fn accepts_seals(&self, order: &Order) -> bool {
-        self.sources
-            .policies
-            .of(order.forum)
-            .and_then(|policy| policy.law())
-            .and_then(|law| law.instruments.get(&order.instrument))
-            .is_some_and(|instrument| instrument.accepts_seals)
+    /// An order that a clerk typed in. Only the person whom the request names as its author can sign it: a clerk who
+    /// enters an order under another name could otherwise make the call-back, too.
+    fn transcription(&self, order: &Order) -> OrderEvidence {
+        let is_signed = self.stated().any(|(statement, _)| {
+            statement.what == Stated::Transcribed && statement.by == self.request.entered_by
+        });
+        // No certificate limits it, so it counts from its receipt for as long as the request lasts.
+        let received_at = self.place.logged_at;
+        OrderEvidence {
+            signed_by: SignedBy::Transcription { is_signed },
+            signed_at: received_at,
+            validity: (received_at, self.request.not_after),
+            validated_by: self
+                .called_validator(order)
+                .or_else(|| self.validator(order)),
+        }
+    }
+
+    /// The authority that an unsigned order names as its validator.
+    fn validator_to_call(&self, order: &Order) -> Option<&AuthorityEntry> {
+        let named = order.validator.as_ref()?;
+        let entry = self.sources.register.authority(&named.authority)?;
+        self.case.ticket.signature.is_none().then_some(entry)
+    }
+
+    /// That authority, if it confirmed the order in the last call to its own contact, and the clerk did not make that call.
+    fn called_validator(&self, order: &Order) -> Option<Validator> {
+        let entry = self.validator_to_call(order)?;
+        let call = self.calls().rfind(|call| entry.is_contact(&call.contact))?;
+        let counts = call.confirmed
+            && call.by != self.request.entered_by
+            && self.status(entry) == AuthorityStatus::Active;
+        counts.then(|| Validator {
+            kind: entry.kind,
+            authority: entry.name.clone(),
+        })
     }
 
     /// The validator that the order names, if it signed or sealed one of the files, too, and which one.
@@ -506,22 +566,36 @@ impl Assembly<'_> {
             .map(|(statement, place)| (statement, *place))
     }
 
-    /// The last call counts: who rang again was told something else.
-    fn callback(&self, authority: Option<&AuthorityEntry>) -> Option<CallbackFact> {
-        let registered = |contact| {
-            let entry = authority.filter(|entry| entry.is_contact(&contact));
-            entry.map_or(contact, AuthorityEntry::contact_digest)
-        };
+    /// All calls that count, in order of the log.
+    fn calls(&self) -> impl DoubleEndedIterator<Item = CallbackFact> {
         self.stated()
-            .rev()
-            .find_map(|(statement, _)| match statement.what {
+            .filter_map(|(statement, _)| match statement.what {
                 Stated::CalledBack { contact, confirmed } => Some(CallbackFact {
                     by: statement.by.clone(),
-                    contact: registered(contact),
+                    contact,
                     confirmed,
                 }),
                 _ => None,
             })
+    }
+
+    /// The last call to the issuing authority counts. The validator of an unsigned order is called separately: its
+    /// confirmation does not replace the issuer's, and its denial counts as the issuer's.
+    fn callback(&self, authority: Option<&AuthorityEntry>, order: &Order) -> Option<CallbackFact> {
+        let validator = self.validator_to_call(order);
+        self.calls().rev().find_map(|call| {
+            let reached = |entry: &AuthorityEntry| entry.is_contact(&call.contact);
+            if !authority.is_some_and(reached) {
+                if !validator.is_some_and(reached) {
+                    return Some(call);
+                }
+                if call.confirmed {
+                    return None;
+                }
+            }
+            let contact = authority?.contact_digest();
+            Some(CallbackFact { contact, ..call })
+        })
     }
 
     /// The enforcing authority's window begins with the order where the issuing authority notifies it, else with the

@@ -60,6 +60,11 @@ pub enum SignedBy {
         /// Whether a current list of its certificate's issuer says that the certificate was not revoked.
         not_revoked: bool,
     },
+    /// Nobody at the authority: a clerk typed the order in from the files that came with it.
+    Transcription {
+        /// Whether the person who entered the request has signed that the order says what those files say.
+        is_signed: bool,
+    },
 }
 
 /// The documents with their verified signatures.

@@ -4,7 +4,7 @@
 //!
 //! ```text
 //! [intake]            correct_within_hours  emergencies_per_officer_day
-//! [instruments.NAME]  label channel route legal_bases reach informs accepts_seals
+//! [instruments.NAME]  label channel route legal_bases reach informs accepts_seals accepts_call_backs
 //! [instruments.NAME.subscriber|identification|traffic]
 //!                     kinds purposes issuers validated_others minimum_offence_years
 //!                     listed_offences deadline_hours emergency_hours validate_within_hours
@@ -130,6 +130,10 @@ pub struct Instrument {
     /// officer's signature. Absent: it cannot.
     #[serde(default)]
     pub accepts_seals: bool,
+    /// Whether two people can stand for the officer's signature: the clerk signs the transcription of the original, and
+    /// another person calls the authority back and signs that. Absent: they cannot.
+    #[serde(default)]
+    pub accepts_call_backs: bool,
     /// Terms for subscriber data. Absent: it does not reach them.
     pub subscriber: Option<CategoryTerms>,
     /// Terms for identification. Absent: it does not reach it.
@@ -251,6 +255,11 @@ pub struct Law {
 }
 
 impl Law {
+    /// Whether any instrument accepts a call-back in place of the officer's signature.
+    pub fn accepts_call_backs(&self) -> bool {
+        self.instruments.values().any(|one| one.accepts_call_backs)
+    }
+
     /// Who informs the subject of what was disclosed by an instrument.
     pub fn informs(&self, instrument: &Name) -> Party {
         self.instruments

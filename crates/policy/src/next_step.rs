@@ -155,20 +155,38 @@ fn correction(view: &RequestView) -> Correction {
     let Some(case) = &view.case else {
         return Correction::Signature;
     };
-    match (lacks_call_back(case), is_called_back(case)) {
-        (true, false) => Correction::CallBack(view.request.entered_by.clone()),
+    let entered_by = &view.request.entered_by;
+    let lacks_evidence = is_sent_back(case, RuleId::R02);
+    if lacks_evidence && !is_transcribed(case) {
+        return Correction::Transcription(entered_by.clone());
+    }
+    if is_sent_back(case, RuleId::R06) {
+        // The authority that validated a typed order is called, too.
+        return Correction::CallBack(entered_by.clone());
+    }
+    // What an emergency lacks is most often its call-back, too.
+    if !lacks_evidence && !is_sent_back(case, RuleId::R21) {
+        Correction::Order
+    } else if is_called_back(case) {
         // Another member may not believe who called, or the order states no threat.
-        (true, true) => Correction::OrderOrCallBack,
-        (false, _) => Correction::Order,
+        Correction::OrderOrCallBack
+    } else {
+        Correction::CallBack(entered_by.clone())
     }
 }
 
-/// Whether a member misses what makes an emergency one. Most often nobody has rung yet.
-fn lacks_call_back(case: &CaseView) -> bool {
+/// Whether a member finds the request incomplete under this rule.
+fn is_sent_back(case: &CaseView, rule: RuleId) -> bool {
     case.assessments.iter().any(|said| {
         matches!(said.disposition, AssessedDisposition::Incomplete { .. })
-            && RuleId::behind(said.disposition) == Some(RuleId::R21)
+            && RuleId::behind(said.disposition) == Some(rule)
     })
+}
+
+fn is_transcribed(case: &CaseView) -> bool {
+    case.statements
+        .iter()
+        .any(|statement| statement.what == Stated::Transcribed)
 }
 
 fn is_called_back(case: &CaseView) -> bool {

@@ -42,7 +42,7 @@ macro_rules! rules {
 rules! {
     /// The authority is known, active, with a pinned key, and on the policy's allow-list. Always evaluated, listed or not.
     R01 = 1,
-    /// The sender's key belongs to that authority and to the named officer, or the policy accepts its seal.
+    /// The sender's key belongs to that authority and to the named officer, or the policy accepts its seal or a call-back.
     R02 = 2,
     /// The policy was in force at receipt.
     R03 = 3,

@@ -17,7 +17,8 @@ use crate::records::{blocks, indexes, lookups, sessions, stored_blocks};
 use crate::rejection::{ContinuationRejection, Rejection};
 use crate::report::tally;
 use crate::requests::{
-    self, decisions, delivery, entry, releases, second_looks, timers, triage, triage_people,
+    self, decisions, delivery, entry, file_parts, releases, second_looks, timers, triage,
+    triage_people,
 };
 use crate::retention::{self, ended_cases, partitioned, subject_erasure};
 use crate::state::clock_jump::ClockJump;
@@ -259,5 +260,6 @@ fn dispatch(
             blocks::append_searchable(machine, &block, &contents)
         }
         Body::EnterSearch(with) => entry::enter_search(machine, with.order, &with.files),
+        Body::KeepFilePart { request, part } => file_parts::keep(machine, request, &part),
     }
 }

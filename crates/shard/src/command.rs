@@ -14,7 +14,7 @@ use bailiwick_envelope::header::SessionHeader;
 use bailiwick_envelope::hold::{HoldDecision, HoldOrder};
 use bailiwick_envelope::keys::{SignatureError, SigningKey, sign};
 use bailiwick_envelope::offer::KeyOffer;
-use bailiwick_envelope::order::{SealedDocument, SealedFile};
+use bailiwick_envelope::order::{FilePart, SealedDocument, SealedFile};
 use bailiwick_envelope::panel::PanelDecision;
 use bailiwick_envelope::partition::{KeptScope, PartitionRoot};
 use bailiwick_envelope::preservation::HoldOrigin;
@@ -459,6 +459,13 @@ pub enum CommandBody {
     /// As [`CommandBody::EnterWithFiles`], of a search, or with the file that shows who was found. Earlier builds take
     /// neither.
     EnterSearch(Box<OrderWithFiles>),
+    /// Keeps a part of a large file of an order, with the other files of its request.
+    KeepFilePart {
+        /// The request.
+        request: RequestId,
+        /// The part.
+        part: FilePart,
+    },
 }
 
 /// What a command holds whose number no release has ever written: nothing can. The number stays, since those after it are

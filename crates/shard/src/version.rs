@@ -58,6 +58,8 @@ pub(crate) const VERSION_8: CommandVersion = CommandVersion(8);
 ///   quorum of each role has, nobody can state that it is no longer secret.
 /// - **13**: Holds can be placed while the log's time stands still after a jump. At most 4,096 requests share an
 ///   authority and a reference.
+/// - **14**: Clerks sign the transcription of an order. Large files of an order are kept in parts. A hold can rest on an
+///   order that no officer signed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct CommandVersion(pub u16);
 
@@ -65,7 +67,7 @@ impl CommandVersion {
     /// What every build applies.
     pub const FIRST: Self = Self(1);
     /// The newest that this build applies.
-    pub const NEWEST: Self = Self(13);
+    pub const NEWEST: Self = Self(14);
 }
 
 impl fmt::Display for CommandVersion {
@@ -84,6 +86,14 @@ impl CommandBody {
             | Self::Unused28(none)
             | Self::Unused39(none)
             | Self::Unused43(none) => match *none {},
+            // Builds of version 13 cannot read this statement.
+            Self::StateCase { statement }
+            | Self::Vouch { statement }
+            | Self::StateByPasskey { statement, .. }
+                if statement.what == Stated::Transcribed =>
+            {
+                CommandVersion(14)
+            }
             // Builds of version 7 cannot read in an assessment who tells whom.
             Self::Assess { assessment, .. } | Self::RefuseRequest { assessment }
                 if assessment.notice != NoticeTerms::default() =>
@@ -180,6 +190,7 @@ impl CommandBody {
             | Self::StateByPasskey { .. }
             | Self::AppendSearchable { .. }
             | Self::EnterSearch(_) => CommandVersion(10),
+            Self::KeepFilePart { .. } => CommandVersion(14),
         }
     }
 }

@@ -225,6 +225,10 @@ operations! {
     ReadFiles = 0x0614, "read-files", APPROVERS => Vault;
     /// A reviewer's signed second look at a decision.
     LookAgain = 0x0615, "look-again", &[ApproverWorkflow, ApproverLegalReview, Reviewer] => Vault;
+    /// Keep a part of a large file of an order.
+    SubmitFilePart = 0x0616, "submit-file-part", &[Intake] => Vault;
+    /// An approver reads such a part.
+    ReadFilePart = 0x0617, "read-file-part", APPROVERS => Vault;
     /// Propose a change of the register of authorities or of a policy.
     ProposeChange = 0x0620, "propose-change", OPERATORS => Vault;
     /// Confirm a change that another person proposed.

@@ -162,6 +162,8 @@ impl Vault {
             Operation::LookAgain => answer(payload, |m| self.look_again(call, m)).await,
             Operation::ReadOrder => answer(payload, |m| self.read_order(peer, m)).await,
             Operation::ReadFiles => answer(payload, |m| self.read_files(peer, m)).await,
+            Operation::SubmitFilePart => answer(payload, |m| self.submit_file_part(call, m)).await,
+            Operation::ReadFilePart => answer(payload, |m| self.read_file_part(peer, m)).await,
             Operation::Assess => answer(payload, |m| self.assess(call, m)).await,
             Operation::StateCase => answer(payload, |m| self.state_case(call, m)).await,
             Operation::DecidePanel => answer(payload, |m| self.decide_panel(call, m)).await,

@@ -38,7 +38,7 @@ const MAY: [(&str, &str); 11] = [
     (
         "intake-1",
         "relay report-service read-obstacles \
-         directory read-clock read-certificate read-log submit-request submit-with-files recall-request read-request \
+         directory read-clock read-certificate read-log submit-request submit-with-files submit-file-part recall-request read-request \
          read-versions list-requests find-named hold list-labels look-up look-up-accounts state-case read-register read-holds \
          erase-subject decide review-queue office-queue decide-panel decide-hold hand-in-change find-requests \
          list-certificates",
@@ -48,7 +48,7 @@ const MAY: [(&str, &str); 11] = [
         "relay report-service read-obstacles \
          directory read-clock read-certificate read-log acknowledge-session offer-keys sign-certificate cosign \
          record-erasure confirm-closing read-held attend read-request list-requests find-named read-evidence \
-         read-part append-release put-partial read-order read-files confirm-selection assess name-voters \
+         read-part append-release put-partial read-order read-files read-file-part confirm-selection assess name-voters \
          compare-replica read-frozen read-period-index \
          read-register read-holds sign-continuation read-rosters resupply list-certificates \
          read-erasures decide look-again review-queue find-requests",
@@ -58,7 +58,7 @@ const MAY: [(&str, &str); 11] = [
         "relay report-service read-obstacles \
          directory read-clock read-certificate read-log acknowledge-session offer-keys sign-certificate cosign \
          record-erasure confirm-closing read-held attend read-request list-requests find-named read-evidence \
-         read-part append-release put-partial read-order read-files confirm-selection assess name-voters \
+         read-part append-release put-partial read-order read-files read-file-part confirm-selection assess name-voters \
          compare-replica read-frozen read-period-index \
          read-register read-holds sign-continuation read-rosters resupply list-certificates \
          read-erasures decide look-again review-queue find-requests",

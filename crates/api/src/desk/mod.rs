@@ -4,6 +4,7 @@
 //! Signed objects travel as the hexadecimal digits of their canonical bytes: whoever signed them need
 //! not trust the desk, and the desk can change none.
 
+mod arrivals;
 mod authorities;
 mod found;
 mod holds;
@@ -18,6 +19,10 @@ use crate::queue::{QueueEntry, Seat};
 use crate::request::RequestState;
 use crate::schema::{enumerations, shapes};
 
+pub use arrivals::{
+    ARRIVAL_BODY_BYTES, ArrivalDetail, ArrivalList, ArrivalNotes, AuthorityCard, AuthorityCards,
+    EnterIn, KeptOrder, NewArrival, OfArrival, OfArrivalFile, OfOrderFile, OrderFile, TypedField,
+};
 pub use authorities::{
     AuthorityDetail, AuthorityList, ChangeDetail, ChangeList, ChangeTaken, OfChange,
     ProposedChange, RegisterPart,

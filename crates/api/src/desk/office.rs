@@ -31,6 +31,8 @@ worded_enum! {
         Validation => "validation",
         /// Tell the authority that it gets nothing.
         Letter => "letter",
+        /// Sign that the order says what its original says.
+        Transcription => "transcription",
     }
 }
 
@@ -41,6 +43,7 @@ impl TaskKind {
         if let Some((lacking, by)) = Correction::from_words(waits_for) {
             let kind = match lacking {
                 Correction::Signature => Self::Signature,
+                Correction::Transcription(_) => Self::Transcription,
                 Correction::CallBack(_) => Self::CallBack,
                 Correction::OrderOrCallBack | Correction::Order => Self::Correction,
             };

@@ -6,6 +6,7 @@
 
 mod case;
 mod decisions;
+mod original;
 mod possible;
 mod routes;
 mod second_look;

@@ -9,7 +9,7 @@ use bailiwick_casework::review::views;
 use bailiwick_service::http::{Call, Problem, Route, get, post};
 use bailiwick_types::Digest;
 
-use super::{Console, case, decisions, second_look};
+use super::{Console, case, decisions, original, second_look};
 use crate::read_register;
 
 /// All calls.
@@ -38,6 +38,12 @@ pub(super) fn routes() -> Vec<Route<Arc<Console>>> {
             "readCase",
             "Read a request with its order, as this member opened it.",
             case::read,
+        ),
+        get(
+            "/v1/cases/{jurisdiction}/{request}/files/{file}",
+            "readOrderFile",
+            "Read a file that came with the order, as this member opened it.",
+            original::read,
         ),
         post(
             "/v1/cases/{jurisdiction}/{request}/prepared",

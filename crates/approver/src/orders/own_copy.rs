@@ -19,7 +19,7 @@ use bailiwick_types::{Jurisdiction, RequestId, ShardId};
 use futures::future::BoxFuture;
 
 use super::order_read::OrderRead;
-use super::reading::Reader;
+use super::reading::{Reader, order_file};
 use crate::config::ApproverConfig;
 use crate::keys::keystore::Keystore;
 use crate::{own_trust, policy_copies};
@@ -156,8 +156,20 @@ impl<'a> MemberFiles<'a> {
             earlier: &Mutex::default(),
             cluster,
         };
-        let opened = (opened.seat(), opened.document());
-        reader.read(opened, subjects.as_ref(), &found.request).await
+        let document = opened.document();
+        let mut read = reader
+            .read((opened.seat(), document), subjects.as_ref(), &found.request)
+            .await?;
+        for number in (0..=u8::MAX).take(document.attachments.len()) {
+            let place = usize::from(number);
+            if read.contents.iter().all(|(kept, _)| *kept != place)
+                && let Some(contents) =
+                    order_file(cluster, &found.request, document, number).await?
+            {
+                read.contents.push((place, contents));
+            }
+        }
+        Ok(read)
     }
 
     /// Opens the sealed copy and recomputes whom the request asks for; nobody knows here whom a number or an address means.

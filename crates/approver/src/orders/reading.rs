@@ -9,6 +9,7 @@ use anyhow::Context;
 use bailiwick_api::Refusal;
 use bailiwick_api::order::{ReadFiles, SealedFile};
 use bailiwick_client::intake::read_request;
+use bailiwick_client::large_files::read_large_file;
 use bailiwick_client::{CallFailure, Cluster};
 use bailiwick_disclosure::{
     CaseRefusal, CaseSources, EarlierRequests, JurisdictionTrust, KnownCase, LogFollower,
@@ -124,17 +125,7 @@ impl Reader<'_> {
 
     /// The files that came with the order, as far as they are kept, and what shows who was found.
     pub(crate) async fn files(&self, request: RequestId) -> anyhow::Result<Vec<SealedFile>> {
-        let shard = ShardId::home(self.trust.jurisdiction());
-        let read = ReadFiles { shard, request };
-        let asked = self
-            .cluster
-            .call(Some(shard), Operation::ReadFiles, &read)
-            .await;
-        match asked {
-            // Vaults of earlier releases keep none.
-            Err(CallFailure::Refused(Refusal::NotFound(_))) => Ok(Vec::new()),
-            asked => asked.context("cannot read the files that came with the order"),
-        }
+        small_files(self.cluster, self.trust.jurisdiction(), request).await
     }
 
     fn judge(
@@ -192,4 +183,37 @@ impl Reader<'_> {
     fn known(&self) -> MutexGuard<'_, EarlierRequests> {
         self.earlier.lock().unwrap_or_else(PoisonError::into_inner)
     }
+}
+
+async fn small_files(
+    cluster: &Cluster,
+    code: Jurisdiction,
+    request: RequestId,
+) -> anyhow::Result<Vec<SealedFile>> {
+    let shard = ShardId::home(code);
+    let read = ReadFiles { shard, request };
+    match cluster.call(Some(shard), Operation::ReadFiles, &read).await {
+        // Vaults of earlier releases keep none.
+        Err(CallFailure::Refused(Refusal::NotFound(_))) => Ok(Vec::new()),
+        asked => asked.context("cannot read the files that came with the order"),
+    }
+}
+
+/// One file of an order, however large. `None` if the vaults do not have it whole, or have another one than the order names.
+pub(crate) async fn order_file(
+    cluster: &Cluster,
+    request: &DisclosureRequest,
+    document: &OrderDocument,
+    number: u8,
+) -> anyhow::Result<Option<Vec<u8>>> {
+    let code = request.jurisdiction;
+    let id = request.id();
+    let small = small_files(cluster, code, id).await?;
+    let sealed = match small.into_iter().find(|file| file.number == number) {
+        Some(file) => Some(file),
+        None => read_large_file(cluster, code, id, number)
+            .await
+            .context("cannot read a file that came with the order")?,
+    };
+    Ok(sealed.and_then(|file| open_file(document, &file).ok()))
 }

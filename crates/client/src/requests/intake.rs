@@ -11,7 +11,9 @@ use bailiwick_api::request::{
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::certificate::{Member, VerifiedCertificate};
 use bailiwick_envelope::found::{FOUND_FILE, FoundAccounts};
-use bailiwick_envelope::order::{FILES_BYTES, OrderDocument, SealedDocument, SealedFile};
+use bailiwick_envelope::order::{
+    FILE_PARTS_BYTES, FILES_BYTES, OrderDocument, SealedDocument, SealedFile,
+};
 use bailiwick_envelope::request::{DisclosureRequest, ScopeLine};
 use bailiwick_envelope::ticket::OrderTicket;
 use bailiwick_threshold::{hpke, seal_file};
@@ -103,7 +105,7 @@ pub fn seal_to_members(
 /// Seals the files that came with an order, in the order in which its document lists them, to whoever can open that. What no
 /// longer fits into [`FILES_BYTES`] is left out.
 pub fn seal_files(document: &OrderDocument, files: &[Vec<u8>]) -> Vec<SealedFile> {
-    seal_within(FILES_BYTES, document, files)
+    seal_within(FILES_BYTES, document, (0..).zip(files))
 }
 
 /// The same, and behind them what proves whom the order's numbers and addresses mean: members refuse the request without. `None`
@@ -115,14 +117,34 @@ pub fn seal_files_and_proofs(
 ) -> Option<Vec<SealedFile>> {
     let proofs = seal_file(&mut rand::rng(), document, FOUND_FILE, &found.to_bytes()).ok()?;
     let room = FILES_BYTES.checked_sub(proofs.sealed.len())?;
-    let mut sealed = seal_within(room, document, files);
+    let mut sealed = seal_within(room, document, (0..).zip(files));
     sealed.push(proofs);
     Some(sealed)
 }
 
-fn seal_within(mut room: usize, document: &OrderDocument, files: &[Vec<u8>]) -> Vec<SealedFile> {
+/// Seals the files that [`seal_files`] or [`seal_files_and_proofs`] left out of `small`, for
+/// [`submit_large_file`](crate::large_files::submit_large_file). A file beyond 32 MiB in all is left out here, too.
+pub fn seal_large_files(
+    document: &OrderDocument,
+    files: &[Vec<u8>],
+    small: &[SealedFile],
+) -> Vec<SealedFile> {
+    let is_left_out =
+        |(number, _): &(u8, &Vec<u8>)| small.iter().all(|file| file.number != *number);
+    seal_within(
+        FILE_PARTS_BYTES,
+        document,
+        (0..).zip(files).filter(is_left_out),
+    )
+}
+
+fn seal_within<'a>(
+    mut room: usize,
+    document: &OrderDocument,
+    files: impl Iterator<Item = (u8, &'a Vec<u8>)>,
+) -> Vec<SealedFile> {
     let mut sealed = Vec::new();
-    for (number, file) in (0..).zip(files) {
+    for (number, file) in files {
         let Some(left) = room.checked_sub(file.len() + hpke::OVERHEAD) else {
             continue;
         };

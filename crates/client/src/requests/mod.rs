@@ -3,6 +3,7 @@
 pub mod case;
 pub mod holdings;
 pub mod intake;
+pub mod large_files;
 pub mod named;
 pub mod office_queue;
 pub mod queue;

@@ -201,7 +201,9 @@ fn rests_on_others(content: &LeafContent, approvals: &[Digest]) -> bool {
 fn tells_of_order(content: &LeafContent) -> bool {
     match content {
         LeafContent::Request { .. } | LeafContent::Order(_) | LeafContent::Refusal { .. } => true,
-        LeafContent::Statement(said) => !matches!(said.what, Stated::CalledBack { .. }),
+        LeafContent::Statement(said) => {
+            !matches!(said.what, Stated::CalledBack { .. } | Stated::Transcribed)
+        }
         _ => false,
     }
 }

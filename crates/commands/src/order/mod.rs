@@ -23,11 +23,13 @@ use bailiwick_casework::order_summary;
 use bailiwick_casework::profile::{Profile, pseudonym_key};
 use bailiwick_casework::search::needs_search;
 use bailiwick_client::holdings::AskedAccounts;
-use bailiwick_client::intake::{Intake, seal_files, seal_files_and_proofs};
+use bailiwick_client::intake::{Intake, seal_files, seal_files_and_proofs, seal_large_files};
+use bailiwick_client::large_files::submit_large_file;
 use bailiwick_client::named::RequestName;
-use bailiwick_envelope::SigningKey;
+use bailiwick_envelope::order::attachments_digest;
 use bailiwick_envelope::request::Recipient;
 use bailiwick_envelope::ticket::OrderTicket;
+use bailiwick_envelope::{SigningKey, sha256};
 use bailiwick_policy::OrderRefusal;
 use bailiwick_service::failure::calls::verification_failure;
 use bailiwick_service::failure::{Failure, ForFile, OrFail};
@@ -456,20 +458,68 @@ pub async fn submit_synthetic(
     submit(caller, code, &ask, recipient, file).await
 }
 
+/// Submits an invented order that no officer signed, with its original, in the name of the clerk who typed it in.
+///
+/// # Errors
+/// [`Failure`] as [`submit`] has it.
+pub async fn submit_transcribed(
+    caller: &Caller,
+    code: Jurisdiction,
+    (order, original): (&Value, &Path),
+    recipient: Recipient,
+    clerk: Name,
+) -> Result<RequestView, Failure> {
+    let attachments = vec![sha256(&std::fs::read(original).for_file(original)?)];
+    let mut order = order.clone();
+    order["documents"] = attachments_digest(&attachments).to_string().into();
+    let package = OrderPackage {
+        order: order.to_string(),
+        ..OrderPackage::default()
+    };
+    let ask = EnterRequest {
+        findings: Some(FINDINGS.to_owned()),
+        attachments,
+        ..EnterRequest::new(package, recipient.name.clone())
+    };
+    let entered = build_request(
+        &caller.profile,
+        code,
+        (&ask, original),
+        recipient,
+        |mut entry| {
+            entry.entered_by = clerk;
+            entry.prepare(&ask)
+        },
+    )?;
+    seal_and_submit(caller, entered, &[original.to_owned()]).await
+}
+
+/// Whether the forum's policy accepts a call-back for an order, which then needs no seal.
+fn accepts_call_back(caller: &Caller, ticket: Option<&OrderTicket>) -> Result<bool, Failure> {
+    let Some(ticket) = ticket else {
+        return Ok(false);
+    };
+    let policy = caller.profile.policy(ticket.forum, None)?;
+    let instrument = policy
+        .law()
+        .and_then(|law| law.instruments.get(&ticket.instrument));
+    Ok(instrument.is_some_and(|one| one.accepts_call_backs))
+}
+
 /// Seals a request's order to the members, with the files that came with it, and submits it.
 pub(super) async fn seal_and_submit(
     caller: &Caller,
     entered: Entered,
     attachments: &[PathBuf],
 ) -> Result<RequestView, Failure> {
-    let files = attachments
+    let contents = attachments
         .iter()
         .map(|path| std::fs::read(path).for_file(path))
         .collect::<Result<Vec<_>, _>>()?;
     let files = match &entered.found {
-        None => seal_files(&entered.document, &files),
+        None => seal_files(&entered.document, &contents),
         Some(found) => {
-            seal_files_and_proofs(&entered.document, &files, found).ok_or_else(|| {
+            seal_files_and_proofs(&entered.document, &contents, found).ok_or_else(|| {
                 Failure::refused(
                     "nothing was entered",
                     "the proofs of who used the order's phone numbers and IP addresses are larger \
@@ -481,7 +531,10 @@ pub(super) async fn seal_and_submit(
         }
     };
     let proofs = usize::from(entered.found.is_some());
-    check_is_verifiable(entered.ticket.as_ref(), files.len() - proofs)?;
+    let large = seal_large_files(&entered.document, &contents, &files);
+    if !accepts_call_back(caller, entered.ticket.as_ref())? {
+        check_is_verifiable(entered.ticket.as_ref(), files.len() - proofs)?;
+    }
     let (intake, code) = (
         Intake::new(caller.cluster.clone()),
         entered.request.jurisdiction,
@@ -490,15 +543,19 @@ pub(super) async fn seal_and_submit(
         .seal(&caller.profile.trust_file()?, code, &entered.document)
         .await
         .map_err(|error| verification_failure("could not seal the order to the members", &error))?;
-    let (view, kept) = intake
+    let (view, mut kept) = intake
         .submit_with_files(entered.request, entered.ticket, sealed, files)
         .await
         .or_fail("could not submit the request")?;
+    for file in &large {
+        let sent = submit_large_file(&caller.cluster, code, view.id, file).await;
+        kept += usize::from(sent.is_ok());
+    }
     let (kept, all) = (kept.saturating_sub(proofs), attachments.len());
     if kept < all {
         output::note(&format!(
             "only {kept} of the order's {all} files are kept with the request, which has room for \
-             1 MiB: keep the others yourself"
+             32 MiB while it is open: keep the others yourself"
         ));
     }
     intake.recall_earlier(&view.request).await.or_fail(format!(

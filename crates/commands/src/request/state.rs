@@ -67,6 +67,8 @@ pub enum StatedWord {
     NoticeSettled,
     /// The authority withdrew the order.
     Withdrawn,
+    /// You entered the order without an officer's signature, and it says what its original says.
+    Transcribed,
 }
 
 /// Signs and sends a statement.
@@ -147,6 +149,7 @@ fn stated(options: &StateOptions) -> Result<Stated, Failure> {
         StatedWord::Annulled => Stated::Annulled,
         StatedWord::NoticeSettled => Stated::NoticeSettled,
         StatedWord::Withdrawn => Stated::Withdrawn,
+        StatedWord::Transcribed => Stated::Transcribed,
     })
 }
 
@@ -181,6 +184,7 @@ fn meaning(what: &Stated, has_ended: bool) -> String {
              closed"
         }
         Stated::Withdrawn => "the authority withdrew the order; the request ends",
+        Stated::Transcribed => "the order that you entered says what its original says",
     };
     words.to_owned()
 }
@@ -194,6 +198,6 @@ mod tests {
         let words = StatedWord::value_variants()
             .iter()
             .filter_map(|word| Some(word.to_possible_value()?.get_name().to_owned()));
-        assert!(words.eq(Stated::WORDS));
+        assert!(words.eq(Stated::KNOWN_WORDS.iter().copied()));
     }
 }

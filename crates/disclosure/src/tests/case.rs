@@ -1,6 +1,7 @@
 //! The order behind a request as each member knows it by itself: what the rules are given, what is
 //! refused before anybody reads it, and what a vault or an intake cannot make a member believe.
 
+mod call_backs;
 mod enforcing;
 mod passkeys;
 mod seals;

@@ -245,7 +245,7 @@ fn check_people(form: &JurisdictionForm) -> Result<(), TrustError> {
         if !one
             .states
             .iter()
-            .all(|word| Stated::WORDS.contains(&word.as_str()))
+            .all(|word| Stated::KNOWN_WORDS.contains(&word.as_str()))
         {
             return Err(bad(
                 "caseworkers.states",

@@ -200,6 +200,8 @@ pub enum Correction {
     OrderOrCallBack,
     /// The authority has to correct the order.
     Order,
+    /// This person, who entered the request, has to sign that the order says what its original says.
+    Transcription(Name),
 }
 
 impl Correction {
@@ -212,9 +214,11 @@ impl Correction {
             return Some((Self::Signature, by));
         }
         let entered_by = what.split(' ').nth(3).and_then(|name| name.parse().ok());
+        let clerk = what.split(' ').next().and_then(|name| name.parse().ok());
         [Self::OrderOrCallBack, Self::Order]
             .into_iter()
             .chain(entered_by.map(Self::CallBack))
+            .chain(clerk.map(Self::Transcription))
             .find(|known| known.to_string() == what)
             .map(|known| (known, by))
     }
@@ -234,6 +238,7 @@ impl fmt::Display for Correction {
                 formatter.write_str("the authority to correct it, or somebody else to call it back")
             }
             Self::Order => formatter.write_str("the authority to correct it"),
+            Self::Transcription(clerk) => write!(formatter, "{clerk} to sign the transcription"),
         }
     }
 }
@@ -266,6 +271,7 @@ mod tests {
         for lacking in [
             Correction::Signature,
             Correction::CallBack("anna".parse().expect("a name")),
+            Correction::Transcription("anna".parse().expect("a name")),
             Correction::OrderOrCallBack,
             Correction::Order,
         ] {

@@ -25,8 +25,17 @@ use crate::{canonical_fields, canonical_serde};
 pub const ATTACHMENTS: usize = 64;
 
 /// Most bytes of the sealed files that are kept with one request: beside the longest copies of an order (14 of 200 KiB)
-/// they fit one message. A form or letter has some hundred KiB; what is larger stays with intake.
+/// they fit one message. A form or letter has some hundred KiB; larger files follow in [`FilePart`]s.
 pub const FILES_BYTES: usize = 1 << 20;
+
+/// Most bytes of all files of one order: a scan of 20 MB, in base64 within an e-mail, and some more.
+pub const ORIGINALS_BYTES: usize = 32 << 20;
+
+/// Bytes of each [`FilePart`] but the last one of its file.
+pub const FILE_PART_BYTES: usize = 1 << 20;
+
+/// Most bytes of all [`FilePart`]s of one request: [`ORIGINALS_BYTES`], and 64 times what sealing adds.
+pub const FILE_PARTS_BYTES: usize = ORIGINALS_BYTES + FILE_PART_BYTES;
 
 /// Longest encoding of intake's findings in bytes: 256 attributed addresses and a few words.
 pub const FINDINGS_BYTES: usize = 32 * 1024;
@@ -126,6 +135,31 @@ impl SealedFile {
         HpkeTag::Documents.info(|e| {
             e.text("file").digest(document).u8(number);
         })
+    }
+}
+
+/// A piece of a [`SealedFile`] that is too large to be submitted with its request. Only the whole file can be opened.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct FilePart {
+    /// The file's place among [`OrderDocument::attachments`].
+    pub number: u8,
+    /// The part's place in the file, from 0.
+    pub part: u8,
+    /// At most [`FILE_PART_BYTES`] of the sealed file.
+    pub bytes: Bytes,
+}
+
+impl FilePart {
+    /// Cuts a sealed file into parts. A file of more than 256 parts loses its end, but no vault takes so many.
+    pub fn of(file: &SealedFile) -> impl Iterator<Item = Self> {
+        (0..=u8::MAX)
+            .zip(file.sealed.chunks(FILE_PART_BYTES))
+            .map(|(part, bytes)| Self {
+                number: file.number,
+                part,
+                bytes: file.sealed.slice_ref(bytes),
+            })
     }
 }
 

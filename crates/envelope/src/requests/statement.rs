@@ -40,10 +40,26 @@ pub enum Stated {
     NoticeSettled,
     /// The authority withdrew the order.
     Withdrawn,
+    /// The order says what its original says. The person who entered an order without an officer's signature states
+    /// this. The request's id covers the order's text and the digest of each of its files.
+    Transcribed,
 }
 
 impl Stated {
     /// Every word that [`Stated::as_str`] gives.
+    pub const KNOWN_WORDS: &'static [&'static str] = &[
+        "called-back",
+        "notified",
+        "enforcing-cleared",
+        "enforcing-objected",
+        "validated",
+        "annulled",
+        "notice-settled",
+        "withdrawn",
+        "transcribed",
+    ];
+
+    /// The words that every release knows. [`Stated::KNOWN_WORDS`] has the later ones too.
     pub const WORDS: [&'static str; 8] = [
         "called-back",
         "notified",
@@ -66,6 +82,7 @@ impl Stated {
             Self::Annulled => "annulled",
             Self::NoticeSettled => "notice-settled",
             Self::Withdrawn => "withdrawn",
+            Self::Transcribed => "transcribed",
         }
     }
 }
@@ -84,6 +101,7 @@ impl Canonical for Stated {
             Self::Annulled => encoder.u8(6),
             Self::NoticeSettled => encoder.u8(7),
             Self::Withdrawn => encoder.u8(8),
+            Self::Transcribed => encoder.u8(9),
         };
     }
 
@@ -107,6 +125,7 @@ impl Canonical for Stated {
             6 => Self::Annulled,
             7 => Self::NoticeSettled,
             8 => Self::Withdrawn,
+            9 => Self::Transcribed,
             _ => return Err(DecodeError::value("statement.what", "unknown")),
         })
     }

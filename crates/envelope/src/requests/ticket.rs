@@ -71,7 +71,7 @@ pub struct OrderTicket {
     pub order: Digest,
     /// How urgent it is.
     pub priority: TicketPriority,
-    /// The officer's signature. `None`: unverified intake, which may be stored, never approved.
+    /// The officer's signature. Without one, the order needs other evidence that its forum's policy accepts.
     pub signature: Option<OfficerSignature>,
 }
 

@@ -3,8 +3,10 @@
 use bailiwick_envelope::approval::RefusalCode as Code;
 use bailiwick_types::Name;
 
+use super::process::{call_back_fault, missing_evidence};
 use super::{Context, Ruling, failed, not_applicable, passed};
 use crate::case::{CaseFacts, SignedBy};
+use crate::law::Law;
 use crate::reason::Reason;
 use crate::vocabulary::AuthorityStatus;
 
@@ -35,9 +37,18 @@ pub(super) fn authority_known(context: &Context<'_>) -> Ruling {
         Some(known) if known.status != AuthorityStatus::Active => {
             fail(invalid, Reason::AuthorityInactive)
         }
-        Some(known) if !known.key_pinned => fail(Code::Authenticity, Reason::AuthorityWithoutKey),
+        Some(known) if !known.key_pinned && !is_transcribed(case) => {
+            fail(Code::Authenticity, Reason::AuthorityWithoutKey)
+        }
         Some(_) => passed(evidence),
     }
+}
+
+/// Whether the order rests on a call-back, for which its authority needs no key.
+fn is_transcribed(case: &CaseFacts) -> bool {
+    case.document
+        .as_ref()
+        .is_some_and(|document| matches!(document.signed_by, SignedBy::Transcription { .. }))
 }
 
 /// Whether two different names are one or two keystrokes apart, or differ only in characters that
@@ -72,7 +83,7 @@ fn distance(left: &[char], right: &[char]) -> usize {
     row[right.len()]
 }
 
-/// "R02 the sender's key belongs to that authority and to the named officer", or the policy accepts its seal.
+/// "R02 the sender's key belongs to that authority and to the named officer", or the policy accepts its seal or a call-back.
 pub(super) fn sender_is_officer(context: &Context<'_>) -> Ruling {
     let case = context.case()?;
     let evidence = "key, officer and authority compared";
@@ -87,6 +98,9 @@ pub(super) fn sender_is_officer(context: &Context<'_>) -> Ruling {
             validation,
             not_revoked,
         } => return sealed_by_authority(context, case, file, validation, not_revoked),
+        SignedBy::Transcription { is_signed } => {
+            return confirmed_by_call(context, case, is_signed);
+        }
     };
     match &case.officer {
         None => fail(Reason::OfficerNotRegistered),
@@ -127,6 +141,36 @@ fn sealed_by_authority(
         false => Reason::SealMayBeRevoked,
     };
     context.reviewed(reason, evidence)
+}
+
+/// Two people vouch for an order that nobody at the authority signed with a key: the clerk for the transcription, and a
+/// second person for the call. Reviewers then compare it with the original. Forged emergencies rely on haste, so an
+/// emergency needs its officer's signature as well as the call.
+fn confirmed_by_call(context: &Context<'_>, case: &CaseFacts, is_signed: bool) -> Ruling {
+    let evidence = "transcription and call-back looked at";
+    // The custody jurisdiction does not know another forum's instruments, but must accept this kind of evidence itself.
+    let is_accepted = if context.is_forum {
+        context.instrument.is_some_and(|one| one.accepts_call_backs)
+    } else {
+        context.policy.law().is_some_and(Law::accepts_call_backs)
+    };
+    if !is_accepted {
+        return failed(Code::Authenticity, Reason::CallBackNotAccepted, evidence);
+    }
+    if Context::is_emergency(case) {
+        return failed(Code::Authenticity, Reason::EmergencyUnsigned, evidence);
+    }
+    match call_back_fault(context, case) {
+        // A denial ends the request whether the clerk has signed or not.
+        Some((code, reason @ Reason::CallBackNotConfirmed)) => failed(code, reason, evidence),
+        _ if !is_signed => failed(
+            missing_evidence(context),
+            Reason::TranscriptionUnsigned,
+            evidence,
+        ),
+        Some((code, reason)) => failed(code, reason, evidence),
+        None => context.reviewed(Reason::TranscriptionToCompare, evidence),
+    }
 }
 
 /// "R03 the forum has a policy in force at receipt": receipt is the log time of the request's leaf.
@@ -208,9 +252,12 @@ pub(super) fn validator_present(context: &Context<'_>) -> Ruling {
         .document
         .as_ref()
         .and_then(|document| document.validated_by.as_ref());
-    match signed == Some(validator) {
-        true => passed(evidence),
-        false => fail(Code::Authenticity, Reason::ValidatorNotVerified),
+    if signed == Some(validator) {
+        passed(evidence)
+    } else if is_transcribed(forum.case) {
+        fail(missing_evidence(context), Reason::ValidatorNotCalledBack)
+    } else {
+        fail(Code::Authenticity, Reason::ValidatorNotVerified)
     }
 }
 

@@ -7,7 +7,7 @@ use bailiwick_envelope::request::ScopeLine;
 use bailiwick_types::Minute;
 
 use super::{Context, Ruling, failed, needs_human, not_applicable, passed, unknown};
-use crate::case::{EnforcingAnswer, NoticeFact};
+use crate::case::{CaseFacts, EnforcingAnswer, NoticeFact};
 use crate::deadline::hours;
 use crate::facts::Stage;
 use crate::reason::Reason;
@@ -93,35 +93,14 @@ pub(super) fn emergency_stated(context: &Context<'_>) -> Ruling {
     if forum.terms.emergency_hours.is_none() {
         return fail(Code::ManifestErrors, Reason::NoEmergencyForCategory);
     }
-    let (Some(_), Some(authority), Some(officer)) =
-        (&case.order.threat, &case.authority, &case.officer)
+    let (Some(_), Some(_), Some(officer)) = (&case.order.threat, &case.authority, &case.officer)
     else {
         return match case.order.threat {
             None => fail(Code::InsufficientInformation, Reason::ThreatMissing),
             Some(_) => fail(Code::Authenticity, Reason::EmergencyOfficerUnknown),
         };
     };
-    let at_intake = context.facts.stage == Stage::Intake;
-    let not_called = match &case.callback {
-        None if at_intake => Some(Reason::NotCalledBackYet),
-        None => Some(Reason::NotCalledBack),
-        Some(call) if call.by == context.facts.request.entered_by => {
-            Some(Reason::CalledBackByEnterer)
-        }
-        Some(call) if call.contact != authority.callback_contact => {
-            Some(Reason::CalledBackElsewhere)
-        }
-        Some(call) if !call.confirmed => {
-            return fail(Code::Authenticity, Reason::CallBackNotConfirmed);
-        }
-        Some(_) => None,
-    };
-    if let Some(reason) = not_called {
-        // Before anybody decided there is still time to ring, and to ring the right number.
-        let code = match at_intake {
-            true => Code::Incomplete,
-            false => Code::Authenticity,
-        };
+    if let Some((code, reason)) = call_back_fault(context, case) {
         return fail(code, reason);
     }
     if officer.emergencies_today >= forum.law.intake.emergencies_per_officer_day {
@@ -131,6 +110,31 @@ pub(super) fn emergency_stated(context: &Context<'_>) -> Ruling {
         return context.escalated(Reason::FirstOrderIsEmergency, evidence);
     }
     passed(evidence)
+}
+
+/// What is wrong with the call-back, if anything. The authority must have confirmed the order, at the contact in the
+/// register, to somebody who did not enter the request.
+pub(super) fn call_back_fault(context: &Context<'_>, case: &CaseFacts) -> Option<(Code, Reason)> {
+    let registered = case.authority.as_ref().map(|known| known.callback_contact);
+    let reason = match &case.callback {
+        None if context.facts.stage == Stage::Intake => Reason::NotCalledBackYet,
+        None => Reason::NotCalledBack,
+        Some(call) if call.by == context.facts.request.entered_by => Reason::CalledBackByEnterer,
+        Some(call) if Some(call.contact) != registered => Reason::CalledBackElsewhere,
+        Some(call) if !call.confirmed => {
+            return Some((Code::Authenticity, Reason::CallBackNotConfirmed));
+        }
+        Some(_) => return None,
+    };
+    Some((missing_evidence(context), reason))
+}
+
+/// The code for evidence that is missing. Until the reviewers have decided, there is still time to add it.
+pub(super) fn missing_evidence(context: &Context<'_>) -> Code {
+    match context.facts.stage {
+        Stage::Intake => Code::Incomplete,
+        Stage::Release => Code::Authenticity,
+    }
 }
 
 /// "R22 post-validation timer set", no later than the policy allows after receipt.

@@ -89,7 +89,9 @@ pub(super) fn window_bounded(context: &Context<'_>) -> Ruling {
     let most = context
         .terms()?
         .map_or(u32::MAX, |terms| terms.max_window_minutes);
-    if longest > allowed.min(most) {
+    let limit = allowed.min(most);
+    if longest > limit {
+        let evidence = format!("{longest} minutes; the limit is {limit}");
         return failed(Code::Overbroad, Reason::WindowTooLong, evidence);
     }
     if let Some(case) = facts.case

@@ -182,3 +182,26 @@ fn a_later_validation_comes_before_notice() {
     let next = next_step(&view(RequestState::Disclosed, &urgent)).unwrap();
     assert!(next.awaited.ends_with("to open the records"), "{next:?}");
 }
+
+#[test]
+fn a_typed_order_waits_for_its_clerk_and_then_for_a_second_person() {
+    let mut view = view(RequestState::Incomplete, &[Awaited::Correction(SOON)]);
+    let clerk = view.request.entered_by.clone();
+    let mut case = emergency(2);
+    view.case = Some(case.clone());
+    let words = waits_for(&view).concat();
+    assert!(
+        words.starts_with(&format!("{clerk} to sign the transcription")),
+        "{words}"
+    );
+
+    let key = SigningKey::from_bytes(&[1; 32]);
+    let signed = CaseStatement::sign(view.id, Stated::Transcribed, clerk.clone(), NOON, &key);
+    case.statements.push(signed);
+    view.case = Some(case);
+    let words = waits_for(&view).concat();
+    assert!(
+        words.starts_with(&format!("somebody other than {clerk} to call")),
+        "{words}"
+    );
+}

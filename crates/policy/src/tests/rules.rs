@@ -176,6 +176,19 @@ fn r02_seal_where_the_policy_accepts_it() {
     world.fails(R::R02, Code::Authenticity, "officer's signature");
 }
 
+/// A forum that begins to accept call-backs does not change what another custody jurisdiction accepts.
+#[test]
+fn r02_call_back_needs_the_custody_policy_too() {
+    let mut world = World::changed(|w| {
+        w.request.forum = code("FR");
+        signed_by(w, SignedBy::Transcription { is_signed: true });
+    });
+    world.fails(R::R02, Code::Authenticity, "does not accept a call-back");
+    world.policy = european("informs = ", "accepts_call_backs = true\ninforms = ");
+    world.case.callback = None;
+    world.fails(R::R02, Code::Authenticity, "none was made");
+}
+
 #[test]
 fn r03_policy_in_force_at_receipt() {
     World::new().passes(R::R03);

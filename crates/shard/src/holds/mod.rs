@@ -20,7 +20,8 @@ use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::preservation::HoldOrigin;
 use bailiwick_envelope::proposal::PreservationTerms;
 use bailiwick_envelope::request::ScopeLine;
-use bailiwick_envelope::ticket::OrderTicket;
+use bailiwick_envelope::ticket::{OfficerSignature, OrderTicket, TicketError};
+use bailiwick_policy::AuthorityEntry;
 use bailiwick_policy::vocabulary::AuthorityStatus;
 use bailiwick_types::limits::{CASES_KEPT, HEADER_CLOCK_SKEW};
 use bailiwick_types::store::{ReadStore, StoreError};
@@ -300,7 +301,11 @@ fn check_origin(machine: &Machine<'_>, order: &HoldOrder, origin: &HoldOrigin) -
     }
 }
 
-/// The officer who signed is enrolled with that key, the authority is active, and the order is new.
+/// From this version on a hold can rest on an order that no officer signed. It discloses nothing, and people of the
+/// committees still have to agree to it.
+const UNSIGNED: CommandVersion = CommandVersion(14);
+
+/// The authority is active, the officer who signed is enrolled with that key, and the order is new.
 fn check_ticket(
     machine: &Machine<'_>,
     order: &HoldOrder,
@@ -312,13 +317,35 @@ fn check_ticket(
     if ticket.authority != order.authority {
         return Err(wrong("another one than the ticket's").into());
     }
-    let signature = ticket.verify().map_err(|error| wrong(&error.to_string()))?;
+    let signature = match ticket.verify() {
+        Ok(signature) => Some(signature),
+        Err(TicketError::Unsigned) if adopted(machine.reader())? >= UNSIGNED => None,
+        Err(error) => return Err(wrong(&error.to_string()).into()),
+    };
     let entry = authorities::find(machine.reader(), &ticket.authority)?
         .ok_or_else(|| wrong("not enrolled"))?
         .entry;
     if entry.status != AuthorityStatus::Active || entry.forum != ticket.forum {
         return Err(wrong("not active, or of another forum").into());
     }
+    if let Some(signature) = signature {
+        check_officer(machine, &entry, ticket, signature)?;
+    }
+    match machine.reader().get(HOLD_OF_ORDER, &ticket.order.0)? {
+        None => Ok(()),
+        Some(_) => Err(HoldRejection::Replayed.into()),
+    }
+}
+
+fn check_officer(
+    machine: &Machine<'_>,
+    entry: &AuthorityEntry,
+    ticket: &OrderTicket,
+    signature: &OfficerSignature,
+) -> Result<(), Stop> {
+    let wrong = |reason: &str| HoldRejection::Authority {
+        reason: reason.to_owned(),
+    };
     let officer = entry
         .officer(&ticket.officer)
         .ok_or_else(|| wrong("the officer is not enrolled"))?;
@@ -334,10 +361,7 @@ fn check_ticket(
     if signature.signed_at < oldest && has_version_8(machine.reader())? {
         return Err(wrong("the officer signed more than 400 days ago").into());
     }
-    match machine.reader().get(HOLD_OF_ORDER, &ticket.order.0)? {
-        None => Ok(()),
-        Some(_) => Err(HoldRejection::Replayed.into()),
-    }
+    Ok(())
 }
 
 /// A person of a committee signs for a step; with the policy's quorum it is taken.

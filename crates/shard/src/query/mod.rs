@@ -66,9 +66,9 @@ pub use holds::{held_evidence, holds, kept_by_holds};
 pub use labels::{labels, lines_with_records};
 pub use overview::{ShardOverview, overview};
 pub use requests::{
-    ciphertexts, evidence, frozen_evidence, frozen_selection, indexed, order_files, order_for,
-    records_of_tokens, release_quorum, request, request_state, requests, requests_about,
-    requests_named, selected,
+    ciphertexts, evidence, frozen_evidence, frozen_selection, indexed, order_file_part,
+    order_files, order_for, records_of_tokens, release_quorum, request, request_state, requests,
+    requests_about, requests_named, selected,
 };
 
 /// Most requests, labels or leaves of one page, whatever is asked.

@@ -2,6 +2,7 @@
 //! for them.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Bound;
 
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::case::{Awaited, CaseView, OrderForMember, RequestView};
@@ -25,6 +26,7 @@ use crate::partitions::parts;
 use crate::records::indexes;
 use crate::requests as request_rows;
 use crate::requests::evidence as pages;
+use crate::requests::file_parts::{PARTS_MARK, part_key};
 use crate::requests::triage_row::{self, CaseRow};
 use crate::requests::{awaited, decisions, searches};
 use crate::state::rows::{RequestRow, array, corrupt, demand, parse, rows_between};
@@ -228,13 +230,32 @@ pub fn order_files(
         return Ok(None);
     }
     let mut files = Vec::new();
-    for (key, sealed) in store.scan_prefix(FILES, &id.0, usize::from(FOUND_FILE) + 1)? {
+    let parts = [&id.0[..], &[PARTS_MARK]].concat();
+    let small = (Bound::Included(&id.0[..]), Bound::Excluded(&parts[..]));
+    for (key, sealed) in store.scan(FILES, small, usize::from(FOUND_FILE) + 1)? {
         files.push(SealedFile {
             number: *key.last().ok_or_else(|| corrupt(FILES))?,
             sealed: sealed.into(),
         });
     }
     Ok(Some(files))
+}
+
+/// A part of a large file of the order behind a request, for one member. `None` when there is no such part, or the member
+/// has no copy of the order.
+///
+/// # Errors
+/// [`StoreError`] when the disk fails.
+pub fn order_file_part(
+    store: &dyn ReadStore,
+    id: RequestId,
+    (role, member): (Role, &Name),
+    (number, part): (u8, u8),
+) -> Result<Option<Vec<u8>>, StoreError> {
+    if order_for(store, id, role, member)?.is_none() {
+        return Ok(None);
+    }
+    store.get(FILES, &part_key(&id, number, part))
 }
 
 /// At most `limit` requests in the order of the log, after `after`, and whether there are more.

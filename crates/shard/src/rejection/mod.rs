@@ -414,7 +414,7 @@ reasons! {
         )]
         Answers { limit: u32 } => RequestAnswers,
         /// The files that came with the order are too long or too many, or out of order.
-        #[error("files: at most 64, with 1 MiB in all, in ascending order")]
+        #[error("files: at most 64, in ascending order, with 1 MiB in all and 32 MiB more in parts")]
         Files => RequestFiles,
         /// Too many requests have this authority and reference.
         #[error(

@@ -6,6 +6,7 @@ pub(crate) mod decisions;
 pub(crate) mod delivery;
 pub(crate) mod entry;
 pub(crate) mod evidence;
+pub(crate) mod file_parts;
 pub mod office_queue;
 pub mod queue;
 pub(crate) mod recall;

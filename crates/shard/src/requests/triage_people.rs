@@ -108,6 +108,9 @@ fn take(
     match &statement.what {
         Stated::Validated(validation) => check_validator(machine, &row, validation, taken)?,
         Stated::CalledBack { .. } => check_other(machine.reader(), &row, &statement.by)?,
+        Stated::Transcribed if statement.by != row.request.entered_by => {
+            return Err(CaseRejection::Person(statement.by).into());
+        }
         Stated::EnforcingCleared => {
             if taken >= Taken::Vouched {
                 check_clearer(machine.reader(), &row, &case, &statement.by)?;
@@ -315,6 +318,17 @@ fn effect(
     match &statement.what {
         Stated::CalledBack { .. } => {
             check_pending(row, word)?;
+            case.ask_again();
+        }
+        Stated::Transcribed => {
+            check_pending(row, word)?;
+            if case
+                .ticket
+                .as_ref()
+                .is_some_and(|it| it.signature.is_some())
+            {
+                return Err(illegal(state, word));
+            }
             case.ask_again();
         }
         Stated::Notified => {

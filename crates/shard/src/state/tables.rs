@@ -57,6 +57,8 @@
 //! 51    -    REMEMBERED_ORDER  sequence u64                                 command key 16
 //! 52    -    ANSWERED          name                                         SpentRow
 //! 53    -    FILES             rd 32 | number u8                            a sealed file that came with the order
+//!                              rd 32 | 0x80                                 bytes of all its parts, u64
+//!                              rd 32 | 0x80 | number u8 | part u8           a part of a large sealed file
 //! 54    -    SECOND_LOOKS      rd 32                                        second looks at decisions, as logged
 //! 57    p    TOKENS            search token 16 | position 8                 (empty)
 //! 58    p    TOKEN_SESSIONS    category u8 | opened minute u32 | session u32 records with a token, u32

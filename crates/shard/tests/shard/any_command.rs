@@ -9,6 +9,7 @@ use bailiwick_envelope::approval::{Approval, Decision, RefusalCode};
 use bailiwick_envelope::assessment::AssessedDisposition as Says;
 use bailiwick_envelope::erasure::{EraseIntent, ErasureStep};
 use bailiwick_envelope::hold::HoldAction;
+use bailiwick_envelope::order::{FilePart, SealedFile};
 use bailiwick_envelope::partition::KeptScope;
 use bailiwick_envelope::preservation::HoldOrigin;
 use bailiwick_envelope::refusal::SignedRefusal;
@@ -94,6 +95,14 @@ fn a_case() -> World {
     let next = Entry::Correction(Box::new(next));
     world.by("intake-1", CommandBody::Enter(next));
     world.by("intake-1", CommandBody::EnterWithFiles(with_files));
+    let scan = SealedFile {
+        number: 0,
+        sealed: vec![7; 40].into(),
+    };
+    for part in FilePart::of(&scan) {
+        let request = plain;
+        world.by("intake-1", CommandBody::KeepFilePart { request, part });
+    }
     let statement = world.statement(id, Role::Workflow, 3);
     let approval = Approval::sign(statement, &reviewer(Role::Workflow, slot(3)));
     let approval = Box::new(approval);

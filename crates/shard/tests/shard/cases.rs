@@ -659,3 +659,24 @@ fn what_was_said_is_said_once() {
     ));
     assert_eq!(refused, RequestRejection::Unknown(unknown).into());
 }
+
+#[test]
+fn only_its_author_signs_the_transcription_of_an_unsigned_order() {
+    let mut world = stocked();
+    let mut unsigned = ticket(TicketPriority::Routine);
+    unsigned.signature = None;
+    let id = world.enter(1, Some(unsigned), |_| {});
+    let turn = world.turn(id);
+    let refused = rejected(world.say(id, "intake-2", Stated::Transcribed));
+    assert_eq!(refused, CaseRejection::Person(name("intake-2")).into());
+    world.say(id, "intake-1", Stated::Transcribed);
+    assert_eq!(world.turn(id), turn + 1, "the members look again");
+    let statement = Box::new(world.view(id).case.unwrap().statements.remove(0));
+    assert_eq!(CommandBody::StateCase { statement }.version().0, 14);
+
+    let (mut world, id) = triaged(TicketPriority::Routine);
+    illegal(
+        world.say(id, "intake-1", Stated::Transcribed),
+        State::Triage,
+    );
+}

@@ -3,7 +3,9 @@
 use bailiwick_envelope::approval::Decision;
 use bailiwick_envelope::hold::HoldAction;
 use bailiwick_envelope::leaf::LeafContent;
-use bailiwick_envelope::order::{FILES_BYTES, SealedFile};
+use bailiwick_envelope::order::{
+    FILE_PART_BYTES, FILE_PARTS_BYTES, FILES_BYTES, FilePart, SealedFile,
+};
 use bailiwick_envelope::preservation::HoldOrigin;
 use bailiwick_shard::rejection::{DecisionRejection, HoldRejection, RequestRejection};
 use bailiwick_shard::view::RequestState;
@@ -182,6 +184,29 @@ fn files_come_and_go_with_the_copies_of_their_order() {
     let member = member_name(Role::Workflow, slot(1));
     assert_eq!(read(&world, &member).as_deref(), Some(&files[..]));
     assert_eq!(read(&world, &name("vault-1")), None);
+
+    // A large file follows in parts, from the same service only, and up to a limit.
+    let send = |world: &mut World, by: &str, part| {
+        world.by(by, CommandBody::KeepFilePart { request, part })
+    };
+    let parts: Vec<FilePart> = FilePart::of(&file(1, FILE_PARTS_BYTES + 1)).collect();
+    let (beyond, within) = parts.split_last().unwrap();
+    rejected(send(&mut world, "intake-2", within[0].clone()));
+    for part in within.iter().chain(&within[..1]) {
+        assert_eq!(
+            send(&mut world, "intake-1", part.clone()),
+            Outcome::Accepted
+        );
+    }
+    let refused = rejected(send(&mut world, "intake-1", beyond.clone()));
+    assert_eq!(refused, RequestRejection::Files.into());
+    let length = |by: &Name| {
+        let part = query::order_file_part(&world.store, request, (Role::Workflow, by), (1, 3));
+        part.unwrap().map(|bytes| bytes.len())
+    };
+    assert_eq!(length(&member), Some(FILE_PART_BYTES));
+    assert_eq!(length(&name("vault-1")), None);
+    assert_eq!(read(&world, &member).as_deref(), Some(&files[..]));
 
     for _ in 0..3 {
         world.now = world.now.plus(DAY * 31);

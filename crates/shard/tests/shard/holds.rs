@@ -264,6 +264,18 @@ fn a_forged_freeze_request_is_refused_like_an_order() {
         refused(ask(&mut world, &order, true_one)),
         HoldRejection::Replayed
     );
+
+    // An order that nobody signed is taken once every node would take it.
+    let HoldOrigin::Authority(mut ticket) = signed("martin", &world) else {
+        panic!("an authority asks");
+    };
+    (ticket.order, ticket.signature) = (Digest([9; 32]), None);
+    let unsigned = HoldOrigin::Authority(ticket);
+    let early = refused(ask(&mut world, &order, unsigned.clone()));
+    assert!(matches!(early, HoldRejection::Authority { .. }), "{early}");
+    world.adopt();
+    let taken = ask(&mut world, &order, unsigned);
+    assert!(!matches!(taken, Outcome::Rejected(_)), "{taken:?}");
 }
 
 #[test]

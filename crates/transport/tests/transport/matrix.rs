@@ -112,6 +112,8 @@ acknowledge-delivery: recipient
 log-answer: recipient
 submit-with-files: intake
 read-files: approver-workflow approver-legal-review
+submit-file-part: intake
+read-file-part: approver-workflow approver-legal-review
 freeze-part: vault
 read-part-inputs: vault
 mirror-home: vault

@@ -3,7 +3,7 @@
 
 use bailiwick_api::Refusal;
 use bailiwick_api::order::{
-    Assess, DecidePanel, OrderForMember, ReadFiles, ReadOrder, SealedFile, StateCase,
+    Assess, DecidePanel, OrderForMember, ReadFilePart, ReadFiles, ReadOrder, SealedFile, StateCase,
 };
 use bailiwick_api::request::{Decide, LookAgain, RecallRequest, RequestView};
 use bailiwick_envelope::IdentityKey;
@@ -12,6 +12,7 @@ use bailiwick_envelope::statement::{CaseStatement, Stated};
 use bailiwick_service::clock;
 use bailiwick_shard::{CommandBody, CommandVersion, Outcome, query};
 use bailiwick_types::{Identity, RequestId, Role, ShardId, Slot};
+use bytes::Bytes;
 
 use crate::Vault;
 use crate::proposals::{CallContext, shard_rejection};
@@ -48,6 +49,22 @@ impl Vault {
         let role = peer.role.committee().ok_or(missing.clone())?;
         let view = self.leader_view(shard).await?;
         read_inline(|| query::order_files(&view, request, role, &peer.id))?.ok_or(missing)
+    }
+
+    /// An approver reads a part of a large one.
+    pub(crate) async fn read_file_part(
+        &self,
+        peer: &Identity,
+        message: ReadFilePart,
+    ) -> Result<Option<Bytes>, Refusal> {
+        let ReadOrder { shard, request } = message.order;
+        let Some(role) = peer.role.committee() else {
+            return Ok(None);
+        };
+        let place = (message.number, message.part);
+        let view = self.leader_view(shard).await?;
+        let part = read_inline(|| query::order_file_part(&view, request, (role, &peer.id), place))?;
+        Ok(part.map(Bytes::from))
     }
 
     /// Takes a member's assessment. For a request without an order, a member can only refuse it.

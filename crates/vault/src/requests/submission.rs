@@ -1,6 +1,7 @@
 //! How a request enters the log, with the order behind it.
 
 use bailiwick_api::Refusal;
+use bailiwick_api::order::SubmitFilePart;
 use bailiwick_api::request::{RequestView, SubmitRequest, SubmitWithFiles};
 use bailiwick_envelope::found::FOUND_FILE;
 use bailiwick_envelope::order::SealedFile;
@@ -16,6 +17,8 @@ use crate::proposals::{CallContext, shard_rejection};
 
 /// The version since which the files that came with an order are kept.
 const KEPT_FILES: CommandVersion = CommandVersion(9);
+/// The version since which large ones are kept, too.
+const KEPT_PARTS: CommandVersion = CommandVersion(14);
 
 impl Vault {
     /// Takes a request with the files that came with the order. Refuses while a node of an earlier release could not keep
@@ -29,6 +32,22 @@ impl Vault {
         self.versions.serve(KEPT_FILES, missing)?;
         self.submit_request(call, message.submit, message.files)
             .await
+    }
+
+    /// Takes a part of a large file of an order.
+    pub(crate) async fn submit_file_part(
+        &self,
+        call: &CallContext<'_>,
+        message: SubmitFilePart,
+    ) -> Result<(), Refusal> {
+        let missing = "room for an order's large files, before all nodes are upgraded,";
+        self.versions.serve(KEPT_PARTS, missing)?;
+        let body = CommandBody::KeepFilePart {
+            request: message.request,
+            part: message.part,
+        };
+        self.propose_as(&call.peer.id, message.shard, body).await?;
+        Ok(())
     }
 
     pub(crate) async fn submit_request(

@@ -98,7 +98,11 @@ fn people(text: &mut String) {
         )
         .unwrap();
     }
-    for (person, states) in [("vera", &["notified"][..]), ("otto", &Stated::WORDS)] {
+    for (person, states) in [
+        ("vera", &["notified"][..]),
+        ("otto", Stated::KNOWN_WORDS),
+        ("clara", Stated::KNOWN_WORDS),
+    ] {
         let key = key(person);
         write!(
             text,

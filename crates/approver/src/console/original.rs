@@ -1,0 +1,54 @@
+//! The files that came with an order, as this member opens them for its reviewers.
+
+use anyhow::Context;
+use axum::http::StatusCode;
+use bailiwick_api::desk::{OfOrderFile, OrderFile};
+use bailiwick_disclosure::{JurisdictionTrust, OpenedOrder};
+use base64::prelude::{BASE64_STANDARD, Engine};
+
+use super::Console;
+use crate::orders::own_copy::own_copy;
+use crate::orders::reading::order_file;
+use bailiwick_service::http::{Call, Problem};
+
+pub(super) async fn read(console: Call<Console>, asked: OfOrderFile) -> Result<OrderFile, Problem> {
+    let (trust, _) = console.custody(asked.jurisdiction)?;
+    console.file(trust, asked).await.map_err(|error| {
+        let status = StatusCode::SERVICE_UNAVAILABLE;
+        Problem::new(status, "file", "not_opened", &format!("{error:#}"))
+    })
+}
+
+impl Console {
+    async fn file(
+        &self,
+        trust: &JurisdictionTrust,
+        asked: OfOrderFile,
+    ) -> anyhow::Result<OrderFile> {
+        let code = asked.jurisdiction;
+        let found = own_copy(&self.cluster, code, asked.request)
+            .await?
+            .context("no vault has this member's copy of the order for this request")?;
+        let pseudonyms = self
+            .approver
+            .pseudonyms
+            .get(&code)
+            .with_context(|| format!("`pseudonym_keys` has no entry for {code}"))?;
+        let keys = self.approver.keys.lock().await;
+        let opened = OpenedOrder::open(&keys, trust, pseudonyms, &found.request, &found.sealed)
+            .context("this member's keys cannot open the order")?;
+        drop(keys);
+        let document = opened.document();
+        let count = document.attachments.len();
+        let contents = match u8::try_from(asked.file) {
+            Ok(number) if usize::from(number) < count => {
+                order_file(&self.cluster, &found.request, document, number).await?
+            }
+            _ => None,
+        };
+        Ok(OrderFile::new(
+            count,
+            contents.map(|file| BASE64_STANDARD.encode(file)),
+        ))
+    }
+}

@@ -1,0 +1,71 @@
+//! Files of an order that are too large to be submitted with its request. Intake sends them afterwards in parts, and
+//! members put them together again.
+
+use bailiwick_api::Refusal;
+use bailiwick_api::order::{ReadFilePart, ReadOrder, SubmitFilePart};
+use bailiwick_envelope::order::{FILE_PART_BYTES, FILE_PARTS_BYTES, FilePart, SealedFile};
+use bailiwick_transport::Operation;
+use bailiwick_types::{Jurisdiction, RequestId, ShardId};
+use bytes::Bytes;
+use futures::future::BoxFuture;
+
+use crate::cluster::{CallFailure, Cluster};
+
+/// Has the vaults keep a sealed file with an open request that this service entered.
+///
+/// # Errors
+/// [`CallFailure`], also from vaults of earlier releases. Sending the file again replaces the parts that had arrived.
+pub fn submit_large_file<'a>(
+    cluster: &'a Cluster,
+    jurisdiction: Jurisdiction,
+    request: RequestId,
+    file: &'a SealedFile,
+) -> BoxFuture<'a, Result<(), CallFailure>> {
+    Box::pin(async move {
+        let shard = ShardId::home(jurisdiction);
+        let parts: Vec<FilePart> = FilePart::of(file).collect();
+        for part in parts {
+            let message = SubmitFilePart::new(shard, request, part);
+            let () = cluster
+                .call(Some(shard), Operation::SubmitFilePart, &message)
+                .await?;
+        }
+        Ok(())
+    })
+}
+
+/// Reads a large file for a member; `None` if the vaults have no part of it. Only opening it shows whether it is whole.
+///
+/// # Errors
+/// [`CallFailure`].
+pub fn read_large_file(
+    cluster: &Cluster,
+    jurisdiction: Jurisdiction,
+    request: RequestId,
+    number: u8,
+) -> BoxFuture<'_, Result<Option<SealedFile>, CallFailure>> {
+    Box::pin(async move {
+        let shard = ShardId::home(jurisdiction);
+        let mut sealed = Vec::new();
+        for part in 0..=u8::MAX {
+            let read = ReadFilePart::new(ReadOrder { shard, request }, number, part);
+            let bytes: Bytes = match cluster
+                .call(Some(shard), Operation::ReadFilePart, &read)
+                .await
+            {
+                Ok(Some(bytes)) => bytes,
+                // Vaults of earlier releases keep no parts.
+                Ok(None) | Err(CallFailure::Refused(Refusal::NotFound(_))) => break,
+                Err(failure) => return Err(failure),
+            };
+            sealed.extend_from_slice(&bytes);
+            if bytes.len() < FILE_PART_BYTES || sealed.len() >= FILE_PARTS_BYTES {
+                break;
+            }
+        }
+        Ok((!sealed.is_empty()).then(|| SealedFile {
+            number,
+            sealed: sealed.into(),
+        }))
+    })
+}

@@ -1,0 +1,228 @@
+//! An order that no officer signed: the clerk signs its transcription, and a second person calls the authority back.
+//!
+//! These tests write the log themselves, as a leading vault that lies could. No check of a vault protects the members here.
+
+use bailiwick_envelope::approval::DecisionSignature;
+use bailiwick_envelope::assessment::AssessedDisposition;
+use bailiwick_envelope::leaf::LeafContent;
+use bailiwick_envelope::statement::{CaseStatement, Stated};
+use bailiwick_envelope::{IdentityKey, Signature};
+use bailiwick_policy::Register;
+use bailiwick_policy::register::contact_digest;
+use bailiwick_types::{Digest, RequestId};
+
+use super::super::world::{Case, name, signing_key};
+use super::story::{CONTACT, Filing, POLICY, Story, register};
+use super::{FORGED, refuse};
+use crate::checks::PolicyRefusal;
+use crate::refusal::ReleaseRefusal;
+
+const CLERK: &str = "clara";
+const COLLEAGUE: &str = "otto";
+const WAITS: AssessedDisposition = AssessedDisposition::Incomplete { rule: 2 };
+
+fn accepting() -> Story {
+    let mut story = Story::new();
+    let instrument = "[instruments.requisition]\n";
+    let policy = POLICY.replace(
+        instrument,
+        &format!("{instrument}accepts_call_backs = true\n"),
+    );
+    story.world.use_policy(|_| policy.clone());
+    story
+}
+
+fn typed(mut filing: Filing) -> Filing {
+    filing.is_signed = false;
+    filing.request.entered_by = name(CLERK);
+    filing
+}
+
+fn entered(story: &mut Story) -> Case {
+    let filing = typed(story.filing(1));
+    story.file(filing)
+}
+
+fn call(contact: &str, confirmed: bool) -> Stated {
+    let contact = contact_digest(contact);
+    Stated::CalledBack { contact, confirmed }
+}
+
+fn vouch(story: &mut Story, case: &Case) {
+    story.state(case, CLERK, Stated::Transcribed);
+    story.state(case, COLLEAGUE, call(CONTACT, true));
+}
+
+/// Even with the approval of both committees, a member releases nothing, and rule R02 is the reason.
+#[track_caller]
+fn assert_stays_closed(story: &mut Story, case: &Case) {
+    story.approve(case);
+    let refused = story.releases(case).unwrap_err();
+    assert!(
+        matches!(&refused, ReleaseRefusal::Policy(PolicyRefusal::Rule { reason, .. }) if reason.contains("R02")),
+        "{refused}"
+    );
+}
+
+#[test]
+fn two_people_can_stand_for_the_officer_of_an_authority_without_keys() {
+    let mut story = accepting();
+    let key = IdentityKey::of(&signing_key("tribunal-paris"));
+    let keyless = register().replace(&format!("\"{key}\""), "");
+    story.world.register = Register::parse(&keyless).unwrap();
+    let case = entered(&mut story);
+    assert_eq!(story.judged(&case), WAITS);
+    story.state(&case, CLERK, Stated::Transcribed);
+    assert_eq!(story.judged(&case), WAITS);
+    story.state(&case, COLLEAGUE, call(CONTACT, true));
+    assert_eq!(story.judged(&case), AssessedDisposition::Review);
+    story.approve(&case);
+    story.releases(&case).unwrap();
+}
+
+#[test]
+fn a_policy_that_does_not_mention_call_backs_accepts_none() {
+    let mut story = Story::new();
+    let case = entered(&mut story);
+    vouch(&mut story, &case);
+    assert_eq!(story.judged(&case), refuse(2, FORGED));
+    assert_stays_closed(&mut story, &case);
+}
+
+#[test]
+fn a_clerk_alone_gets_nothing_released() {
+    for (entered_by, calls) in [
+        (CLERK, false),
+        (CLERK, true),
+        ("an-invented-colleague", true),
+    ] {
+        let mut story = accepting();
+        let mut filing = typed(story.filing(1));
+        filing.request.entered_by = name(entered_by);
+        let case = story.file(filing);
+        story.state(&case, CLERK, Stated::Transcribed);
+        if calls {
+            story.state(&case, CLERK, call(CONTACT, true));
+        }
+        assert_eq!(story.judged(&case), WAITS, "{entered_by}");
+        assert_stays_closed(&mut story, &case);
+    }
+}
+
+#[test]
+fn a_clerk_with_the_leading_vault_cannot_invent_the_call() {
+    let forgeries: [fn(RequestId, &Story) -> CaseStatement; 5] = [
+        // The colleague's name, with the clerk's key.
+        |id, story| signed(id, story, COLLEAGUE, CLERK),
+        // A person whom no trust file names.
+        |id, story| signed(id, story, "mallory", "mallory"),
+        // A person whom the trust file does not allow to call back.
+        |id, story| signed(id, story, "vera", "vera"),
+        // The colleague's name and key, without a signature.
+        |id, story| CaseStatement {
+            signature: DecisionSignature::Key(Signature([1; 64])),
+            ..signed(id, story, COLLEAGUE, COLLEAGUE)
+        },
+        // A call that the colleague really made, about another request.
+        |id, story| CaseStatement {
+            request: id,
+            ..signed(RequestId([9; 32]), story, COLLEAGUE, COLLEAGUE)
+        },
+    ];
+    for forge in forgeries {
+        let mut story = accepting();
+        let case = entered(&mut story);
+        story.state(&case, CLERK, Stated::Transcribed);
+        let forged = forge(case.request.id(), &story);
+        story.world.log(LeafContent::Statement(Box::new(forged)));
+        assert_eq!(story.judged(&case), WAITS);
+        assert_stays_closed(&mut story, &case);
+    }
+}
+
+fn signed(id: RequestId, story: &Story, person: &str, key: &str) -> CaseStatement {
+    let key = signing_key(key);
+    CaseStatement::sign(id, call(CONTACT, true), name(person), story.world.now, &key)
+}
+
+#[test]
+fn the_call_must_reach_the_registered_contact_and_confirm_the_order() {
+    for (stated, judged) in [
+        (call("+33 1 99 00 66 66", true), WAITS),
+        (call(CONTACT, false), refuse(2, FORGED)),
+    ] {
+        let mut story = accepting();
+        let case = entered(&mut story);
+        story.state(&case, CLERK, Stated::Transcribed);
+        story.state(&case, COLLEAGUE, stated);
+        assert_eq!(story.judged(&case), judged);
+        assert_stays_closed(&mut story, &case);
+    }
+}
+
+#[test]
+fn the_signatures_count_for_one_original_only() {
+    let mut story = accepting();
+    let case = entered(&mut story);
+    vouch(&mut story, &case);
+    let mut swapped = typed(story.filing(1));
+    swapped.attachments = vec![Digest([8; 32])];
+    let swapped = story.file(swapped);
+    assert_ne!(swapped.request.id(), case.request.id());
+    story.world.sync();
+    let at = super::seat(bailiwick_types::Role::Workflow, 1);
+    let (_, known) = story.world.known(&swapped, at).unwrap();
+    let facts = known.facts().unwrap();
+    let unsigned = bailiwick_policy::case::SignedBy::Transcription { is_signed: false };
+    assert_eq!(facts.document.as_ref().unwrap().signed_by, unsigned);
+    assert_eq!(facts.callback, None);
+}
+
+#[test]
+fn no_call_helps_an_emergency_or_an_order_without_an_original() {
+    for is_emergency in [true, false] {
+        let mut story = accepting();
+        let mut filing = typed(story.emergency());
+        if !is_emergency {
+            filing = typed(story.filing(1));
+            filing.attachments.clear();
+        }
+        let case = story.file(filing);
+        vouch(&mut story, &case);
+        assert_eq!(story.judged(&case), refuse(2, FORGED));
+        assert_stays_closed(&mut story, &case);
+    }
+}
+
+#[test]
+fn the_validator_of_a_typed_order_is_called_at_its_own_contact() {
+    const VALIDATOR: &str = "+33 1 99 00 56 78";
+    let begin = || {
+        let mut story = accepting();
+        // The police issue the order, and the prosecutor validates it.
+        let known = register().replacen("investigating-judge", "police", 1);
+        let (issuer, validator) = known.rsplit_once(CONTACT).unwrap();
+        story.world.register = Register::parse(&format!("{issuer}{VALIDATOR}{validator}")).unwrap();
+        let mut filing = typed(story.filing(1));
+        let validated =
+            r#""police", "validator": {"kind": "prosecutor", "authority": "parquet-paris"}"#;
+        filing.order = filing.order.replace(r#""investigating-judge""#, validated);
+        let case = story.file(filing);
+        story.state(&case, CLERK, Stated::Transcribed);
+        (story, case)
+    };
+    let waits_for_validator = AssessedDisposition::Incomplete { rule: 6 };
+    let (mut story, case) = begin();
+    story.state(&case, COLLEAGUE, call(CONTACT, true));
+    assert_eq!(story.judged(&case), waits_for_validator);
+    story.state(&case, CLERK, call(VALIDATOR, true));
+    assert_eq!(story.judged(&case), waits_for_validator);
+    story.state(&case, COLLEAGUE, call(VALIDATOR, true));
+    assert_eq!(story.judged(&case), AssessedDisposition::Review);
+
+    let (mut story, case) = begin();
+    story.state(&case, COLLEAGUE, call(VALIDATOR, true));
+    assert_eq!(story.judged(&case), WAITS, "nobody has called the issuer");
+    story.state(&case, COLLEAGUE, call(VALIDATOR, false));
+    assert_eq!(story.judged(&case), refuse(2, FORGED));
+}

@@ -1,0 +1,62 @@
+//! Large files of an order, such as scans, which arrive in parts after their request.
+//!
+//! The parts lie behind the request's small files in the same table, so they are deleted with them. A vault cannot open
+//! or check them: members compare the whole file with the digest that the order names.
+
+use bailiwick_envelope::order::{ATTACHMENTS, FILE_PART_BYTES, FILE_PARTS_BYTES, FilePart};
+use bailiwick_types::RequestId;
+
+use super::entry::has_entered;
+use super::triage::illegal;
+use crate::machine::{Machine, Stop};
+use crate::outcome::Outcome;
+use crate::rejection::{CaseRejection, RequestRejection};
+use crate::requests;
+use crate::state::rows::{read, write};
+use crate::state::tables::FILES;
+
+/// Follows the request's id in every key of this module. The numbers of small files are below it.
+pub(crate) const PARTS_MARK: u8 = 0x80;
+
+/// The key of a part.
+pub(crate) fn part_key(id: &RequestId, number: u8, part: u8) -> Vec<u8> {
+    [&id.0[..], &[PARTS_MARK, number, part]].concat()
+}
+
+/// Keeps a part for the service that entered an open request. A part that is sent again replaces the earlier one,
+/// because a service that starts again seals the file anew.
+pub(crate) fn keep(
+    machine: &mut Machine<'_>,
+    id: RequestId,
+    part: &FilePart,
+) -> Result<Outcome, Stop> {
+    let row = requests::load(machine.reader(), &id)?.ok_or(RequestRejection::Unknown(id))?;
+    if !has_entered(
+        machine.reader(),
+        &id.0,
+        &row.request.entered_by,
+        &machine.by,
+    )? {
+        return Err(CaseRejection::Person(machine.by.clone()).into());
+    }
+    let state = row.state_at(machine.stamp);
+    if !state.is_open() {
+        return Err(illegal(state, "keep a file").into());
+    }
+    let key = part_key(&id, part.number, part.part);
+    let total_key = [&id.0[..], &[PARTS_MARK]].concat();
+    let replaced = machine
+        .reader()
+        .get(FILES, &key)?
+        .map_or(0, |old| old.len());
+    let before: u64 = read(machine.reader(), FILES, &total_key)?.unwrap_or(0);
+    let total = before.saturating_sub(replaced as u64) + part.bytes.len() as u64;
+    let fits =
+        (1..=FILE_PART_BYTES).contains(&part.bytes.len()) && total <= FILE_PARTS_BYTES as u64;
+    if !fits || usize::from(part.number) >= ATTACHMENTS {
+        return Err(RequestRejection::Files.into());
+    }
+    machine.store.put(FILES, &key, &part.bytes)?;
+    write(machine.store, FILES, &total_key, &total)?;
+    Ok(Outcome::Accepted)
+}
