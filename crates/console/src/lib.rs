@@ -144,6 +144,7 @@ fn of_reviewers() -> Router<Arc<Console>> {
     Router::new()
         .route("/", get(pages::queue::show))
         .route(CASE, get(pages::case::show))
+        .merge(pages::original::routes(CASE))
         .route(&of_case("answers"), post(pages::case::keep_answers))
         .route(&of_case("review"), post(pages::decide::review))
         .route(&of_case("take-back"), post(pages::decide::take_back))

@@ -21,6 +21,7 @@ use desk::Desk;
 
 mod approver;
 pub(crate) mod desk;
+mod inbox;
 #[path = "../../envelope/tests/passkeys/signer.rs"]
 mod signer;
 

@@ -8,6 +8,7 @@ use anyhow::anyhow;
 use axum::body::{Body, Bytes};
 use axum::http::header::{CONTENT_TYPE, HOST};
 use axum::http::{Method, Request, Response, StatusCode};
+use bailiwick_api::desk::ARRIVAL_BODY_BYTES;
 use bailiwick_api::edge::ErrorBody;
 use bailiwick_service::local;
 use bailiwick_types::Name;
@@ -21,10 +22,8 @@ use tokio::net::UnixStream;
 
 use crate::trouble::Trouble;
 
-/// Longest answer: an order of 128 KiB as a JSON string, 1,000 lines of a queue, and what goes with them.
-const ANSWER: usize = 8 << 20;
-/// Longest call. The service itself gives up on the vaults after 15 s.
-const PATIENCE: Duration = Duration::from_secs(20);
+/// Longest call. The service gives up on each call to the vaults after 15 s, and a large file takes several.
+const PATIENCE: Duration = Duration::from_secs(60);
 
 /// The service beside the console.
 pub(crate) struct Upstream {
@@ -132,7 +131,7 @@ impl Upstream {
 }
 
 async fn whole(body: Incoming) -> anyhow::Result<Bytes> {
-    let body = Limited::new(body, ANSWER)
+    let body = Limited::new(body, ARRIVAL_BODY_BYTES)
         .collect()
         .await
         .map_err(|error| anyhow!("the answer broke off: {error}"))?;

@@ -6,6 +6,7 @@ pub(crate) mod case;
 pub(crate) mod decide;
 pub(crate) mod desk;
 pub(crate) mod enrol;
+pub(crate) mod original;
 pub(crate) mod queue;
 pub mod second_look;
 pub(crate) mod sign;
@@ -27,11 +28,13 @@ use crate::moments;
 use crate::site::Site;
 use crate::trouble::Trouble;
 use crate::visit::{Fields, Visit, own_path, parsed};
+use crate::words::arrival::{ArrivalWords, arrival_words};
 use crate::words::{Words, troubles, words};
 
 /// What `templates/layout.html` needs; every page has it as `shell`.
 pub(crate) struct Shell {
     pub(crate) w: &'static Words,
+    pub(crate) arrival: ArrivalWords,
     pub(crate) language: &'static str,
     pub(crate) title: &'static str,
     /// Before every address.
@@ -69,6 +72,7 @@ impl Shell {
         let asset = |one: &assets::Asset| site.address(&format!("/assets/{}", one.name));
         Self {
             w: words(language),
+            arrival: arrival_words(language),
             language: language.as_str(),
             title,
             base: site.base.clone(),

@@ -27,6 +27,7 @@ use bailiwick_policy::Policy;
 use bailiwick_types::{Jurisdiction, RequestId, RequestState, Role, Slot};
 
 use super::approver::{germany, moment, request};
+use super::inbox::Inbox;
 use super::name;
 
 const POLICY: &str = include_str!("../../../../config/policies/EU.toml");
@@ -49,6 +50,10 @@ const WRONGLY_ENTERED: RequestId = RequestId([6; 32]);
 /// A desk with six requests, the first of which is incomplete.
 #[derive(Default)]
 pub(crate) struct Desk {
+    /// What has arrived.
+    pub(crate) inbox: Arc<Inbox>,
+    /// A line that is added to the instrument of the policy.
+    pub(crate) accepts: Mutex<&'static str>,
     /// Every order that was entered.
     pub(crate) entered: Mutex<Vec<(Jurisdiction, EnterRequest)>>,
     /// Every order that was entered about whoever was found.
@@ -87,6 +92,7 @@ impl Desk {
             .route("/v1/packages", get(packages).post(open))
             .route("/v1/packages/{request}", get(|| async { "PK" }))
             .with_state(self.clone())
+            .merge(self.inbox.router())
     }
 }
 
@@ -137,8 +143,10 @@ fn tasks() -> TaskList {
     }
 }
 
-async fn policy(Path(of): Path<OfJurisdiction>) -> Response {
-    let policy = Policy::parse(POLICY).expect("a shipped policy");
+async fn policy(State(desk): State<Arc<Desk>>, Path(of): Path<OfJurisdiction>) -> Response {
+    let accepts = desk.accepts.lock().expect("unpoisoned");
+    let text = POLICY.replacen("\ninforms = ", &format!("\n{accepts}\ninforms = "), 1);
+    let policy = Policy::parse(&text).expect("a shipped policy");
     if of.jurisdiction != germany() {
         return StatusCode::NOT_FOUND.into_response();
     }
@@ -146,7 +154,7 @@ async fn policy(Path(of): Path<OfJurisdiction>) -> Response {
         jurisdiction: germany(),
         version: policy.version(),
         digest: policy.digest(),
-        text: POLICY.to_owned(),
+        text,
     };
     Json(text).into_response()
 }

@@ -590,6 +590,11 @@ pub(crate) fn statement(language: Language, word: &str) -> &str {
             "a rappelé l'autorité",
             "hat die Behörde zurückgerufen",
         ],
+        "transcribed" => [
+            "has signed the transcription",
+            "a signé la transcription",
+            "hat die Abschrift unterschrieben",
+        ],
         "notified" => [
             "has notified the enforcing authority",
             "a informé l'autorité chargée de l'exécution",
@@ -705,7 +710,7 @@ mod tests {
         for kind in CaseType::ALL {
             assert_distinct(&[all(&|language| case_type(language, *kind))]);
         }
-        for word in Stated::WORDS {
+        for &word in Stated::KNOWN_WORDS {
             let said = Language::ALL.map(|language| statement(language, word));
             assert_distinct(&[said]);
         }

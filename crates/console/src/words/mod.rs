@@ -4,6 +4,7 @@
 //! Sentences with values in them are functions. Words that stand for a code are in [`codes`], [`rules`] and [`reasons`], those
 //! for what goes wrong in [`troubles`].
 
+pub(crate) mod arrival;
 pub(crate) mod codes;
 pub(crate) mod desk;
 mod english;

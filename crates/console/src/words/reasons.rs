@@ -117,6 +117,26 @@ fn texts_of(reason: Reason) -> [&'static str; 3] {
             "Le cachet de l'autorité porte sur les fichiers joints. L'injonction dit-elle la même chose ? On ne sait pas si le cachet a été révoqué.",
             "Das Siegel der Behörde gilt für die beigefügten Dateien. Steht in der Anordnung dasselbe? Ob das Siegel widerrufen wurde, ist nicht bekannt.",
         ],
+        Reason::CallBackNotAccepted => [
+            "The order was typed in from its original, and the policy does not accept a call-back for it.",
+            "L'injonction a été saisie d'après son original, et les règles n'admettent pas de rappel dans ce cas.",
+            "Die Anordnung wurde vom Original abgeschrieben, und die Regeln lassen dafür keinen Rückruf zu.",
+        ],
+        Reason::TranscriptionUnsigned => [
+            "The person who typed the order in has not signed the transcription.",
+            "La personne qui a saisi l'injonction n'a pas signé la transcription.",
+            "Die Person, die die Anordnung eingetragen hat, hat die Abschrift nicht unterschrieben.",
+        ],
+        Reason::TranscriptionToCompare => [
+            "A clerk typed the order in, and the authority confirmed it in a call-back. Does it say what the original says?",
+            "L'injonction a été saisie à la main, et l'autorité l'a confirmée lors d'un rappel. Est-elle conforme à l'original ?",
+            "Die Anordnung wurde abgeschrieben und von der Behörde im Rückruf bestätigt. Entspricht sie dem Original?",
+        ],
+        Reason::ValidatorNotCalledBack => [
+            "The validating authority has not confirmed the order in a call-back.",
+            "L'autorité de validation n'a pas confirmé l'injonction lors d'un rappel.",
+            "Die bestätigende Behörde hat die Anordnung nicht im Rückruf bestätigt.",
+        ],
         Reason::ReceiptUnknown => [
             "It is not known when the order was received.",
             "La date de réception n'est pas connue.",

@@ -22,9 +22,9 @@ fn demanded(rule: RuleId) -> [&'static str; 3] {
             "Wir kennen die Behörde, und sie darf sich an uns wenden.",
         ],
         RuleId::R02 => [
-            "The officer who signed belongs to this authority.",
-            "La personne qui a signé appartient à cette autorité.",
-            "Wer unterschrieben hat, gehört zu dieser Behörde.",
+            "The order really comes from this authority.",
+            "L'injonction émane bien de cette autorité.",
+            "Die Anordnung stammt wirklich von dieser Behörde.",
         ],
         RuleId::R03 => [
             "The policy was in force when the request arrived.",

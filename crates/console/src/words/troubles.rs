@@ -146,9 +146,9 @@ fn texts_of(trouble: &Trouble) -> ([&'static str; 3], [&'static str; 3]) {
                 "Diese Dateien sind zu groß",
             ],
             [
-                "Together they may have up to 8 MB. Nothing was read. Drop the order alone, or enter it on the command line.",
-                "Ensemble, ils ne peuvent dépasser 8 Mo. Rien n'a été lu. Déposez l'injonction seule, ou saisissez-la en ligne de commande.",
-                "Zusammen dürfen sie höchstens 8 MB haben. Es wurde nichts gelesen. Legen Sie die Anordnung allein ab, oder tragen Sie sie auf der Befehlszeile ein.",
+                "Together they may have up to 32 MB. Nothing was kept. Drop the order alone, or ask the authority for a smaller scan.",
+                "Ensemble, ils ne peuvent dépasser 32 Mo. Rien n'a été conservé. Déposez l'injonction seule, ou demandez un scan plus léger à l'autorité.",
+                "Zusammen dürfen sie höchstens 32 MB haben. Es wurde nichts aufbewahrt. Legen Sie die Anordnung allein ab, oder bitten Sie die Behörde um einen kleineren Scan.",
             ],
         ),
         Trouble::Foreign => (

@@ -16,7 +16,7 @@ pub struct DeskConfig {
     pub name: Name,
     /// The trust domain of all certificates.
     pub trust_domain: Name,
-    /// Its data folder: which reminders were sent, and which letters are due; never an order or a key.
+    /// Its data folder: which reminders were sent, which letters are due, and the encrypted inbox; never a key.
     pub data: PathBuf,
     /// `host:port` of its HTTPS API.
     pub listen: String,

@@ -11,6 +11,7 @@ use bailiwick_client::holds;
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::hold::{HoldDecision, HoldOrder};
 use bailiwick_envelope::preservation::HoldOrigin;
+use bailiwick_policy::Law;
 use bailiwick_service::clock;
 use bailiwick_service::http::{Call, Problem, canonical, check_signature, signed};
 use bailiwick_transport::Operation;
@@ -130,6 +131,13 @@ pub(super) async fn place(
     desk.home_shard(code).await?;
     check_subjects(&ask)?;
     let origin = origin(&ask)?;
+    let is_unsigned =
+        matches!(&origin, HoldOrigin::Authority(ticket) if ticket.signature.is_none());
+    let law = desk.policies.get(&code).and_then(|file| file.policy.law());
+    if is_unsigned && !law.is_some_and(Law::accepts_call_backs) {
+        let reason = "no officer signed it, and no instrument of the policy has accepts_call_backs";
+        return Err(Problem::input("ticket", "authenticity", reason));
+    }
     let order = desk.hold_order(&desk.caller, code, &ask, &origin)?;
     // What a vault could not read is the caller's to mend.
     let wrong = |error: bailiwick_envelope::DecodeError| {

@@ -4,9 +4,11 @@
 //!
 //! Calls and their shapes are one table in `routes`; docs/api.md describes them.
 
+mod arrivals;
 mod authorities;
 pub mod config;
 mod holds;
+mod inbox;
 mod letters_due;
 mod office;
 mod orders;
@@ -23,7 +25,7 @@ use std::time::Duration;
 
 use anyhow::Context;
 use arc_swap::ArcSwap;
-use bailiwick_api::desk::DESK_BODY_BYTES;
+use bailiwick_api::desk::{ARRIVAL_BODY_BYTES, DESK_BODY_BYTES};
 use bailiwick_api::services::JurisdictionReport;
 use bailiwick_client::leaders::LeaderWatch;
 use bailiwick_client::{Cluster, ClusterOptions, TrustFile};
@@ -33,7 +35,7 @@ use bailiwick_service::health::{self, Health, ServiceKind};
 use bailiwick_service::http::local::{LocalCaller, serve_local};
 use bailiwick_service::reporting::{self, Reporting, TrustComparison};
 use bailiwick_service::{files, http, process, service};
-use bailiwick_threshold::PseudonymKey;
+use bailiwick_threshold::{DecapsulationKey, PseudonymKey};
 use bailiwick_transport::{Operation, TlsIdentity};
 use bailiwick_types::{Jurisdiction, Name, PeerRole};
 use futures::future::BoxFuture;
@@ -44,6 +46,7 @@ use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
 use zeroize::Zeroizing;
 
+use inbox::Inbox;
 use letters_due::LettersDue;
 use others_requests::OthersRequests;
 
@@ -74,6 +77,7 @@ struct Desk {
     custodies: BTreeMap<Jurisdiction, Custody>,
     /// Whom its people call back. Empty: nobody.
     register: Register,
+    inbox: Arc<Inbox>,
     letters: LettersDue,
     others: OthersRequests,
     /// Whether all vaults have said that they know what passkeys sign beside approvals.
@@ -103,6 +107,22 @@ fn custodies(config: &DeskConfig) -> anyhow::Result<BTreeMap<Jurisdiction, Custo
         custodies.insert(*code, custody);
     }
     Ok(custodies)
+}
+
+/// The inbox, with a key from each pseudonym key.
+fn inbox(
+    config: &DeskConfig,
+    custodies: &BTreeMap<Jurisdiction, Custody>,
+) -> anyhow::Result<Inbox> {
+    let mut keys = Vec::new();
+    for custody in custodies.values() {
+        let mut seed = Zeroizing::new([0; 32]);
+        Hkdf::<Sha256>::new(Some(b"bailiwick desk inbox"), custody.salts.as_slice())
+            .expand(&[], seed.as_mut_slice())
+            .map_err(|_| anyhow::anyhow!("derive the inbox's key"))?;
+        keys.push(DecapsulationKey::from_bytes(&seed));
+    }
+    Inbox::open(&config.data, keys).context("cannot read the inbox")
 }
 
 fn recipients(config: &DeskConfig) -> anyhow::Result<BTreeMap<Name, Recipient>> {
@@ -148,6 +168,7 @@ pub fn run(config: DeskConfig, stop: CancellationToken) -> BoxFuture<'static, an
         let mut beside = JoinSet::new();
         beside.spawn(reminders::watch(desk.cluster.clone(), sender, metrics));
         desk.answer_console(stop.clone());
+        beside.spawn(arrivals::tidy(desk.clone()));
         // Whoever asks from a system of their own keeps their own list.
         if config.console.is_some() {
             for code in desk.custodies.keys() {
@@ -204,6 +225,7 @@ impl Desk {
             trust_fault: trusted.fault,
             trust_comparison: TrustComparison::default(),
             recipients: recipients(&config)?,
+            inbox: Arc::new(inbox(&config, &custodies)?),
             custodies,
             register: register(&config)?,
             letters: LettersDue::open(&config.data),
@@ -227,7 +249,7 @@ impl Desk {
             role: PeerRole::Backend,
             trust_domain: self.config.trust_domain.clone(),
         };
-        let router = http::router(routes::routes(), DESK_BODY_BYTES, self.clone());
+        let router = http::router(routes::routes(), ARRIVAL_BODY_BYTES, self.clone());
         if let Err(error) = serve_local(section, caller, router, stop) {
             let socket = section.socket.display();
             let fault = format!("its clerks' console is not answered: listen on {socket}: {error}");
@@ -283,8 +305,15 @@ impl Health for Desk {
             .without_leader()
             .into_iter()
             .map(|code| format!("{code}: no vault leads its requests"));
+        let unreadable = self.inbox.unreadable;
+        let inbox = (unreadable > 0).then(|| {
+            format!(
+                "{unreadable} arrivals in the inbox are damaged, or their pseudonym key is gone"
+            )
+        });
         self.trust_fault
             .iter()
+            .chain(&inbox)
             .chain(self.console_fault.get())
             .cloned()
             .chain(self.trust_comparison.faults())

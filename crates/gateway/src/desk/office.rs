@@ -56,7 +56,13 @@ impl Desk {
     fn tasks_of(&self, entry: &QueueEntry, now: Timestamp) -> Vec<Task> {
         let task = |waits_for: &String| {
             let (kind, by) = TaskKind::awaited(waits_for)?;
-            let due = by.unwrap_or(entry.due);
+            let mut due = by.unwrap_or(entry.due);
+            // These two periods are the authorities' own.
+            if !matches!(kind, TaskKind::Clearance | TaskKind::Validation) {
+                due = self
+                    .due_since_arrival(entry.jurisdiction, entry.id, due.0)
+                    .into();
+            }
             Some(Task {
                 kind,
                 jurisdiction: entry.jurisdiction,

@@ -4,9 +4,9 @@ use std::time::Duration;
 
 use axum::http::StatusCode;
 use bailiwick_api::desk::{
-    AskedFound, Elsewhere, EnterFound, EnterRequest, FoundBy, FoundPeople, Nothing, OfJurisdiction,
-    OrderPackage, OrderSummary, PersonFound, PolicyLine, PolicyList, PolicyText, RecordPlaces,
-    RequestDetail,
+    AskedFound, Elsewhere, EnterFound, EnterIn, EnterRequest, FoundBy, FoundPeople, Nothing,
+    OfJurisdiction, OrderPackage, OrderSummary, PersonFound, PolicyLine, PolicyList, PolicyText,
+    RecordPlaces, RequestDetail,
 };
 use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_casework::entered_before::{EnteredBefore, complete, withdraw_unsigned};
@@ -15,8 +15,12 @@ use bailiwick_casework::found::{FoundError, FoundFile, FoundPerson, accounts_of}
 use bailiwick_casework::order_summary;
 use bailiwick_casework::review::views;
 use bailiwick_casework::search::{check_recipient, needs_search, search_places};
+use bailiwick_client::CallFailure;
 use bailiwick_client::holdings::{AskedAccounts, look_for_records};
-use bailiwick_client::intake::{Intake, find_requests, seal_files_and_proofs};
+use bailiwick_client::intake::{
+    Intake, find_requests, seal_files, seal_files_and_proofs, seal_large_files,
+};
+use bailiwick_client::large_files::submit_large_file;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_policy::{OrderRefusal, Policy};
 use bailiwick_service::clock;
@@ -27,6 +31,7 @@ use hmac::{Hmac, KeyInit, Mac};
 use serde::Serialize;
 use sha2::Sha256;
 
+use super::inbox::EnteredOrder;
 use super::{Custody, Desk};
 
 /// How long other jurisdictions are waited for: the request is entered already.
@@ -105,20 +110,20 @@ pub(super) fn salts<Ask: Serialize>(
 
 pub(super) async fn enter(
     desk: Call<Desk>,
-    asked: OfJurisdiction,
+    asked: EnterIn,
     ask: EnterRequest,
 ) -> Result<RequestDetail, Problem> {
     let code = asked.jurisdiction;
     desk.home_shard(code).await?;
     let is_search = ask.search == Some(true);
-    let entered = desk.prepare(code, &desk.caller, (&ask, &ask), |entry| match is_search {
+    let entered = desk.prepare(asked, &desk.caller, (&ask, &ask), |entry| match is_search {
         true => entry.prepare_search(&ask),
         false => entry.prepare(&ask),
     })?;
     if let Some(trust) = desk.trust.jurisdiction(code).filter(|_| is_search) {
         check_recipient(trust, &ask.recipient)?;
     }
-    desk.enter(entered, ask.again == Some(true)).await
+    desk.enter(entered, &ask, asked.arrival).await
 }
 
 pub(super) async fn found(
@@ -140,7 +145,7 @@ pub(super) async fn found(
 
 pub(super) async fn enter_found(
     desk: Call<Desk>,
-    asked: OfJurisdiction,
+    asked: EnterIn,
     ask: EnterFound,
 ) -> Result<RequestDetail, Problem> {
     let (code, enter) = (asked.jurisdiction, &ask.enter);
@@ -152,10 +157,10 @@ pub(super) async fn enter_found(
         proofs.extend(file.proofs(&order, subjects, key, &ask.people)?);
     }
     let found = accounts_of(proofs)?;
-    let entered = desk.prepare(code, &desk.caller, (enter, &ask), |entry| {
+    let entered = desk.prepare(asked, &desk.caller, (enter, &ask), |entry| {
         entry.prepare_found(enter, found)
     })?;
-    desk.enter(entered, enter.again == Some(true)).await
+    desk.enter(entered, enter, asked.arrival).await
 }
 
 /// What searches have found in a jurisdiction.
@@ -196,12 +201,13 @@ impl Desk {
     /// Has the request of an order made. The same request is made of all that was `asked`, if it is asked again.
     fn prepare<Asked: Serialize>(
         &self,
-        code: Jurisdiction,
+        place: EnterIn,
         caller: &Identity,
         (ask, asked): (&EnterRequest, &Asked),
         make: impl FnOnce(Entry<'_>) -> Result<Entered, OrderRefusal>,
     ) -> Result<Entered, Problem> {
         let missing = |field, reason| Problem::input(field, "not_served", reason);
+        let code = place.jurisdiction;
         let custody = self.custody(code)?;
         let policy = |code| self.policies.get(&code).map(|file| &file.policy);
         let own = policy(code).ok_or(missing("jurisdiction", "the desk has no policy of it"))?;
@@ -220,18 +226,47 @@ impl Desk {
             recipient: recipient.clone(),
             now: clock::now(),
             salts: salts(custody, caller, asked)?,
-            sends_files: false,
+            sends_files: place.arrival.is_some(),
         };
         Ok(make(entry)?)
     }
 
     /// Enters a request, and looks where else the order was entered.
-    async fn enter(&self, entered: Entered, again: bool) -> Result<RequestDetail, Problem> {
+    async fn enter(
+        &self,
+        entered: Entered,
+        ask: &EnterRequest,
+        arrival: Option<Digest>,
+    ) -> Result<RequestDetail, Problem> {
         let code = entered.request.jurisdiction;
         let names_accounts = entered.request.purpose != Purpose::Search && entered.found.is_none();
         let digest = entered.ticket.as_ref().map(|ticket| ticket.order);
         let accounts = entered.document.accounts.clone();
-        let (view, is_known) = self.submit(entered, again).await?;
+        let document = entered.document.digest();
+        let files = match arrival {
+            None => Vec::new(),
+            Some(id) => {
+                let wanted = ask.attachments.clone();
+                self.in_inbox(move |inbox| wanted.iter().map(|file| inbox.file(id, file)).collect())
+                    .await?
+            }
+        };
+        let (view, is_known) = self
+            .submit(entered, &files, ask.again == Some(true))
+            .await?;
+        if let Some(id) = arrival {
+            // The request of an earlier call may have another text, which people must not mistake for this one.
+            let entry = (view.request.documents == document).then(|| EnteredOrder {
+                jurisdiction: code,
+                request: view.id,
+                order: ask.package.order.clone(),
+                files: ask.attachments.clone(),
+            });
+            self.in_inbox(move |inbox| {
+                inbox.update(id, |arrival| arrival.note_entry(entry, clock::now()))
+            })
+            .await?;
+        }
         // Whoever asks from a system of their own keeps their own list.
         if self.config.console.is_some() {
             self.letters.note(code, view.id);
@@ -254,6 +289,7 @@ impl Desk {
     async fn submit(
         &self,
         mut entered: Entered,
+        files: &[Vec<u8>],
         again: bool,
     ) -> Result<(RequestView, bool), Problem> {
         let (own, is_signed) = (entered.request.id(), entered.ticket.is_some());
@@ -276,19 +312,29 @@ impl Desk {
                 let status = StatusCode::SERVICE_UNAVAILABLE;
                 Problem::new(status, "certificate", "not_sealed", &error.to_string())
             })?;
-        let proofs = match &entered.found {
-            None => Vec::new(),
+        let small = match &entered.found {
+            None => seal_files(&entered.document, files),
             Some(found) => {
-                seal_files_and_proofs(&entered.document, &[], found).ok_or_else(|| {
+                seal_files_and_proofs(&entered.document, files, found).ok_or_else(|| {
                     let reason = "the proofs of whom the order means do not fit into 1 MiB: enter it several times, \
                                   each time for some of its numbers and addresses";
                     Problem::input("enter.subjects", "length", reason)
                 })?
             }
         };
+        let large = seal_large_files(&entered.document, files, &small);
         let (view, _) = intake
-            .submit_with_files(entered.request, entered.ticket, sealed, proofs)
+            .submit_with_files(entered.request, entered.ticket, sealed, small)
             .await?;
+        for file in large.iter().filter(|_| view.state.is_open()) {
+            match submit_large_file(&self.cluster, code, view.id, file).await {
+                // The request has just ended, or a vault is of an earlier release. Reviewers are told that the file is missing.
+                Err(CallFailure::Refused(refusal)) => {
+                    tracing::warn!(%refusal, "a large file is not kept with its request")
+                }
+                sent => sent?,
+            }
+        }
         intake.recall_earlier(&view.request).await?;
         withdraw_unsigned(&intake, code, &before.unsigned).await?;
         Ok((view, is_known))

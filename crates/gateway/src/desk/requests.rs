@@ -15,9 +15,11 @@ use bailiwick_casework::review::views;
 use bailiwick_client::intake::{Intake, list_requests, read_request, watch_request};
 use bailiwick_envelope::IdentityKey;
 use bailiwick_envelope::approval::Approval;
+use bailiwick_envelope::assessment::{AssessedDisposition, Assessment};
 use bailiwick_envelope::keys::SignatureError;
 use bailiwick_envelope::panel::PanelDecision;
 use bailiwick_envelope::statement::CaseStatement;
+use bailiwick_policy::RuleId;
 use bailiwick_service::http::{Call, Problem, Service, check_signature, signed};
 use bailiwick_transport::Operation;
 use bailiwick_types::limits::TEXT_BYTES;
@@ -107,10 +109,27 @@ pub(super) async fn read(desk: Call<Desk>, asked: WatchRequest) -> Result<Reques
         None => read_request(&desk.cluster, code, request).await?,
         Some(state) => watch_request(&desk.cluster, code, request, state).await?,
     };
-    Ok(RequestDetail {
-        contact: desk.contact(view.request.forum, &view.request.authority),
-        ..views::detail(&view)
-    })
+    let mut detail = views::detail(&view);
+    let lacks_validator = |said: &Assessment| {
+        said.disposition
+            == AssessedDisposition::Incomplete {
+                rule: RuleId::R06 as u8,
+            }
+    };
+    detail.contact = if view
+        .case
+        .iter()
+        .flat_map(|case| &case.assessments)
+        .any(lacks_validator)
+    {
+        desk.validator_contact(code, request)
+    } else {
+        desk.contact(view.request.forum, &view.request.authority)
+    };
+    if let Some(due) = detail.case.as_mut().and_then(|case| case.due.as_mut()) {
+        *due = desk.due_since_arrival(code, request, due.0).into();
+    }
+    Ok(detail)
 }
 
 pub(super) async fn withdraw(

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use bailiwick_service::http::{Route, get, post};
 
 use super::Desk;
-use super::{authorities, holds, office, orders, requests, signers};
+use super::{arrivals, authorities, holds, office, orders, requests, signers};
 
 /// All calls.
 pub(super) fn routes() -> Vec<Route<Arc<Desk>>> {
@@ -15,6 +15,60 @@ pub(super) fn routes() -> Vec<Route<Arc<Desk>>> {
             "readQueue",
             "What waits for people, the most urgent first.",
             requests::queue,
+        ),
+        post(
+            "/v1/arrivals",
+            "addArrival",
+            "Keep the files that an authority has sent, and start their deadline; sent twice, they are one arrival.",
+            arrivals::add,
+        ),
+        get(
+            "/v1/arrivals",
+            "listArrivals",
+            "List the arrivals for which nothing has been entered yet, the most urgent first.",
+            arrivals::list,
+        ),
+        get(
+            "/v1/arrivals/{arrival}",
+            "readArrival",
+            "Read an arrival.",
+            arrivals::read,
+        ),
+        get(
+            "/v1/arrivals/{arrival}/files/{file}",
+            "readArrivalFile",
+            "Read a file of an arrival.",
+            arrivals::file,
+        ),
+        post(
+            "/v1/arrivals/{arrival}/notes",
+            "noteArrival",
+            "Keep what is known of an arrival, from which its deadline follows.",
+            arrivals::note,
+        ),
+        post(
+            "/v1/arrivals/{arrival}/closed",
+            "closeArrival",
+            "Take an arrival that needs no request off the list.",
+            arrivals::close,
+        ),
+        get(
+            "/v1/register",
+            "listRegister",
+            "List the active authorities of the desk's own register, with their officers.",
+            arrivals::register,
+        ),
+        get(
+            "/v1/requests/{jurisdiction}/{request}/order",
+            "readOrder",
+            "Read the order of a request that was entered from an arrival.",
+            arrivals::order,
+        ),
+        get(
+            "/v1/requests/{jurisdiction}/{request}/files/{file}",
+            "readOrderFile",
+            "Read a file that came with that order.",
+            arrivals::order_file,
         ),
         post(
             "/v1/orders/check",

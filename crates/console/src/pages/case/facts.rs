@@ -84,7 +84,7 @@ pub(in crate::pages) fn instant(language: Language, at: Timestamp) -> Value {
 }
 
 /// The order as its authority wrote it, where it can be read.
-pub(super) fn order(file: &CaseFile) -> Option<Order> {
+pub(in crate::pages) fn order(file: &CaseFile) -> Option<Order> {
     let text = file.order.as_ref()?.text.as_deref()?;
     Order::parse(text).ok()
 }

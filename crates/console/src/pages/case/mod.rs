@@ -45,6 +45,7 @@ struct CasePage {
     events: Vec<Event>,
     earlier: Vec<ListedRequest>,
     order: Option<OrderText>,
+    has_original: bool,
     /// Why the person cannot decide, or not every way.
     obstacle: Option<&'static str>,
     /// From when on the person's decision counts, if it does not yet.
@@ -116,6 +117,10 @@ fn case_page(visit: &Visit, of: &OfRequest, file: &CaseFile, open: Option<&Open>
         needed: findings::needed(language, file),
         events: findings::events(language, file),
         earlier: findings::earlier(&visit.console, language, file),
+        has_original: file
+            .order
+            .as_ref()
+            .is_some_and(|order| !order.files.is_empty()),
         order: order_text(file),
         signed_answers: (has_decided && !draft.is_empty()).then(|| draft.clone()),
         form: obstacle

@@ -1,13 +1,25 @@
-//! An order between its file and its request: what was read, and what somebody has typed since. It is in memory only.
+//! An order between its file and its request: what was read, and what somebody has typed since.
 
 use std::sync::Arc;
 
-use bailiwick_api::desk::{OfRequest, OrderPackage, RecordPlaces};
-use bailiwick_envelope::order::attachments_digest;
-use bailiwick_intake::{Aim, Draft, Input, Received, input};
+use bailiwick_api::desk::{ArrivalDetail, OfRequest, OrderPackage, RecordPlaces};
+use bailiwick_envelope::order::{FILES_BYTES, attachments_digest};
+use bailiwick_envelope::sha256;
+use bailiwick_intake::{Aim, Draft, Input, Missing, ReadError, Received, input};
+use bailiwick_policy::vocabulary::Priority;
 use bailiwick_policy::{Order, OrderRefusal};
-use bailiwick_types::{Digest, Jurisdiction};
+use bailiwick_types::{Digest, Jurisdiction, Name};
 
+use super::lists::Lists;
+use super::preservation;
+
+/// The field that says whether an authority asks for a disclosure or a preservation. It is no part of an order.
+pub(super) const AIM: &str = "aim";
+/// Its value for a preservation.
+pub(super) const PRESERVE: &str = "preserve";
+
+/// More than sealing a file for the members adds to it.
+const SEALING_BYTES: usize = 2048;
 /// Longest value that is kept of a file for people to look at; its documents are not kept at all.
 const VALUE: usize = 200;
 
@@ -15,6 +27,16 @@ const VALUE: usize = 200;
 #[derive(Clone, Default)]
 pub(crate) struct OrderDraft {
     pub(super) source: Arc<Source>,
+    /// The case in the desk's inbox.
+    pub(super) arrival: Option<ArrivalDetail>,
+    /// What there is to choose from.
+    pub(super) lists: Arc<Lists>,
+    /// SHA-256 of each file of the arrival.
+    pub(super) dropped: Vec<Digest>,
+    /// The files on which members can verify a seal.
+    pub(super) small: Arc<Vec<Vec<u8>>>,
+    /// Why a message is typed in like a paper.
+    pub(super) fault: Option<String>,
     /// SHA-256 of each file that goes with the order, in the order in which it lists them.
     pub(super) files: Vec<Digest>,
     /// What was typed, by the names of the fields.
@@ -74,9 +96,64 @@ pub(super) struct DraftStatus {
     pub(super) order: Option<Result<(Order, String), OrderRefusal>>,
 }
 
+impl DraftStatus {
+    fn whole(&self) -> Option<&Order> {
+        self.order.as_ref()?.as_ref().ok().map(|(order, _)| order)
+    }
+
+    /// The state that issued the order, if it is known.
+    pub(super) fn forum(&self) -> Option<Jurisdiction> {
+        self.whole()
+            .map(|order| order.forum)
+            .or_else(|| self.filled.value("forum")?.parse().ok())
+    }
+
+    pub(super) fn instrument(&self) -> Option<Name> {
+        self.whole()
+            .map(|order| order.instrument.clone())
+            .or_else(|| self.filled.value("instrument")?.parse().ok())
+    }
+
+    pub(super) fn is_emergency(&self) -> bool {
+        self.whole()
+            .is_some_and(|order| order.priority == Priority::Emergency)
+            || self.filled.value("priority") == Some(Priority::Emergency.as_str())
+    }
+}
+
 impl OrderDraft {
+    /// An order that a person types in from these files.
+    pub(super) fn of_paper(files: &[Vec<u8>]) -> Self {
+        let digests: Vec<Digest> = files.iter().map(|file| sha256(file)).collect();
+        let mut room = FILES_BYTES;
+        let fits = |file: &&Vec<u8>| {
+            let left = room.checked_sub(file.len() + SEALING_BYTES);
+            room = left.unwrap_or(room);
+            left.is_some()
+        };
+        Self {
+            small: Arc::new(files.iter().filter(fits).cloned().collect()),
+            dropped: digests.clone(),
+            files: digests,
+            ..Self::default()
+        }
+    }
+
+    /// The same, of a message that could not be read.
+    pub(super) fn unreadable(files: &[Vec<u8>], error: &ReadError) -> Self {
+        Self {
+            fault: Some(error.to_string()),
+            ..Self::of_paper(files)
+        }
+    }
+
     /// Our own order as far as it is known.
     pub(super) fn stand(&self) -> DraftStatus {
+        self.stand_with(&self.lists)
+    }
+
+    /// The same with other lists than its own.
+    pub(super) fn stand_with(&self, lists: &Lists) -> DraftStatus {
         let stated = match &*self.source {
             Source::Own(package) => {
                 let text = package.order.clone();
@@ -90,11 +167,12 @@ impl OrderDraft {
             }
             // An order of ours has one part; the first one is entered here.
             Source::Received(received) => received.draft(0, &self.files).unwrap_or_default(),
-            Source::Paper => self.of_paper(),
+            Source::Paper => self.scan_only(),
         };
         let (typed, wrong) = self.typed();
-        let filled = stated.clone().with(&typed);
-        let is_whole = filled.missing().is_empty() && wrong.is_empty();
+        let received_at = self.arrival.as_ref().map(|arrival| arrival.received_at.0);
+        let filled = lists.complete(stated.clone().with(&typed), received_at.unwrap_or_default());
+        let is_whole = filled.missing().is_empty() && wrong.is_empty() && !self.is_preservation();
         DraftStatus {
             order: is_whole.then(|| filled.order()),
             stated: Some(stated),
@@ -104,7 +182,7 @@ impl OrderDraft {
     }
 
     /// Of a paper only its scan is known.
-    fn of_paper(&self) -> Draft {
+    fn scan_only(&self) -> Draft {
         let mut draft = Draft::default();
         if !self.files.is_empty() {
             let documents = attachments_digest(&self.files).to_string();
@@ -118,7 +196,7 @@ impl OrderDraft {
     /// What was typed into the form, and which of it is wrong.
     fn typed(&self) -> (Draft, Vec<(String, String)>) {
         let (mut draft, mut wrong) = (Draft::default(), Vec::new());
-        for (key, text) in &self.typed {
+        for (key, text) in self.typed.iter().filter(|(key, _)| key != AIM) {
             for value in values(key, text) {
                 if let Err(error) = draft.set(key, &value) {
                     wrong.push((key.clone(), error.to_string()));
@@ -128,12 +206,23 @@ impl OrderDraft {
         (draft, wrong)
     }
 
-    /// The package, if the order came in our own form.
-    pub(super) fn package(&self) -> Option<&OrderPackage> {
-        match &*self.source {
-            Source::Own(package) => Some(package),
-            Source::Paper | Source::Received(_) => None,
+    /// What is still missing for this kind of order.
+    pub(super) fn missing(&self, stand: &DraftStatus) -> Vec<Missing> {
+        let mut missing = stand.filled.missing();
+        missing.retain(|one| !self.is_preservation() || preservation::FIELDS.contains(&one.field));
+        missing
+    }
+
+    /// The order as the desk takes it, once it is whole.
+    pub(super) fn package(&self) -> Option<OrderPackage> {
+        if let Source::Own(package) = &*self.source {
+            return Some(package.clone());
         }
+        let (_, order) = self.stand().order?.ok()?;
+        Some(OrderPackage {
+            order,
+            ..OrderPackage::default()
+        })
     }
 
     /// What searches have found in a jurisdiction.
@@ -147,7 +236,12 @@ impl OrderDraft {
 
     /// Whether the authority asks for data to be kept, and for none to be disclosed.
     pub(super) fn is_preservation(&self) -> bool {
-        matches!(&*self.source, Source::Received(received) if received.aim == Aim::Preserve)
+        match self.typed.iter().find(|(key, _)| key == AIM) {
+            Some((_, aim)) => aim == PRESERVE,
+            None => {
+                matches!(&*self.source, Source::Received(received) if received.aim == Aim::Preserve)
+            }
+        }
     }
 }
 

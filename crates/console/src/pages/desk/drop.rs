@@ -1,8 +1,7 @@
-//! Dropping the files that an authority has sent. They are read here and forgotten: what stays is what the order says, in memory,
-//! and the files' fingerprints.
+//! Dropping the files that an authority has sent, which makes them a case in the desk's inbox.
 
 use std::collections::BTreeMap;
-use std::time::Duration;
+use std::sync::Arc;
 
 use askama::Template;
 use axum::extract::Query;
@@ -10,20 +9,20 @@ use axum::extract::multipart::{Multipart, MultipartRejection};
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Redirect, Response};
 use bailiwick_api::desk::{OfRequest, RequestDetail};
-use bailiwick_types::{Digest, Jurisdiction, RequestId};
+use bailiwick_intake::ReadError;
+use bailiwick_types::{Jurisdiction, RequestId};
 use serde::Deserialize;
 
+use super::arrival;
 use super::draft::{OrderDraft, Replaced};
-use super::find_order::read_files;
-use super::upload::receive;
+use super::entry::typed_instant;
+use super::find_order::{FOUND, read_found};
+use super::upload::{is_form, receive};
 use super::{Here, Tab, tabs};
 use crate::pages::{Shell, page};
 use crate::trouble::Trouble;
 use crate::visit::{Visit, parsed};
 use crate::words::words;
-
-/// Longest time that a clerk waits for files to be read. The work ends by itself: `bailiwick-intake` limits what files can cost.
-const READING: Duration = Duration::from_secs(10);
 
 #[derive(Template)]
 #[template(path = "desk/drop.html")]
@@ -75,23 +74,42 @@ pub(crate) async fn read(
 ) -> Result<Response, Trouble> {
     let sent = receive(form).await?;
     let replaced = replaced(&sent.fields)?;
-    let reading = tokio::task::spawn_blocking(move || read_files(sent.files));
-    let read = tokio::time::timeout(READING, reading)
-        .await
-        .map_err(|_| Trouble::TooLarge)?;
-    let draft = match read.map_err(|_| Trouble::Malformed)? {
-        Ok(draft) => draft,
-        Err(error) => {
-            let shown = drop_page(&visit, replaced, Some(error.to_string()));
-            return Ok((StatusCode::UNPROCESSABLE_ENTITY, shown).into_response());
-        }
+    let unreadable = |problem: String| {
+        let shown = drop_page(&visit, replaced, Some(problem));
+        Ok((StatusCode::UNPROCESSABLE_ENTITY, shown).into_response())
     };
-    let replaces = match replaced {
+    let (found, files): (Vec<_>, Vec<_>) = sent
+        .files
+        .into_iter()
+        .partition(|file| is_form(file, FOUND));
+    if files.is_empty() {
+        return unreadable(
+            if found.is_empty() {
+                "the file is empty"
+            } else {
+                "it says what a search has found: drop the order with it"
+            }
+            .to_owned(),
+        );
+    }
+    let received_at = sent.fields.get("received_at").filter(|at| !at.is_empty());
+    let received_at = received_at.map(|at| typed_instant(at)).transpose()?;
+    let id = match arrival::add(&visit, files, sent.name.unwrap_or_default(), received_at).await? {
+        Ok(id) => id,
+        Err(error) => return unreadable(error.to_string()),
+    };
+    let mut draft = OrderDraft::clone(&*arrival::load(&visit, id).await?);
+    draft.found = Arc::default();
+    if let Some(Ok((order, _))) = draft.stand().order {
+        match found.iter().map(|file| read_found(file, &order)).collect() {
+            Ok(found) => draft.found = Arc::new(found),
+            Err(error) => return unreadable(ReadError::to_string(&error)),
+        }
+    }
+    draft.replaces = match replaced {
         None => None,
         Some(of) => Some(earlier(&visit, of).await?),
     };
-    let id = Digest(rand::random());
-    let draft = OrderDraft { replaces, ..draft };
     visit.session.keep_order(id, draft);
     let next = visit.console.address(&format!("/orders/{id}"));
     Ok(Redirect::to(&next).into_response())

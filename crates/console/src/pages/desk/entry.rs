@@ -15,10 +15,11 @@ use bailiwick_types::{Category, Digest, Jurisdiction, Timestamp};
 use futures::future::join_all;
 use serde_json::{Value, json};
 
+use super::arrival;
 use super::draft::OrderDraft;
 use super::fields::{Choice, Field, local};
 use super::found::{FoundIn, about_found, choices};
-use super::order::{dropped, place_lines};
+use super::order::place_lines;
 use super::{Here, Tab, tabs};
 use crate::pages::case::facts::found;
 use crate::pages::{Shell, page};
@@ -174,6 +175,13 @@ fn less(language: Language, order: &Order) -> Vec<Field> {
     ]
 }
 
+/// An instant from a form: to the minute, in UTC.
+pub(super) fn typed_instant(given: &str) -> Result<Moment, Trouble> {
+    Timestamp::parse_rfc3339(&format!("{}:00Z", local(given)))
+        .map(Moment)
+        .map_err(|_| Trouble::Malformed)
+}
+
 /// What was sent with the form.
 struct Given(Vec<(String, String)>);
 
@@ -217,11 +225,7 @@ impl Given {
         match self.one(name) {
             None => Ok(None),
             Some(given) if given == local(&own.to_string()) => Ok(None),
-            Some(given) => {
-                let text = format!("{}:00Z", local(given));
-                let instant = Timestamp::parse_rfc3339(&text).map_err(|_| Trouble::Malformed)?;
-                Ok(Some(instant.into()))
-            }
+            Some(given) => typed_instant(given).map(Some),
         }
     }
 
@@ -270,15 +274,24 @@ struct EnteredPage {
 }
 
 /// What became of the order in one jurisdiction.
-struct Entered {
-    jurisdiction: String,
-    colour: &'static str,
-    lines: Vec<String>,
+pub(super) struct Entered {
+    pub(super) jurisdiction: String,
+    pub(super) colour: &'static str,
+    pub(super) lines: Vec<String>,
     /// In the service's own words, which are English.
-    reason: Option<String>,
-    link: Option<String>,
+    pub(super) reason: Option<String>,
+    pub(super) link: Option<String>,
     /// Whether nobody had entered it before.
-    is_new: bool,
+    pub(super) is_new: bool,
+}
+
+/// The page that says what became of an order in each jurisdiction.
+pub(super) fn entered_page(visit: &Visit, title: &'static str, requests: Vec<Entered>) -> Response {
+    page(&EnteredPage {
+        shell: Shell::of(visit, title),
+        tabs: tabs(visit, Here::Orders),
+        requests,
+    })
 }
 
 /// `POST /orders/{order}/enter`: enters the order wherever it was chosen. Sent again, it is the same request.
@@ -287,10 +300,11 @@ pub(crate) async fn enter(
     InAddress(id): InAddress<Digest>,
     Fields(given): Fields<Vec<(String, String)>>,
 ) -> Result<Response, Trouble> {
-    let (draft, given) = (dropped(&visit, id)?, Given(given));
+    let draft = arrival::load(&visit, id).await?;
+    let given = Given(given);
     let package = draft.package().ok_or(Trouble::Malformed)?;
     let order = Order::parse(&package.order).map_err(|_| Trouble::Malformed)?;
-    let ask = given.request(&draft, package, &order)?;
+    let ask = given.request(&draft, &package, &order)?;
     let places: Vec<Jurisdiction> = match &draft.replaces {
         Some(earlier) => vec![earlier.of.jurisdiction],
         None => given.all("place").map(parsed).collect::<Result<_, _>>()?,
@@ -302,7 +316,7 @@ pub(crate) async fn enter(
     let about = |code| is_found.then(|| about_found(&draft, code, &ask, &given.0));
     let entries = places
         .into_iter()
-        .map(|code| enter_in(&visit, code, &ask, about(code)));
+        .map(|code| enter_in(&visit, code, id, &ask, about(code)));
     let requests: Vec<Entered> = join_all(entries).await;
     let w = &words(visit.language).desk;
     let is_entered = requests.iter().any(|one| one.link.is_some());
@@ -315,24 +329,25 @@ pub(crate) async fn enter(
         false if is_entered => again,
         false => w.not_ready,
     };
-    Ok(page(&EnteredPage {
-        shell: Shell::of(&visit, title),
-        tabs: tabs(&visit, Here::Orders),
-        requests,
-    }))
+    Ok(entered_page(&visit, title, requests))
 }
 
 /// Enters what is asked of an order, or `found`: the same about whoever was found.
 async fn enter_in(
     visit: &Visit,
     code: Jurisdiction,
+    arrival: Digest,
     ask: &EnterRequest,
     found: Option<EnterFound>,
 ) -> Entered {
     let entered: Result<RequestDetail, Trouble> = match found {
-        None => visit.post(&format!("/v1/requests/{code}"), ask).await,
+        None => {
+            visit
+                .post(&format!("/v1/requests/{code}?arrival={arrival}"), ask)
+                .await
+        }
         Some(found) => {
-            let path = format!("/v1/found/{code}/requests");
+            let path = format!("/v1/found/{code}/requests?arrival={arrival}");
             visit.post(&path, &found).await
         }
     };
@@ -383,7 +398,7 @@ fn done(visit: &Visit, detail: &RequestDetail) -> Entered {
     }
 }
 
-fn not_done(visit: &Visit, code: Jurisdiction, trouble: Trouble) -> Entered {
+pub(super) fn not_done(visit: &Visit, code: Jurisdiction, trouble: Trouble) -> Entered {
     let (_, why) = troubles::of_page(visit.language, &trouble, &visit.console.config.origin);
     let w = &words(visit.language).desk;
     let (line, reason) = match trouble {

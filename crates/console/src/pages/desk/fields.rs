@@ -1,11 +1,20 @@
-//! Fields of the desk's forms: those that an order lacks or that were assumed, each asked for as it can be answered.
+//! Fields of the desk's forms: those that this kind of order needs and its file does not state, each asked for as it can be answered.
+
+use std::collections::BTreeSet;
 
 use bailiwick_answer::Language;
-use bailiwick_intake::{Assumption, Input, input};
+use bailiwick_answer::impossibility::Certificate;
+use bailiwick_intake::{Input, input};
+use bailiwick_policy::vocabulary::{IssuerKind, Priority};
+use bailiwick_types::Name;
 
-use super::draft::{DraftStatus, OrderDraft};
+use super::draft::{AIM, DraftStatus, OrderDraft, PRESERVE, Source};
+use super::lists::asks_for_numbers_only;
+use super::preservation;
+use crate::capitalised;
+use crate::words::arrival::arrival_words;
+use crate::words::codes;
 use crate::words::desk::tables;
-use crate::words::words;
 
 /// What `templates/desk/field.html` needs.
 pub(super) struct Field {
@@ -19,6 +28,8 @@ pub(super) struct Field {
     pub(super) value: String,
     /// What there is to choose from; empty where something is typed.
     pub(super) options: Vec<Choice>,
+    /// What is offered to somebody who types.
+    pub(super) suggestions: Vec<String>,
     /// Whether several can be chosen.
     pub(super) is_many: bool,
     /// Whether there is a value on each line.
@@ -58,6 +69,7 @@ impl Field {
             kind,
             value,
             options: Vec::new(),
+            suggestions: Vec::new(),
             is_many: false,
             is_list: false,
             error: None,
@@ -93,70 +105,268 @@ pub(super) fn local(instant: &str) -> String {
     instant.get(..16).unwrap_or(instant).to_owned()
 }
 
-/// What a person has to fill in or to look at. What was typed stays, also when nothing asks for it any more: a later answer may.
-pub(super) fn of_order(language: Language, draft: &OrderDraft, stand: &DraftStatus) -> Vec<Field> {
-    let Some(stated) = &stand.stated else {
-        return Vec::new();
-    };
-    let assumed = stated.assumptions();
-    let (missing, later) = (stated.missing(), stand.filled.missing());
-    let asked = missing.iter().chain(&later).map(|one| one.field);
-    let typed = draft.typed.iter().map(|(key, _)| key.as_str());
-    let mut fields: Vec<Field> = Vec::new();
-    for key in asked
-        .chain(assumed.iter().map(|one| one.field))
-        .chain(typed)
-    {
-        if fields.iter().any(|field| field.name == key) {
-            continue;
-        }
-        let assumption = assumed.iter().find(|one| one.field == key);
-        fields.extend(field(language, draft, stand, key, assumption));
-    }
-    fields
+/// The fields of an order, in the order in which people read one.
+const ASKED: [&str; 25] = [
+    "authority",
+    "priority",
+    "forum",
+    "issuer",
+    "instrument",
+    "officer",
+    "validator.authority",
+    "validator.kind",
+    "reference",
+    "legal_basis",
+    "issued_at",
+    "scope.subjects",
+    "scope.kinds",
+    "scope.purpose",
+    "scope.from",
+    "scope.to",
+    "offence.label",
+    "offence.code",
+    "offence.maximum_years",
+    "case_type",
+    "subject_role",
+    "terms_violation",
+    "threat.victim",
+    "threat.statement",
+    "valid_until",
+];
+/// The last field, which has a label of its own.
+const GAG: &str = "gag_until";
+/// The officer of an order whose signatory is not in the register.
+const NOT_LISTED: &str = "not-listed";
+/// The code of an offence for which the policy has no rule of its own.
+const OTHER_OFFENCE: &str = "other";
+
+/// The form beside an original.
+pub(super) struct OrderForm<'a> {
+    pub(super) language: Language,
+    pub(super) draft: &'a OrderDraft,
+    pub(super) stand: &'a DraftStatus,
+    /// What people call an authority.
+    pub(super) title: &'a (dyn Fn(&Name) -> String + Sync),
 }
 
-fn field(
-    language: Language,
-    draft: &OrderDraft,
-    stand: &DraftStatus,
-    key: &str,
-    assumed: Option<&Assumption>,
-) -> Option<Field> {
-    let (label, input) = (tables::field(language, key)?, input(key)?);
-    let typed: Vec<&str> = draft
-        .typed
-        .iter()
-        .filter(|(name, _)| name == key)
-        .map(|(_, value)| value.as_str())
-        .collect();
-    let value = match (typed.is_empty(), assumed) {
-        (true, Some(assumed)) => assumed.value.clone(),
-        _ => typed.join("\n"),
-    };
-    let wrong = stand.wrong.iter().find(|(name, _)| name == key);
-    let hint = words(language).desk.needed;
-    let mut field = Field {
-        error: wrong.map(|(_, reason)| reason.clone()),
-        ..Field::typed(key, (label, hint), ("text", String::new()))
-    };
-    let options = |words: Vec<&'static str>| -> Vec<Choice> {
-        let is_chosen = |word: &str| value.split(['\n', ',']).any(|one| one.trim() == word);
-        let option = |word| Choice::new(word, tables::option(language, key, word), is_chosen(word));
-        words.into_iter().map(option).collect()
-    };
-    match input {
-        Input::Choice(words) => field.options = options(words),
-        Input::Choices(words) => (field.options, field.is_many) = (options(words), true),
-        Input::Instant => (field.kind, field.value) = ("datetime-local", local(&value)),
-        Input::Texts => (field.value, field.is_list) = (value, true),
-        Input::Text => field.value = value,
+impl OrderForm<'_> {
+    /// What a person has to fill in or to look at. An order in our own form has nothing to type.
+    pub(super) fn fields(&self) -> Vec<Field> {
+        if self.stand.stated.is_none() {
+            return Vec::new();
+        }
+        let w = arrival_words(self.language);
+        let preserves = self.draft.is_preservation();
+        let aims = [
+            Choice::new("disclose", w.disclose, !preserves),
+            Choice::new(PRESERVE, w.preserve, preserves),
+        ];
+        let is_paper = matches!(*self.draft.source, Source::Paper);
+        let aim = is_paper.then(|| Field::chosen(AIM, (w.aim, ""), aims, false));
+        let asked = ASKED
+            .into_iter()
+            .chain([GAG])
+            .filter(|key| self.is_asked(key));
+        aim.into_iter()
+            .chain(asked.filter_map(|key| self.field(key)))
+            .collect()
     }
-    if let Some(assumed) = assumed {
-        // The reader of files speaks English.
-        (field.hint, field.is_english) = (assumed.why.to_owned(), true);
+
+    /// Whether the form first asks only who sent the order, because the other lists depend on that.
+    pub(super) fn lacks_authority(&self) -> bool {
+        let lists = &self.draft.lists;
+        !lists.authorities.is_empty()
+            && lists
+                .authority(self.stand.filled.value("authority"))
+                .is_none()
     }
-    Some(field)
+
+    fn typed(&self, key: &str) -> Vec<&str> {
+        let typed = self.draft.typed.iter().filter(|(name, _)| name == key);
+        typed.map(|(_, value)| value.as_str()).collect()
+    }
+
+    /// Why a field's value was assumed, if the file does not state it in so many words.
+    fn assumption(&self, key: &str) -> Option<&'static str> {
+        let assumed = self.stand.stated.as_ref()?.assumptions();
+        assumed
+            .iter()
+            .find(|one| one.field == key)
+            .map(|one| one.why)
+    }
+
+    fn is_asked(&self, key: &str) -> bool {
+        let lists = &self.draft.lists;
+        let order = &self.stand.filled;
+        let is_stated = self
+            .stand
+            .stated
+            .as_ref()
+            .is_some_and(|stated| stated.value(key).is_some());
+        let issuer = lists.authority(order.value("authority"));
+        // What was typed stays on the page, so that it can be corrected.
+        if !self.typed(key).is_empty() {
+            return true;
+        }
+        if self.lacks_authority() {
+            return key == "authority" || (key == "priority" && !is_stated);
+        }
+        let is_for_other_kind =
+            self.draft.is_preservation() && !preservation::FIELDS.contains(&key);
+        if is_for_other_kind || (is_stated && self.assumption(key).is_none()) {
+            return false;
+        }
+        match key {
+            "forum" | "issuer" => issuer.is_none(),
+            "validator.kind" => {
+                order.value("validator.authority").is_some()
+                    && lists
+                        .authority(order.value("validator.authority"))
+                        .is_none()
+            }
+            "validator.authority" => {
+                let may_issue = |kinds: &BTreeSet<IssuerKind>| {
+                    kinds
+                        .iter()
+                        .any(|kind| Some(kind.as_str()) == order.value("issuer"))
+                };
+                is_stated
+                    || lists
+                        .terms(order)
+                        .any(|terms| terms.validated_others && !may_issue(&terms.issuers))
+            }
+            "scope.purpose" => !asks_for_numbers_only(order),
+            "terms_violation" => lists
+                .law()
+                .is_none_or(|law| law.safeguards.require_terms_violation),
+            "threat.victim" | "threat.statement" => {
+                order.value("priority") == Some(Priority::Emergency.as_str())
+            }
+            _ => true,
+        }
+    }
+
+    /// What the register or the policy offers for a field: each value, with its text.
+    fn listed(&self, key: &str) -> Vec<(String, String)> {
+        let w = arrival_words(self.language);
+        let lists = &self.draft.lists;
+        let order = &self.stand.filled;
+        let in_words = |name: &Name| {
+            (
+                name.to_string(),
+                capitalised(&name.as_str().replace('-', " ")),
+            )
+        };
+        match (key, lists.authority(order.value("authority")), lists.law()) {
+            ("authority" | "validator.authority", ..) => lists
+                .authorities
+                .iter()
+                .map(|card| {
+                    (
+                        card.authority.to_string(),
+                        format!("{} ({})", (self.title)(&card.authority), card.forum),
+                    )
+                })
+                .collect(),
+            ("officer", Some(card), _) => {
+                let other = (NOT_LISTED.to_owned(), w.other_officer.to_owned());
+                card.officers.iter().map(in_words).chain([other]).collect()
+            }
+            ("instrument", ..) => lists
+                .instruments()
+                .map(|(name, instrument)| match Certificate::of(name) {
+                    Some(_) => (name.to_string(), codes::instrument(self.language, name)),
+                    None => (name.to_string(), instrument.label.clone()),
+                })
+                .collect(),
+            ("offence.code", _, Some(law)) => {
+                let special: BTreeSet<&Name> = lists
+                    .terms(order)
+                    .flat_map(|terms| &terms.listed_offences)
+                    .chain(&law.safeguards.speech_offences)
+                    .chain(law.safeguards.refused_offences.keys())
+                    .collect();
+                let other = (OTHER_OFFENCE.to_owned(), w.other_offence.to_owned());
+                special.into_iter().map(in_words).chain([other]).collect()
+            }
+            _ => Vec::new(),
+        }
+    }
+
+    fn field(&self, key: &str) -> Option<Field> {
+        let language = self.language;
+        let w = arrival_words(language);
+        let label = if key == GAG {
+            w.gag
+        } else {
+            tables::field(language, key)?
+        };
+        let hint = match key {
+            "authority" => w.authority_hint,
+            "offence.code" => w.offence_hint,
+            "scope.from" | "scope.to" => w.period_hint,
+            "validator.authority" | "valid_until" | GAG => w.optional,
+            _ => "",
+        };
+        let typed = self.typed(key);
+        let assumption = self.assumption(key);
+        // A value that follows from other fields is not shown: it would come back as typed, and stop following them.
+        let value = if typed.is_empty()
+            && (assumption.is_some() || ["priority", "instrument"].contains(&key))
+        {
+            self.stand.filled.values(key).join("\n")
+        } else {
+            typed.join("\n")
+        };
+        let wrong = self.stand.wrong.iter().find(|(name, _)| name == key);
+        let mut field = Field {
+            error: wrong.map(|(_, reason)| reason.clone()),
+            ..Field::typed(key, (label, hint), ("text", String::new()))
+        };
+        let choice =
+            |word: &str, text: &str| Choice::new(word, text, value.lines().any(|one| one == word));
+        let options = |words: Vec<&'static str>| -> Vec<Choice> {
+            words
+                .into_iter()
+                .map(|word| choice(word, tables::option(language, key, word)))
+                .collect()
+        };
+        field.options = self
+            .listed(key)
+            .iter()
+            .map(|(word, text)| choice(word, text))
+            .collect();
+        match input(key)? {
+            Input::Choice(words) => field.options = options(words),
+            Input::Choices(words) => {
+                field.options = options(words);
+                field.is_many = true;
+            }
+            Input::Instant => {
+                field.kind = "datetime-local";
+                field.value = local(&value);
+            }
+            Input::Texts => {
+                field.is_list = true;
+                field.value = value;
+            }
+            Input::Text => field.value = value,
+        }
+        if key == "legal_basis"
+            && let Some(instrument) = self
+                .draft
+                .lists
+                .instrument(self.stand.filled.value("instrument"))
+        {
+            field.suggestions = instrument.legal_bases.iter().cloned().collect();
+        }
+        if let Some(why) = assumption {
+            // The reader of files speaks English.
+            field.hint = why.to_owned();
+            field.is_english = true;
+        }
+        Some(field)
+    }
 }
 
 #[cfg(test)]
@@ -179,11 +389,16 @@ mod tests {
                 .into(),
             ..OrderDraft::default()
         };
-        let fields = of_order(Language::German, &draft, &draft.stand());
+        let form = OrderForm {
+            language: Language::German,
+            draft: &draft,
+            stand: &draft.stand(),
+            title: &Name::to_string,
+        };
+        let fields = form.fields();
         assert_eq!(named(&fields, "issued_at").kind, "datetime-local");
         assert!(named(&fields, "scope.kinds").is_many);
         assert!(named(&fields, "scope.subjects").is_list);
-        assert_eq!(named(&fields, "officer").hint, "Steht nicht in der Datei.");
         // What an emergency needs beside, and what was answered of it.
         assert!(fields.iter().any(|field| field.name == "threat.statement"));
         let chosen: Vec<&str> = named(&fields, "threat.victim")

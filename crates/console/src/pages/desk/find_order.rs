@@ -5,15 +5,13 @@ use std::sync::Arc;
 
 use bailiwick_api::desk::OrderPackage;
 use bailiwick_casework::found::FoundFile;
-use bailiwick_envelope::order::attachments_digest;
-use bailiwick_envelope::sha256;
-use bailiwick_intake::{ReadError, Received};
+use bailiwick_envelope::order::{ATTACHMENTS, FILES_BYTES, ORIGINALS_BYTES, attachments_digest};
+use bailiwick_intake::{Attachment, Mail, ReadError, Received};
 use bailiwick_policy::Order;
 use bailiwick_types::{Digest, Jurisdiction};
 use serde_json::{Map, Value};
 
 use super::draft::{OrderDraft, Source};
-use super::upload::is_form;
 
 /// Files whose order is found by trying: 720 ways.
 const TRIED: usize = 6;
@@ -21,32 +19,33 @@ const TRIED: usize = 6;
 const OWN_FIELDS: [&str; 5] = ["order", "authority", "forum", "officer", "scope"];
 
 /// The form of what `bailiwick disclose search` writes.
-const FOUND: &str = "bailiwick-found-";
+pub(super) const FOUND: &str = "bailiwick-found-";
 
-/// Reads what was dropped.
-pub(super) fn read_files(files: Vec<Vec<u8>>) -> Result<OrderDraft, ReadError> {
-    let (found, files): (Vec<_>, Vec<_>) = files.into_iter().partition(|file| is_form(file, FOUND));
-    if files.is_empty() && !found.is_empty() {
-        let reason = "it says what a search has found: drop the order with it";
-        return Err(ReadError::Unreadable(reason.to_owned()));
+/// The files of an order: the small attachments of its e-mails, and then what was dropped. An attachment that is a file of its
+/// own can be an order in a form that is read here, or have a seal for members to verify. Large ones are kept only once, within
+/// their e-mail.
+pub(super) fn with_attachments(dropped: Vec<Vec<u8>>) -> Vec<Vec<u8>> {
+    let length: usize = dropped.iter().map(Vec::len).sum();
+    let mut room = FILES_BYTES.min(ORIGINALS_BYTES.saturating_sub(length));
+    let mut files = Vec::new();
+    let attachments = dropped
+        .iter()
+        .filter_map(|file| Mail::parse(file))
+        .flat_map(|mail| mail.attachments);
+    for Attachment { contents, .. } in attachments {
+        let is_new =
+            !contents.is_empty() && !dropped.contains(&contents) && !files.contains(&contents);
+        if is_new && contents.len() <= room && files.len() + dropped.len() < ATTACHMENTS {
+            room -= contents.len();
+            files.push(contents);
+        }
     }
-    let draft = draft_of(&files)?;
-    // An order that is not whole comes back from its officer, and is dropped again.
-    let found = match draft.stand().order {
-        Some(Ok((order, _))) => found
-            .iter()
-            .map(|file| read_found(file, &order))
-            .collect::<Result<_, _>>()?,
-        _ => Vec::new(),
-    };
-    Ok(OrderDraft {
-        found: Arc::new(found),
-        ..draft
-    })
+    files.extend(dropped);
+    files
 }
 
 /// What a search has found, as far as the order can be entered with it.
-fn read_found(file: &[u8], order: &Order) -> Result<(Jurisdiction, String), ReadError> {
+pub(super) fn read_found(file: &[u8], order: &Order) -> Result<(Jurisdiction, String), ReadError> {
     let unreadable = |error: String| ReadError::Unreadable(format!("what was found: {error}"));
     let text = String::from_utf8_lossy(file);
     let found = FoundFile::parse(&text)
@@ -57,42 +56,57 @@ fn read_found(file: &[u8], order: &Order) -> Result<(Jurisdiction, String), Read
 }
 
 /// Finds the order among the files. One in our own form comes first: an authority may send its own message beside it.
-fn draft_of(files: &[Vec<u8>]) -> Result<OrderDraft, ReadError> {
-    let digests: Vec<Digest> = files.iter().map(|file| sha256(file)).collect();
-    let others = |at: usize| -> Vec<Digest> {
-        let others = digests.iter().enumerate().filter(|(other, _)| *other != at);
-        others.map(|(_, digest)| *digest).collect()
+pub(super) fn draft_of(files: &[Vec<u8>]) -> Result<OrderDraft, ReadError> {
+    let paper = OrderDraft::of_paper(files);
+    let read: Vec<_> = files.iter().map(|file| read(file)).collect();
+    let digests = |is_wanted: &dyn Fn(usize) -> bool| -> Vec<Digest> {
+        (0..files.len())
+            .filter(|at| is_wanted(*at))
+            .map(|at| paper.dropped[at])
+            .collect()
     };
-    let (mut message, mut is_paper, mut problem) = (None, false, None);
-    for (at, file) in files.iter().enumerate() {
-        match read(file) {
-            Err(ReadError::Own) => {
-                let package = package(file);
-                return Ok(OrderDraft {
-                    files: arranged(others(at), &package),
-                    source: Arc::new(Source::Own(package)),
-                    ..OrderDraft::default()
-                });
-            }
-            Ok(received) => message = message.or(Some((at, received))),
-            Err(ReadError::Pdf) => is_paper = true,
-            // A scan is a picture.
-            Err(_) if std::str::from_utf8(file).is_err() => is_paper = true,
-            Err(error) => problem = problem.or(Some(error)),
-        }
+    if let Some(own) = read
+        .iter()
+        .position(|one| matches!(one, Err(ReadError::Own)))
+    {
+        let package = package(&files[own]);
+        // An order cannot list the e-mail that it is attached to.
+        let is_listed = |at: usize| at != own && !matches!(read[at], Err(ReadError::Mail));
+        let files = arranged(digests(&|at| at != own), &package)
+            .or_else(|| arranged(digests(&is_listed), &package))
+            .unwrap_or_else(|| digests(&|at| at != own));
+        let source = Arc::new(Source::Own(package));
+        return Ok(OrderDraft {
+            files,
+            source,
+            ..paper
+        });
     }
-    match (message, problem) {
-        (Some((at, received)), _) => Ok(OrderDraft {
-            // A form that a clerk has typed is not what the authority sent.
-            files: if received.typed { others(at) } else { digests },
-            source: Arc::new(Source::of(received)),
-            ..OrderDraft::default()
-        }),
-        (None, Some(error)) if !is_paper => Err(error),
-        (None, _) => Ok(OrderDraft {
-            files: digests,
-            ..OrderDraft::default()
-        }),
+    if let Some((message, received)) = read
+        .iter()
+        .enumerate()
+        .find_map(|(at, one)| Some((at, one.as_ref().ok()?)))
+    {
+        // A form that a clerk has typed is not what the authority sent.
+        let files = digests(&|at| at != message || !received.typed);
+        let source = Arc::new(Source::of(received.clone()));
+        return Ok(OrderDraft {
+            files,
+            source,
+            ..paper
+        });
+    }
+    let errors = || read.iter().filter_map(|one| one.as_ref().err());
+    // A message with a wrong field is an order all the same, and its deadline runs.
+    if let Some(error) = errors().find(|error| matches!(error, ReadError::Field { .. })) {
+        return Ok(OrderDraft::unreadable(files, error));
+    }
+    // A scan is a picture, and no text.
+    let is_paper = errors().any(|error| matches!(error, ReadError::Pdf | ReadError::Mail))
+        || files.iter().any(|file| std::str::from_utf8(file).is_err());
+    match errors().next() {
+        Some(error) if !is_paper => Err(error.clone()),
+        _ => Ok(paper),
     }
 }
 
@@ -122,13 +136,12 @@ fn package(file: &[u8]) -> OrderPackage {
 }
 
 /// The files in the order in which the order lists them, if that can be found. Browsers send them in their own.
-fn arranged(files: Vec<Digest>, package: &OrderPackage) -> Vec<Digest> {
-    Order::parse(&package.order)
-        .map(|order| order.documents)
-        .ok()
-        .filter(|_| files.len() <= TRIED)
-        .and_then(|listed| arrange(Vec::new(), files.clone(), &listed))
-        .unwrap_or(files)
+fn arranged(files: Vec<Digest>, package: &OrderPackage) -> Option<Vec<Digest>> {
+    let listed = Order::parse(&package.order).ok()?.documents;
+    if files.len() > TRIED {
+        return (attachments_digest(&files) == listed).then_some(files);
+    }
+    arrange(Vec::new(), files, &listed)
 }
 
 fn arrange(begun: Vec<Digest>, left: Vec<Digest>, listed: &Digest) -> Option<Vec<Digest>> {
@@ -144,13 +157,17 @@ fn arrange(begun: Vec<Digest>, left: Vec<Digest>, listed: &Digest) -> Option<Vec
 
 #[cfg(test)]
 mod tests {
+    use bailiwick_envelope::sha256;
+
     use super::*;
     use crate::pages::desk::tests::FORM;
 
     const ORDER: &str = include_str!("../../../../../config/order.json");
 
     fn dropped(files: &[&str]) -> Result<OrderDraft, ReadError> {
-        super::read_files(files.iter().map(|file| file.as_bytes().to_vec()).collect())
+        draft_of(&with_attachments(
+            files.iter().map(|file| file.as_bytes().to_vec()).collect(),
+        ))
     }
 
     fn digest(file: &str) -> Digest {
@@ -167,7 +184,7 @@ mod tests {
         assert!(matches!(&*scanned.source, Source::Paper));
         assert_eq!(scanned.files, [digest(paper)]);
         let own = dropped(&[FORM, ORDER]).expect("an order");
-        assert_eq!(own.package().map(|own| own.order.as_str()), Some(ORDER));
+        assert_eq!(own.package().map(|own| own.order).as_deref(), Some(ORDER));
         let other = dropped(&["<HI1Message/>"]).err().expect("no order");
         assert!(other.to_string().contains("ETSI"), "{other}");
         let holiday = r#"{"name": "Christmas", "date": "2026-12-25"}"#;
@@ -175,6 +192,18 @@ mod tests {
         assert!(other.to_string().contains("JSON without"), "{other}");
         // Whoever has made a mistake in an order hears which.
         assert!(dropped(&[r#"{"forum": "Germany"}"#]).is_ok());
+    }
+
+    #[test]
+    fn an_order_is_found_within_its_e_mail() {
+        let mail = format!(
+            "From: court@example.org\nContent-Type: multipart/mixed; boundary=b\n\n--b\n\nSee the order.\n--b\n\
+             Content-Type: application/json\n\n{ORDER}\n--b--\n"
+        );
+        let draft = dropped(&[&mail]).expect("an order");
+        assert!(matches!(&*draft.source, Source::Own(_)));
+        assert_eq!(draft.files, [], "the order lists no files");
+        assert_eq!(draft.dropped, [digest(ORDER), digest(&mail)]);
     }
 
     /// Browsers sort files by name, and the officer has signed another order of them.

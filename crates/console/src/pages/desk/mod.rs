@@ -6,8 +6,9 @@
 //! /requests/<state>/<id>     a request: what to do next, statements, the rights panel's decision, letters, the answer
 //! /packages                  answers to take
 //! ```
-//! Files are read in this process, which has no key, and are not kept. What an order says is in memory, for half a day at most.
+//! Files are read in this process, which has no key and writes none of them to its disk. The desk keeps them in its inbox.
 
+mod arrival;
 mod draft;
 mod drop;
 mod entry;
@@ -15,9 +16,11 @@ mod fields;
 mod find_order;
 mod found;
 mod letter;
+mod lists;
 mod order;
 mod packages;
 mod panel;
+mod preservation;
 mod request;
 mod rules;
 mod said;
@@ -26,6 +29,8 @@ mod statement;
 mod tasks;
 mod upload;
 
+#[cfg(test)]
+mod arrival_tests;
 #[cfg(test)]
 mod tests;
 
@@ -37,7 +42,7 @@ use axum::routing::{get, post};
 
 pub(crate) use draft::OrderDraft;
 
-use super::{case, sign};
+use super::{case, original, sign};
 use crate::Console;
 use crate::visit::Visit;
 use crate::words::words;
@@ -53,6 +58,10 @@ pub(crate) fn routes() -> Router<Arc<Console>> {
         .route("/orders/{order}", get(order::show).post(order::fill_in))
         .route("/orders/{order}/order.json", get(order::take))
         .route("/orders/{order}/enter", post(entry::enter))
+        .route("/orders/{order}/preserve", post(preservation::enter))
+        .route("/orders/{order}/close", post(arrival::close))
+        .merge(original::routes("/orders/{order}"))
+        .merge(original::routes(&request("")))
         .route(&request(""), get(request::show))
         .route(&request("/withdraw"), post(request::withdraw))
         .route(&request("/letter"), post(letter::write))

@@ -1,29 +1,33 @@
 //! An order on its way: what it says, what is missing, what the rules would find, where there are records, and whether it can be
 //! entered.
 
-use std::sync::Arc;
-
 use askama::Template;
 use axum::http::StatusCode;
 use axum::http::header::{CONTENT_DISPOSITION, CONTENT_TYPE};
 use axum::response::{IntoResponse, Redirect, Response};
-use bailiwick_api::desk::{AskedHoldings, OfficeDetail, OrderPackage, OrderSummary, RecordPlaces};
+use bailiwick_api::desk::{AskedHoldings, OfficeDetail, OrderSummary, RecordPlaces};
 use bailiwick_envelope::order::attachments_digest;
 use bailiwick_intake::input;
+use bailiwick_policy::vocabulary::Priority;
 use bailiwick_policy::{Order, is_same_reference};
-use bailiwick_types::{Digest, Jurisdiction};
+use bailiwick_service::clock;
+use bailiwick_signature::{TrustedCertificates, find_signed};
+use bailiwick_types::{Digest, Jurisdiction, Name};
 use futures::future::join_all;
 
-use super::draft::{DraftStatus, OrderDraft, Replaced};
+use super::arrival;
+use super::draft::{AIM, DraftStatus, OrderDraft, Replaced};
 use super::entry::{Entering, EntryForm, entry_form};
-use super::fields::{self, Field};
+use super::fields::{Field, OrderForm};
 use super::found::{self, FoundIn};
-use super::rules::{self, Tried, Untried};
+use super::rules::{self, Tried};
 use super::said;
-use crate::pages::case::facts::Fact;
+use crate::moments;
+use crate::pages::case::facts::{Fact, Value, instant};
 use crate::pages::{Shell, of_places, page};
 use crate::trouble::Trouble;
 use crate::visit::{Fields, InAddress, Visit};
+use crate::words::arrival::arrival_words;
 use crate::words::desk::DeskWords;
 use crate::words::words;
 
@@ -39,6 +43,13 @@ struct OrderPage {
     headline: String,
     /// What can be done with it: a heading, and a sentence.
     ready: [&'static str; 2],
+    /// Whether the rules would refuse it as it is.
+    would_fail: bool,
+    /// When it arrived, when its answer is due, and how long that is from now.
+    deadline: Option<(Value, Value, String)>,
+    is_emergency: bool,
+    is_preservation: bool,
+    has_original: bool,
     /// Why it cannot be entered yet.
     problems: Vec<Problem>,
     facts: Vec<Fact>,
@@ -75,17 +86,44 @@ fn refused(w: &DeskWords, reason: String) -> Problem {
     }
 }
 
-/// Whether the officer has signed the order.
-enum Signature {
-    Valid,
+/// What shows that an order is genuine. Members check it again, by their own registers and policies.
+#[derive(PartialEq, Eq)]
+enum Evidence {
+    /// Its officer's signature.
+    Signature,
+    /// Its authority's seal on one of the files.
+    Seal,
+    /// The clerk's signature and a call-back, both of which follow once it is entered.
+    CallBack,
+    /// Nothing that the policy accepts.
     Missing,
-    /// The desk does not accept it, and says why.
+    /// The desk does not accept the order, and says why.
     Refused(String),
 }
 
-/// The order that an address names, if the person has dropped it.
-pub(super) fn dropped(visit: &Visit, id: Digest) -> Result<Arc<OrderDraft>, Trouble> {
-    visit.session.order(id).ok_or(Trouble::Expired)
+impl Evidence {
+    /// What can stand for the officer's signature of an order.
+    fn without_signature(draft: &OrderDraft, order: &Order) -> Self {
+        let instrument = draft.lists.instrument(Some(order.instrument.as_str()));
+        let Some(instrument) =
+            instrument.filter(|_| order.priority != Priority::Emergency && !draft.files.is_empty())
+        else {
+            return Self::Missing;
+        };
+        let is_sealed = || {
+            let card = draft.lists.authority(Some(order.authority.as_str()))?;
+            let trusted = TrustedCertificates::of_signers(card.seals.iter().copied().collect());
+            let files: Vec<&[u8]> = draft.small.iter().map(Vec::as_slice).collect();
+            find_signed(&files, &trusted, clock::now())
+        };
+        if instrument.accepts_seals && is_sealed().is_some() {
+            Self::Seal
+        } else if instrument.accepts_call_backs {
+            Self::CallBack
+        } else {
+            Self::Missing
+        }
+    }
 }
 
 /// `GET /orders/{order}`.
@@ -93,21 +131,31 @@ pub(crate) async fn show(
     visit: Visit,
     InAddress(id): InAddress<Digest>,
 ) -> Result<Response, Trouble> {
-    let draft = dropped(&visit, id)?;
+    let draft = arrival::load(&visit, id).await?;
     let stand = draft.stand();
-    let (signature, search) = signature(&visit, &draft, &stand).await?;
-    let (w, mut problems) = (
-        &words(visit.language).desk,
-        problems(&visit, &draft, &stand, &signature),
-    );
-    let rules = match rules::tried(&visit, &draft, &stand).await {
-        Ok(tried) => tried,
-        Err(Untried::Trouble(trouble)) => return Err(trouble),
-        Err(Untried::NoPolicy(code)) => {
-            problems.push(problem((w.no_policy)(code.as_str())));
-            None
-        }
+    let (evidence, search) = evidence(&visit, &draft, &stand).await?;
+    let w = &words(visit.language).desk;
+    let arrived = arrival_words(visit.language);
+    let title = |name: &Name| visit.console.authority(name);
+    let form = OrderForm {
+        language: visit.language,
+        draft: &draft,
+        stand: &stand,
+        title: &title,
     };
+    let fields = form.fields();
+    let mut problems = if stand.order.is_none() && form.lacks_authority() {
+        vec![Problem {
+            is_typed: true,
+            ..problem(arrived.choose_authority)
+        }]
+    } else {
+        problems(&visit, &draft, &stand, &evidence)
+    };
+    let rules = rules::tried(&visit, &draft, &stand, !search.is_empty()).unwrap_or_else(|code| {
+        problems.push(problem((w.no_policy)(code.as_str())));
+        None
+    });
     let people = match search.is_empty() || !problems.is_empty() {
         true => Vec::new(),
         false => people(&visit, &draft, &mut problems).await?,
@@ -135,12 +183,32 @@ pub(crate) async fn show(
         None => (None, None),
     };
     let facts = said::facts(visit.language, &draft, &stand);
+    let would_fail = rules
+        .iter()
+        .flat_map(|tried| &tried.objections)
+        .any(|one| one.evidence.is_some());
     Ok(page(&OrderPage {
-        headline: headline(&visit, &facts, &stand),
-        ready: match search.is_empty() || !people.is_empty() {
-            true => [w.ready, w.ready_hint],
-            false => [w.search, w.search_hint],
+        headline: headline(&visit, &draft, &facts, &stand),
+        ready: match evidence {
+            _ if draft.is_preservation() => [arrived.preservation_ready, arrived.preservation_hint],
+            _ if would_fail => [arrived.would_fail, arrived.would_fail_hint],
+            _ if !search.is_empty() && people.is_empty() => [w.search, w.search_hint],
+            Evidence::Seal => [w.ready, arrived.sealed],
+            Evidence::CallBack => [w.ready, arrived.by_call],
+            _ => [w.ready, w.ready_hint],
         },
+        would_fail,
+        deadline: draft.arrival.as_ref().map(|arrival| {
+            let left = moments::left(visit.language, arrival.due.0, clock::now());
+            (
+                instant(visit.language, arrival.received_at.0),
+                instant(visit.language, arrival.due.0),
+                left,
+            )
+        }),
+        is_emergency: stand.is_emergency(),
+        is_preservation: draft.is_preservation(),
+        has_original: !draft.files.is_empty(),
         problems,
         facts,
         rules,
@@ -149,8 +217,8 @@ pub(crate) async fn show(
             false => found::lines(visit.language, &people),
         },
         remarks: said::remarks(&draft),
-        fields: fields::of_order(visit.language, &draft, &stand),
-        is_to_sign: matches!(&stand.order, Some(Ok(_))) && matches!(signature, Signature::Missing),
+        fields,
+        is_to_sign: matches!(&stand.order, Some(Ok(_))) && evidence == Evidence::Missing,
         entry,
         shell: Shell::of(&visit, w.an_order),
     }))
@@ -180,31 +248,27 @@ async fn people(
     Ok(people)
 }
 
-/// Has the desk verify the officer's signature. It may refuse an order before anybody signs it, such as one about a phone number;
+/// Finds the evidence; the desk verifies an officer's signature. It may refuse an order before anybody signs it, such as one about a phone number;
 /// or it says in which jurisdictions a search comes first.
-async fn signature(
+async fn evidence(
     visit: &Visit,
     draft: &OrderDraft,
     stand: &DraftStatus,
-) -> Result<(Signature, Vec<Jurisdiction>), Trouble> {
-    let typed = match &stand.order {
-        Some(Ok((_, text))) => Some(OrderPackage {
-            order: text.clone(),
-            ..OrderPackage::default()
-        }),
-        _ => None,
+) -> Result<(Evidence, Vec<Jurisdiction>), Trouble> {
+    let Some(package) = draft.package() else {
+        return Ok((Evidence::Missing, Vec::new()));
     };
-    let Some(package) = draft.package().or(typed.as_ref()) else {
-        return Ok((Signature::Missing, Vec::new()));
-    };
-    let checked: Result<OrderSummary, Trouble> = visit.post("/v1/orders/check", package).await;
-    match checked {
-        Ok(summary) if summary.signed => Ok((Signature::Valid, summary.search)),
-        Ok(summary) => Ok((Signature::Missing, summary.search)),
-        Err(Trouble::Refused { status, error }) if status == WRONG => {
-            Ok((Signature::Refused(error.to_string()), Vec::new()))
+    let checked: Result<OrderSummary, Trouble> = visit.post("/v1/orders/check", &package).await;
+    match (checked, &stand.order) {
+        (Ok(summary), _) if summary.signed => Ok((Evidence::Signature, summary.search)),
+        (Ok(summary), Some(Ok((order, _)))) => {
+            Ok((Evidence::without_signature(draft, order), summary.search))
         }
-        Err(trouble) => Err(trouble),
+        (Ok(summary), _) => Ok((Evidence::Missing, summary.search)),
+        (Err(Trouble::Refused { status, error }), _) if status == WRONG => {
+            Ok((Evidence::Refused(error.to_string()), Vec::new()))
+        }
+        (Err(trouble), _) => Err(trouble),
     }
 }
 
@@ -213,18 +277,15 @@ fn problems(
     visit: &Visit,
     draft: &OrderDraft,
     stand: &DraftStatus,
-    signature: &Signature,
+    evidence: &Evidence,
 ) -> Vec<Problem> {
     let w = &words(visit.language).desk;
-    if draft.is_preservation() {
-        return vec![problem(w.preservation)];
-    }
-    if let Signature::Refused(reason) = signature {
+    if let Evidence::Refused(reason) = evidence {
         return vec![refused(w, reason.clone())];
     }
-    let missing = stand.filled.missing();
+    let missing = draft.missing(stand);
     match &stand.order {
-        Some(Ok((order, _))) => problems_of(w, draft, order, signature),
+        Some(Ok((order, _))) => problems_of(visit, draft, order, evidence),
         Some(Err(refusal)) => vec![refused(w, refusal.to_string())],
         None => {
             let is_typed = |field: &str| field != "documents";
@@ -246,18 +307,22 @@ fn problems(
 
 /// The same of an order that can be read.
 fn problems_of(
-    w: &DeskWords,
+    visit: &Visit,
     draft: &OrderDraft,
     order: &Order,
-    signature: &Signature,
+    evidence: &Evidence,
 ) -> Vec<Problem> {
-    let is_signed = matches!(signature, Signature::Valid);
+    let w = &words(visit.language).desk;
+    let unsigned = match order.priority {
+        Priority::Emergency => arrival_words(visit.language).emergency,
+        Priority::Routine | Priority::High => w.unsigned,
+    };
     let has_files = attachments_digest(&draft.files) == order.documents;
     let is_same = |earlier: &Replaced| is_same_reference(&earlier.reference, &order.reference);
     [
         (!has_files, w.other_files),
         (!draft.replaces.as_ref().is_none_or(is_same), w.other_case),
-        (!is_signed, w.unsigned),
+        (*evidence == Evidence::Missing, unsigned),
     ]
     .into_iter()
     .filter(|(is_so, _)| *is_so)
@@ -265,7 +330,7 @@ fn problems_of(
     .collect()
 }
 
-fn headline(visit: &Visit, facts: &[Fact], stand: &DraftStatus) -> String {
+fn headline(visit: &Visit, draft: &OrderDraft, facts: &[Fact], stand: &DraftStatus) -> String {
     if let Some(Ok((order, _))) = &stand.order {
         let authority = visit.console.authority(&order.authority);
         return format!("{authority} ({}), {}", order.forum, order.reference);
@@ -277,9 +342,10 @@ fn headline(visit: &Visit, facts: &[Fact], stand: &DraftStatus) -> String {
         .flat_map(|fact| &fact.values)
         .map(|value| value.text.as_str())
         .collect();
-    match known.is_empty() {
-        true => w.desk.an_order.to_owned(),
-        false => known.join(", "),
+    match &draft.arrival {
+        _ if !known.is_empty() => known.join(", "),
+        Some(arrival) if !arrival.title.is_empty() => arrival.title.clone(),
+        _ => w.desk.an_order.to_owned(),
     }
 }
 
@@ -350,15 +416,15 @@ pub(crate) async fn fill_in(
     InAddress(id): InAddress<Digest>,
     Fields(typed): Fields<Vec<(String, String)>>,
 ) -> Result<Response, Trouble> {
-    let draft = dropped(&visit, id)?;
-    let is_given =
-        |(key, value): &(String, String)| !value.trim().is_empty() && input(key).is_some();
+    let draft = arrival::load(&visit, id).await?;
+    let is_given = |(key, value): &(String, String)| {
+        !value.trim().is_empty() && (key == AIM || input(key).is_some())
+    };
     let draft = OrderDraft {
         typed: typed.into_iter().filter(is_given).collect(),
-        places: None,
         ..OrderDraft::clone(&draft)
     };
-    visit.session.keep_order(id, draft);
+    arrival::save(&visit, id, draft).await?;
     let next = visit.console.address(&format!("/orders/{id}"));
     Ok(Redirect::to(&next).into_response())
 }
@@ -368,7 +434,7 @@ pub(crate) async fn take(
     visit: Visit,
     InAddress(id): InAddress<Digest>,
 ) -> Result<Response, Trouble> {
-    let draft = dropped(&visit, id)?;
+    let draft = arrival::load(&visit, id).await?;
     let Some(Ok((_, json))) = draft.stand().order else {
         return Err(Trouble::NotFound);
     };

@@ -92,7 +92,7 @@ pub(crate) async fn review(
     let seat = open_seat(&visit, &detail, &signer).ok_or(Trouble::Expired)?;
     let (decision, text) = match answers.decided()? {
         Ok(decided) => decided,
-        Err(open) => return Ok(incomplete(&visit, &of, detail, &signer, &open)),
+        Err(open) => return incomplete(&visit, &of, detail, &signer, &open).await,
     };
     let unsigned = PanelDecision {
         request: of.request,

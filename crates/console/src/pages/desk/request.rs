@@ -6,17 +6,20 @@ use axum::response::{IntoResponse, Redirect, Response};
 use bailiwick_answer::Language;
 use bailiwick_answer::impossibility::Certificate;
 use bailiwick_answer::questions::question;
-use bailiwick_api::console::{CaseFile, Possible};
-use bailiwick_api::desk::{OfRequest, RequestDetail, SignerDetail, TaskKind, Withdrawal};
+use bailiwick_api::console::{CaseFile, OrderSheet, Possible};
+use bailiwick_api::desk::{
+    KeptOrder, OfRequest, RequestDetail, SignerDetail, TaskKind, Withdrawal,
+};
+use bailiwick_envelope::order::attachments_digest;
 use bailiwick_envelope::request::Purpose;
-use bailiwick_policy::RuleId;
+use bailiwick_policy::{Order, RuleId};
 use bailiwick_types::RequestState;
 use serde::Deserialize;
 
 use super::panel::{has_decided, panel_form, signed_answers};
 use super::signer::signer;
 use super::statement::{StateForm, facts_in, facts_of, state_form};
-use crate::pages::case::facts::{Section, Value, instant, sections};
+use crate::pages::case::facts::{Section, Value, instant, order, sections};
 use crate::pages::case::findings::{Event, events, needed};
 use crate::pages::case::{Form, Open};
 use crate::pages::sign::logged;
@@ -38,6 +41,7 @@ struct RequestPage {
     steps: Vec<Step>,
     needed: Vec<String>,
     sections: Vec<Section>,
+    has_original: bool,
     events: Vec<Event>,
     /// The decision of a member of the rights panel.
     panel: Option<Form>,
@@ -73,31 +77,54 @@ struct Step {
 pub(crate) async fn show(visit: Visit, OfCase(of): OfCase) -> Result<Response, Trouble> {
     let detail: RequestDetail = visit.read(&of).await?;
     let signer = signer(&visit, of.jurisdiction).await?;
-    Ok(page(&request_page(&visit, &of, detail, &signer, None)))
+    let file = with_order(&visit, &of, detail).await?;
+    Ok(page(&request_page(&visit, &of, file, &signer, None)))
 }
 
 /// The same page again, with what a member of the rights panel still has to answer.
-pub(super) fn incomplete(
+pub(super) async fn incomplete(
     visit: &Visit,
     of: &OfRequest,
     detail: RequestDetail,
     signer: &SignerDetail,
     open: &Open,
-) -> Response {
-    let shown = page(&request_page(visit, of, detail, signer, Some(open)));
-    (StatusCode::UNPROCESSABLE_ENTITY, shown).into_response()
+) -> Result<Response, Trouble> {
+    let file = with_order(visit, of, detail).await?;
+    let shown = page(&request_page(visit, of, file, signer, Some(open)));
+    Ok((StatusCode::UNPROCESSABLE_ENTITY, shown).into_response())
+}
+
+/// A request with its order, if the desk has that: it keeps the orders that were entered in its console.
+async fn with_order(
+    visit: &Visit,
+    of: &OfRequest,
+    detail: RequestDetail,
+) -> Result<CaseFile, Trouble> {
+    let mut file = as_case(detail);
+    let path = format!("{}/order", visit.upstream_path(of));
+    let kept: KeptOrder = match visit.get(&path).await {
+        Err(Trouble::NotFound) => return Ok(file),
+        kept => kept?,
+    };
+    file.order = Order::parse(&kept.order).ok().map(|order| OrderSheet {
+        accounts: order.scope.subjects,
+        files: Vec::new(),
+        text: Some(kept.order),
+        refusal: None,
+        policies: Vec::new(),
+    });
+    Ok(file)
 }
 
 fn request_page(
     visit: &Visit,
     of: &OfRequest,
-    detail: RequestDetail,
+    file: CaseFile,
     signer: &SignerDetail,
     open: Option<&Open>,
 ) -> RequestPage {
-    let (language, state) = (visit.language, detail.state);
+    let (language, state) = (visit.language, file.request.state);
     let w = &words(language).desk;
-    let file = as_case(detail);
     let detail = &file.request;
     let instrument = detail.case.as_ref().map(|case| &case.instrument);
     let replace = format!(
@@ -127,10 +154,10 @@ fn request_page(
             .chain(steps(visit, detail, signer, panel.is_some()))
             .collect(),
         needed: needed(language, &file),
-        // An order's accounts are with the members, and not with the desk.
+        has_original: order(&file).is_some_and(|order| order.documents != attachments_digest(&[])),
         sections: sections(language, &file)
             .into_iter()
-            .filter(|section| section.id != "whom")
+            .filter(|section| section.id != "whom" || file.order.is_some())
             .collect(),
         events: events(language, &file),
         panel,
@@ -255,7 +282,14 @@ fn steps(visit: &Visit, detail: &RequestDetail, signer: &SignerDetail, decides: 
                 ..Step::default()
             });
         }
-        let is_signed_here = stating.is_some();
+        // The clerk's colleagues cannot sign for the clerk, and the clerk cannot make the call.
+        let is_own = detail.entered_by == visit.person;
+        let is_for_others = match kind {
+            TaskKind::Transcription => !is_own,
+            TaskKind::CallBack => is_own,
+            _ => false,
+        };
+        let needs_no_command = stating.is_some() || is_for_others;
         Some(Step {
             task: tables::task(language, kind),
             by: by.map(|by| instant(language, by.0)),
@@ -264,7 +298,7 @@ fn steps(visit: &Visit, detail: &RequestDetail, signer: &SignerDetail, decides: 
                 None => how.to_owned(),
             },
             stating,
-            commands: (!is_signed_here && !commands.is_empty()).then_some((by_command, commands)),
+            commands: (!needs_no_command && !commands.is_empty()).then_some((by_command, commands)),
             takes_found: false,
         })
     };

@@ -2,14 +2,12 @@
 //! judge the order by their own.
 
 use bailiwick_answer::Language;
-use bailiwick_api::desk::PolicyText;
 use bailiwick_intake::{Objection, assess, assess_order};
-use bailiwick_policy::Policy;
+use bailiwick_policy::Reason;
 use bailiwick_service::clock;
 use bailiwick_types::Jurisdiction;
 
-use super::draft::{DraftStatus, OrderDraft, Source};
-use crate::trouble::Trouble;
+use super::draft::{DraftStatus, OrderDraft};
 use crate::visit::Visit;
 use crate::words::{reasons, rules, words};
 
@@ -26,51 +24,39 @@ pub(super) struct Objected {
     pub(super) reason: &'static str,
     pub(super) follows: &'static str,
     pub(super) colour: &'static str,
+    /// What the rule looked at, with its limit; in English. Only for a rule that would refuse the order.
+    pub(super) evidence: Option<String>,
 }
 
-/// The state whose authority has sent the order, if anybody has said it.
-fn forum(draft: &OrderDraft, stand: &DraftStatus) -> Option<Jurisdiction> {
-    let typed = || {
-        let forum = draft.typed.iter().find(|(key, _)| key == "forum");
-        forum.and_then(|(_, code)| code.trim().parse().ok())
-    };
-    match (&stand.order, &*draft.source) {
-        (Some(Ok((order, _))), _) => Some(order.forum),
-        (_, Source::Received(received)) => typed().or(received.forum),
-        _ => typed(),
-    }
-}
-
-/// Tries the rules. `Ok(None)`: there are none for such an order.
+/// Tries the rules. `Ok(None)`: there are none for such an order. `can_search`: some jurisdiction lets the order's phone
+/// numbers and IP addresses be searched for, though the issuing state may not.
 ///
 /// # Errors
-/// The state whose policy the desk does not have, or [`Trouble`].
-pub(super) async fn tried(
+/// The state whose policy the desk does not have.
+pub(super) fn tried(
     visit: &Visit,
     draft: &OrderDraft,
     stand: &DraftStatus,
-) -> Result<Option<Tried>, Untried> {
-    if draft.is_preservation() {
-        return Ok(None);
-    }
+    can_search: bool,
+) -> Result<Option<Tried>, Jurisdiction> {
     let w = &words(visit.language).desk;
-    let Some(forum) = forum(draft, stand) else {
-        return Ok(Some(Tried {
-            text: w.untried.to_owned(),
-            objections: Vec::new(),
-        }));
+    let Some(forum) = stand.forum().filter(|_| !draft.is_preservation()) else {
+        return Ok(None);
     };
-    let read = visit.get(&format!("/v1/policies/{forum}")).await;
-    let policy: PolicyText = read.map_err(|trouble| match trouble {
-        Trouble::NotFound => Untried::NoPolicy(forum),
-        other => Untried::Trouble(other),
-    })?;
-    let policy = Policy::parse(&policy.text).map_err(|_| Untried::NoPolicy(forum))?;
-    let objections = match &stand.order {
-        Some(Ok((order, text))) => assess_order(order, text, &policy, clock::now()),
+    let policy = draft.lists.policy.as_ref().ok_or(forum)?;
+    let mut objections = match &stand.order {
+        Some(Ok((order, text))) => assess_order(order, text, policy, clock::now()),
         Some(Err(_)) => None,
-        None => assess(&stand.filled, &policy, clock::now()),
+        None => assess(&stand.filled, policy, clock::now()),
     };
+    if let Some(objections) = objections.as_mut().filter(|_| can_search) {
+        objections.retain(|one| {
+            !matches!(
+                one.reason,
+                Reason::NumberForAccount | Reason::AddressForAccount
+            )
+        });
+    }
     let text = match &objections {
         None => w.untried.to_owned(),
         Some(objections) if objections.is_empty() => (w.no_objection)(forum.as_str()),
@@ -86,14 +72,6 @@ pub(super) async fn tried(
     }))
 }
 
-/// Why no rule was tried.
-pub(super) enum Untried {
-    /// The desk has no policy of this state.
-    NoPolicy(Jurisdiction),
-    /// The desk does not answer.
-    Trouble(Trouble),
-}
-
 fn objected(language: Language, objection: Objection) -> Objected {
     let w = &words(language).desk;
     let (follows, colour) = match objection.code {
@@ -104,6 +82,7 @@ fn objected(language: Language, objection: Objection) -> Objected {
         demand: rules::demand(language, &objection.rule, "").to_owned(),
         name: objection.rule,
         reason: reasons::reason(language, objection.reason),
+        evidence: objection.code.map(|_| objection.evidence),
         follows,
         colour,
     }

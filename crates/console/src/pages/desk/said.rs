@@ -118,7 +118,7 @@ fn of_part(language: Language, part: &Part) -> Vec<Fact> {
 /// What a person should look at, in the words of the reader of files, which are English.
 pub(super) fn remarks(draft: &OrderDraft) -> Vec<String> {
     let Source::Received(received) = &*draft.source else {
-        return Vec::new();
+        return draft.fault.iter().cloned().collect();
     };
     let further = received.parts.len().saturating_sub(1);
     let parts = (further > 0).then(|| {

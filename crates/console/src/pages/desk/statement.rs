@@ -41,7 +41,11 @@ pub(super) fn state_form(
     let is_own = detail.entered_by == visit.person;
     let can_state = |fact: &&Fact| {
         let is_named = signer.states.iter().any(|word| word == fact.word());
-        signer.ready && is_named && !(is_own && fact.is_answer())
+        let is_theirs = match fact {
+            Fact::Transcribed => is_own,
+            _ => !(is_own && fact.is_answer()),
+        };
+        signer.ready && is_named && is_theirs
     };
     let facts: Vec<Fact> = facts.iter().filter(can_state).copied().collect();
     let is_call = facts.contains(&Fact::Confirmed);
@@ -64,6 +68,7 @@ pub(super) fn facts_of(kind: TaskKind, waits_for: &str) -> &'static [Fact] {
         TaskKind::Correction if lacking == Some(Correction::OrderOrCallBack) => {
             &[Fact::Confirmed, Fact::Denied]
         }
+        TaskKind::Transcription => &[Fact::Transcribed],
         TaskKind::Notification => &[Fact::Notified],
         TaskKind::Clearance => &[Fact::Cleared, Fact::Objected],
         TaskKind::Validation => &[Fact::Validated],
@@ -140,6 +145,7 @@ fn stated(fact: Fact, contact: &str, sent: &Sent) -> Result<Stated, Trouble> {
         Fact::Annulled => Stated::Annulled,
         Fact::NoticeSettled => Stated::NoticeSettled,
         Fact::Withdrawn => Stated::Withdrawn,
+        Fact::Transcribed => Stated::Transcribed,
     })
 }
 
@@ -185,7 +191,7 @@ fn consequences(language: Language, fact: Fact, detail: &RequestDetail) -> Vec<S
         .is_some_and(|case| case.assessments.is_empty());
     let line = match fact {
         Fact::Denied | Fact::Objected | Fact::Annulled | Fact::Withdrawn => w.ends,
-        Fact::Confirmed | Fact::Notified | Fact::Cleared => w.look_again,
+        Fact::Confirmed | Fact::Notified | Fact::Cleared | Fact::Transcribed => w.look_again,
         Fact::NoticeSettled if is_unread => w.unread,
         Fact::Validated | Fact::NoticeSettled => return Vec::new(),
     };
@@ -213,7 +219,10 @@ mod tests {
         *desk.signer.lock().expect("unpoisoned") = Some(SignerDetail {
             ready: true,
             seat: None,
-            states: Stated::WORDS.map(str::to_owned).into(),
+            states: Stated::KNOWN_WORDS
+                .iter()
+                .map(|word| (*word).to_owned())
+                .collect(),
         });
         Arc::new(desk)
     }
@@ -278,6 +287,7 @@ mod tests {
             ("annulled", Stated::Annulled),
             ("notice-settled", Stated::NoticeSettled),
             ("withdrawn", Stated::Withdrawn),
+            ("transcribed", Stated::Transcribed),
         ] {
             let fields = [("contact", CONTACT), ("what", button)];
             let form = format!("{REQUEST}/state");

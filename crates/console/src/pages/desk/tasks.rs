@@ -8,7 +8,8 @@ use askama::Template;
 use axum::extract::Query;
 use axum::response::Response;
 use bailiwick_api::desk::{
-    EnteredRequest, OfRequest, RequestDetail, SignerDetail, Task, TaskKind, TaskList,
+    ArrivalDetail, ArrivalList, EnteredRequest, OfRequest, RequestDetail, SignerDetail, Task,
+    TaskKind, TaskList,
 };
 use bailiwick_envelope::request::Purpose;
 use bailiwick_service::clock;
@@ -23,6 +24,7 @@ use crate::pages::case::findings::ListedRequest;
 use crate::pages::{Shell, of_places, page};
 use crate::trouble::Trouble;
 use crate::visit::Visit;
+use crate::words::arrival::arrival_words;
 use crate::words::desk::tables;
 use crate::words::{codes, words};
 
@@ -82,7 +84,17 @@ pub(crate) async fn show(visit: Visit, Query(part): Query<Part>) -> Result<Respo
     let all = words(visit.language);
     let (w, is_panel) = (&all.desk, here == Here::Panel);
     let own = own_cases(&visit, &list).await;
-    let rows = rows(&visit, is_panel, &list, &own, clock::now());
+    let mut rows = rows(&visit, is_panel, &list, &own, clock::now());
+    if !is_panel {
+        let inbox: ArrivalList = visit.get("/v1/arrivals").await?;
+        rows.extend(
+            inbox
+                .arrivals
+                .iter()
+                .map(|one| to_enter(&visit, one, clock::now())),
+        );
+        rows.sort_by_key(|row| (!row.is_emergency, row.instant));
+    }
     let overdue = rows.iter().filter(|row| row.is_overdue).count();
     let more = match is_panel {
         true => list.more_panel,
@@ -195,6 +207,31 @@ fn row(visit: &Visit, task: &Task, own: &OwnCases, now: Timestamp) -> Row {
         instant: due,
         is_overdue: task.overdue,
         is_emergency: task.emergency,
+    }
+}
+
+/// The task of entering what has arrived.
+fn to_enter(visit: &Visit, arrival: &ArrivalDetail, now: Timestamp) -> Row {
+    let language = visit.language;
+    let w = arrival_words(language);
+    let due = arrival.due.0;
+    Row {
+        link: visit
+            .console
+            .address(&format!("/orders/{}", arrival.arrival)),
+        authority: arrival.title.clone(),
+        reference: moments::at(language, arrival.received_at.0),
+        task: if arrival.notes.preservation {
+            w.to_preserve
+        } else {
+            w.to_enter
+        },
+        contact: String::new(),
+        left: moments::left(language, due, now),
+        due: moments::at(language, due),
+        instant: due,
+        is_overdue: due <= now,
+        is_emergency: arrival.notes.emergency,
     }
 }
 

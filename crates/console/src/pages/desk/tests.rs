@@ -37,9 +37,11 @@ const WRONGLY_ENTERED: &str =
     "/requests/DE/0606060606060606060606060606060606060606060606060606060606060606";
 
 /// An order with its officer's signature, as the authority sends it.
-fn signed(order: &str) -> String {
+pub(super) fn signed(order: &str) -> String {
     let key = SigningKey::from_bytes(&[9; 32]);
-    let package = sign_order(order, [7; 32], &key, clock::now()).expect("signed");
+    // The sample has expired, which the page would say.
+    let order = order.replace("2026-12-23T09:00:00Z", "2099-01-01T00:00:00Z");
+    let package = sign_order(&order, [7; 32], &key, clock::now()).expect("signed");
     serde_json::to_string(&package).expect("JSON")
 }
 
@@ -49,7 +51,7 @@ fn signed_order() -> String {
 }
 
 /// Drops files, and goes where that leads.
-async fn dropped(world: &World, files: &[&[u8]], mila: &str) -> (String, Page) {
+pub(super) async fn dropped(world: &World, files: &[&[u8]], mila: &str) -> (String, Page) {
     let page = world.drop("/orders", files, mila).await;
     assert_eq!(page.status, 303, "{}", page.text);
     let order = page.location().to_owned();
@@ -57,7 +59,7 @@ async fn dropped(world: &World, files: &[&[u8]], mila: &str) -> (String, Page) {
     (order, page)
 }
 
-fn assert_says(page: &Page, texts: &[&str]) {
+pub(super) fn assert_says(page: &Page, texts: &[&str]) {
     for text in texts {
         assert!(page.text.contains(text), "{text}: {}", page.text);
     }
@@ -273,31 +275,6 @@ async fn an_order_without_its_signature_goes_back_to_its_officer() {
 }
 
 #[tokio::test]
-async fn what_a_paper_says_is_typed_in() {
-    let world = World::at(&Arc::default());
-    let mila = world.cookie();
-    let (order, page) = dropped(&world, &[b"%PDF-1.7 \xff a scan"], &mila).await;
-    assert_says(
-        &page,
-        &[
-            "22 details are missing",
-            r#"<textarea id="scope.subjects""#,
-            r#"type="datetime-local""#,
-        ],
-    );
-    let fields = [("forum", "DE"), ("issued_at", "soon"), ("priority", "")];
-    let page = world.post(&order, &fields, &mila).await;
-    assert_eq!(page.location(), order);
-    let page = world.get(&order, &mila).await;
-    let wrong = r#"aria-describedby="issued_at-hint issued_at-error" aria-invalid="true""#;
-    assert_says(&page, &[r#"value="DE""#, r#"id="issued_at-error""#, wrong]);
-    let nobody = world
-        .get(&format!("/orders/{}", "00".repeat(32)), &mila)
-        .await;
-    assert_eq!(nobody.status, 410);
-}
-
-#[tokio::test]
 async fn files_that_are_no_order_are_told_apart() {
     let world = World::at(&Arc::default());
     let mila = world.cookie();
@@ -309,7 +286,7 @@ async fn files_that_are_no_order_are_told_apart() {
     let page = world.drop("/orders", &[holiday], &mila).await;
     assert_eq!(page.status, 422);
     assert_says(&page, &[no_order, "JSON without any field of an order"]);
-    let long = vec![b'a'; 9 << 20];
+    let long = vec![b'a'; 33 << 20];
     assert!(long.len() < DISCARDED);
     let page = world.drop("/orders", &[&long], &mila).await;
     assert_eq!(page.status, 413);

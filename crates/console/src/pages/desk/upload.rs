@@ -5,13 +5,11 @@ use std::time::Duration;
 
 use axum::extract::multipart::{Multipart, MultipartError, MultipartRejection};
 use axum::http::StatusCode;
-use bailiwick_envelope::order::ATTACHMENTS;
+use bailiwick_envelope::order::{ATTACHMENTS, ORIGINALS_BYTES};
 use serde::Deserialize;
 
 use crate::trouble::Trouble;
 
-/// Most bytes of all files together.
-const FILES: usize = 8 << 20;
 /// Most bytes that a browser may send before the connection is closed.
 pub(super) const DISCARDED: usize = 64 << 20;
 /// Longest time that files may take to arrive.
@@ -21,6 +19,8 @@ const ARRIVAL: Duration = Duration::from_secs(120);
 #[derive(Default)]
 pub(super) struct Sent {
     pub(super) files: Vec<Vec<u8>>,
+    /// The name of the first file.
+    pub(super) name: Option<String>,
     pub(super) fields: BTreeMap<String, String>,
 }
 
@@ -55,10 +55,11 @@ async fn parts(mut form: Multipart) -> Result<Sent, Trouble> {
     while let Some(mut part) = form.next_field().await.map_err(broken)? {
         let name = part.name().unwrap_or_default().to_owned();
         let mut bytes = Vec::new();
+        let file_name = part.file_name().map(str::to_owned);
         while let Some(chunk) = part.chunk().await.map_err(broken)? {
             length += chunk.len();
             // The rest is read for nothing but an answer that arrives.
-            if length <= FILES {
+            if length <= ORIGINALS_BYTES {
                 bytes.extend_from_slice(&chunk);
             }
         }
@@ -68,9 +69,10 @@ async fn parts(mut form: Multipart) -> Result<Sent, Trouble> {
         } else if !bytes.is_empty() {
             // A field without a file is sent as an empty one.
             sent.files.push(bytes);
+            sent.name = sent.name.or(file_name);
         }
     }
-    match length <= FILES && sent.files.len() <= ATTACHMENTS {
+    match length <= ORIGINALS_BYTES && sent.files.len() <= ATTACHMENTS {
         true => Ok(sent),
         false => Err(Trouble::TooLarge),
     }

@@ -23,11 +23,13 @@ pub(crate) enum Fact {
     NoticeSettled,
     /// The authority has withdrawn the order.
     Withdrawn,
+    /// The order says what its original says.
+    Transcribed,
 }
 
 impl Fact {
     /// All of them.
-    pub(crate) const ALL: [Self; 9] = [
+    pub(crate) const ALL: [Self; 10] = [
         Self::Confirmed,
         Self::Denied,
         Self::Notified,
@@ -37,6 +39,7 @@ impl Fact {
         Self::Annulled,
         Self::NoticeSettled,
         Self::Withdrawn,
+        Self::Transcribed,
     ];
 
     /// The one whose button has this value.
@@ -69,6 +72,7 @@ impl Fact {
             Self::Annulled => "annulled",
             Self::NoticeSettled => "notice-settled",
             Self::Withdrawn => "withdrawn",
+            Self::Transcribed => "transcribed",
         }
     }
 
@@ -115,6 +119,11 @@ impl Fact {
                 "La personne a été informée, ou peut l'être",
                 "Die Person wurde unterrichtet oder darf es jetzt werden",
             ],
+            Self::Transcribed => [
+                "What I entered says what the original says",
+                "Ce que j'ai saisi est conforme à l'original",
+                "Was ich eingetragen habe, entspricht dem Original",
+            ],
             Self::Withdrawn => [
                 "The authority has withdrawn the order",
                 "L'autorité a retiré l'injonction",
@@ -135,7 +144,7 @@ mod tests {
     #[test]
     fn whatever_can_be_stated_has_a_button_in_every_language() {
         let words = BTreeSet::from(Fact::ALL.map(Fact::word));
-        assert_eq!(words, BTreeSet::from(Stated::WORDS));
+        assert_eq!(words, Stated::KNOWN_WORDS.iter().copied().collect());
         let values = BTreeSet::from(Fact::ALL.map(Fact::value));
         let texts = Fact::ALL.map(|fact| Language::ALL.map(|language| fact.text(language)));
         let texts: BTreeSet<&str> = texts.into_iter().flatten().collect();

@@ -11,6 +11,11 @@ use crate::words::codes;
 /// What to do about a request, in a few words.
 pub(crate) fn task(language: Language, kind: TaskKind) -> &'static str {
     language.of(match kind {
+        TaskKind::Transcription => [
+            "Sign the transcription",
+            "Signer la transcription",
+            "Abschrift unterschreiben",
+        ],
         TaskKind::CallBack => [
             "Call the authority back",
             "Rappeler l'autorité",
@@ -57,6 +62,11 @@ pub(crate) fn task(language: Language, kind: TaskKind) -> &'static str {
 /// How it is done, where there is no contact to call.
 pub(crate) fn how(language: Language, kind: TaskKind) -> &'static str {
     language.of(match kind {
+        TaskKind::Transcription => [
+            "The person who entered the order compares it with the original once more, and signs. Then a colleague calls the authority back.",
+            "La personne qui a saisi l'injonction la compare encore une fois à l'original, puis signe. Une autre personne rappelle ensuite l'autorité.",
+            "Die Person, die die Anordnung eingetragen hat, vergleicht sie noch einmal mit dem Original und unterschreibt. Danach ruft eine zweite Person die Behörde zurück.",
+        ],
         TaskKind::CallBack => [
             "Take the number from the register of authorities. Somebody other than the person who entered the request must call, and sign a statement of what the authority said.",
             "Prenez le numéro dans le registre des autorités. La personne qui appelle ne doit pas être celle qui a saisi la demande. Elle consigne la réponse de l'autorité et la signe.",
@@ -153,6 +163,7 @@ pub(crate) fn commands(kind: TaskKind, of: &str) -> Vec<String> {
     let state = |what: &str| format!("bailiwick request state {of} {what}");
     match kind {
         TaskKind::CallBack => vec![state("called-back --contact NUMBER")],
+        TaskKind::Transcription => vec![state("transcribed")],
         TaskKind::Notification => vec![state("notified")],
         TaskKind::Clearance => vec![state("enforcing-cleared"), state("enforcing-objected")],
         TaskKind::Panel => vec![
@@ -173,22 +184,14 @@ pub(crate) fn field(language: Language, key: &str) -> Option<&'static str> {
             "État d'émission (par exemple DE)",
             "Staat, der sie erlassen hat (etwa DE)",
         ],
-        "instrument" => [
-            "Kind of order, as the policy names it",
-            "Type d'injonction, selon les règles",
-            "Art der Anordnung, wie in den Regeln bezeichnet",
-        ],
+        "instrument" => ["Kind of order", "Type d'injonction", "Art der Anordnung"],
         "legal_basis" => ["Legal basis", "Base légale", "Rechtsgrundlage"],
         "authority" => [
-            "Issuing authority, as in the register",
-            "Autorité d'émission, selon le registre",
-            "Erlassende Behörde, wie im Register",
+            "Issuing authority",
+            "Autorité d'émission",
+            "Erlassende Behörde",
         ],
-        "officer" => [
-            "Officer who signs it, as in the register",
-            "Signataire, selon le registre",
-            "Wer sie unterschreibt, wie im Register",
-        ],
+        "officer" => ["Who signed it", "Signataire", "Wer sie unterschrieben hat"],
         "issuer" => [
             "In which role it was issued",
             "En quelle qualité elle a été émise",
@@ -205,11 +208,7 @@ pub(crate) fn field(language: Language, key: &str) -> Option<&'static str> {
             "Bestätigende Behörde, wie im Register",
         ],
         "reference" => ["Case reference", "Référence du dossier", "Aktenzeichen"],
-        "offence.code" => [
-            "Offence, as the policy names it (such as fraud)",
-            "Infraction, selon les règles (par exemple fraud)",
-            "Straftat, wie in den Regeln bezeichnet (etwa fraud)",
-        ],
+        "offence.code" => ["Offence", "Infraction", "Straftat"],
         "offence.label" => [
             "The conduct in words",
             "Les faits en quelques mots",

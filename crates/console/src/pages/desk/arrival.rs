@@ -1,0 +1,144 @@
+//! An order between this console and the desk's inbox. The desk keeps its files and what was typed, so that any clerk can go
+//! on with it; a session only remembers what was read from the files.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use axum::response::{IntoResponse, Redirect, Response};
+use bailiwick_api::desk::{ArrivalDetail, ArrivalNotes, NewArrival, Nothing, TypedField};
+use bailiwick_api::moment::Moment;
+use bailiwick_intake::{Mail, ReadError};
+use bailiwick_types::Digest;
+use base64::prelude::{BASE64_STANDARD, Engine};
+
+use super::draft::OrderDraft;
+use super::find_order::{draft_of, with_attachments};
+use super::lists::Lists;
+use crate::pages::original::fetch;
+use crate::trouble::Trouble;
+use crate::visit::{InAddress, Visit};
+
+/// Longest time that a clerk waits for files to be read. The work ends by itself: `bailiwick-intake` limits what files can cost.
+const READING: Duration = Duration::from_secs(30);
+/// Characters of an arrival's title.
+const TITLE: usize = 200;
+
+fn path(id: Digest) -> String {
+    format!("/v1/arrivals/{id}")
+}
+
+async fn reading<T: Send + 'static>(
+    work: impl FnOnce() -> T + Send + 'static,
+) -> Result<T, Trouble> {
+    tokio::time::timeout(READING, tokio::task::spawn_blocking(work))
+        .await
+        .map_err(|_| Trouble::TooLarge)?
+        .map_err(|_| Trouble::Malformed)
+}
+
+/// Has the desk keep files as a case, unless they are certainly no order. `name` is that of the first file.
+pub(super) async fn add(
+    visit: &Visit,
+    files: Vec<Vec<u8>>,
+    name: String,
+    received_at: Option<Moment>,
+) -> Result<Result<Digest, ReadError>, Trouble> {
+    let read = reading(move || {
+        let mail = files.iter().find_map(|file| Mail::parse(file));
+        let files = with_attachments(files);
+        let draft = draft_of(&files)?;
+        let mut new = NewArrival::default();
+        let title = mail
+            .as_ref()
+            .map_or(name, |mail| format!("{}: {}", mail.sender, mail.subject));
+        new.title = title.chars().take(TITLE).collect();
+        new.received_at = received_at.or(mail.and_then(|mail| mail.sent_at).map(Moment));
+        new.files = files
+            .iter()
+            .map(|file| BASE64_STANDARD.encode(file))
+            .collect();
+        Ok((new, draft))
+    });
+    let (new, draft) = match read.await? {
+        Ok(read) => read,
+        Err(error) => return Ok(Err(error)),
+    };
+    let kept: ArrivalDetail = visit.post("/v1/arrivals", &new).await?;
+    let id = kept.arrival;
+    // The same files in another order are an earlier arrival, whose order counts.
+    if kept.files == draft.dropped {
+        visit.session.keep_order(id, draft);
+    }
+    let draft = load(visit, id).await?;
+    save(visit, id, OrderDraft::clone(&draft)).await?;
+    Ok(Ok(id))
+}
+
+/// The order that an address names, with what anybody has typed so far.
+pub(super) async fn load(visit: &Visit, id: Digest) -> Result<Arc<OrderDraft>, Trouble> {
+    let kept: ArrivalDetail = visit.get(&path(id)).await?;
+    let mut draft = match visit.session.order(id) {
+        Some(known) => OrderDraft::clone(&known),
+        None => {
+            let mut files = Vec::new();
+            for file in 0..kept.files.len() {
+                let (_, contents) = fetch(visit, &path(id), file).await?;
+                files.push(contents.ok_or(Trouble::Away)?);
+            }
+            // Another program may have put files into the inbox that are no order.
+            reading(move || {
+                draft_of(&files).unwrap_or_else(|error| OrderDraft::unreadable(&files, &error))
+            })
+            .await?
+        }
+    };
+    let typed: Vec<_> = kept
+        .notes
+        .typed
+        .iter()
+        .map(|one| (one.name.clone(), one.value.clone()))
+        .collect();
+    if typed != draft.typed {
+        draft.places = None;
+    }
+    draft.typed = typed;
+    draft.arrival = Some(kept);
+    draft.lists = Arc::new(Lists::read(visit, &draft).await?);
+    visit.session.keep_order(id, draft.clone());
+    Ok(Arc::new(draft))
+}
+
+/// Has the desk keep what was typed, with the facts that its deadline depends on.
+pub(super) async fn save(visit: &Visit, id: Digest, mut draft: OrderDraft) -> Result<(), Trouble> {
+    draft.lists = Arc::new(Lists::read(visit, &draft).await?);
+    let stand = draft.stand();
+    let mut notes = ArrivalNotes::default();
+    notes.typed = draft
+        .typed
+        .iter()
+        .map(|(name, value)| TypedField::new(name.clone(), value.clone()))
+        .collect();
+    notes.forum = stand.forum();
+    notes.instrument = stand.instrument();
+    notes.emergency = stand.is_emergency();
+    notes.preservation = draft.is_preservation();
+    let _: ArrivalDetail = visit.post(&format!("{}/notes", path(id)), &notes).await?;
+    Ok(())
+}
+
+/// Takes an arrival off the list of what has to be done.
+pub(super) async fn settle(visit: &Visit, id: Digest) -> Result<(), Trouble> {
+    let _: Nothing = visit
+        .post(&format!("{}/closed", path(id)), &Nothing {})
+        .await?;
+    Ok(())
+}
+
+/// `POST /orders/{order}/close`.
+pub(crate) async fn close(
+    visit: Visit,
+    InAddress(id): InAddress<Digest>,
+) -> Result<Response, Trouble> {
+    settle(&visit, id).await?;
+    Ok(Redirect::to(&visit.console.address("/")).into_response())
+}

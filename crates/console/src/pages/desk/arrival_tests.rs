@@ -1,0 +1,223 @@
+//! Orders as authorities send them: an e-mail, a scan or a message, from its arrival until it is entered.
+
+use std::sync::Arc;
+
+use bailiwick_answer::Language;
+use bailiwick_envelope::order::attachments_digest;
+use bailiwick_envelope::sha256;
+use bailiwick_policy::Order;
+use bailiwick_service::clock;
+
+use super::tests::{assert_says, dropped, signed};
+use crate::testing::desk::Desk;
+use crate::testing::{Page, World};
+use crate::words::arrival::arrival_words;
+
+const ORDER: &str = include_str!("../../../../../config/order.json");
+const SCAN: &[u8] = b"%PDF-1.7";
+const MAIL: &[u8] = b"From: Amtsgericht <post@court.example.org>\nSubject: Beschluss <7>\n\
+Date: Mon, 21 Dec 2020 10:30:00 +0100\nContent-Type: multipart/mixed; boundary=b\n\n\
+--b\n\nAnbei der Beschluss.\n\
+--b\nContent-Type: application/pdf; name=Beschluss.pdf\nContent-Transfer-Encoding: base64\n\nJVBERi0xLjc=\n--b--\n";
+
+fn desk(accepts: &'static str) -> Arc<Desk> {
+    let desk = Desk::default();
+    *desk.accepts.lock().expect("unpoisoned") = accepts;
+    Arc::new(desk)
+}
+
+/// Types an order for a current phone number, with some more fields, and returns its page.
+async fn type_in(world: &World, order: &str, more: &[(&str, &str)], cookie: &str) -> Page {
+    let issued = clock::now().to_string();
+    let fields = [
+        ("authority", "amtsgericht-berlin"),
+        ("officer", "not-listed"),
+        ("reference", "Дело-7"),
+        ("legal_basis", "Regulation (EU) 2023/1543"),
+        ("issued_at", &issued[..16]),
+        ("scope.subjects", "Иван"),
+        ("scope.kinds", "phone"),
+        ("offence.label", "sold goods that never existed"),
+        ("offence.code", "other"),
+        ("offence.maximum_years", "5"),
+        ("case_type", "fraud"),
+        ("subject_role", "suspect"),
+        ("terms_violation", "true"),
+    ];
+    let page = world.post(order, &[&fields, more].concat(), cookie).await;
+    assert_eq!(page.location(), order);
+    world.get(order, cookie).await
+}
+
+fn asks_for(page: &Page, field: &str) -> bool {
+    page.text.contains(&format!("name=\"{field}\""))
+}
+
+#[tokio::test]
+async fn an_e_mail_is_a_case_from_the_day_it_was_sent() {
+    let world = World::at(&desk(""));
+    let mila = world.cookie();
+    let (order, page) = dropped(&world, &[MAIL], &mila).await;
+    let title = "Amtsgericht &#60;post@court.example.org&#62;: Beschluss &#60;7&#62;";
+    assert_says(
+        &page,
+        &[title, "2020-12-21T09:30:00Z", "2020-12-31T09:30:00Z"],
+    );
+    assert_says(
+        &world.get("/", &mila).await,
+        &[title, &order, "2020-12-31T09:30:00Z"],
+    );
+    let original = world.get(&format!("{order}/original"), &mila).await;
+    assert_says(&original, &["Anbei der Beschluss.", "Beschluss.pdf"]);
+    assert_eq!(
+        original.text.matches("<iframe").count(),
+        1,
+        "the scan, once"
+    );
+
+    world.post(&format!("{order}/close"), &[], &mila).await;
+    assert!(!world.get("/", &mila).await.text.contains(title));
+}
+
+#[tokio::test]
+async fn a_clerk_chooses_from_lists_and_types_only_what_the_order_needs() {
+    let desk = desk("accepts_call_backs = true");
+    let world = World::at(&desk);
+    let mila = world.cookie();
+    let (order, page) = dropped(&world, &[SCAN], &mila).await;
+    assert_says(&page, &[r#"<option value="amtsgericht-berlin">"#]);
+    assert!(!asks_for(&page, "reference"), "the authority comes first");
+
+    let fields = [("authority", "amtsgericht-berlin"), ("issued_at", "soon")];
+    world.post(&order, &fields, &mila).await;
+    let page = world.get(&order, &mila).await;
+    assert_says(
+        &page,
+        &[
+            r#"<option value="european-production-order" selected>"#,
+            r#"<option value="judge-weber">"#,
+            r#"<option value="insult">"#,
+            r#"id="issued_at-error""#,
+        ],
+    );
+    for field in [
+        "forum",
+        "issuer",
+        "valid_from",
+        "validator.authority",
+        "threat.victim",
+    ] {
+        assert!(!asks_for(&page, field), "{field}");
+    }
+
+    let page = type_in(&world, &order, &[], &mila).await;
+    let w = arrival_words(Language::English);
+    assert_says(&page, &[w.by_call]);
+    assert!(!page.text.contains("order sign"), "{}", page.text);
+
+    // A console that has just started has nothing in memory, and goes on from the desk's inbox.
+    let world = World::at(&desk);
+    let fields = [
+        ("place", "DE"),
+        ("recipient", "desk-1"),
+        ("account", "Иван"),
+        ("kind", "phone"),
+    ];
+    world
+        .post(&format!("{order}/enter"), &fields, &world.cookie())
+        .await;
+    let (_, ask) = desk
+        .entered
+        .lock()
+        .expect("unpoisoned")
+        .pop()
+        .expect("entered");
+    let entered = Order::parse(&ask.package.order).expect("an order");
+    assert_eq!(entered.scope.subjects, ["Иван"]);
+    assert_eq!(entered.documents, attachments_digest(&[sha256(SCAN)]));
+    assert_eq!(ask.attachments, [sha256(SCAN)]);
+    assert!(ask.package.ticket.is_none());
+}
+
+#[tokio::test]
+async fn a_scan_cannot_be_entered_without_evidence_that_the_policy_accepts() {
+    let w = arrival_words(Language::English);
+    let urgent = [
+        ("priority", "emergency"),
+        ("threat.victim", "child"),
+        ("threat.statement", "taken"),
+    ];
+    for (accepts, more, text) in [
+        ("", &[][..], "officer has not signed it"),
+        ("accepts_seals = true", &[], "officer has not signed it"),
+        ("accepts_call_backs = true", &urgent, &w.emergency[..20]),
+    ] {
+        let desk = desk(accepts);
+        let world = World::at(&desk);
+        let mila = world.cookie();
+        let (order, _) = dropped(&world, &[SCAN], &mila).await;
+        let page = type_in(&world, &order, more, &mila).await;
+        assert_says(&page, &[text]);
+        assert!(!asks_for(&page, "recipient"), "{accepts}");
+        let arrivals = desk.inbox.arrivals.lock().expect("unpoisoned");
+        assert_eq!(arrivals[0].0.notes.emergency, !more.is_empty());
+    }
+}
+
+#[tokio::test]
+async fn a_preservation_needs_no_offence_and_no_period() {
+    let world = World::at(&desk("accepts_call_backs = true"));
+    let mila = world.cookie();
+    let (order, _) = dropped(&world, &[SCAN], &mila).await;
+    let fields = [("aim", "preserve"), ("authority", "amtsgericht-berlin")];
+    world.post(&order, &fields, &mila).await;
+    let page = world.get(&order, &mila).await;
+    assert_says(&page, &["5 details are missing"]);
+    assert!(!asks_for(&page, "offence.label") && !asks_for(&page, "scope.from"));
+    let w = arrival_words(Language::English);
+    assert_says(&world.get("/", &mila).await, &[w.to_preserve]);
+}
+
+#[tokio::test]
+async fn an_order_that_asks_for_too_much_has_one_verdict_with_the_limit() {
+    let world = World::at(&desk(""));
+    let wide = signed(&ORDER.replace("2026-11-20T18:00", "2026-02-20T18:00"));
+    let (_, page) = dropped(&world, &[wide.as_bytes()], &world.cookie()).await;
+    assert_says(
+        &page,
+        &[
+            arrival_words(Language::English).would_fail,
+            "the limit is 262800",
+        ],
+    );
+    assert!(!page.text.contains("This order can be entered"));
+}
+
+#[tokio::test]
+async fn no_original_is_served_as_a_page() {
+    let world = World::at(&desk(""));
+    let mila = world.cookie();
+    let script = b"<svg xmlns='http://www.w3.org/2000/svg'><script>alert(1)</script></svg>";
+    let (order, _) = dropped(&world, &[SCAN, script], &mila).await;
+    let frame = world.get(&format!("{order}/original"), &mila).await;
+    assert!(frame.text.contains("&#60;script&#62;") && !frame.text.contains("<script"));
+    let policy = frame.headers["content-security-policy"]
+        .to_str()
+        .expect("text");
+    assert!(policy.starts_with("default-src 'none'") && !policy.contains("script-src"));
+    for (file, media_type, disposition) in [
+        (0, "application/pdf", "inline"),
+        (1, "application/octet-stream", "attachment"),
+    ] {
+        let served = world
+            .get(&format!("{order}/original/{file}/0"), &mila)
+            .await;
+        let header = |name: &str| served.headers[name].to_str().expect("text");
+        assert_eq!(header("content-type"), media_type);
+        assert_eq!(header("x-content-type-options"), "nosniff");
+        assert!(header("content-disposition").starts_with(disposition));
+        assert!(header("content-security-policy").starts_with("sandbox;"));
+    }
+    let stranger = world.get(&format!("{order}/original/0/0"), "").await;
+    assert_eq!(stranger.status, 303, "to the page for signing in");
+}

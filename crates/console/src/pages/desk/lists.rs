@@ -1,0 +1,138 @@
+//! What the desk's register and policies let a clerk choose from, and what follows from a choice so that nobody has to type it.
+
+use bailiwick_api::desk::{AuthorityCard, AuthorityCards, PolicyText};
+use bailiwick_envelope::ticket::DRILL;
+use bailiwick_intake::Draft;
+use bailiwick_policy::law::{CategoryTerms, Instrument};
+use bailiwick_policy::vocabulary::DataCategory;
+use bailiwick_policy::{Law, Policy};
+use bailiwick_types::limits::REQUEST_LIFETIME;
+use bailiwick_types::{Jurisdiction, Minute, Name, Timestamp};
+
+use super::draft::OrderDraft;
+use crate::trouble::Trouble;
+use crate::visit::Visit;
+
+/// The authorities, and the policy of the state that an order comes from.
+#[derive(Default)]
+pub(super) struct Lists {
+    pub(super) authorities: Vec<AuthorityCard>,
+    /// `None` while the state is not known, or if the desk has no policy of it.
+    pub(super) policy: Option<Policy>,
+}
+
+/// The desk's policy of a state.
+pub(super) async fn policy(visit: &Visit, code: Jurisdiction) -> Result<Option<Policy>, Trouble> {
+    match visit
+        .get::<PolicyText>(&format!("/v1/policies/{code}"))
+        .await
+    {
+        Err(Trouble::NotFound) => Ok(None),
+        read => Ok(Policy::parse(&read?.text).ok()),
+    }
+}
+
+impl Lists {
+    /// Asks the desk.
+    pub(super) async fn read(visit: &Visit, draft: &OrderDraft) -> Result<Self, Trouble> {
+        let cards: AuthorityCards = visit.get("/v1/register").await?;
+        let mut lists = Self {
+            authorities: cards.authorities,
+            policy: None,
+        };
+        if let Some(forum) = draft.stand_with(&lists).forum() {
+            lists.policy = policy(visit, forum).await?;
+        }
+        Ok(lists)
+    }
+
+    pub(super) fn law(&self) -> Option<&Law> {
+        self.policy.as_ref()?.law()
+    }
+
+    pub(super) fn authority(&self, name: Option<&str>) -> Option<&AuthorityCard> {
+        self.authorities
+            .iter()
+            .find(|card| Some(card.authority.as_str()) == name)
+    }
+
+    /// The instruments that authorities use.
+    pub(super) fn instruments(&self) -> impl Iterator<Item = (&Name, &Instrument)> {
+        self.law()
+            .into_iter()
+            .flat_map(|law| &law.instruments)
+            .filter(|(name, _)| name.as_str() != DRILL)
+    }
+
+    pub(super) fn instrument(&self, name: Option<&str>) -> Option<&Instrument> {
+        self.instruments()
+            .find(|(known, _)| Some(known.as_str()) == name)
+            .map(|(_, instrument)| instrument)
+    }
+
+    /// The terms of an order's instrument, for each category of data.
+    pub(super) fn terms(&self, order: &Draft) -> impl Iterator<Item = &CategoryTerms> + use<'_> {
+        let instrument = self.instrument(order.value("instrument"));
+        DataCategory::ALL
+            .iter()
+            .filter_map(move |category| instrument?.terms(*category))
+    }
+
+    /// An order with the fields that follow from the others. The register has the last word on an authority's state and role.
+    pub(super) fn complete(&self, order: Draft, received_at: Timestamp) -> Draft {
+        let mut known = Draft::default();
+        if let Some(card) = self.authority(order.value("authority")) {
+            imply(&mut known, "forum", card.forum);
+            imply(&mut known, "issuer", &card.kind);
+        }
+        if let Some(card) = self.authority(order.value("validator.authority")) {
+            imply(&mut known, "validator.kind", &card.kind);
+        }
+
+        let mut usual = Draft::default();
+        imply(&mut usual, "priority", "routine");
+        if let [(only, _)] = self.instruments().collect::<Vec<_>>()[..] {
+            imply(&mut usual, "instrument", only);
+        }
+        if self
+            .law()
+            .is_some_and(|law| !law.safeguards.require_terms_violation)
+        {
+            imply(&mut usual, "terms_violation", false);
+        }
+        if let Some(issued) = order
+            .value("issued_at")
+            .and_then(|at| Timestamp::parse_rfc3339(at).ok())
+        {
+            imply(&mut usual, "valid_from", issued);
+            imply(&mut usual, "valid_until", issued.plus(REQUEST_LIFETIME));
+        }
+        if asks_for_numbers_only(&order) {
+            imply(&mut usual, "scope.purpose", "identify");
+            // An order without a period asks for the number that the account had when the order arrived.
+            if order
+                .value("scope.from")
+                .or(order.value("scope.to"))
+                .is_none()
+            {
+                let end = received_at.minute();
+                imply(
+                    &mut usual,
+                    "scope.from",
+                    Minute(end.0.saturating_sub(1)).start(),
+                );
+                imply(&mut usual, "scope.to", end.start());
+            }
+        }
+        usual.with(&order).with(&known)
+    }
+}
+
+pub(super) fn asks_for_numbers_only(order: &Draft) -> bool {
+    order.values("scope.kinds") == ["phone"]
+}
+
+/// A value that the field does not accept is left out, and the form then asks for it.
+fn imply(draft: &mut Draft, key: &str, value: impl ToString) {
+    let _ = draft.set(key, &value.to_string());
+}

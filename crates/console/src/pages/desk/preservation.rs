@@ -1,0 +1,117 @@
+//! An authority's request to preserve records, from what was typed to a hold in each jurisdiction that allows one.
+
+use axum::response::Response;
+use bailiwick_api::desk::{HoldDetail, OfficeDetail, PlaceHold};
+use bailiwick_envelope::Canonical;
+use bailiwick_envelope::ticket::{OrderTicket, TicketPriority};
+use bailiwick_intake::Draft;
+use bailiwick_types::{Digest, Jurisdiction};
+
+use super::entry::{Entered, entered_page, not_done};
+use super::{arrival, lists};
+use crate::trouble::Trouble;
+use crate::visit::{InAddress, Visit, parsed};
+use crate::words::arrival::arrival_words;
+use crate::words::words;
+
+/// The fields of an order that a preservation needs.
+pub(super) const FIELDS: [&str; 7] = [
+    "forum",
+    "authority",
+    "officer",
+    "reference",
+    "legal_basis",
+    "scope.subjects",
+    "scope.kinds",
+];
+/// What the report calls a preservation whose file names no instrument.
+const INSTRUMENT: &str = "preservation-request";
+
+/// The hold that is asked for. The arrival stands for the order, so the same files give one hold in each jurisdiction.
+fn hold(order: &Draft, instrument: &str, arrival: Digest, days: u32) -> Result<PlaceHold, Trouble> {
+    let value = |key| order.value(key).ok_or(Trouble::Malformed);
+    let ticket = OrderTicket {
+        forum: parsed(value("forum")?)?,
+        instrument: parsed(instrument)?,
+        authority: parsed(value("authority")?)?,
+        officer: parsed(value("officer")?)?,
+        order: arrival,
+        priority: TicketPriority::Routine,
+        signature: None,
+    };
+    let kinds = order.values("scope.kinds").iter().map(|kind| parsed(kind));
+    Ok(PlaceHold {
+        subjects: order.values("scope.subjects").to_vec(),
+        kinds: Some(kinds.collect::<Result<_, _>>()?),
+        basis: format!("{} ({})", value("legal_basis")?, value("reference")?),
+        days,
+        ticket: Some(hex::encode(ticket.to_bytes())),
+        case: None,
+    })
+}
+
+/// `POST /orders/{order}/preserve`. The arrival stays on the list unless every jurisdiction that is asked takes the hold.
+pub(crate) async fn enter(
+    visit: Visit,
+    InAddress(id): InAddress<Digest>,
+) -> Result<Response, Trouble> {
+    let stand = arrival::load(&visit, id).await?.stand();
+    let stated = stand
+        .stated
+        .as_ref()
+        .and_then(|stated| stated.value("instrument"));
+    let office: OfficeDetail = visit.get("/v1/office").await?;
+    let mut results = Vec::new();
+    let mut is_taken = true;
+    for code in office.jurisdictions {
+        let policy = lists::policy(&visit, code).await?;
+        let Some(law) = policy.as_ref().and_then(|policy| policy.law()) else {
+            continue;
+        };
+        let ask = hold(
+            &stand.filled,
+            stated.unwrap_or(INSTRUMENT),
+            id,
+            law.preservation.initial_days,
+        )?;
+        let placed = visit.post(&format!("/v1/holds/{code}"), &ask).await;
+        is_taken &= placed.is_ok();
+        results.push(match placed {
+            Ok(hold) => done(&visit, code, &hold),
+            Err(trouble) => not_done(&visit, code, trouble),
+        });
+    }
+    if !is_taken || results.is_empty() {
+        return Ok(entered_page(
+            &visit,
+            words(visit.language).desk.not_ready,
+            results,
+        ));
+    }
+    arrival::settle(&visit, id).await?;
+    Ok(entered_page(
+        &visit,
+        arrival_words(visit.language).preserved,
+        results,
+    ))
+}
+
+fn done(visit: &Visit, code: Jurisdiction, hold: &HoldDetail) -> Entered {
+    let w = arrival_words(visit.language);
+    let has_records = hold.state != "not-available";
+    Entered {
+        jurisdiction: code.to_string(),
+        colour: "done",
+        lines: vec![
+            if has_records {
+                w.to_agree
+            } else {
+                w.nothing_to_keep
+            }
+            .to_owned(),
+        ],
+        reason: has_records.then(|| format!("bailiwick hold agree {}", hold.id)),
+        link: None,
+        is_new: true,
+    }
+}

@@ -1,0 +1,284 @@
+//! The files that an authority sent, in a frame beside what was typed from them.
+//!
+//! Anybody can send such a file, so none is ever treated as a page. Its type is taken from its first bytes, never from its
+//! name or its sender. Only PDFs and plain pictures are handed to the browser to show; text, HTML and SVG are shown as
+//! escaped text, and everything else is a download. No answer of this module may run a script or load from elsewhere.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use askama::Template;
+use axum::Router;
+use axum::http::HeaderValue;
+use axum::http::header::{CONTENT_DISPOSITION, CONTENT_SECURITY_POLICY, CONTENT_TYPE};
+use axum::response::{IntoResponse, Response};
+use axum::routing::get;
+use bailiwick_api::desk::{OfRequest, OrderFile};
+use bailiwick_envelope::order::ATTACHMENTS;
+use bailiwick_envelope::sha256;
+use bailiwick_intake::{Attachment, Mail};
+use bailiwick_types::{Digest, Jurisdiction, RequestId};
+use base64::prelude::{BASE64_STANDARD, Engine};
+use serde::Deserialize;
+
+use super::case::facts::{Fact, fact, instant};
+use super::{Shell, page};
+use crate::Console;
+use crate::trouble::Trouble;
+use crate::visit::{InAddress, Visit};
+use crate::words::arrival::arrival_words;
+
+/// The policy of the page in the frame.
+const FRAME: &str = "default-src 'none'; style-src 'self'; img-src 'self'; frame-src 'self'; form-action 'none'; \
+                     base-uri 'none'; frame-ancestors 'self'";
+/// The policy of a file. `sandbox` gives it an origin of its own, which has no access to the console.
+const FILE: &str = "sandbox; default-src 'none'; frame-ancestors 'self'";
+/// Characters of a text that are shown.
+const TEXT: usize = 50_000;
+/// The first bytes of what browsers may show, with its media type and ending.
+const SHOWN: [(&[u8], &str, &str); 4] = [
+    (b"%PDF-", PDF, "pdf"),
+    (b"\x89PNG\r\n\x1a\n", "image/png", "png"),
+    (b"\xff\xd8\xff", "image/jpeg", "jpg"),
+    (b"GIF8", "image/gif", "gif"),
+];
+const PDF: &str = "application/pdf";
+/// Endings that a download may keep from its sender. None of them is a program or a web page.
+const ENDINGS: [&str; 9] = [
+    "docx", "odt", "xlsx", "zip", "p7s", "p7m", "tif", "tiff", "heic",
+];
+
+/// The pages below the address of an order, a request or a case.
+pub(crate) fn routes(below: &str) -> Router<Arc<Console>> {
+    Router::new()
+        .route(&format!("{below}/original"), get(show))
+        .route(&format!("{below}/original/{{file}}/{{item}}"), get(take))
+}
+
+/// Whose files an address names, and which of them.
+#[derive(Deserialize)]
+struct Place {
+    order: Option<Digest>,
+    jurisdiction: Option<Jurisdiction>,
+    request: Option<RequestId>,
+    #[serde(default)]
+    file: usize,
+    /// 0 for the file itself, and from 1 on the files within it.
+    #[serde(default)]
+    item: usize,
+}
+
+impl Place {
+    /// The service's own path of what has the files.
+    fn upstream(&self, visit: &Visit) -> Result<String, Trouble> {
+        match (self.order, self.jurisdiction, self.request) {
+            (Some(arrival), ..) => Ok(format!("/v1/arrivals/{arrival}")),
+            (None, Some(jurisdiction), Some(request)) => Ok(visit.upstream_path(&OfRequest {
+                jurisdiction,
+                request,
+            })),
+            _ => Err(Trouble::NotFound),
+        }
+    }
+}
+
+/// Asks the service for one of the files below a path: how many there are, and this one if it is kept.
+pub(super) async fn fetch(
+    visit: &Visit,
+    path: &str,
+    file: usize,
+) -> Result<(usize, Option<Vec<u8>>), Trouble> {
+    let read: OrderFile = visit.get(&format!("{path}/files/{file}")).await?;
+    let contents = read.contents.map(|text| BASE64_STANDARD.decode(text));
+    Ok((
+        read.count as usize,
+        contents.transpose().map_err(|_| Trouble::Away)?,
+    ))
+}
+
+/// A file, followed by the files within it. An e-mail is returned, too, without its attachments.
+fn unpack(contents: Vec<u8>) -> (Option<Mail>, Vec<Attachment>) {
+    let mut mail = Mail::parse(&contents);
+    let within = match &mut mail {
+        Some(mail) => std::mem::take(&mut mail.attachments),
+        None => bailiwick_intake::read(&contents)
+            .map(|message| message.documents)
+            .unwrap_or_default()
+            .into_iter()
+            .map(|document| Attachment {
+                name: document.name.unwrap_or_default(),
+                contents: document.contents,
+            })
+            .collect(),
+    };
+    let name = String::new();
+    (
+        mail,
+        [Attachment { name, contents }]
+            .into_iter()
+            .chain(within)
+            .collect(),
+    )
+}
+
+/// The media type and ending of a file that browsers may show.
+fn shown_as(contents: &[u8]) -> Option<(&'static str, &'static str)> {
+    let contents = contents.trim_ascii_start();
+    SHOWN
+        .iter()
+        .find(|(start, ..)| contents.starts_with(start))
+        .map(|(_, media_type, ending)| (*media_type, *ending))
+}
+
+#[derive(Template)]
+#[template(path = "original.html")]
+struct OriginalPage {
+    shell: Shell,
+    items: Vec<Item>,
+}
+
+/// A file on the page.
+#[derive(Default)]
+struct Item {
+    name: String,
+    /// Empty for a file that is missing.
+    link: String,
+    /// An e-mail's sender, subject and date.
+    facts: Vec<Fact>,
+    text: Option<String>,
+    is_pdf: bool,
+    is_picture: bool,
+    note: Option<&'static str>,
+}
+
+impl Item {
+    fn of(visit: &Visit, contents: &[u8], mail: Option<Mail>) -> Self {
+        let w = arrival_words(visit.language);
+        let mut item = Self::default();
+        let text = match (&mail, shown_as(contents)) {
+            (Some(mail), _) => {
+                item.facts = vec![
+                    fact(w.sender, mail.sender.as_str()),
+                    fact(w.subject, mail.subject.as_str()),
+                ];
+                item.facts.extend(
+                    mail.sent_at
+                        .map(|at| fact(w.sent, instant(visit.language, at))),
+                );
+                item.note = (mail.left_out > 0).then_some(w.shortened);
+                Some(mail.text.as_str())
+            }
+            (None, Some((media_type, _))) => {
+                item.is_pdf = media_type == PDF;
+                item.is_picture = !item.is_pdf;
+                return item;
+            }
+            (None, None) => std::str::from_utf8(contents)
+                .ok()
+                .filter(|text| !text.contains('\0')),
+        };
+        match text {
+            None => item.note = Some(w.not_shown),
+            Some(text) if text.chars().nth(TEXT).is_some() => item.note = Some(w.shortened),
+            Some(_) => {}
+        }
+        item.text = text.map(|text| text.chars().take(TEXT).collect());
+        item
+    }
+}
+
+/// `GET ../original`: all files, one below the other.
+async fn show(visit: Visit, InAddress(place): InAddress<Place>) -> Result<Response, Trouble> {
+    let w = arrival_words(visit.language);
+    let path = place.upstream(&visit)?;
+    let shell = Shell::of(&visit, w.original);
+    let mut items: Vec<Item> = Vec::new();
+    let mut seen: BTreeMap<Digest, usize> = BTreeMap::new();
+    for file in 0..ATTACHMENTS {
+        let (count, contents) = fetch(&visit, &path, file).await?;
+        let numbered = format!("{} {}", w.file, file + 1);
+        if let Some(contents) = contents {
+            let unpacked = tokio::task::spawn_blocking(move || unpack(contents));
+            let (mut mail, within) = unpacked.await.map_err(|_| Trouble::Malformed)?;
+            for (at, one) in within.into_iter().enumerate() {
+                // Small attachments of an e-mail are files of the order, too.
+                let place = *seen.entry(sha256(&one.contents)).or_insert(items.len());
+                if let Some(known) = items.get_mut(place) {
+                    if !one.name.is_empty() {
+                        known.name = one.name;
+                    }
+                } else {
+                    items.push(Item {
+                        name: if one.name.is_empty() {
+                            numbered.clone()
+                        } else {
+                            one.name
+                        },
+                        link: format!("{}/original/{file}/{at}", shell.here),
+                        ..Item::of(&visit, &one.contents, mail.take())
+                    });
+                }
+            }
+        } else if file < count {
+            items.push(Item {
+                name: numbered,
+                note: Some(w.not_kept),
+                ..Item::default()
+            });
+        }
+        if file + 1 >= count {
+            break;
+        }
+    }
+    // An e-mail comes before its attachments.
+    items.sort_by_key(|item| item.facts.is_empty());
+    let mut shown = page(&OriginalPage { shell, items });
+    shown
+        .headers_mut()
+        .insert(CONTENT_SECURITY_POLICY, HeaderValue::from_static(FRAME));
+    Ok(shown)
+}
+
+/// `GET ../original/{file}/{item}`: one file, byte for byte.
+async fn take(visit: Visit, InAddress(place): InAddress<Place>) -> Result<Response, Trouble> {
+    let (_, contents) = fetch(&visit, &place.upstream(&visit)?, place.file).await?;
+    let contents = contents.ok_or(Trouble::NotFound)?;
+    let unpacked = tokio::task::spawn_blocking(move || unpack(contents));
+    let (mail, within) = unpacked.await.map_err(|_| Trouble::Malformed)?;
+    let one = within
+        .into_iter()
+        .nth(place.item)
+        .ok_or(Trouble::NotFound)?;
+    let (disposition, media_type, ending) = match shown_as(&one.contents) {
+        Some((media_type, ending)) => ("inline", media_type, ending),
+        None if mail.is_some() && place.item == 0 => ("attachment", "message/rfc822", "eml"),
+        None => (
+            "attachment",
+            "application/octet-stream",
+            download_ending(&one),
+        ),
+    };
+    let name = format!("original-{}-{}.{ending}", place.file + 1, place.item);
+    let headers = [
+        (CONTENT_TYPE, media_type.to_owned()),
+        (
+            CONTENT_DISPOSITION,
+            format!("{disposition}; filename=\"{name}\""),
+        ),
+        (CONTENT_SECURITY_POLICY, FILE.to_owned()),
+    ];
+    Ok((headers, one.contents).into_response())
+}
+
+fn download_ending(file: &Attachment) -> &'static str {
+    let named = file.name.rsplit('.').next().unwrap_or_default();
+    let by_contents = match file.contents.as_slice() {
+        [b'I', b'I', b'*', 0, ..] | [b'M', b'M', 0, b'*', ..] => "tif",
+        text if std::str::from_utf8(text).is_ok() => "txt",
+        _ => "bin",
+    };
+    ENDINGS
+        .into_iter()
+        .find(|ending| ending.eq_ignore_ascii_case(named))
+        .unwrap_or(by_contents)
+}

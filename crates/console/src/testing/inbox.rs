@@ -1,0 +1,126 @@
+//! The inbox of the desk in the console's tests: in memory, with one deadline for everything.
+
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+use axum::extract::{DefaultBodyLimit, Path, State};
+use axum::http::StatusCode;
+use axum::routing::{get, post};
+use axum::{Json, Router};
+use bailiwick_api::desk::{
+    ArrivalDetail, ArrivalList, ArrivalNotes, AuthorityCard, AuthorityCards, NewArrival, Nothing,
+    OfArrival, OfArrivalFile, OrderFile,
+};
+use bailiwick_envelope::order::attachments_digest;
+use bailiwick_envelope::sha256;
+use bailiwick_service::clock;
+use bailiwick_types::Digest;
+use base64::prelude::{BASE64_STANDARD, Engine};
+
+use super::approver::germany;
+use super::name;
+
+/// Each arrival with its files in base64, and the seals of the only authority.
+#[derive(Default)]
+pub(crate) struct Inbox {
+    pub(crate) arrivals: Mutex<Vec<(ArrivalDetail, Vec<String>)>>,
+    pub(crate) seals: Mutex<Vec<Digest>>,
+}
+
+impl Inbox {
+    pub(super) fn router(self: &Arc<Self>) -> Router {
+        Router::new()
+            .route("/v1/register", get(register))
+            .route("/v1/arrivals", get(list).post(add))
+            .route("/v1/arrivals/{arrival}", get(read))
+            .route("/v1/arrivals/{arrival}/notes", post(note))
+            .route("/v1/arrivals/{arrival}/closed", post(close))
+            .route("/v1/arrivals/{arrival}/files/{file}", get(file))
+            .layer(DefaultBodyLimit::disable())
+            .with_state(self.clone())
+    }
+
+    fn with<T>(
+        &self,
+        id: Digest,
+        act: impl FnOnce(&mut ArrivalDetail, &[String]) -> T,
+    ) -> Result<Json<T>, StatusCode> {
+        let mut arrivals = self.arrivals.lock().expect("unpoisoned");
+        let known = arrivals.iter_mut().find(|(one, _)| one.arrival == id);
+        let (detail, files) = known.ok_or(StatusCode::NOT_FOUND)?;
+        Ok(Json(act(detail, files)))
+    }
+}
+
+async fn register(State(inbox): State<Arc<Inbox>>) -> Json<AuthorityCards> {
+    let mut court = AuthorityCard::new(name("amtsgericht-berlin"), germany(), "court".to_owned());
+    court.officers.push(name("judge-weber"));
+    court.seals = inbox.seals.lock().expect("unpoisoned").clone();
+    let mut cards = AuthorityCards::default();
+    cards.authorities.push(court);
+    Json(cards)
+}
+
+async fn add(State(inbox): State<Arc<Inbox>>, Json(new): Json<NewArrival>) -> Json<ArrivalDetail> {
+    let digest = |file: &String| sha256(&BASE64_STANDARD.decode(file).expect("base64"));
+    let files: Vec<Digest> = new.files.iter().map(digest).collect();
+    let received_at = new.received_at.unwrap_or(clock::now().into());
+    let due = received_at.0.plus(Duration::from_secs(240 * 3600)).into();
+    let detail = ArrivalDetail::new(
+        attachments_digest(&files),
+        new.title,
+        received_at,
+        due,
+        files,
+    );
+    inbox
+        .arrivals
+        .lock()
+        .expect("unpoisoned")
+        .push((detail.clone(), new.files));
+    Json(detail)
+}
+
+async fn list(State(inbox): State<Arc<Inbox>>) -> Json<ArrivalList> {
+    let mut list = ArrivalList::default();
+    let arrivals = inbox.arrivals.lock().expect("unpoisoned");
+    list.arrivals
+        .extend(arrivals.iter().map(|(one, _)| one.clone()));
+    Json(list)
+}
+
+async fn read(
+    State(inbox): State<Arc<Inbox>>,
+    Path(of): Path<OfArrival>,
+) -> Result<Json<ArrivalDetail>, StatusCode> {
+    inbox.with(of.arrival, |detail, _| detail.clone())
+}
+
+async fn note(
+    State(inbox): State<Arc<Inbox>>,
+    Path(of): Path<OfArrival>,
+    Json(notes): Json<ArrivalNotes>,
+) -> Result<Json<ArrivalDetail>, StatusCode> {
+    inbox.with(of.arrival, |detail, _| {
+        detail.notes = notes;
+        detail.clone()
+    })
+}
+
+async fn close(State(inbox): State<Arc<Inbox>>, Path(of): Path<OfArrival>) -> Json<Nothing> {
+    inbox
+        .arrivals
+        .lock()
+        .expect("unpoisoned")
+        .retain(|(one, _)| one.arrival != of.arrival);
+    Json(Nothing {})
+}
+
+async fn file(
+    State(inbox): State<Arc<Inbox>>,
+    Path(of): Path<OfArrivalFile>,
+) -> Result<Json<OrderFile>, StatusCode> {
+    inbox.with(of.arrival, |_, files| {
+        OrderFile::new(files.len(), files.get(of.file as usize).cloned())
+    })
+}

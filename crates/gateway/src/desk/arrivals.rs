@@ -1,0 +1,362 @@
+//! Orders from the moment they arrive: the calls of the desk's inbox, and the deadline that runs from an arrival.
+
+use std::io;
+use std::sync::Arc;
+use std::time::Duration;
+
+use axum::http::StatusCode;
+use bailiwick_api::Refusal;
+use bailiwick_api::desk::{
+    ArrivalDetail, ArrivalList, ArrivalNotes, AuthorityCard, AuthorityCards, KeptOrder, NewArrival,
+    Nothing, OfArrival, OfArrivalFile, OfOrderFile, OfRequest, OrderFile,
+};
+use bailiwick_api::request::RequestState;
+use bailiwick_client::CallFailure;
+use bailiwick_client::intake::read_request;
+use bailiwick_envelope::order::{ATTACHMENTS, ORIGINALS_BYTES};
+use bailiwick_envelope::ticket::DRILL;
+use bailiwick_policy::vocabulary::{AuthorityStatus, DataCategory};
+use bailiwick_policy::{Order, Policy};
+use bailiwick_service::clock;
+use bailiwick_service::http::{Call, Problem};
+use bailiwick_types::limits::{ORDER_BYTES, TEXT_BYTES};
+use bailiwick_types::{Digest, Jurisdiction, RequestId, Timestamp};
+use base64::prelude::{BASE64_STANDARD, Engine};
+
+use super::Desk;
+use super::inbox::{Arrival, EnteredOrder, Inbox};
+
+/// Most arrivals that wait to be entered.
+const WAITING: usize = 1000;
+/// Hours until the answer is due where no policy names a deadline.
+const USUAL_HOURS: u32 = 240;
+/// The same for an emergency.
+const EMERGENCY_HOURS: u32 = 8;
+/// The same for a preservation. Laws say "without undue delay", and records expire every day.
+const PRESERVATION_HOURS: u32 = 24;
+const HOUR: Duration = Duration::from_secs(3600);
+
+/// The shortest time that any of the policies allows for an order of which this much is known.
+fn time_allowed<'a>(policies: impl Iterator<Item = &'a Policy>, notes: &ArrivalNotes) -> Duration {
+    if notes.preservation {
+        return HOUR
+            * if notes.emergency {
+                EMERGENCY_HOURS
+            } else {
+                PRESERVATION_HOURS
+            };
+    }
+    let hours = policies
+        .filter(|policy| {
+            notes
+                .forum
+                .is_none_or(|forum| forum == policy.jurisdiction())
+        })
+        .filter_map(Policy::law)
+        .flat_map(|law| &law.instruments)
+        .filter(|(name, _)| match &notes.instrument {
+            Some(known) => known == *name,
+            None => name.as_str() != DRILL,
+        })
+        .flat_map(|(_, instrument)| {
+            DataCategory::ALL
+                .iter()
+                .filter_map(|category| instrument.terms(*category))
+        })
+        .filter_map(|terms| {
+            if notes.emergency {
+                terms.emergency_hours
+            } else {
+                Some(terms.deadline_hours)
+            }
+        })
+        .min();
+    let otherwise = if notes.emergency {
+        EMERGENCY_HOURS
+    } else {
+        USUAL_HOURS
+    };
+    HOUR * hours.unwrap_or(otherwise)
+}
+
+fn unknown() -> Problem {
+    Problem::missing("arrival", "the desk's inbox does not have it")
+}
+
+impl Desk {
+    /// Works on the inbox's files, without blocking other calls.
+    pub(super) async fn in_inbox<T: Send + 'static>(
+        &self,
+        work: impl FnOnce(&Inbox) -> io::Result<T> + Send + 'static,
+    ) -> Result<T, Problem> {
+        let inbox = self.inbox.clone();
+        let done = tokio::task::spawn_blocking(move || work(&inbox)).await;
+        done.unwrap_or_else(|error| Err(io::Error::other(error)))
+            .map_err(|error| {
+                if error.kind() == io::ErrorKind::NotFound {
+                    return unknown();
+                }
+                let reason = format!("the desk cannot use its inbox: {error}");
+                Problem::new(StatusCode::SERVICE_UNAVAILABLE, "arrival", "disk", &reason)
+            })
+    }
+
+    fn due(&self, arrival: &Arrival) -> Timestamp {
+        let policies = self.policies.values().map(|file| &file.policy);
+        arrival
+            .received_at
+            .plus(time_allowed(policies, &arrival.notes))
+    }
+
+    /// A request's deadline, or its arrival's if that is earlier: members count from the time at which it was entered.
+    pub(super) fn due_since_arrival(
+        &self,
+        code: Jurisdiction,
+        request: RequestId,
+        due: Timestamp,
+    ) -> Timestamp {
+        self.inbox
+            .of_request(code, request)
+            .map_or(due, |(_, arrival, _)| due.min(self.due(&arrival)))
+    }
+
+    /// How the authority is reached that validated a request's order, if the desk has the order.
+    pub(super) fn validator_contact(
+        &self,
+        code: Jurisdiction,
+        request: RequestId,
+    ) -> Option<String> {
+        let (_, _, entry) = self.inbox.of_request(code, request)?;
+        let order = Order::parse(&entry.order).ok()?;
+        self.contact(order.forum, &order.validator?.authority)
+    }
+
+    fn detail(&self, id: Digest, arrival: Arrival) -> ArrivalDetail {
+        let due = self.due(&arrival).into();
+        let mut detail = ArrivalDetail::new(
+            id,
+            arrival.title,
+            arrival.received_at.into(),
+            due,
+            arrival.files,
+        );
+        detail.notes = arrival.notes;
+        detail
+    }
+
+    fn arrival(&self, id: Digest) -> Result<ArrivalDetail, Problem> {
+        Ok(self.detail(id, self.inbox.get(id).ok_or_else(unknown)?))
+    }
+
+    async fn file(&self, id: Digest, files: &[Digest], place: u32) -> Result<OrderFile, Problem> {
+        let Some(digest) = files.get(place as usize).copied() else {
+            return Ok(OrderFile::new(files.len(), None));
+        };
+        let contents =
+            self.in_inbox(move |inbox| Ok(BASE64_STANDARD.encode(inbox.file(id, &digest)?)));
+        Ok(OrderFile::new(files.len(), Some(contents.await?)))
+    }
+
+    /// Whether the requests of an arrival are over. One that cannot be read just now is not.
+    async fn is_over(&self, entries: &[EnteredOrder]) -> bool {
+        for entry in entries {
+            match read_request(&self.cluster, entry.jurisdiction, entry.request).await {
+                Ok(view)
+                    if view.state == RequestState::Disclosed
+                        && view.request.not_after <= clock::now() => {}
+                Ok(view) if !view.state.is_open() && view.state != RequestState::Disclosed => {}
+                Err(CallFailure::Refused(Refusal::NotFound(_))) => {}
+                _ => return false,
+            }
+        }
+        true
+    }
+}
+
+/// Every hour, closes the arrivals whose requests are over, and deletes those that were closed long ago.
+pub(super) async fn tidy(desk: Arc<Desk>) {
+    loop {
+        let mut over = Vec::new();
+        for (id, arrival) in desk
+            .inbox
+            .select(|one| !one.entries.is_empty() && one.closed_at.is_none())
+        {
+            if desk.is_over(&arrival.entries).await {
+                over.push((id, arrival.entries.len()));
+            }
+        }
+        let now = clock::now();
+        let tidied = desk.in_inbox(move |inbox| {
+            for (id, entries) in over {
+                // A clerk may have entered a further request meanwhile.
+                inbox.update(id, |one| {
+                    one.closed_at = (one.entries.len() == entries).then_some(now)
+                })?;
+            }
+            inbox.forget_closed(now)
+        });
+        if tidied.await.is_err() {
+            tracing::warn!("the desk cannot delete old arrivals from its inbox");
+        }
+        tokio::time::sleep(HOUR).await;
+    }
+}
+
+pub(super) async fn add(
+    desk: Call<Desk>,
+    _: Nothing,
+    new: NewArrival,
+) -> Result<ArrivalDetail, Problem> {
+    if new.title.len() > TEXT_BYTES {
+        return Err(Problem::input("title", "length", "longer than 1,024 bytes"));
+    }
+    let files = new
+        .files
+        .iter()
+        .map(|file| BASE64_STANDARD.decode(file))
+        .collect::<Result<Vec<_>, _>>()
+        .map_err(|_| Problem::input("files", "malformed", "not base64"))?;
+    let length: usize = files.iter().map(Vec::len).sum();
+    if !(1..=ATTACHMENTS).contains(&files.len()) || length > ORIGINALS_BYTES {
+        return Err(Problem::input(
+            "files",
+            "length",
+            "1 to 64 files, with at most 32 MiB in all",
+        ));
+    }
+    if desk.inbox.select(Arrival::is_waiting).len() >= WAITING {
+        let reason = "1,000 arrivals are waiting: enter or close some of them first";
+        return Err(Problem::new(
+            StatusCode::CONFLICT,
+            "files",
+            "inbox_full",
+            reason,
+        ));
+    }
+    let now = clock::now();
+    let received_at = new.received_at.map_or(now, |at| at.0.min(now));
+    let id = desk
+        .in_inbox(move |inbox| inbox.add(new.title, received_at, &files))
+        .await?;
+    desk.arrival(id)
+}
+
+pub(super) async fn list(desk: Call<Desk>, _: Nothing) -> Result<ArrivalList, Problem> {
+    let mut list = ArrivalList::default();
+    for (id, mut arrival) in desk.inbox.select(Arrival::is_waiting) {
+        arrival.notes.typed.clear();
+        list.arrivals.push(desk.detail(id, arrival));
+    }
+    list.arrivals.sort_by_key(|one| one.due);
+    Ok(list)
+}
+
+pub(super) async fn read(desk: Call<Desk>, asked: OfArrival) -> Result<ArrivalDetail, Problem> {
+    desk.arrival(asked.arrival)
+}
+
+pub(super) async fn note(
+    desk: Call<Desk>,
+    asked: OfArrival,
+    notes: ArrivalNotes,
+) -> Result<ArrivalDetail, Problem> {
+    let length: usize = notes
+        .typed
+        .iter()
+        .map(|field| field.name.len() + field.value.len() + 1)
+        .sum();
+    if length > ORDER_BYTES {
+        return Err(Problem::input("typed", "length", "more than 128 KiB"));
+    }
+    desk.in_inbox(move |inbox| inbox.update(asked.arrival, |arrival| arrival.notes = notes))
+        .await?;
+    desk.arrival(asked.arrival)
+}
+
+pub(super) async fn close(
+    desk: Call<Desk>,
+    asked: OfArrival,
+    _: Nothing,
+) -> Result<Nothing, Problem> {
+    let now = clock::now();
+    let close = move |arrival: &mut Arrival| {
+        // One with requests is closed when those are over.
+        if arrival.is_waiting() {
+            arrival.closed_at = Some(now);
+        }
+    };
+    desk.in_inbox(move |inbox| inbox.update(asked.arrival, close))
+        .await?;
+    tracing::info!(by = %desk.caller.id, "an arrival was closed without a request");
+    Ok(Nothing {})
+}
+
+pub(super) async fn file(desk: Call<Desk>, asked: OfArrivalFile) -> Result<OrderFile, Problem> {
+    let arrival = desk.inbox.get(asked.arrival).ok_or_else(unknown)?;
+    desk.file(asked.arrival, &arrival.files, asked.file).await
+}
+
+pub(super) async fn order(desk: Call<Desk>, asked: OfRequest) -> Result<KeptOrder, Problem> {
+    let (id, _, entry) = desk
+        .inbox
+        .of_request(asked.jurisdiction, asked.request)
+        .ok_or_else(unknown)?;
+    Ok(KeptOrder::new(entry.order, id))
+}
+
+pub(super) async fn order_file(desk: Call<Desk>, asked: OfOrderFile) -> Result<OrderFile, Problem> {
+    let (id, _, entry) = desk
+        .inbox
+        .of_request(asked.jurisdiction, asked.request)
+        .ok_or_else(unknown)?;
+    desk.file(id, &entry.files, asked.file).await
+}
+
+pub(super) async fn register(desk: Call<Desk>, _: Nothing) -> Result<AuthorityCards, Problem> {
+    let mut cards = AuthorityCards::default();
+    for entry in desk.register.authorities() {
+        if entry.status != AuthorityStatus::Active || entry.name.as_str() == DRILL {
+            continue;
+        }
+        let mut card = AuthorityCard::new(
+            entry.name.clone(),
+            entry.forum,
+            entry.kind.as_str().to_owned(),
+        );
+        card.officers = entry
+            .officers
+            .iter()
+            .filter(|officer| officer.status == AuthorityStatus::Active)
+            .map(|officer| officer.name.clone())
+            .collect();
+        card.seals = entry.seals.iter().copied().collect();
+        cards.authorities.push(card);
+    }
+    Ok(cards)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_deadline_is_the_shortest_that_fits_what_is_known() {
+        let european = include_str!("../../../../config/policies/EU.toml");
+        let hasty = european
+            .replace("jurisdiction = \"DE\"", "jurisdiction = \"FR\"")
+            .replace("deadline_hours = 240", "deadline_hours = 72")
+            .replace("emergency_hours = 8", "emergency_hours = 6");
+        let policies = [european, &hasty].map(|text| Policy::parse(text).expect("a policy"));
+        let hours = |notes: &ArrivalNotes| time_allowed(policies.iter(), notes).as_secs() / 3600;
+        let mut notes = ArrivalNotes::default();
+        assert_eq!(hours(&notes), 72);
+        notes.emergency = true;
+        assert_eq!(hours(&notes), 6);
+        notes.forum = "DE".parse().ok();
+        assert_eq!(hours(&notes), 8);
+        notes.emergency = false;
+        assert_eq!(hours(&notes), 240);
+        notes.preservation = true;
+        assert_eq!(hours(&notes), 24);
+    }
+}

@@ -1,0 +1,284 @@
+//! The desk's inbox on disk: each arrival with its files, what was typed, and the orders that were entered from it.
+//!
+//! ```text
+//! inbox/<arrival>/case      the arrival, as JSON
+//! inbox/<arrival>/<number>  each of its files
+//! ```
+//! Everything is encrypted to a key that is derived from a pseudonym key, so a copy of the data folder alone shows no order.
+
+use std::collections::BTreeMap;
+use std::io;
+use std::path::{Path, PathBuf};
+use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use bailiwick_api::desk::ArrivalNotes;
+use bailiwick_envelope::sha256;
+use bailiwick_service::files;
+use bailiwick_threshold::{DecapsulationKey, hpke};
+use bailiwick_types::{Digest, Jurisdiction, RequestId, Timestamp};
+use serde::{Deserialize, Serialize};
+
+/// How long an arrival stays after nothing is left to do about it. Vaults keep their copies of an order as long.
+const KEPT: Duration = Duration::from_secs(30 * 24 * 3600);
+const CASE: &str = "case";
+
+/// Files that an authority has sent, and what became of them.
+#[derive(Clone, Serialize, Deserialize)]
+pub(super) struct Arrival {
+    pub(super) title: String,
+    pub(super) received_at: Timestamp,
+    /// SHA-256 of each file.
+    pub(super) files: Vec<Digest>,
+    pub(super) notes: ArrivalNotes,
+    pub(super) entries: Vec<EnteredOrder>,
+    /// Since when nothing is left to do about it.
+    pub(super) closed_at: Option<Timestamp>,
+}
+
+/// An order exactly as it was sealed to the members for one request.
+#[derive(Clone, Serialize, Deserialize)]
+pub(super) struct EnteredOrder {
+    pub(super) jurisdiction: Jurisdiction,
+    pub(super) request: RequestId,
+    /// The order's JSON.
+    pub(super) order: String,
+    /// SHA-256 of each of its files, in the order in which it lists them.
+    pub(super) files: Vec<Digest>,
+}
+
+impl Arrival {
+    /// Notes that its order was entered. Without an `entry`, it had been entered before in another way.
+    pub(super) fn note_entry(&mut self, entry: Option<EnteredOrder>, now: Timestamp) {
+        if let Some(entry) = entry
+            && self
+                .entries
+                .iter()
+                .all(|known| known.request != entry.request)
+        {
+            self.entries.push(entry);
+        }
+        self.closed_at = self.entries.is_empty().then_some(now);
+    }
+
+    /// Whether somebody still has to enter it.
+    pub(super) fn is_waiting(&self) -> bool {
+        self.entries.is_empty() && self.closed_at.is_none()
+    }
+}
+
+/// All arrivals. Their files are read from the disk when they are needed.
+pub(super) struct Inbox {
+    folder: PathBuf,
+    /// The first one encrypts. The others open what was written before the desk served a further jurisdiction.
+    keys: Vec<DecapsulationKey>,
+    arrivals: Mutex<BTreeMap<Digest, Arrival>>,
+    /// How many arrivals could not be read at the start. They are left as they are.
+    pub(super) unreadable: usize,
+}
+
+impl Inbox {
+    /// Reads the inbox of a data folder.
+    pub(super) fn open(data: &Path, keys: Vec<DecapsulationKey>) -> io::Result<Self> {
+        let mut inbox = Self {
+            folder: data.join("inbox"),
+            keys,
+            arrivals: Mutex::default(),
+            unreadable: 0,
+        };
+        let entries = match std::fs::read_dir(&inbox.folder) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(inbox),
+            entries => entries?,
+        };
+        for entry in entries {
+            let entry = entry?;
+            let Some(id) = entry
+                .file_name()
+                .to_str()
+                .and_then(|name| name.parse().ok())
+            else {
+                continue;
+            };
+            match inbox
+                .read(id, CASE)
+                .and_then(|json| Ok(serde_json::from_slice(&json)?))
+            {
+                Ok(arrival) => drop(inbox.lock().insert(id, arrival)),
+                // The desk stopped before it had confirmed this arrival.
+                Err(error) if error.kind() == io::ErrorKind::NotFound => {
+                    std::fs::remove_dir_all(entry.path())?
+                }
+                Err(_) => inbox.unreadable += 1,
+            }
+        }
+        Ok(inbox)
+    }
+
+    fn lock(&self) -> MutexGuard<'_, BTreeMap<Digest, Arrival>> {
+        self.arrivals.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Keeps files as a new arrival. The same files again, in any order, are the same arrival with its first date.
+    pub(super) fn add(
+        &self,
+        title: String,
+        received_at: Timestamp,
+        contents: &[Vec<u8>],
+    ) -> io::Result<Digest> {
+        let files: Vec<Digest> = contents.iter().map(|file| sha256(file)).collect();
+        let is_same = |known: &Arrival| {
+            known.files.iter().all(|file| files.contains(file))
+                && files.iter().all(|file| known.files.contains(file))
+        };
+        if let Some((id, _)) = self.select(is_same).pop() {
+            self.update(id, |arrival| arrival.closed_at = None)?;
+            return Ok(id);
+        }
+        let id = Digest(rand::random());
+        files::create_private_folder(&self.folder)?;
+        files::create_private_folder(&self.folder.join(id.to_string()))?;
+        for (number, file) in contents.iter().enumerate() {
+            self.write(id, &number.to_string(), file)?;
+        }
+        let arrival = Arrival {
+            title,
+            received_at,
+            files,
+            notes: ArrivalNotes::default(),
+            entries: Vec::new(),
+            closed_at: None,
+        };
+        self.write(id, CASE, &serde_json::to_vec(&arrival)?)?;
+        self.lock().insert(id, arrival);
+        Ok(id)
+    }
+
+    pub(super) fn get(&self, id: Digest) -> Option<Arrival> {
+        self.lock().get(&id).cloned()
+    }
+
+    pub(super) fn select(&self, is_wanted: impl Fn(&Arrival) -> bool) -> Vec<(Digest, Arrival)> {
+        self.lock()
+            .iter()
+            .filter(|(_, arrival)| is_wanted(arrival))
+            .map(|(id, arrival)| (*id, arrival.clone()))
+            .collect()
+    }
+
+    /// The arrival that a request was entered from, and the request's order.
+    pub(super) fn of_request(
+        &self,
+        code: Jurisdiction,
+        request: RequestId,
+    ) -> Option<(Digest, Arrival, EnteredOrder)> {
+        let is_it = |entry: &&EnteredOrder| entry.jurisdiction == code && entry.request == request;
+        self.lock().iter().find_map(|(id, arrival)| {
+            let entry = arrival.entries.iter().find(is_it)?;
+            Some((*id, arrival.clone(), entry.clone()))
+        })
+    }
+
+    /// Changes an arrival, on disk first.
+    pub(super) fn update(&self, id: Digest, change: impl FnOnce(&mut Arrival)) -> io::Result<()> {
+        let mut arrivals = self.lock();
+        let known = arrivals.get_mut(&id).ok_or(io::ErrorKind::NotFound)?;
+        let mut changed = known.clone();
+        change(&mut changed);
+        self.write(id, CASE, &serde_json::to_vec(&changed)?)?;
+        *known = changed;
+        Ok(())
+    }
+
+    /// The file of an arrival that has this SHA-256.
+    pub(super) fn file(&self, id: Digest, digest: &Digest) -> io::Result<Vec<u8>> {
+        let number = self
+            .get(id)
+            .and_then(|arrival| arrival.files.iter().position(|file| file == digest))
+            .ok_or(io::ErrorKind::NotFound)?;
+        self.read(id, &number.to_string())
+    }
+
+    /// Deletes the arrivals that have been closed for long enough.
+    pub(super) fn forget_closed(&self, now: Timestamp) -> io::Result<()> {
+        for (id, _) in self.select(|one| one.closed_at.is_some_and(|at| at.plus(KEPT) <= now)) {
+            std::fs::remove_dir_all(self.folder.join(id.to_string()))?;
+            self.lock().remove(&id);
+        }
+        Ok(())
+    }
+
+    fn write(&self, id: Digest, name: &str, plaintext: &[u8]) -> io::Result<()> {
+        let key = self
+            .keys
+            .first()
+            .ok_or_else(|| io::Error::other("the desk has no pseudonym key"))?;
+        let place = format!("{id}/{name}");
+        let sealed = hpke::seal(
+            &mut rand::rng(),
+            &key.encapsulation_key(),
+            place.as_bytes(),
+            plaintext,
+        )
+        .map_err(io::Error::other)?;
+        files::replace(&self.folder.join(place), &sealed)
+    }
+
+    fn read(&self, id: Digest, name: &str) -> io::Result<Vec<u8>> {
+        let place = format!("{id}/{name}");
+        let sealed = std::fs::read(self.folder.join(&place))?;
+        self.keys
+            .iter()
+            .find_map(|key| hpke::open(key, place.as_bytes(), &sealed).ok())
+            .map(|opened| opened.to_vec())
+            .ok_or_else(|| io::Error::other("none of the desk's pseudonym keys opens it"))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const MONDAY: Timestamp = Timestamp(1_800_000_000_000_000);
+
+    fn open(data: &Path, seeds: &[u8]) -> Inbox {
+        let keys = seeds
+            .iter()
+            .map(|seed| DecapsulationKey::from_bytes(&[*seed; 32]));
+        Inbox::open(data, keys.collect()).expect("an inbox")
+    }
+
+    #[test]
+    fn an_arrival_survives_a_restart_and_is_unreadable_without_the_key() -> io::Result<()> {
+        let data = tempfile::tempdir()?;
+        let files = [b"account-4711".to_vec(), b"a map".to_vec()];
+        let id = open(data.path(), &[1]).add("account-4711".to_owned(), MONDAY, &files)?;
+        for entry in std::fs::read_dir(data.path().join(format!("inbox/{id}")))? {
+            let stored = std::fs::read(entry?.path())?;
+            assert!(!String::from_utf8_lossy(&stored).contains("account-4711"));
+        }
+        let stranger = open(data.path(), &[2]);
+        assert!(stranger.get(id).is_none() && stranger.unreadable == 1);
+
+        let inbox = open(data.path(), &[2, 1]);
+        assert_eq!(inbox.file(id, &sha256(&files[1]))?, files[1]);
+        let swapped = [files[1].clone(), files[0].clone()];
+        assert_eq!(inbox.add(String::new(), MONDAY.plus(KEPT), &swapped)?, id);
+        assert_eq!(inbox.get(id).map(|one| one.received_at), Some(MONDAY));
+        Ok(())
+    }
+
+    #[test]
+    fn only_an_arrival_that_was_closed_a_month_ago_is_deleted() -> io::Result<()> {
+        let data = tempfile::tempdir()?;
+        let inbox = open(data.path(), &[1]);
+        let waiting = inbox.add(String::new(), MONDAY, &[b"one".to_vec()])?;
+        let closed = inbox.add(String::new(), MONDAY, &[b"two".to_vec()])?;
+        inbox.update(closed, |arrival| arrival.closed_at = Some(MONDAY))?;
+        inbox.forget_closed(MONDAY.plus(KEPT / 2))?;
+        assert!(inbox.get(closed).is_some());
+        inbox.forget_closed(MONDAY.plus(KEPT))?;
+        let inbox = open(data.path(), &[1]);
+        assert!(inbox.get(closed).is_none() && inbox.get(waiting).is_some());
+        Ok(())
+    }
+}
