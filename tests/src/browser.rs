@@ -64,7 +64,8 @@ return axe.run(document, arguments[0]).then(({ violations }) => {
     .flatMap(({ help, nodes }) => nodes.map(({ target }) => `${help}: ${target.join(' ')}`));
 });";
 /// Notes what the keyboard reaches, if its outline stands out from the page (Web Content Accessibility Guidelines 2.2, 1.4.11).
-/// Returns how often to press Tab at least: each part of a date is a stop of its own.
+/// Returns how often to press Tab at least: each part of a date is a stop of its own, and so is each control of the PDF viewer in
+/// a frame.
 const WATCH_FOCUS: &str = r#"
 const luminance = (colour) => {
   const [red, green, blue] = colour.match(/[\d.]+/g).map((one) => {
@@ -83,7 +84,7 @@ window.unreached = new Set([...all].filter((one) => !one.disabled && one.type !=
 addEventListener('focusin', ({ target }) => {
   if (isSeen(getComputedStyle(target))) unreached.delete(target);
 });
-return [...unreached].reduce((stops, { type }) => stops + (type === 'datetime-local' ? 8 : 1), 0);"#;
+return [...unreached].reduce((stops, { type }) => stops + (type === 'datetime-local' ? 8 : 1), 30 * frames.length);"#;
 const UNREACHED: &str = "return [...unreached].map((one) => one.outerHTML.slice(0, 100));";
 
 /// A running browser with one page. It ends with this.

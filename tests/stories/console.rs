@@ -1,7 +1,7 @@
 //! Reviewers decide in a browser: a court's order from its entry on the start page of `bailiwick dev` to the open answer, in the
 //! consoles of two members of each committee, by the Tab and Enter keys alone. Then a clerk enters another one from its file. A
 //! reviewer has second thoughts about that, so that the rights panel decides; everybody approves it, and the clerk takes its
-//! answer. In the end a court annuls the order. On its way the story inspects every page.
+//! answer, and a court annuls the order. A third order comes as courts send them, by e-mail. On its way the story inspects every page.
 //!
 //! Another story is about those who read: a new reviewer, people of other languages and time zones, and the public.
 
@@ -27,6 +27,7 @@ use serde_json::{Value, json};
 
 mod around;
 mod inspection;
+mod mailed;
 mod new_reviewer;
 mod pictures;
 mod readers;
@@ -166,7 +167,8 @@ impl Story<'_> {
         let answer = browser.find("#answer").await?.text().await?;
         ensure!(answer.contains(NUMBER), "{answer}");
         self.inspect("answer").await?;
-        self.clerk(cluster).await
+        self.clerk(cluster).await?;
+        Box::pin(self.mailed_order(cluster)).await
     }
 
     /// A clerk drops the file that a court has sent, and enters its order; once it was decided, the answer has the accounts that

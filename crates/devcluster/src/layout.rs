@@ -79,6 +79,8 @@ pub const SECOND_OPERATOR: &str = "operator-2";
 pub const RECIPIENT: &str = "desk-1";
 /// The clerk, who enters orders in a browser.
 pub const CLERK: &str = "mila";
+/// The clerk's colleague, who calls authorities back.
+pub const COLLEAGUE: &str = "noah";
 /// The auditor.
 pub const AUDITOR: &str = "auditor-1";
 

@@ -11,6 +11,7 @@ pub mod court;
 pub mod create;
 pub mod demo;
 pub mod layout;
+pub mod mail;
 pub mod passkeys;
 pub mod people;
 pub mod policies;

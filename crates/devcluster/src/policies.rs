@@ -52,7 +52,11 @@ pub(super) fn policy(code: &str, authority: &str) -> String {
     if code == DRILLED {
         let listed = "authorities = [";
         let drills = format!("{listed}\"{DRILL}\", ");
-        return EUROPEAN.replacen(listed, &drills, 1) + DRILLS + SEARCH;
+        let european = EUROPEAN
+            .replacen(listed, &drills, 1)
+            .replacen("# accepts_seals", "accepts_seals", 1)
+            .replacen("# accepts_call_backs", "accepts_call_backs", 1);
+        return european + DRILLS + SEARCH;
     }
     format!(
         r#"jurisdiction = "{code}"
@@ -96,6 +100,7 @@ mod tests {
         assert!(drilled.search().is_some());
         let (shipped, drilled) = (shipped.law().unwrap(), drilled.law().unwrap());
         assert!(drilled.instruments.contains_key(&drill));
+        assert!(drilled.accepts_call_backs() && !shipped.accepts_call_backs());
         assert_eq!(drilled.instruments.len(), shipped.instruments.len() + 1);
     }
 }

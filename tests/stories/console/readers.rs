@@ -103,6 +103,13 @@ impl Story<'_> {
         std::fs::write(&scan, b"%PDF-1.7 \xff")?;
         self.drop_file(&scan).await?;
         browser.find(TO_TYPE).await?;
+        browser
+            .find("#authority option[value='amtsgericht-berlin']")
+            .await?
+            .click()
+            .await?;
+        self.use_by_keys("form:has(#fill-in) button").await?;
+        browser.find("#officer").await?;
         let typed = browser.script(TYPED, json!([])).await?;
         let typed = typed.as_str().context("a text")?;
         ensure!(typed.contains("18:00"), "{typed}");

@@ -21,15 +21,15 @@ use futures::future::LocalBoxFuture;
 
 use super::Asked;
 use crate::create;
-use crate::layout::{CLERK, CONSOLE_SOCKET, Layout, RECIPIENT, Service, name};
+use crate::layout::{CLERK, COLLEAGUE, CONSOLE_SOCKET, Layout, RECIPIENT, Service, name};
 use crate::people::PANEL;
 
 /// Days for which answers are kept.
 const KEEP_DAYS: u16 = 7;
 /// The folder, and the name of the desk among the processes.
 const FOLDER: &str = "clerk";
-/// Whose consoles ask the desk: the clerk's, and the rights panel's.
-pub(super) const PEOPLE: [&str; 4] = [CLERK, PANEL[0].1, PANEL[1].1, PANEL[2].1];
+/// Whose consoles ask the desk: the clerk's, a colleague's, and the rights panel's.
+pub(super) const PEOPLE: [&str; 5] = [CLERK, COLLEAGUE, PANEL[0].1, PANEL[1].1, PANEL[2].1];
 
 fn folder(layout: &Layout) -> PathBuf {
     layout.root().join(FOLDER)

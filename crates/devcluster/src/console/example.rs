@@ -28,6 +28,7 @@ use serde_json::Value;
 
 use crate::court::{self, FORUM};
 use crate::layout::{BACKEND, INTAKE, Layout, RECIPIENT, reviewers};
+use crate::mail::MailedOrder;
 use crate::people::officer;
 use crate::stage::{Window, put_batch};
 
@@ -63,6 +64,24 @@ pub fn file(layout: &Layout) -> LocalBoxFuture<'_, Result<String, Failure>> {
         let package = sign_order(&text, draw()?, &key, now)
             .map_err(|error| order_failure(Path::new("the example order"), &error))?;
         Ok(serde_json::to_string(&package).context("cannot write the order")?)
+    })
+}
+
+/// Stores the records of two accounts, and writes the order that a court e-mails about them.
+///
+/// # Errors
+/// [`Failure`] when the edge refuses or does not answer.
+pub fn mailed(layout: &Layout) -> LocalBoxFuture<'_, Result<MailedOrder, Failure>> {
+    Box::pin(async move {
+        let drawn = draw()?;
+        let order = MailedOrder::new(
+            u16::from_be_bytes([drawn[0], drawn[1]]),
+            bailiwick_client::now(),
+        );
+        let backend = edge(&Profile::load(&layout.profile(BACKEND))?)?;
+        let records = order.records();
+        put_batch(&backend, &PutRecords { records }).await?;
+        Ok(order)
     })
 }
 

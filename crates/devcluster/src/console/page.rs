@@ -13,7 +13,7 @@ use bailiwick_types::{Role, Threshold};
 use super::example::{deciding, decision_at};
 use super::steps::Progress;
 use crate::court;
-use crate::layout::{AUDITOR, CLERK, Layout, quorums};
+use crate::layout::{AUDITOR, CLERK, COLLEAGUE, Layout, quorums};
 use crate::people::{PANEL, title};
 use crate::run::{program, public_log};
 
@@ -52,6 +52,7 @@ impl Surroundings {
 #[template(path = "start.html")]
 struct StartPage<'a> {
     clerk: &'static str,
+    colleague: &'static str,
     request: Option<RequestLine>,
     reviewers: Vec<ReviewerLine>,
     can_decide: bool,
@@ -120,6 +121,7 @@ pub(super) fn start(around: &Surroundings, progress: &Progress) -> askama::Resul
     let reviewers = request.map(|view| reviewer_lines(around, view));
     let page = StartPage {
         clerk: CLERK,
+        colleague: COLLEAGUE,
         request: request.map(request_line),
         reviewers: reviewers.unwrap_or_default(),
         can_decide: around.can_decide,

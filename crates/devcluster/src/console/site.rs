@@ -108,8 +108,8 @@ async fn file(State(site): State<Arc<Site>>) -> Response {
             file: Some(order), ..
         }) => {
             let headers = [
-                (CONTENT_TYPE, "application/json"),
-                (CONTENT_DISPOSITION, "attachment; filename=\"order.json\""),
+                (CONTENT_TYPE, "message/rfc822"),
+                (CONTENT_DISPOSITION, "attachment; filename=\"order.eml\""),
             ];
             (headers, order).into_response()
         }

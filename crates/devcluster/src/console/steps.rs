@@ -36,7 +36,7 @@ pub(super) enum Act {
     Look,
     /// A new example order.
     Enter,
-    /// Another one as a file, for a clerk to enter.
+    /// Another one as a court's e-mail, for a clerk to enter.
     File,
     /// The approvals that a case still lacks.
     Approve(Case),
@@ -137,9 +137,9 @@ impl<'a> Steps<'a> {
         let done = match act {
             Act::Look => Ok(()),
             Act::Enter => self.enter().await,
-            Act::File => example::file(self.layout)
+            Act::File => example::mailed(self.layout)
                 .await
-                .map(|order| file = Some(order)),
+                .map(|order| file = Some(order.mail())),
             Act::Approve(case) => self.approve(case).await,
             Act::Open => self.open().await,
         };

@@ -30,9 +30,9 @@ use serde::Serialize;
 
 use crate::certificates::Authority;
 use crate::layout::{
-    AUDITOR, BACKEND, CLERK, CONSOLE_SOCKET, ClusterFile, EDGE, INTAKE, JURISDICTIONS, Layout,
-    OPERATOR, RECIPIENT, SECOND_OPERATOR, TRUST_DOMAIN, VAULTS, approver, jurisdiction, name,
-    organisation, reviewers, slot, usual_committee,
+    AUDITOR, BACKEND, CLERK, COLLEAGUE, CONSOLE_SOCKET, ClusterFile, EDGE, INTAKE, JURISDICTIONS,
+    Layout, OPERATOR, RECIPIENT, SECOND_OPERATOR, TRUST_DOMAIN, VAULTS, approver, jurisdiction,
+    name, organisation, reviewers, slot, usual_committee,
 };
 use crate::passkeys::DevelopmentPasskey;
 use crate::people::{self, PANEL};
@@ -223,7 +223,7 @@ impl Maker {
         let people = reviewers(self.committee)
             .map(|(_, _, person)| person)
             .chain(PANEL.iter().map(|(_, person)| *person))
-            .chain([CLERK]);
+            .chain([CLERK, COLLEAGUE]);
         for person in people {
             let passkey = DevelopmentPasskey::open(&keys, name(person), &origin)?;
             self.passkeys

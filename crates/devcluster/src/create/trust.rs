@@ -12,8 +12,8 @@ use serde_json::{Value, json};
 
 use super::{Maker, REGISTER};
 use crate::layout::{
-    CLERK, EDGE, JURISDICTIONS, RECIPIENT, TRUST_DOMAIN, VAULTS, approver, name, organisation,
-    reviewers,
+    CLERK, COLLEAGUE, EDGE, JURISDICTIONS, RECIPIENT, TRUST_DOMAIN, VAULTS, approver, name,
+    organisation, reviewers,
 };
 use crate::people::PANEL;
 use crate::policies::{SEARCHED, authorities};
@@ -72,13 +72,15 @@ impl Maker {
             panel.push(json!({"seat": seat, "person": person, "passkey": self.passkey(&person)?}));
         }
         // Each may state whatever can be stated.
-        let (states, mut caseworkers) = (Stated::WORDS, Vec::new());
+        let (states, mut caseworkers) = (Stated::KNOWN_WORDS, Vec::new());
         for (_, _, person) in reviewers(self.committee) {
             let key = self.identity(&name(person))?;
             caseworkers.push(json!({"person": person, "states": states, "key": key}));
         }
-        let passkey = self.passkey(&name(CLERK))?;
-        caseworkers.push(json!({"person": CLERK, "states": states, "passkey": passkey}));
+        for person in [CLERK, COLLEAGUE] {
+            let passkey = self.passkey(&name(person))?;
+            caseworkers.push(json!({"person": person, "states": states, "passkey": passkey}));
+        }
         let authorities: Vec<&str> = authorities()
             .filter(|(of, _)| *of == code)
             .map(|(_, authority)| authority)

@@ -5,6 +5,7 @@
 //! the `orders` of its second act, the `report` that it ends with, and the `timeline` that is printed.
 
 pub mod liar;
+mod mailed;
 mod orders;
 mod people;
 mod report;

@@ -1,4 +1,4 @@
-//! The second act: orders that must not be answered. One is genuine, and its offence is speech; the other
+//! The last act: orders that must not be answered. One is genuine, and its offence is speech; the other
 //! is forged, and in a hurry. The jurisdiction stands under the European policy as it ships.
 
 use std::time::{Duration, Instant};
@@ -29,9 +29,9 @@ const LOOK: Duration = Duration::from_millis(20);
 /// A name that nobody enrolled.
 const FORGER: &str = "officer-nobody-knows";
 
-/// Runs the second part of the demonstration.
+/// Runs the last part of the demonstration.
 pub(super) async fn run(stage: &Stage, timeline: &Timeline, window: Window) -> Result<(), Failure> {
-    timeline.note("second act: two orders that must not be answered");
+    timeline.note("last act: two orders that must not be answered");
     stage.put(vec![speaker(window)], 1).await?;
     speech(stage, timeline, window).await?;
     forged(stage, timeline, window).await
@@ -101,7 +101,7 @@ async fn view(stage: &Stage, request: RequestId) -> Result<RequestView, Failure>
     read(&stage.cluster(INTAKE)?, court::jurisdiction(), request).await
 }
 
-async fn reaches(
+pub(super) async fn reaches(
     stage: &Stage,
     request: RequestId,
     state: RequestState,

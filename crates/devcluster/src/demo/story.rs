@@ -49,6 +49,7 @@ pub(super) async fn run(
     freeze(stage, timeline, window).await?;
     verify_log(stage, timeline, first, second).await?;
     open_to_everybody(stage, timeline, first).await?;
+    Box::pin(super::mailed::run(stage, timeline)).await?;
     super::orders::run(stage, timeline, window).await
 }
 

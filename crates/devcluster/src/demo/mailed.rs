@@ -1,0 +1,125 @@
+//! The second act: an ordinary order, which a court e-mails as a PDF. Two people vouch for it in place of a signature.
+
+use std::time::Duration;
+
+use bailiwick_api::request::{RequestState, RequestView};
+use bailiwick_client::case::Speaker;
+use bailiwick_envelope::approval::Decision;
+use bailiwick_envelope::statement::Stated;
+use bailiwick_policy::register::typed_contact_digest;
+use bailiwick_types::RequestId;
+use serde_json::json;
+
+use super::orders::reaches;
+use super::timeline::{Timeline, expect};
+use crate::court::{self, FORUM};
+use crate::layout::{INTAKE, RECIPIENT, name};
+use crate::mail::{MailedOrder, RECORDS};
+use crate::people::{CALLBACK_CONTACT, officer};
+use crate::stage::Stage;
+use bailiwick_casework::disclose::opened::disclosed;
+use bailiwick_casework::keys::RecipientCard;
+use bailiwick_commands::order::submit_transcribed;
+use bailiwick_service::failure::calls::{disclosure_failure, review_failure};
+use bailiwick_service::failure::{Failure, ForFile, OrFail};
+
+/// The clerk and her colleague. Both have key files, and neither decides on this order.
+const CLERK: &str = "chloe";
+const COLLEAGUE: &str = "fay";
+const REVIEWERS: [&str; 4] = ["anna", "ben", "dora", "emil"];
+/// How long a release may take.
+const PATIENCE: Duration = Duration::from_secs(10);
+
+/// Runs this part of the demonstration.
+pub(super) async fn run(stage: &Stage, timeline: &Timeline) -> Result<(), Failure> {
+    timeline.note("second act: an ordinary order, as a court sends it");
+    let order = MailedOrder::new(4711, bailiwick_client::now());
+    stage.put(order.records(), 1).await?;
+    let request = enter(stage, &order).await?.id;
+    reaches(stage, request, RequestState::Incomplete).await?;
+    state(stage, CLERK, request, Stated::Transcribed).await??;
+    timeline.step(&format!(
+        "a court e-mails a PDF that orders us to disclose the phone numbers and IP addresses of {}. A clerk types it in, and \
+         signs that her transcription says what the original says",
+        order.accounts.join(" and "),
+    ));
+
+    let called = Stated::CalledBack {
+        contact: typed_contact_digest(CALLBACK_CONTACT),
+        confirmed: true,
+    };
+    let own_call = state(stage, CLERK, request, called.clone()).await?;
+    expect(own_call.is_err(), "the clerk's own call is refused", || {
+        "it was taken".to_owned()
+    })?;
+    state(stage, COLLEAGUE, request, called).await??;
+    let view = reaches(stage, request, RequestState::InReview).await?;
+    timeline.step(
+        "anybody could have sent that e-mail, and the clerk may not confirm it herself. A colleague calls the court at the \
+         number in our register, and signs that it confirmed the order",
+    );
+
+    for person in REVIEWERS {
+        let (_, reviewer) = stage.caller(person)?.reviewer()?;
+        let decided = reviewer
+            .decide(&view, Decision::Approve, "compared with the original")
+            .await;
+        decided.map_err(|error| review_failure(&error))?;
+    }
+    let recipient = stage.caller(RECIPIENT)?.recipient()?;
+    let opened = recipient
+        .open(court::jurisdiction(), request, PATIENCE, false)
+        .await;
+    let mut values: Vec<String> =
+        disclosed(&opened.map_err(|error| disclosure_failure(&error))?.opening)
+            .into_iter()
+            .map(|record| record.value)
+            .collect();
+    values.sort();
+    let expected = [RECORDS[0].0, RECORDS[1].0, RECORDS[0].1, RECORDS[1].1];
+    expect(values == expected, "the records of both accounts", || {
+        values.join(", ")
+    })?;
+    timeline.step(&format!(
+        "reviewers of both committees approve, and the court gets its answer: {}",
+        values.join(", ")
+    ));
+    Ok(())
+}
+
+/// Enters what the clerk has typed, with the original.
+async fn enter(stage: &Stage, order: &MailedOrder) -> Result<RequestView, Failure> {
+    let original = stage.layout.root().join("order.pdf");
+    std::fs::write(&original, order.pdf()).for_file(&original)?;
+    let mut typed = court::order(
+        officer(FORUM.1).as_str(),
+        "",
+        &order.reference,
+        order.window,
+    );
+    typed["scope"]["subjects"] = json!(order.accounts);
+    typed["scope"]["kinds"] = json!(["phone", "ip"]);
+    let recipient = RecipientCard::load(&stage.layout.recipient_card())?;
+    let intake = stage.caller(INTAKE)?;
+    submit_transcribed(
+        &intake,
+        court::jurisdiction(),
+        (&typed, &original),
+        recipient,
+        name(CLERK),
+    )
+    .await
+}
+
+/// Has a person sign a statement. The inner result is the cluster's answer.
+async fn state(
+    stage: &Stage,
+    person: &str,
+    request: RequestId,
+    what: Stated,
+) -> Result<Result<RequestView, Failure>, Failure> {
+    let key = stage.profile(person)?.statement_key()?;
+    let speaker = Speaker::new(stage.cluster(person)?, name(person), key);
+    let stated = speaker.state(court::jurisdiction(), request, what).await;
+    Ok(stated.or_fail("could not submit the statement"))
+}
