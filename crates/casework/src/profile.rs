@@ -22,47 +22,48 @@ use crate::files;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Profile {
-    /// The caller's id, as in its certificate name.
+    /// The caller's id, as in its certificate.
     pub name: Name,
-    /// The trust domain of all certificates.
+    /// The trust domain that all certificates of the cluster share.
     pub trust_domain: Name,
-    /// `host:port` of vault nodes.
+    /// The `host:port` of some vaults, through which the rest of the cluster is found.
     #[serde(default)]
     pub seeds: Vec<String>,
-    /// The custody jurisdiction of commands that name none.
+    /// The jurisdiction for commands that name none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub jurisdiction: Option<Jurisdiction>,
-    /// The edge: `https://host:port`.
+    /// The address of an edge, as `https://host:port`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub edge: Option<String>,
-    /// The caller's own trust file: whose certificates and cosignatures it trusts.
+    /// The caller's own trust file, which says whose key certificates and cosignatures it accepts.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub trust: Option<PathBuf>,
-    /// A folder of policies, `<CODE>.toml`.
+    /// The folder with the policies, each named `<CODE>.toml`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub policies: Option<PathBuf>,
-    /// The provider's name and address, a line for each part, for letters to authorities.
+    /// The provider's name and address for letters to authorities, as a list of lines.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub letterhead: Vec<String>,
-    /// The register of authorities: what letters call them.
+    /// The register of authorities, from which letters take an authority's title.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub register: Option<PathBuf>,
-    /// A recipient's private key.
+    /// The file with a recipient's private key.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub recipient_key: Option<PathBuf>,
-    /// A caseworker's private key, for statements about open cases: 32 bytes, hexadecimal.
-    /// Reviewers and members of the rights panel default to the key of their section.
+    /// The file with a caseworker's private key, which signs statements. For reviewers and the rights panel, the
+    /// default is the key in their own section.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub caseworker_key: Option<PathBuf>,
-    /// What a reviewer signs with, and for whom.
+    /// A reviewer's key, and the approver for which they decide.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reviewer: Option<ReviewerSection>,
-    /// What a member of the rights panel signs with.
+    /// The key and seat of a member of the rights panel.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub panel: Option<PanelSection>,
-    /// The TLS identity.
+    /// The TLS certificate and key, and the certificate authorities to accept.
     pub tls: TlsFiles,
-    /// The pseudonym key of each jurisdiction; only edges, intake, auditors and approvers have them.
+    /// A table with the path of each jurisdiction's pseudonym key. Only edges, intake, auditors and approvers have
+    /// these keys.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub pseudonym_keys: BTreeMap<String, PathBuf>,
 }
@@ -71,13 +72,13 @@ pub struct Profile {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ReviewerSection {
-    /// The committee.
+    /// The reviewer's committee: `workflow` or `legal-review`.
     pub role: Role,
-    /// The slot that the person decides for.
+    /// The slot of the approver for which the reviewer decides.
     pub slot: Slot,
     /// The person's id, as in trust files.
     pub person: Name,
-    /// The person's Ed25519 key: 32 bytes, hexadecimal.
+    /// The file with the reviewer's private key, from `bailiwick key generate reviewer`.
     pub key: PathBuf,
 }
 
@@ -87,7 +88,7 @@ pub struct ReviewerSection {
 pub struct PanelSection {
     /// The person's seat, as enrolled.
     pub seat: Slot,
-    /// The person's Ed25519 key: 32 bytes, hexadecimal.
+    /// The file with the person's private key, as 64 hexadecimal digits.
     pub key: PathBuf,
 }
 

@@ -12,45 +12,46 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct DeskConfig {
-    /// Its id, as in its certificate name (role `intake`) and its enrolments.
+    /// This desk's id, as in its certificate (with the role `intake`) and its enrolments.
     pub name: Name,
-    /// The trust domain of all certificates.
+    /// The trust domain that all certificates of the cluster share.
     pub trust_domain: Name,
-    /// Its data folder: which reminders were sent, which letters are due, and the encrypted inbox; never a key.
+    /// The data folder, which records the reminders that were sent and the letters that are due.
     pub data: PathBuf,
-    /// `host:port` of its HTTPS API.
+    /// The `host:port` of the HTTPS API.
     pub listen: String,
-    /// `host:port` of its health and metrics; loopback.
+    /// The `host:port` for health checks and metrics. It has no authentication, so keep it on loopback or a management
+    /// network.
     pub health: String,
-    /// Addresses of vault nodes.
+    /// The `host:port` of some vaults, through which the rest of the cluster is found.
     pub seeds: Vec<String>,
-    /// Who may call, by the id of their certificate. Empty: nobody.
+    /// The certificate ids that may call the desk. An empty list admits no one.
     pub callers: BTreeSet<Name>,
-    /// A folder of policies, `<CODE>.toml`.
+    /// The folder with the policies, each named `<CODE>.toml`.
     pub policies: PathBuf,
-    /// Its own trust file: to whose keys it seals orders.
+    /// The desk's own trust file, which says to whose keys it encrypts orders.
     pub trust: PathBuf,
-    /// Cards of the recipients that a request may name.
+    /// The card files of the recipients that a request may name.
     #[serde(default)]
     pub recipients: Vec<PathBuf>,
-    /// Its own register of authorities: whom its people call back, and at which number. None is named when absent.
+    /// The desk's own register of authorities, from which it shows the contact for a call-back.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub register: Option<PathBuf>,
-    /// The provider's name and address, a line for each part, for letters to authorities.
+    /// The provider's name and address for letters to authorities, as a list of lines.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub letterhead: Vec<String>,
-    /// Its TLS identity.
+    /// The TLS certificate and key, and the certificate authorities to accept.
     pub tls: TlsFiles,
-    /// The pseudonym key of each jurisdiction that it enters requests in.
+    /// A table with the path of the pseudonym key of each jurisdiction in which the desk enters requests.
     #[serde(default)]
     pub pseudonym_keys: BTreeMap<Jurisdiction, PathBuf>,
-    /// Reminders by webhook; none are sent when absent.
+    /// Reminders by webhook. Without this section, none are sent.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reminders: Option<RemindersSection>,
-    /// Where it answers the console of its clerks; nowhere when absent. They are `callers`, too.
+    /// The socket for the clerks' console. The clerks must also be listed in `callers`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub console: Option<ConsoleSection>,
-    /// Logging.
+    /// How the service writes its log messages.
     #[serde(default)]
     pub log: LogSection,
 }
@@ -59,20 +60,20 @@ pub struct DeskConfig {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct RemindersSection {
-    /// Where they are posted: `http://host[:port]/path` or `https://..`.
+    /// The `http://` or `https://` address to which reminders are posted.
     pub url: String,
-    /// The key of their signature: 64 hexadecimal digits.
+    /// The file with the key that signs reminders, as 64 hexadecimal digits.
     pub key: PathBuf,
-    /// Authorities of an `https` receiver, PEM; those of `[tls]` when absent.
+    /// The PEM file with the certificate authorities of an `https` receiver. The default is `tls.authorities`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub authorities: Option<PathBuf>,
-    /// A decision that is due within so many hours is reminded of, once for each number.
+    /// For each of these numbers, a reminder is sent when a decision is due within that many hours.
     #[serde(default = "default_due_within")]
     pub due_within_hours: BTreeSet<u32>,
-    /// A request that has waited so many hours is reminded of, once.
+    /// One reminder is sent when a request has waited this many hours.
     #[serde(default = "default_waited")]
     pub waited_hours: u32,
-    /// Seconds between two looks at the queue.
+    /// How often to check the queue.
     #[serde(default = "default_every")]
     pub every_seconds: u32,
 }
