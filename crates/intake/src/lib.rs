@@ -37,7 +37,8 @@ pub use error::ReadError;
 pub use form::template::{Template, template};
 pub use mail::{Attachment, Mail};
 pub use received::{
-    Address, Aim, Authority, Contact, Data, Document, Doubt, Identifier, Part, Received, Said,
+    Address, Aim, Authority, Contact, Data, Document, Doubt, Encryption, Identifier, Part,
+    Received, Said,
 };
 
 use element::Element;

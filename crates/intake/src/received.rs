@@ -204,6 +204,14 @@ pub struct Document {
 
 bailiwick_types::debug_as!(Document as one: "Document({:?}, {} bytes)", one.digest, one.contents.len());
 
+/// The sender's demand that the answer be encrypted.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Encryption {
+    /// The X.509 certificates that it gives, in DER. There are none if it asks for another scheme, or refers to a key from an
+    /// earlier message.
+    pub certificates: Vec<Vec<u8>>,
+}
+
 /// An order as it was received.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Received {
@@ -254,6 +262,9 @@ pub struct Received {
     pub typed: bool,
     /// Documents within the file.
     pub documents: Vec<Document>,
+    /// How the answer must be encrypted, if the sender asks for that.
+    #[serde(skip)]
+    pub encryption: Option<Encryption>,
     /// Whether the file has a signature of its own. Nobody has verified it.
     pub signed: bool,
     /// What a person should look at.

@@ -5,6 +5,7 @@
 //! Not here: answers and deliveries, which we would send; changes of an earlier order; interception and takedown.
 
 mod authorisation;
+mod encryption;
 mod task;
 mod words;
 
@@ -126,6 +127,7 @@ pub(crate) fn read(message: &Element) -> Result<Received, ReadError> {
     for kept in of_kind(&["dest:LDDestinationObject", "encryption:EncryptionObject"]) {
         kept.keep();
     }
+    encryption::read(&objects, &mut order)?;
     for object in objects {
         list_unknown(object, &mut order);
     }

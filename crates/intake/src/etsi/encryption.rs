@@ -1,0 +1,49 @@
+//! Reads an order's demand that its answer be encrypted: an `EncryptionObject`, or a task's reference to one.
+
+use base64::Engine;
+use base64::prelude::BASE64_STANDARD;
+
+use crate::element::Element;
+use crate::error::ReadError;
+use crate::received::{Encryption, Received};
+
+/// Notes the demand, and points it out to the person who enters the order.
+pub(super) fn read(objects: &[&Element], order: &mut Received) -> Result<(), ReadError> {
+    let is_key = |one: &&Element| one.kind.as_deref() == Some("encryption:EncryptionObject");
+    let keys: Vec<&Element> = objects.iter().copied().filter(is_key).collect();
+    let references = named(objects, "EncryptionReference");
+    let Some(demand) = keys.first().or(references.first()) else {
+        return Ok(());
+    };
+    let decode = |element: &Element| {
+        let text: String = element.peek().split_whitespace().collect();
+        BASE64_STANDARD
+            .decode(text)
+            .map_err(|_| ReadError::field(&element.path, "not base64"))
+    };
+    let certificates: Vec<Vec<u8>> = named(&keys, "X509CertificateDER")
+        .into_iter()
+        .map(decode)
+        .collect::<Result<_, _>>()?;
+    let reason = if certificates.is_empty() {
+        "the answer must be encrypted, but the file has no X.509 certificate: ask the authority for one"
+    } else {
+        "the answer will be encrypted to the certificate in this file, if the file is entered with the order"
+    };
+    order.doubt(&demand.path, reason);
+    order.encryption = Some(Encryption { certificates });
+    Ok(())
+}
+
+/// The elements with this name, in any namespace and at any depth, in the order of the file.
+fn named<'a>(roots: &[&'a Element], name: &str) -> Vec<&'a Element> {
+    let mut found = Vec::new();
+    let mut waiting: Vec<&Element> = roots.iter().rev().copied().collect();
+    while let Some(element) = waiting.pop() {
+        if element.name.rsplit([':', '}']).next() == Some(name) {
+            found.push(element);
+        }
+        waiting.extend(element.children().iter().rev());
+    }
+    found
+}
