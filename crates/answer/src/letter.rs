@@ -1,10 +1,12 @@
 //! Letters to an authority. Each is plain text: whoever signs it may change it first.
 
 use bailiwick_envelope::approval::RefusalCode;
+use bailiwick_envelope::search::SearchGap;
 
 use crate::heading::Heading;
 use crate::language::Language;
 use crate::reasons::reason;
+use crate::unsearched;
 
 /// What a letter says.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -19,6 +21,8 @@ pub enum Letter {
     NoData,
     /// There is nothing for part of the order.
     NoDataForPart,
+    /// A search found nobody, and could not look at these records.
+    NotSearched(Vec<SearchGap>),
     /// The answer is enclosed.
     Answer {
         /// How many records it has.
@@ -61,6 +65,11 @@ impl Letter {
                 "Answer to part of your order: no data",
                 "Réponse à une partie de votre injonction : aucune donnée",
                 "Antwort auf einen Teil Ihrer Anordnung: keine Daten",
+            ],
+            Self::NotSearched(_) => [
+                "Answer to your order: the search was incomplete",
+                "Réponse à votre injonction : recherche incomplète",
+                "Antwort auf Ihre Anordnung: Die Suche war unvollständig",
             ],
             Self::Answer { .. } => [
                 "Answer to your order",
@@ -111,6 +120,7 @@ impl Letter {
                 "Pour une partie de votre injonction, nous ne détenons aucune donnée du type demandé. Nous répondons séparément pour le reste.",
                 "Zu einem Teil Ihrer Anordnung sind bei uns keine Daten der verlangten Art gespeichert. Den übrigen Teil beantworten wir gesondert.",
             ])],
+            Self::NotSearched(gaps) => unsearched::paragraphs(gaps, language),
             Self::Answer {
                 records,
                 without_port,

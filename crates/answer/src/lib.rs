@@ -16,6 +16,7 @@ pub mod questions;
 mod readable;
 mod reasons;
 pub mod reply;
+pub mod unsearched;
 
 pub use heading::Heading;
 pub use language::Language;

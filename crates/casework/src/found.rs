@@ -228,7 +228,7 @@ impl FoundFile {
             for person in self
                 .searched_for(subject, key)
                 .into_iter()
-                .flat_map(|one| &one.people)
+                .flat_map(|one| one.people)
             {
                 found
                     .entry(person.subject)
@@ -240,11 +240,26 @@ impl FoundFile {
     }
 
     /// What was found by a subject of an order; `None` for accounts, and for what another search is about.
-    fn searched_for(&self, subject: &str, key: &PseudonymKey) -> Option<&Searched> {
-        let identifier = Identifier::named(subject)?.pseudonym(key);
-        self.searched
-            .iter()
-            .find(|one| one.identifier == identifier)
+    /// Everybody who had a number is in one list, whichever form of it their records have.
+    fn searched_for(&self, subject: &str, key: &PseudonymKey) -> Option<Searched> {
+        let mut forms = Identifier::named(subject)?.forms().filter_map(|form| {
+            let identifier = form.pseudonym(key);
+            self.searched
+                .iter()
+                .find(|one| one.identifier == identifier)
+        });
+        let mut searched = forms.next()?.clone();
+        for person in forms.flat_map(|form| &form.people) {
+            match searched
+                .people
+                .iter_mut()
+                .find(|known| known.subject == person.subject)
+            {
+                Some(known) => known.add(person),
+                None => searched.people.push(person.clone()),
+            }
+        }
+        Some(searched)
     }
 }
 
@@ -291,6 +306,14 @@ impl FoundPerson {
                 .map(|record| hex::encode(record.to_bytes()))
                 .collect(),
         })
+    }
+
+    /// Adds the same person's records of another form of the number.
+    fn add(&mut self, other: &Self) {
+        self.records += other.records;
+        self.first = other.first.as_str().min(&self.first).to_owned();
+        self.last = other.last.as_str().max(&self.last).to_owned();
+        self.proofs.extend_from_slice(&other.proofs);
     }
 
     /// The record that proves whose number or address it was before the order's window ended; members accept no later one. Of

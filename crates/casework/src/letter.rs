@@ -4,14 +4,15 @@
 //! the state of the request and from what a clerk has stated.
 
 use bailiwick_answer::impossibility::{Certificate, Impossibility};
-use bailiwick_answer::letter::only_for_part;
+use bailiwick_answer::letter::{self, only_for_part};
 use bailiwick_answer::reply::is_wrongly_entered;
-use bailiwick_answer::{Heading, Language, Reply};
+use bailiwick_answer::{Heading, Language, Reply, unsearched};
 use bailiwick_api::desk::LetterText;
 use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_client::related::was_answered;
 use bailiwick_envelope::approval::RefusalCode;
 use bailiwick_envelope::request::Purpose;
+use bailiwick_envelope::search::SearchGap;
 use bailiwick_service::failure::Failure;
 use bailiwick_types::{Name, Timestamp};
 
@@ -35,6 +36,8 @@ pub struct LetterRequest {
     pub preserved: bool,
     /// When the order arrived; defaults to when it was entered, or to today.
     pub received: Option<Timestamp>,
+    /// The records that the request could not look at, if it is a search.
+    pub gaps: Vec<SearchGap>,
 }
 
 /// A finished letter or form.
@@ -60,9 +63,23 @@ pub struct Draft<'a> {
     pub view: Option<&'a RequestView>,
     /// Whether the request covers only part of its order.
     pub is_part: bool,
+    /// The records that the request could not look at, if it is a search.
+    pub gaps: &'a [SearchGap],
 }
 
 impl Draft<'_> {
+    /// Whether the reply says that nothing was found, although some records were not searched.
+    fn is_incomplete_search(&self) -> bool {
+        let found_nothing = matches!(
+            self.reply.code,
+            RefusalCode::DataNotHeld | RefusalCode::InsufficientInformation
+        );
+        let is_refused = self
+            .view
+            .is_some_and(|view| view.state == RequestState::Refused);
+        found_nothing && !is_refused && self.reply.questions.is_empty() && !self.gaps.is_empty()
+    }
+
     /// Writes the reply as a letter.
     pub fn letter(mut self) -> LetterText {
         if let Some(address) = &self.order.address {
@@ -71,7 +88,11 @@ impl Draft<'_> {
         let has_no_data = self
             .view
             .is_some_and(|view| view.state == RequestState::NoData);
-        let letter = self.reply.letter(has_no_data, self.is_part);
+        let letter = if self.is_incomplete_search() {
+            letter::Letter::NotSearched(self.gaps.to_vec())
+        } else {
+            self.reply.letter(has_no_data, self.is_part)
+        };
         LetterText {
             subject: letter.subject(self.language).to_owned(),
             text: letter.write(&self.heading, self.language),
@@ -80,13 +101,20 @@ impl Draft<'_> {
 
     /// Writes the reply as the form of Annex III. The data of an open request always count as preserved.
     pub fn form(
-        self,
+        mut self,
         certificate: Certificate,
         explanation: Option<&str>,
         is_preserved: bool,
     ) -> LetterText {
+        let mut unsearched = None;
+        if self.is_incomplete_search() {
+            self.reply.code = RefusalCode::InsufficientInformation;
+            let paragraphs = unsearched::paragraphs(self.gaps, self.language);
+            unsearched = Some(paragraphs.join("\n").replace('\n', "\n   "));
+        }
         let explanation: Vec<&str> = explanation
             .into_iter()
+            .chain(unsearched.as_deref())
             .chain(self.is_part.then(|| only_for_part(self.language)))
             .collect();
         let form = Impossibility {
@@ -132,6 +160,7 @@ pub fn write(
         order,
         view,
         is_part,
+        gaps: &request.gaps,
     };
     let entered = view
         .and_then(|view| view.case.as_ref())
@@ -271,6 +300,7 @@ mod tests {
     use bailiwick_envelope::assessment::{
         AssessedDisposition, Assessment, CaseTerms, ReviewQuorum,
     };
+    use bailiwick_envelope::search::GapCause;
     use bailiwick_envelope::ticket::{OrderTicket, TicketPriority};
     use bailiwick_envelope::{Signature, SigningKey};
     use bailiwick_testkit::views::view_about;
@@ -557,5 +587,31 @@ mod tests {
         };
         let refused = write(&profile(), &form, &national, None).unwrap_err();
         assert!(refused.why.contains("this is a requisition"), "{refused}");
+    }
+
+    #[test]
+    fn an_incomplete_search_names_what_was_not_searched() {
+        use bailiwick_types::{Category, Minute};
+
+        let gap = SearchGap::new(Category::Ip, GapCause::NoTokens, Minute(60), Minute(120));
+        let mut search = view(RequestState::Delivered);
+        search.request.purpose = Purpose::Search;
+        for annex_iii in [false, true] {
+            let options = LetterRequest {
+                code: Some("data_not_held".to_owned()),
+                language: Some(Language::English),
+                annex_iii,
+                gaps: vec![gap],
+                ..LetterRequest::default()
+            };
+            let text = write(&profile(), &options, &order(), Some(&search)).unwrap();
+            assert!(
+                text.contains("- IP addresses seen between 1970-01-01T01:00"),
+                "{text}"
+            );
+            for claim in ["We do not hold", "[x] the data were not stored"] {
+                assert!(!text.contains(claim), "{text}");
+            }
+        }
     }
 }

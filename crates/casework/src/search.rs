@@ -16,6 +16,7 @@ use bailiwick_policy::{Order, OrderRefusal, Policy};
 use bailiwick_service::http::Problem;
 use bailiwick_threshold::{Identifier, pseudonym};
 use bailiwick_types::account::AccountError;
+use bailiwick_types::limits::SCOPE_LINES;
 use bailiwick_types::{Category, Jurisdiction, Name, SubjectPseudonym, Timestamp};
 
 use super::entry::{CAP, Entered, Entry, RequestOptions, accounts, refuse, window};
@@ -114,9 +115,15 @@ impl Entry<'_> {
         }
         let mut scope = searched
             .iter()
-            .map(|(_, one)| self.search_line(&order, ask, one))
+            .flat_map(|(_, one)| one.forms())
+            .map(|form| self.search_line(&order, ask, &form))
             .collect::<Result<Vec<_>, _>>()?;
         scope.sort();
+        scope.dedup();
+        if scope.len() > SCOPE_LINES {
+            let reason = "with their other forms, there are too many numbers for one search: enter it in parts";
+            return Err(refuse(RefusalCode::Overbroad, "scope.subjects", reason));
+        }
         let asked = RequestOptions {
             accounts: searched.iter().map(|(text, _)| (*text).clone()).collect(),
             scope,
@@ -349,5 +356,23 @@ mod tests {
             let expected = (RefusalCode::ServiceNotCovered, "scope.subjects", reason);
             assert_eq!(said, expected);
         }
+    }
+
+    #[test]
+    fn a_search_looks_for_both_forms_of_a_number() {
+        let allowed = "\n[search]\nkinds = [\"phone\"]\nmax_minutes = 60\n";
+        let key = PseudonymKey::new(1, [1; 32]);
+        let entered = searched(allowed, "+5531988887777").expect("a search");
+        let mut forms = ["5531988887777", "553188887777"]
+            .map(|digits| Identifier::Phone(digits.to_owned()).pseudonym(&key));
+        forms.sort();
+        let asked: Vec<_> = entered
+            .request
+            .scope
+            .iter()
+            .map(|line| line.subject)
+            .collect();
+        assert_eq!(asked, forms);
+        assert_eq!(entered.document.accounts, ["+5531988887777"]);
     }
 }

@@ -11,6 +11,7 @@ use std::net::IpAddr;
 
 use bailiwick_envelope::record::Plaintext;
 use bailiwick_types::account::number_or_address;
+use bailiwick_types::number_forms::other_form;
 use bailiwick_types::{Category, SubjectPseudonym};
 use hmac::{Hmac, KeyInit, Mac};
 use sha2::Sha256;
@@ -70,6 +71,15 @@ impl Identifier {
             (Category::Phone, number) => Some(Self::Phone(number.trim_start_matches('+').into())),
             (Category::Ip, address) => address.parse().ok().map(Self::Ip),
         }
+    }
+
+    /// Every form under which its records may have been stored, beginning with this one.
+    pub fn forms(&self) -> impl Iterator<Item = Self> + use<> {
+        let other = match self {
+            Self::Phone(digits) => other_form(digits).map(Self::Phone),
+            Self::Ip(_) => None,
+        };
+        std::iter::once(self.clone()).chain(other)
     }
 
     /// Its kind.

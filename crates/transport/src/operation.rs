@@ -271,6 +271,8 @@ operations! {
     LogLookups = 0x070a, "log-lookups", VAULTS => Vault;
     /// Find the records that have the search tokens of an approved search.
     FindRecords = 0x070b, "find-records", &[Recipient] => Vault;
+    /// List the stored records that a search cannot look at.
+    ReadSearchGaps = 0x070d, "read-search-gaps", &[Intake, Recipient] => Vault;
     /// Between vaults: freeze a partition's part of a request's selection.
     FreezePart = 0x0900, "freeze-part", VAULTS => Vault;
     /// Between vaults: read the list of a frozen part.

@@ -15,6 +15,7 @@ pub mod ids;
 pub mod jurisdiction;
 pub mod limits;
 pub mod node;
+pub mod number_forms;
 pub mod quarter;
 pub mod rejection_code;
 pub mod request_state;

@@ -199,6 +199,7 @@ impl Vault {
             Operation::PutPartial => answer(payload, |m| self.put_partial(peer, m)).await,
             Operation::ReadPartials => answer(payload, |m| self.read_partials(name, m)).await,
             Operation::ReadCiphertext => answer(payload, |m| self.read_ciphertext(name, m)).await,
+            Operation::ReadSearchGaps => answer(payload, |m| self.read_search_gaps(m)).await,
             Operation::FindRecords => answer(payload, |m| self.find_records(name, m)).await,
             Operation::FreezePart => answer(payload, |m| self.freeze_part(peer, m)).await,
             Operation::ReadPartInputs => answer(payload, |m| self.read_part_inputs(peer, m)).await,

@@ -41,7 +41,7 @@ const MAY: [(&str, &str); 11] = [
          directory read-clock read-certificate read-log submit-request submit-with-files submit-file-part recall-request read-request \
          read-versions list-requests find-named hold list-labels look-up look-up-accounts state-case read-register read-holds \
          erase-subject decide review-queue office-queue decide-panel decide-hold hand-in-change find-requests \
-         list-certificates",
+         list-certificates read-search-gaps",
     ),
     (
         "workflow-1",
@@ -74,7 +74,7 @@ const MAY: [(&str, &str); 11] = [
         "desk-1",
         "relay read-obstacles \
          directory read-clock read-certificate read-log read-request list-requests find-named read-partials \
-         read-ciphertext acknowledge-delivery log-answer list-certificates find-records",
+         read-ciphertext acknowledge-delivery log-answer list-certificates find-records read-search-gaps",
     ),
     (
         "operator-1",

@@ -28,12 +28,13 @@ const NUMBERS: [&str; 2] = ["+33612345608", "+33612345610"];
 const SEARCH: &str = "request search --order order-signed.json --recipient desk-1.card.toml \
      --findings findings.json";
 
-/// What these people have done just now: an address is found by the time at which it was stored.
+/// What these people have done lately. The addresses are stored after they were seen, as an import stores them.
 pub(crate) fn records() -> Vec<RecordInput> {
     let at = Timestamp::from_seconds(ago(5).seconds()).to_string();
+    let earlier = Timestamp::from_seconds(ago(40).seconds()).to_string();
     vec![
         phone("rosa", SEARCHED, NUMBERS[0], &at),
-        ip("rosa", SEARCHED, ADDRESS, 4077, &at),
+        ip("rosa", SEARCHED, ADDRESS, 4077, &earlier),
         phone("sven", SEARCHED, "+33612345609", &at),
         ip("sven", SEARCHED, ADDRESS, 4078, &at),
         phone("tilda", SEARCHED, NUMBERS[1], &at),

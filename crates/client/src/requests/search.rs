@@ -6,15 +6,18 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use bailiwick_api::Refusal;
+use bailiwick_api::order::ReadOrder;
 use bailiwick_api::request::RequestView;
 use bailiwick_api::search::{FindRecords, FoundRecords, RecordOfToken};
-use bailiwick_envelope::search::{FoundRecord, SearchToken};
+use bailiwick_envelope::request::Purpose;
+use bailiwick_envelope::search::{FoundRecord, SearchEntry, SearchGap, SearchToken};
 use bailiwick_threshold::{FoundToken, OpeningError, SearchedSession, SelectedRecord, find_tokens};
 use bailiwick_transport::Operation;
 use bailiwick_types::{Category, Jurisdiction, RequestId, ShardId, SubjectPseudonym};
 use futures::future::BoxFuture;
 
-use crate::cluster::CallFailure;
+use crate::cluster::{CallFailure, Cluster};
 use crate::recipient::{ByPeriod, Collected, DiscloseError, Recipient, acknowledge};
 
 /// Tokens of one question. An answer has at most 256 records, and few sessions have more than two of one number or address.
@@ -118,6 +121,34 @@ impl Recipient {
     }
 }
 
+/// Lists the stored records that a search cannot look at. Other requests have no gaps, and vaults of earlier releases name
+/// none.
+///
+/// # Errors
+/// [`CallFailure`].
+pub fn search_gaps<'a>(
+    cluster: &'a Cluster,
+    view: &'a RequestView,
+) -> BoxFuture<'a, Result<Vec<SearchGap>, CallFailure>> {
+    Box::pin(async move {
+        if view.request.purpose != Purpose::Search {
+            return Ok(Vec::new());
+        }
+        let shard = ShardId::home(view.request.jurisdiction);
+        let message = ReadOrder {
+            shard,
+            request: view.id,
+        };
+        match cluster
+            .call(Some(shard), Operation::ReadSearchGaps, &message)
+            .await
+        {
+            Err(CallFailure::Refused(Refusal::NotFound(_))) => Ok(Vec::new()),
+            gaps => gaps,
+        }
+    })
+}
+
 /// Makes the tokens of a search's sessions.
 fn make_tokens(
     request: RequestId,
@@ -159,14 +190,11 @@ fn finding(
     };
     let label = &record.label;
     let is_same = (label.sid, label.category) == (entry.sid, entry.category);
+    let line = SearchEntry::line(&view.request.scope, entry.index)?;
     let is_meant = label.category == Category::Phone
-        || view
-            .request
-            .scope
-            .iter()
-            .any(|line| line.covers(&entry.subject, label.category, label.minute));
+        || line.covers(&line.subject, label.category, label.minute);
     (is_same && is_meant).then(|| Finding {
-        identifier: entry.subject,
+        identifier: line.subject,
         record: FoundRecord {
             header: record.header,
             manifest: record.manifest,

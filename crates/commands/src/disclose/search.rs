@@ -3,14 +3,16 @@
 
 use std::path::PathBuf;
 
+use bailiwick_answer::{Language, unsearched};
 use bailiwick_casework::correspondence::found::{FoundFile, in_words};
 use bailiwick_casework::disclose::lapse::{patience, too_late};
 use bailiwick_casework::files::write_new;
 use bailiwick_client::named::RequestName;
+use bailiwick_client::search::search_gaps;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_service::failure::calls::search_failure;
 use bailiwick_service::failure::{Failure, ForFile, OrFail};
-use bailiwick_types::Jurisdiction;
+use bailiwick_types::{Category, Jurisdiction};
 use clap::Args;
 
 use crate::caller::Caller;
@@ -45,6 +47,9 @@ pub(super) async fn run(caller: &Caller, options: &SearchOptions) -> Result<(), 
         ));
     }
     let (code, wait) = (view.request.jurisdiction, options.wait_seconds);
+    let gaps = search_gaps(&caller.cluster, &view)
+        .await
+        .or_fail("could not find out which records the search covers")?;
     let result = recipient
         .search(code, view.id, patience(&view, wait))
         .await
@@ -62,6 +67,8 @@ pub(super) async fn run(caller: &Caller, options: &SearchOptions) -> Result<(), 
         (one.kind.as_str(), format!("{digits}: {}", in_words(one)))
     });
     let mut fields: Vec<(&str, String)> = words.collect();
+    let describe = |gap| unsearched::describe(gap, Language::English);
+    fields.extend(gaps.iter().map(|gap| ("not searched", describe(gap))));
     let file = options.out.display();
     fields.push(("found", file.to_string()));
     let enter =
@@ -73,13 +80,20 @@ pub(super) async fn run(caller: &Caller, options: &SearchOptions) -> Result<(), 
             (true, true) => format!(
                 "intake finds out whom the order means, and enters it: {enter} --person SUBJECT"
             ),
-            (false, _) => {
-                "intake tells the authority: bailiwick request letter --order ORDER --code data_not_held"
-                    .to_owned()
-            }
+            (false, _) => format!(
+                "intake tells the authority: bailiwick request letter {} --order ORDER --code data_not_held",
+                &view.id.to_string()[..8]
+            ),
         },
     ));
     caller.output.fields(&fields);
+    let numbers = found
+        .searched
+        .iter()
+        .filter(|one| one.kind == Category::Phone);
+    if numbers.count() > 1 {
+        output::note("a number that its country has written in two forms has a line for each form");
+    }
     if result.has_more {
         output::note(
             "more people may have used it: there are more records than the vaults show of one address at one time",

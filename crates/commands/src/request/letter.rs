@@ -9,6 +9,7 @@ use bailiwick_casework::files::write_new;
 use bailiwick_casework::letter::{Letter, LetterRequest, write};
 use bailiwick_client::named::RequestName;
 use bailiwick_client::related::is_for_part;
+use bailiwick_client::search::search_gaps;
 use bailiwick_service::failure::{Failure, OrFail};
 use bailiwick_types::Jurisdiction;
 use clap::Args;
@@ -68,6 +69,7 @@ impl LetterOptions {
     fn request(&self) -> Result<LetterRequest, Failure> {
         let received = self.received.as_deref();
         Ok(LetterRequest {
+            gaps: Vec::new(),
             language: self.language,
             code: self.code.clone(),
             questions: self.questions.clone(),
@@ -98,13 +100,14 @@ pub(super) async fn run(caller: &Caller, options: &LetterOptions) -> Result<(), 
             .or_fail("could not find out whether the letter is about the whole order")?,
         None => false,
     };
-    let Letter { text, warnings } = write(
-        &caller.profile,
-        &options.request()?,
-        &order,
-        view.as_ref(),
-        is_part,
-    )?;
+    let mut request = options.request()?;
+    if let Some(view) = &view {
+        request.gaps = search_gaps(&caller.cluster, view)
+            .await
+            .or_fail("could not find out which records the search covered")?;
+    }
+    let Letter { text, warnings } =
+        write(&caller.profile, &request, &order, view.as_ref(), is_part)?;
     for warning in warnings {
         output::note(warning);
     }

@@ -53,7 +53,7 @@ pub(crate) fn state_of(language: Language, purpose: Purpose, state: RequestState
             ],
         ),
         RequestState::NoData => (
-            [general.name; 3],
+            ["Not searched", "Recherche impossible", "Nicht durchsucht"],
             [
                 "No records of that time can be searched.",
                 "Aucune donnée de cette période ne permet une recherche.",

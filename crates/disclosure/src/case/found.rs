@@ -18,7 +18,7 @@ use bailiwick_envelope::approval::RefusalCode;
 use bailiwick_envelope::certificate::VerifiedCertificate;
 use bailiwick_envelope::found::FoundAccounts;
 use bailiwick_envelope::header::SealedPart;
-use bailiwick_envelope::search::{FoundError, FoundRecord, search_input};
+use bailiwick_envelope::search::{FoundError, FoundRecord, late_identifier, search_input};
 use bailiwick_policy::{Order, OrderRefusal};
 use bailiwick_threshold::{Identifier, OpenFileError, PseudonymKey, confirm_values};
 use bailiwick_types::account::AccountError;
@@ -193,13 +193,21 @@ impl FoundSources<'_> {
             .or_else(|| header.header().part(seat.role, seat.slot))
             .filter(|part| (part.role, part.slot) == (seat.role, seat.slot))
             .ok_or(no_part.clone())?;
-        let input = search_input(&sid, kind, &identifier.pseudonym(self.pseudonyms));
-        let shown = (&input, &record.values[..]);
-        match confirm_values(&header, &certificate, part, key, shown) {
-            Ok(true) => Ok(label.subject),
-            Ok(false) => Err(FoundRefusal::OtherIdentifier),
-            Err(_) => Err(no_part),
+        // The record may have another form of the number, or an address that was stored late.
+        let forms = identifier
+            .forms()
+            .map(|form| form.pseudonym(self.pseudonyms));
+        let late = (kind == Category::Ip)
+            .then(|| late_identifier(&identifier.pseudonym(self.pseudonyms), label.minute));
+        for searched in forms.chain(late) {
+            let shown = (&search_input(&sid, kind, &searched), &record.values[..]);
+            match confirm_values(&header, &certificate, part, key, shown) {
+                Ok(true) => return Ok(label.subject),
+                Ok(false) => {}
+                Err(_) => return Err(no_part),
+            }
         }
+        Err(FoundRefusal::OtherIdentifier)
     }
 
     /// The certificate of a key period, if the own trust file and the log have it.

@@ -238,21 +238,23 @@ impl<'a> OpenedOrder<'a> {
         Ok(named)
     }
 
-    /// What stands in a search for the document's numbers and addresses. Each line looks for one, as what it is.
+    /// What stands in a search for the document's numbers and addresses. Each line looks for one, as what it is. A search
+    /// may also look for a number's other form.
     fn searched(
         &self,
         pseudonyms: &PseudonymKey,
     ) -> Result<BTreeSet<SubjectPseudonym>, SubjectRefusal> {
-        let named: BTreeMap<SubjectPseudonym, Category> = self
-            .document
-            .accounts
-            .iter()
-            .map(|account| {
-                let one = Identifier::named(account)?;
-                Some((one.pseudonym(pseudonyms), one.category()))
-            })
-            .collect::<Option<_>>()
-            .ok_or(SubjectRefusal::SearchedAccount)?;
+        let asked: BTreeSet<_> = self.request.scope.iter().map(|line| line.subject).collect();
+        let mut named: BTreeMap<SubjectPseudonym, Category> = BTreeMap::new();
+        for account in &self.document.accounts {
+            let identifier = Identifier::named(account).ok_or(SubjectRefusal::SearchedAccount)?;
+            for form in identifier.forms() {
+                let subject = form.pseudonym(pseudonyms);
+                if form == identifier || asked.contains(&subject) {
+                    named.insert(subject, form.category());
+                }
+            }
+        }
         let is_other = |line: &ScopeLine| {
             let kind = named.get(&line.subject);
             kind.is_some_and(|kind| line.categories != [*kind])

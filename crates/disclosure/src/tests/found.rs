@@ -392,3 +392,27 @@ fn without_its_part_or_a_policy_a_member_confirms_nobody() {
     assert_eq!(refusal, SubjectRefusal::Found(expected));
     assert_eq!(refusal.code(), RefusalCode::ServiceNotCovered);
 }
+
+/// The service stored an Argentine mobile with its 9, and the order names it without.
+#[test]
+fn a_number_is_found_under_its_other_form() {
+    let [ordered, stored] = ["+541123456789", "+5491123456789"];
+    let mut world = World::searchable();
+    world.write_findable(&[(1, stored, NOON.minute().0 - BEFORE)]);
+    let both = world.search_for(&[ordered, stored]);
+    let search = world.naming(both, &[ordered]);
+    let case = world.select_sessions(&search);
+    world.submit_case(&case);
+    world.approve_by_quorums(&case);
+    assert_eq!(world.tokens(&case).len(), 2);
+
+    let found = proof(&mut world, stored);
+    let case = submitted(&mut world, &[ordered]);
+    world.keep_found(&case.request, &[(ordered, &found)]);
+    assert!(world.known(&case, seat(Role::Workflow, 1)).is_ok());
+
+    let neighbour = "+541123456788";
+    let case = submitted(&mut world, &[neighbour]);
+    let other = SubjectRefusal::Found(FoundRefusal::OtherIdentifier);
+    assert_eq!(refusal(&mut world, &case, &[(neighbour, &found)]), other);
+}

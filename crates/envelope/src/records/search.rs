@@ -8,12 +8,16 @@
 //! ```
 //! A token stands behind its record's ciphertext, so that the block's manifest covers it. Vaults see tokens and hold no
 //! key; tokens of one identifier are equal within a session, and only there.
+//!
+//! An address is *late* if it was seen before its session opened, as after an import. Its token is made of
+//! [`late_identifier`] in the place of `q`, so that a search finds it only for the hour in which it was seen.
 
 use bailiwick_tlog::VerifyError;
 use bailiwick_types::{
     Category, Digest, Jurisdiction, Minute, Name, RecordId, Role, SessionId, SlotMask,
     SubjectPseudonym, Timestamp,
 };
+use serde::{Deserialize, Serialize};
 
 use crate::block::{BatchManifest, SealedRecord};
 use crate::certificate::CertificateBody;
@@ -30,6 +34,12 @@ pub const TOKEN_BYTES: usize = 16;
 
 /// Stands for the block of an entry that a search selects: it is about a whole session. No session has so many blocks.
 pub const SEARCH_BLOCK: u16 = u16::MAX;
+
+/// The most hours of a window in which late addresses are looked for. Each hour takes 512 of an entry's 65,536 indices.
+pub const LATE_HOURS: u16 = 127;
+
+/// The indices of one hour's entries: two kinds for each of at most 256 scope lines.
+const INDICES: u16 = 512;
 
 /// What a record has beside its ciphertext where its identifier may be looked for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -186,8 +196,7 @@ pub struct SearchEntry {
 }
 
 impl SearchEntry {
-    /// What a scope looks for in a session that was open then: every line whose window the session touches. An address counts
-    /// as seen when it was stored, since labels say nothing of a session's other records.
+    /// What a scope looks for in a session that was open then: every line whose window the session touches.
     pub fn of_session(
         scope: &[ScopeLine],
         sid: &SessionId,
@@ -209,6 +218,50 @@ impl SearchEntry {
             .collect()
     }
 
+    /// The late addresses that a scope may look for in a session: each line's address, for each hour of its window that began
+    /// before the session opened. Each entry comes with the first minute of its hour.
+    pub fn late_in_session(
+        scope: &[ScopeLine],
+        sid: &SessionId,
+        opened_at: Timestamp,
+    ) -> Vec<(Minute, Self)> {
+        let mut entries = Vec::new();
+        for (number, line) in (0..INDICES / 2).zip(scope) {
+            if !line.categories.contains(&Category::Ip) {
+                continue;
+            }
+            let hours = late_hours(line.from, line.to.min(opened_at.minute()));
+            for (place, hour) in (1..=LATE_HOURS).zip(hours) {
+                let identifier = late_identifier(&line.subject, hour);
+                let entry = Self {
+                    index: INDICES * place + 2 * number + 1,
+                    category: Category::Ip,
+                    identifier,
+                    input: search_input(sid, Category::Ip, &identifier),
+                };
+                entries.push((hour, entry));
+            }
+        }
+        entries
+    }
+
+    /// Every entry that a search may select in a session: those of [`Self::of_session`] and [`Self::late_in_session`].
+    pub fn allowed(
+        scope: &[ScopeLine],
+        sid: &SessionId,
+        open: (Timestamp, Timestamp),
+    ) -> Vec<Self> {
+        let mut entries = Self::of_session(scope, sid, open);
+        let late = Self::late_in_session(scope, sid, open.0);
+        entries.extend(late.into_iter().map(|(_, entry)| entry));
+        entries
+    }
+
+    /// The scope line that the entry with this index looks for.
+    pub fn line(scope: &[ScopeLine], index: u16) -> Option<&ScopeLine> {
+        scope.get(usize::from(index % INDICES / 2))
+    }
+
     /// How vaults show the entry to members and recipients: as the label of a record that there is not.
     pub fn label(&self, sid: SessionId, jurisdiction: Jurisdiction, edge: Name) -> Label {
         Label {
@@ -226,12 +279,76 @@ impl SearchEntry {
     }
 }
 
+/// The first minute of the hour that contains a minute.
+pub fn hour_of(minute: Minute) -> Minute {
+    Minute(minute.0 / 60 * 60)
+}
+
+/// The first minutes of the hours that the minutes from `from` until before `to` touch; at most [`LATE_HOURS`].
+pub fn late_hours(from: Minute, to: Minute) -> impl Iterator<Item = Minute> {
+    let end = if from < to { to.0 } else { 0 };
+    (hour_of(from).0..end)
+        .step_by(60)
+        .take(LATE_HOURS.into())
+        .map(Minute)
+}
+
+/// The first 16 bytes of `H("search", "late", q, hour)`: what stands for an address that was seen in this minute's hour
+/// and stored in a later session.
+pub fn late_identifier(identifier: &SubjectPseudonym, seen: Minute) -> SubjectPseudonym {
+    let digest = hash(HashTag::Search, |e| {
+        e.text("late").bytes(&identifier.0).u32(hour_of(seen).0);
+    });
+    let mut late = [0; 16];
+    late.copy_from_slice(&digest.0[..16]);
+    SubjectPseudonym(late)
+}
+
 /// `s = H("search", sid, kind, q)`: the input under which the committees' values are computed for one identifier in one
 /// session.
 pub fn search_input(sid: &SessionId, category: Category, identifier: &SubjectPseudonym) -> Digest {
     hash(HashTag::Search, |e| {
         e.bytes(&sid.0).u8(category.code()).bytes(&identifier.0);
     })
+}
+
+/// Stored records that a search cannot look at, although they may have its number or address.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct SearchGap {
+    /// Their kind.
+    pub category: Category,
+    /// Why they cannot be searched.
+    pub cause: GapCause,
+    /// The first minute in which one of them may have been seen or confirmed.
+    pub from: Minute,
+    /// The first minute after the last such one.
+    pub to: Minute,
+}
+
+impl SearchGap {
+    /// A gap in the minutes from `from` until before `to`.
+    pub fn new(category: Category, cause: GapCause, from: Minute, to: Minute) -> Self {
+        Self {
+            category,
+            cause,
+            from,
+            to,
+        }
+    }
+}
+
+/// Why records cannot be searched.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum GapCause {
+    /// They were stored without search tokens.
+    NoTokens,
+    /// Their keys are destroyed before the search's result could be collected.
+    KeysDue,
+    /// They were stored outside the time that the search covers.
+    OutOfReach,
 }
 
 #[cfg(test)]
@@ -259,5 +376,31 @@ mod tests {
         let token = SearchToken::of_values(&[[1; 32], [2; 32]]);
         assert_ne!(token, SearchToken::of_values(&[[2; 32], [1; 32]]));
         assert_ne!(token, SearchToken::of_values(&[[1; 32]]));
+    }
+
+    /// Members release values for these entries only, so they must reveal nothing about other hours.
+    #[test]
+    fn late_entries_cover_only_the_hours_of_the_window() {
+        let subject = SubjectPseudonym([7; 16]);
+        let scope = [ScopeLine {
+            subject,
+            categories: vec![Category::Ip],
+            from: Minute(6030),
+            to: Minute(6120),
+        }];
+        let allowed = |opened: u32| -> Vec<SubjectPseudonym> {
+            let open = (Minute(opened).start(), Minute(opened + 10).start());
+            SearchEntry::allowed(&scope, &SessionId([1; 32]), open)
+                .iter()
+                .inspect(|entry| assert_eq!(SearchEntry::line(&scope, entry.index), scope.first()))
+                .map(|entry| entry.identifier)
+                .collect()
+        };
+        let [first, second] = [6059, 6060].map(|seen| late_identifier(&subject, Minute(seen)));
+        assert_ne!(first, second);
+        assert_eq!(allowed(9000), [first, second]);
+        assert_eq!(allowed(6050), [subject, first]);
+        assert_eq!(allowed(6030), [subject]);
+        assert_eq!(allowed(5000), []);
     }
 }

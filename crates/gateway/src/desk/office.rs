@@ -19,6 +19,7 @@ use bailiwick_casework::review::views;
 use bailiwick_client::intake::{Intake, read_request, scope_line};
 use bailiwick_client::office_queue::office_queue;
 use bailiwick_client::related::is_for_part;
+use bailiwick_client::search::search_gaps;
 use bailiwick_envelope::request::ScopeLine;
 use bailiwick_policy::Register;
 use bailiwick_service::clock;
@@ -223,6 +224,7 @@ pub(super) async fn letter(
     })?;
     let places: Vec<Jurisdiction> = desk.custodies.keys().copied().collect();
     let is_part = is_for_part(&desk.cluster, &view, &places).await?;
+    let gaps = search_gaps(&desk.cluster, &view).await?;
     let draft = Draft {
         heading: desk.heading(&view),
         language,
@@ -231,6 +233,7 @@ pub(super) async fn letter(
         order: &OrderSaid::default(),
         view: Some(&view),
         is_part,
+        gaps: &gaps,
     };
     Ok(match part.kind {
         LetterKind::Letter => draft.letter(),

@@ -176,6 +176,12 @@ pub(super) fn subjects_and_records(context: &Context<'_>) -> Ruling {
     let limits = policy.limits();
     let request = facts.request;
     let subjects: BTreeSet<_> = request.scope.iter().map(|line| line.subject).collect();
+    // A search has a line for each form of a number, and all of them stand for one subject of the order.
+    let named = facts
+        .case
+        .filter(|_| request.purpose == Purpose::Search)
+        .map_or(usize::MAX, |case| case.order.scope.subjects.len());
+    let count = subjects.len().min(named);
     let most = context
         .terms()?
         .map_or(u32::MAX, |terms| terms.max_subjects);
@@ -186,8 +192,7 @@ pub(super) fn subjects_and_records(context: &Context<'_>) -> Ruling {
         Purpose::Search => SELECTION_RECORDS,
     };
     let evidence = format!(
-        "{} of {max_subjects} subjects, cap {} of {max_records} records, {} selected",
-        subjects.len(),
+        "{count} of {max_subjects} subjects, cap {} of {max_records} records, {} selected",
         request.cap,
         facts
             .selected
@@ -195,7 +200,7 @@ pub(super) fn subjects_and_records(context: &Context<'_>) -> Ruling {
     );
     let reason = if subjects.is_empty() {
         Reason::SubjectsMissing
-    } else if subjects.len() > max_subjects as usize {
+    } else if count > max_subjects as usize {
         Reason::TooManySubjects
     } else if request.cap == 0 || request.cap > max_records {
         Reason::CapOutOfRange

@@ -71,6 +71,8 @@ pub use requests::{
     requests_about, requests_named, selected,
 };
 
+pub use crate::requests::search_gaps::search_gaps;
+
 /// Most requests, labels or leaves of one page, whatever is asked.
 const PAGE: usize = 1024;
 /// Most holds, authorities or key periods of one page, whatever is asked.

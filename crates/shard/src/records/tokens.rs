@@ -4,9 +4,10 @@
 //! Not here: who may look for a token. Only the committees' values make one.
 
 use std::collections::BTreeMap;
+use std::collections::btree_map::Entry;
 
-use bailiwick_envelope::block::SealedBlock;
-use bailiwick_envelope::search::SearchToken;
+use bailiwick_envelope::block::{SealedBlock, SealedRecord};
+use bailiwick_envelope::search::{SearchToken, hour_of};
 use bailiwick_types::limits::SESSION_LIFETIME_CEILING;
 use bailiwick_types::store::{ReadStore, Row, StoreError};
 use bailiwick_types::{Category, Minute};
@@ -14,11 +15,20 @@ use bailiwick_types::{Category, Minute};
 use crate::machine::Machine;
 use crate::outcome::CONFLICT;
 use crate::retention::Placed;
-use crate::state::rows::{SessionRow, corrupt, demand, read_array};
+use crate::state::rows::{SessionRow, array, corrupt, demand, read_array, rows_between};
 use crate::state::tables::{Position, sessions, token_sessions, tokens};
+use crate::version::{CommandVersion, adopted};
 
 /// A session that was opened so many minutes before another one is over.
 const SESSION_MINUTES: u32 = (SESSION_LIFETIME_CEILING.as_secs() / 60) as u32;
+
+/// From this version on, sessions are also listed under the hours of their late addresses.
+const LISTS_LATE: CommandVersion = CommandVersion(14);
+/// Stands in the place of the category in the keys of those rows.
+const LATE: u8 = 0x82;
+
+/// The key of a row that counts a session's tokens.
+type SessionKey = [u8; 9];
 
 /// `search token 16 | position 8`.
 fn token_key(token: &SearchToken, position: Position) -> [u8; 24] {
@@ -28,13 +38,19 @@ fn token_key(token: &SearchToken, position: Position) -> [u8; 24] {
     key
 }
 
-/// `category u8 | opened minute u32 | session u32`.
-fn session_key(category: Category, opened: Minute, session: u32) -> [u8; 9] {
+/// `category u8 | opened minute u32 | session u32`, or `0x82 | first minute of the hour u32 | session u32`.
+fn session_key(mark: u8, minute: Minute, session: u32) -> SessionKey {
     let mut key = [0; 9];
-    key[0] = category.code();
-    key[1..5].copy_from_slice(&opened.0.to_be_bytes());
+    key[0] = mark;
+    key[1..5].copy_from_slice(&minute.0.to_be_bytes());
     key[5..].copy_from_slice(&session.to_be_bytes());
     key
+}
+
+/// The row that also counts a record, if it is an address that was seen before its session opened.
+fn late_key(record: &SealedRecord, opened: Minute, session: u32) -> Option<SessionKey> {
+    (record.category == Category::Ip && record.minute < opened)
+        .then(|| session_key(LATE, hour_of(record.minute), session))
 }
 
 /// How many records of a session have a token of a kind.
@@ -54,7 +70,8 @@ pub(crate) fn store(
         let known = dropped.binary_search_by_key(index, |known| known & !CONFLICT);
         known.is_err()
     };
-    let mut added = BTreeMap::<Category, u32>::new();
+    let opened = session.opened_at.minute();
+    let mut added = BTreeMap::<SessionKey, u32>::new();
     for (index, record) in (0..).zip(&block.records) {
         let Some(token) = record.search_token().filter(|_| is_stored(&index)) else {
             continue;
@@ -66,10 +83,15 @@ pub(crate) fn store(
         };
         let key = token_key(&token, position);
         machine.store.put(tokens(period), &key, &[])?;
-        *added.entry(record.category).or_default() += 1;
+        let key = session_key(record.category.code(), opened, number);
+        for key in std::iter::once(key).chain(late_key(record, opened, number)) {
+            *added.entry(key).or_default() += 1;
+        }
     }
-    for (category, added) in added {
-        let key = session_key(category, session.opened_at.minute(), number);
+    if !added.is_empty() && adopted(machine.reader())? < LISTS_LATE {
+        added.retain(|key, _| key[0] != LATE);
+    }
+    for (key, added) in added {
         // A session has at most 16 million records.
         let count = count(machine.reader(), period, &key)? + added;
         machine
@@ -85,20 +107,36 @@ pub(crate) fn erase(
     period: u32,
     gone: &[Placed],
 ) -> Result<(), StoreError> {
-    let mut fewer = BTreeMap::<(u32, Category), u32>::new();
+    let mut opened = BTreeMap::<u32, Minute>::new();
+    let mut fewer = BTreeMap::<SessionKey, u32>::new();
     for (position, record) in gone {
-        if let Some(token) = record.search_token() {
-            let key = token_key(&token, *position);
-            machine.store.delete(tokens(period), &key)?;
-            let of_session = (position.session, record.category);
-            *fewer.entry(of_session).or_default() += 1;
+        let Some(token) = record.search_token() else {
+            continue;
+        };
+        machine
+            .store
+            .delete(tokens(period), &token_key(&token, *position))?;
+        let number = position.session;
+        let opened = match opened.entry(number) {
+            Entry::Occupied(known) => *known.get(),
+            Entry::Vacant(unknown) => {
+                let row: SessionRow =
+                    demand(machine.reader(), sessions(period), &number.to_be_bytes())?;
+                *unknown.insert(row.opened_at.minute())
+            }
+        };
+        let key = session_key(record.category.code(), opened, number);
+        for key in std::iter::once(key).chain(late_key(record, opened, number)) {
+            *fewer.entry(key).or_default() += 1;
         }
     }
-    for ((number, category), fewer) in fewer {
-        let table = sessions(period);
-        let session: SessionRow = demand(machine.reader(), table, &number.to_be_bytes())?;
-        let key = session_key(category, session.opened_at.minute(), number);
-        let left = count(machine.reader(), period, &key)?.saturating_sub(fewer);
+    for (key, fewer) in fewer {
+        let before = count(machine.reader(), period, &key)?;
+        // Earlier versions have no such row, and replicas of earlier builds would write nothing.
+        if key[0] == LATE && before == 0 {
+            continue;
+        }
+        let left = before.saturating_sub(fewer);
         let table = token_sessions(period);
         match left {
             0 => machine.store.delete(table, &key)?,
@@ -124,7 +162,24 @@ pub(crate) fn forget(machine: &mut Machine<'_>, period: u32) -> Result<(), Store
 pub(crate) fn session_bounds(category: Category, from: Minute, to: Minute) -> [Vec<u8>; 2] {
     let earliest = Minute(from.0.saturating_sub(SESSION_MINUTES));
     // Sessions are numbered from one.
-    [earliest, to].map(|minute| session_key(category, minute, 0).to_vec())
+    [earliest, to].map(|minute| session_key(category.code(), minute, 0).to_vec())
+}
+
+/// Between which keys the sessions stand that have late addresses of the hour that begins in this minute.
+pub(crate) fn late_bounds(hour: Minute) -> [Vec<u8>; 2] {
+    [0, u32::MAX].map(|session| session_key(LATE, hour, session).to_vec())
+}
+
+/// How many records of a period have a token of a kind, and were stored in a session within these keys.
+pub(crate) fn count_between(
+    store: &dyn ReadStore,
+    period: u32,
+    [from, end]: [Vec<u8>; 2],
+) -> Result<u64, StoreError> {
+    let table = token_sessions(period);
+    rows_between(store, table, (from, Some(end)), 1024)
+        .map(|row| Ok(u64::from(u32::from_be_bytes(array(table, &row?.1)?))))
+        .sum()
 }
 
 /// The first records of a session that have a token, at most `limit`.

@@ -11,6 +11,7 @@ pub mod office_queue;
 pub mod queue;
 pub(crate) mod recall;
 pub(crate) mod releases;
+pub(crate) mod search_gaps;
 pub(crate) mod searches;
 pub(crate) mod second_looks;
 pub(crate) mod selection;

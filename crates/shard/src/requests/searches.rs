@@ -2,7 +2,8 @@
 //! sessions in the place of records, and open nothing.
 //!
 //! ```text
-//! sessions that have tokens of a line's kind, were open in its window, and whose keys outlast the search
+//! sessions that have tokens of a line's kind, were open in its window or have late addresses of it, and whose
+//! keys outlast the search
 //!   -> one entry for each number and address
 //!   -> members and recipient see the entries as if they were records
 //!   -> the values are released: the recipient makes tokens, and gets the records that have them
@@ -10,7 +11,7 @@
 //! Nobody knows beforehand whose records a search will find, so that it keeps none from deletion. Nor does it keep any keys
 //! past their time, though it may look in nearly all sessions: of those whose keys end earlier, it finds nothing.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::block::SealedRecord;
@@ -19,7 +20,7 @@ use bailiwick_envelope::evidence::{
 };
 use bailiwick_envelope::label::Label;
 use bailiwick_envelope::request::{DisclosureRequest, ScopeLine};
-use bailiwick_envelope::search::{SEARCH_BLOCK, SearchEntry, SearchToken};
+use bailiwick_envelope::search::{SEARCH_BLOCK, SearchEntry, SearchToken, late_hours};
 use bailiwick_envelope::selection::RecordPosition;
 use bailiwick_types::limits::SELECTION_RECORDS;
 use bailiwick_types::store::{ReadStore, StoreError};
@@ -73,6 +74,15 @@ pub(super) fn find_sessions(
     Ok(Found::of(*rd, search.found.into_values().collect()))
 }
 
+/// Which tokens of a session are looked for.
+#[derive(Clone, Copy)]
+enum Wanted {
+    /// Those of one kind that were stored in the window.
+    Stored(Category),
+    /// Late addresses of the hour that begins in this minute.
+    Late(Minute),
+}
+
 struct Search<'a> {
     store: &'a dyn ReadStore,
     scope: &'a [ScopeLine],
@@ -89,15 +99,24 @@ impl Search<'_> {
         for category in Category::ALL {
             for (from, to) in windows(self.scope, category) {
                 let bounds = tokens::session_bounds(category, from, to);
-                self.window((period, category), bounds)?;
+                self.window((period, Wanted::Stored(category)), bounds)?;
             }
+        }
+        let hours: BTreeSet<Minute> = self
+            .scope
+            .iter()
+            .filter(|line| line.categories.contains(&Category::Ip))
+            .flat_map(|line| late_hours(line.from, line.to))
+            .collect();
+        for hour in hours {
+            self.window((period, Wanted::Late(hour)), tokens::late_bounds(hour))?;
         }
         Ok(())
     }
 
     fn window(
         &mut self,
-        (period, category): (u32, Category),
+        (period, wanted): (u32, Wanted),
         [from, end]: [Vec<u8>; 2],
     ) -> Result<(), StoreError> {
         let table = token_sessions(period);
@@ -106,20 +125,32 @@ impl Search<'_> {
             if self.is_full() {
                 break;
             }
-            self.session((period, category), tail_u32(table, &key)?)?;
+            self.session((period, wanted), tail_u32(table, &key)?)?;
         }
         Ok(())
     }
 
-    fn session(
-        &mut self,
-        (period, category): (u32, Category),
-        session: u32,
-    ) -> Result<(), StoreError> {
+    fn session(&mut self, (period, wanted): (u32, Wanted), session: u32) -> Result<(), StoreError> {
         let row: SessionRow = demand(self.store, sessions(period), &session.to_be_bytes())?;
-        let mut entries = entries_of(self.scope, &row);
-        entries.retain(|entry| entry.category == category);
-        for SearchEntry { index, input, .. } in entries {
+        let entries: Vec<SearchEntry> = match wanted {
+            Wanted::Stored(category) => {
+                SearchEntry::of_session(self.scope, &row.sid, (row.opened_at, row.expires_at))
+                    .into_iter()
+                    .filter(|entry| entry.category == category)
+                    .collect()
+            }
+            Wanted::Late(hour) => SearchEntry::late_in_session(self.scope, &row.sid, row.opened_at)
+                .into_iter()
+                .filter_map(|(of, entry)| (of == hour).then_some(entry))
+                .collect(),
+        };
+        for SearchEntry {
+            index,
+            input,
+            category,
+            ..
+        } in entries
+        {
             let (partition, sid, block) = (0, row.sid, SEARCH_BLOCK);
             let place = RecordPosition {
                 partition,
@@ -146,12 +177,12 @@ impl Search<'_> {
 /// What a scope looks for in a session.
 fn entries_of(scope: &[ScopeLine], session: &SessionRow) -> Vec<SearchEntry> {
     let times = (session.opened_at, session.expires_at);
-    SearchEntry::of_session(scope, &session.sid, times)
+    SearchEntry::allowed(scope, &session.sid, times)
 }
 
 /// The windows of a scope's lines about a kind, ascending. Those that meet are one, so that nothing is looked at for each line
 /// again.
-fn windows(scope: &[ScopeLine], category: Category) -> Vec<(Minute, Minute)> {
+pub(super) fn windows(scope: &[ScopeLine], category: Category) -> Vec<(Minute, Minute)> {
     let mut lines: Vec<(Minute, Minute)> = scope
         .iter()
         .filter(|line| line.categories.contains(&category))
@@ -345,9 +376,8 @@ pub(crate) fn records_of_tokens(
 fn is_asked(scope: &[ScopeLine], searched: &Label, record: &SealedRecord) -> bool {
     match record.category {
         Category::Phone => searched.category == Category::Phone,
-        Category::Ip => scope
-            .iter()
-            .any(|line| line.covers(&searched.subject, Category::Ip, record.minute)),
+        Category::Ip => SearchEntry::line(scope, searched.index)
+            .is_some_and(|line| line.covers(&line.subject, Category::Ip, record.minute)),
     }
 }
 

@@ -62,6 +62,7 @@
 //! 54    -    SECOND_LOOKS      rd 32                                        second looks at decisions, as logged
 //! 57    p    TOKENS            search token 16 | position 8                 (empty)
 //! 58    p    TOKEN_SESSIONS    category u8 | opened minute u32 | session u32 records with a token, u32
+//!                              0x82 | hour's first minute u32 | session u32 late addresses with a token, u32
 //! 60    -    DIRECTORY         (empty)                                      DirectoryState
 //! 61    -    COMMAND_VERSIONS  (empty)                                      CommandVersions
 //! 70    -    CHANGES           change 32                                    ChangeRow

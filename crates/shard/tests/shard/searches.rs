@@ -6,7 +6,9 @@ use bailiwick_envelope::block::{SealedBlock, SealedRecord};
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::order::{ATTACHMENTS, SealedFile};
 use bailiwick_envelope::request::{DisclosureRequest, Purpose};
-use bailiwick_envelope::search::{SEARCH_BLOCK, SearchEntry, SearchToken, TOKEN_BYTES};
+use bailiwick_envelope::search::{
+    GapCause, SEARCH_BLOCK, SearchEntry, SearchGap, SearchToken, TOKEN_BYTES,
+};
 use bailiwick_envelope::selection::Selection;
 use bailiwick_envelope::tally::{CaseEvent, CaseEvents};
 use bailiwick_envelope::ticket::TicketPriority;
@@ -389,4 +391,62 @@ fn a_corrected_search_takes_the_place_of_searches_alone() {
     entered(enter(&mut world, corrected, Vec::new()));
     assert_eq!(world.view(first).state, RequestState::Recalled);
     assert_eq!(world.view(about_whom).state, RequestState::InReview);
+}
+
+/// An import stores addresses long after they were seen.
+#[test]
+fn a_search_finds_addresses_that_were_stored_late() {
+    let mut world = World::ready();
+    world.adopt();
+    let seen = Minute(world.now.minute().0 / 60 * 60 - 3 * 24 * 60 + 30);
+    for (nonce, minute) in [(1, seen), (2, Minute(seen.0 + 60))] {
+        let mut session = world.open("edge-1", nonce);
+        let mut imported = record(&mut world, nonce, Category::Ip, 8);
+        imported.minute = minute;
+        send(&mut world, &mut session, vec![imported]);
+    }
+    let mut request = search(&world, Category::Ip);
+    request.scope[0].from = Minute(seen.0 - 5);
+    request.scope[0].to = Minute(seen.0 + 5);
+    let id = entered(enter(&mut world, request, Vec::new()));
+    assert_eq!(
+        world.view(id).selection.count,
+        1,
+        "not the next hour's session"
+    );
+    assert_eq!(
+        query::search_gaps(&world.store, id).unwrap(),
+        Some(Vec::new())
+    );
+    world.approve(id);
+    world.disclose(id);
+    let tokens = [(0, SearchToken([8; TOKEN_BYTES]))];
+    let found = query::records_of_tokens(&world.store, id, &tokens)
+        .unwrap()
+        .unwrap();
+    let people: Vec<_> = found.records.iter().map(|one| one.label.subject).collect();
+    assert_eq!(people, [subject(1)]);
+}
+
+#[test]
+fn a_search_names_the_records_that_it_cannot_look_at() {
+    let mut world = World::governed();
+    let (_, erase_by) = first_period(&world);
+    let minute = world.now.minute();
+    let mut session = world.open("edge-1", 1);
+    let plain = world.record(1, minute);
+    world.append(&mut session, vec![plain]);
+    let mut request = search(&world, Category::Ip);
+    for (not_after, cause) in [
+        (erase_by.minus(DELIVERY_TIME), GapCause::NoTokens),
+        (erase_by, GapCause::KeysDue),
+    ] {
+        request.not_after = not_after;
+        let id = entered(enter(&mut world, request.clone(), Vec::new()));
+        let gap = SearchGap::new(Category::Ip, cause, minute, Minute(minute.0 + 1));
+        assert_eq!(
+            query::search_gaps(&world.store, id).unwrap(),
+            Some(vec![gap])
+        );
+    }
 }

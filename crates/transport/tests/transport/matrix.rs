@@ -108,6 +108,7 @@ put-partial: approver-workflow approver-legal-review
 read-partials: recipient
 read-ciphertext: recipient
 find-records: recipient
+read-search-gaps: intake recipient
 acknowledge-delivery: recipient
 log-answer: recipient
 submit-with-files: intake

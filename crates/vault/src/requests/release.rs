@@ -10,9 +10,10 @@ use bailiwick_api::evidence::{
     AppendRelease, Ciphertexts, MemberAnswer, MemberAnswered, PAGE_RECORDS, Partials,
     ReadCiphertext, ReadPartials,
 };
+use bailiwick_api::order::ReadOrder;
 use bailiwick_api::request::{AcknowledgeDelivery, Freeze, LogAnswer, RequestView};
 use bailiwick_api::search::{FindRecords, FoundRecords};
-use bailiwick_envelope::search::SearchToken;
+use bailiwick_envelope::search::{SearchGap, SearchToken};
 use bailiwick_service::clock;
 use bailiwick_shard::{CommandBody, CommandVersion, MemberRefusal, Outcome, query, view};
 use bailiwick_types::limits::PARTIAL_CHUNK_RECORDS;
@@ -215,6 +216,17 @@ impl Vault {
         })
         .await?
         .ok_or(Refusal::NotFound(format!("search {request}")))
+    }
+
+    /// The stored records that a search cannot look at. The answer names no subject.
+    pub(crate) async fn read_search_gaps(
+        &self,
+        message: ReadOrder,
+    ) -> Result<Vec<SearchGap>, Refusal> {
+        let ReadOrder { shard, request } = message;
+        self.query(shard, move |store| query::search_gaps(store, request))
+            .await?
+            .ok_or(Refusal::NotFound(format!("search {request}")))
     }
 
     /// The request, for the recipient that it names.

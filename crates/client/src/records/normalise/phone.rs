@@ -7,6 +7,7 @@
 use bailiwick_api::edge::FieldError;
 use bailiwick_types::Jurisdiction;
 use bailiwick_types::account;
+use bailiwick_types::number_forms::other_form;
 
 use super::account::is_rounded;
 use super::numbering::{Plan, plan_of};
@@ -47,7 +48,7 @@ pub fn parse_phone(field: &str, text: &str) -> Result<E164, FieldError> {
             is_planned: true,
         });
     }
-    let (code, message) = match plan_of(&digits) {
+    let (code, message) = match plan_of_either_form(&digits) {
         Plan::Number {
             country,
             is_planned,
@@ -70,6 +71,16 @@ pub fn parse_phone(field: &str, text: &str) -> Result<E164, FieldError> {
         ),
     };
     Err(fault(field, code, message))
+}
+
+/// The plans know only today's numbers. An account may still have the form from before its country's renumbering.
+fn plan_of_either_form(digits: &str) -> Plan {
+    match plan_of(digits) {
+        Plan::ImpossibleLength => {
+            other_form(digits).map_or(Plan::ImpossibleLength, |other| plan_of(&other))
+        }
+        plan => plan,
+    }
 }
 
 /// Whether a text that stands where an account id is expected may be a phone number, as people write them: with or without
@@ -173,4 +184,17 @@ fn foreign(number: &str) -> Option<(Code, &'static str)> {
         Code::Separator,
         "only spaces, hyphens, dots and brackets are allowed between the digits",
     ))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_number_from_before_a_renumbering_is_kept_as_it_was_sent() {
+        let number = parse_phone("phone", "+22507123456").expect("a mobile until 2021");
+        assert_eq!(number.digits, "22507123456");
+        assert_eq!(number.region, "CI".parse().ok());
+        assert!(parse_phone("phone", "+2250712345").is_err());
+    }
 }

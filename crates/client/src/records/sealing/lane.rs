@@ -5,9 +5,10 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use bailiwick_api::session::RecordsStored;
+use bailiwick_envelope::search::late_identifier;
 use bailiwick_threshold::{RecordToSeal, SealError};
 use bailiwick_types::limits::SESSION_BLOCKS;
-use bailiwick_types::{Name, RejectionCode, SubjectPseudonym, Timestamp};
+use bailiwick_types::{Category, Name, RejectionCode, SubjectPseudonym, Timestamp};
 use bytes::Bytes;
 use tokio::task::{JoinError, JoinHandle};
 
@@ -45,6 +46,25 @@ struct UnsealedBlock {
     identifiers: Vec<Option<SubjectPseudonym>>,
     contents: Bytes,
     pseudonym_version: u16,
+}
+
+impl UnsealedBlock {
+    /// What each record's search token is made of, in a session that opened at this time.
+    fn identifiers_in(&self, opened_at: Timestamp) -> Vec<Option<SubjectPseudonym>> {
+        let identifier = |(record, given): (&RecordToSeal, &Option<SubjectPseudonym>)| {
+            let seen = record.plaintext.observed_at().minute();
+            if record.plaintext.category() == Category::Ip && seen < opened_at.minute() {
+                given.map(|given| late_identifier(&given, seen))
+            } else {
+                *given
+            }
+        };
+        self.records
+            .iter()
+            .zip(&self.identifiers)
+            .map(identifier)
+            .collect()
+    }
 }
 
 impl Lane {
@@ -319,11 +339,12 @@ async fn seal(
     now: Timestamp,
 ) -> Result<(Session, Result<SentBlock, SealError>), SealingError> {
     let work = move || {
-        let (records, identifiers) = (&unsealed.records, &unsealed.identifiers);
+        let records = &unsealed.records;
+        let identifiers = unsealed.identifiers_in(session.opened_at);
         let version = unsealed.pseudonym_version;
         let sent = session
             .sealer
-            .seal_searchable(records, identifiers, version, now)
+            .seal_searchable(records, &identifiers, version, now)
             .map(|block| SentBlock::new(&block, unsealed.contents.clone()));
         (session, sent)
     };

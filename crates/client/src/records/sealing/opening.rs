@@ -9,7 +9,7 @@ use bailiwick_threshold::{
 };
 use bailiwick_transport::Operation;
 use bailiwick_types::limits::SESSION_BLOCKS;
-use bailiwick_types::{CertificateId, Name, RejectionCode};
+use bailiwick_types::{CertificateId, Name, RejectionCode, Timestamp};
 
 use super::Shared;
 use crate::certificates::{CertificatesError, LiveCertificate, live_certificate};
@@ -31,6 +31,8 @@ pub(super) struct Session {
     pub(super) has_tokens: bool,
     /// The certificate to whose members its key was dealt.
     pub(super) certificate: CertificateId,
+    /// When it was opened, as its header says.
+    pub(super) opened_at: Timestamp,
 }
 
 /// Why a session did not open.
@@ -128,6 +130,7 @@ impl Shared {
         });
         let stopped = OpenError::NotConfirmed(SessionState::Unknown);
         let (header, sealer) = dealt.await.map_err(|_| stopped)??;
+        let opened_at = header.body.opened_at;
         let message = OpenSession { shard, header };
         let opened: Result<Accepted, CallFailure> = self
             .cluster
@@ -156,6 +159,7 @@ impl Shared {
                             sealer,
                             has_tokens,
                             certificate,
+                            opened_at,
                         }),
                         false => Err(OpenError::Contradicted(by)),
                     };

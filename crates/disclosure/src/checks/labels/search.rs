@@ -61,7 +61,7 @@ impl LabelVerifier<'_> {
             let body = header.body();
             let lasted = (body.opened_at, body.expires_at);
             let scope = &self.request.request().scope;
-            self.searched = Some((sid, SearchEntry::of_session(scope, &sid, lasted)));
+            self.searched = Some((sid, SearchEntry::allowed(scope, &sid, lasted)));
         }
         let (_, entries) = self.searched.as_ref()?;
         entries.iter().find(|entry| entry.index == number).copied()

@@ -1,0 +1,60 @@
+//! Tells an authority which stored records a search could not look at.
+
+use bailiwick_envelope::search::{GapCause, SearchGap};
+use bailiwick_types::Category;
+
+use crate::language::Language;
+
+/// Describes one gap: which records, of which time, and why.
+pub fn describe(gap: &SearchGap, language: Language) -> String {
+    let records = language.of(match gap.category {
+        Category::Phone => [
+            "phone numbers confirmed between",
+            "des numéros de téléphone confirmés entre",
+            "Telefonnummern, bestätigt zwischen",
+        ],
+        Category::Ip => [
+            "IP addresses seen between",
+            "des adresses IP observées entre",
+            "IP-Adressen, erfasst zwischen",
+        ],
+    });
+    let and = language.of(["and", "et", "und"]);
+    let cause = language.of(match gap.cause {
+        GapCause::NoTokens => [
+            "they were stored in a form that can be looked up only by account",
+            "leur forme de stockage ne permet qu'une consultation par compte",
+            "sie sind so gespeichert, dass sie nur über das Konto abrufbar sind",
+        ],
+        GapCause::KeysDue => [
+            "they are about to be deleted",
+            "leur suppression est imminente",
+            "ihre Löschung steht bevor",
+        ],
+        _ => [
+            "they were stored outside the time that the search covered",
+            "leur stockage date d'avant la période couverte par la recherche",
+            "sie wurden außerhalb des durchsuchten Zeitraums gespeichert",
+        ],
+    });
+    format!("{records} {} {and} {} ({cause})", gap.from, gap.to)
+}
+
+/// The paragraphs that stand in the place of a statement that there are no data.
+pub fn paragraphs(gaps: &[SearchGap], language: Language) -> Vec<String> {
+    let found = language.of([
+        "We found nobody in the records that we could search. We cannot say that we hold no such data, because we could not search some or all of the following records:",
+        "Nous n'avons trouvé personne dans les données que nous avons pu examiner. Nous ne pouvons pas affirmer que nous ne détenons pas ces données, car nous n'avons pas pu examiner tout ou partie des données suivantes :",
+        "In den Daten, die wir durchsuchen konnten, haben wir niemanden gefunden. Wir können nicht erklären, dass uns keine solchen Daten vorliegen, weil wir folgende Daten ganz oder teilweise nicht durchsuchen konnten:",
+    ]);
+    let remedy = language.of([
+        "If you can name the account, please send us an order for it.",
+        "Si vous pouvez désigner le compte, veuillez nous adresser une injonction le concernant.",
+        "Wenn Sie das Konto benennen können, senden Sie uns bitte eine Anordnung dazu.",
+    ]);
+    let listed: Vec<String> = gaps
+        .iter()
+        .map(|gap| format!("- {}", describe(gap, language)))
+        .collect();
+    vec![found.to_owned(), listed.join("\n"), remedy.to_owned()]
+}

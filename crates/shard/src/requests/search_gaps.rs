@@ -1,0 +1,86 @@
+//! The stored records that a search cannot look at, so that an authority is not told that there are none.
+//!
+//! A gap is as precise as the statistics of a key period: some records of that time were not searched, perhaps not all.
+
+use bailiwick_envelope::request::{DisclosureRequest, Purpose};
+use bailiwick_envelope::search::{GapCause, SearchGap};
+use bailiwick_types::store::{ReadStore, StoreError};
+use bailiwick_types::{Category, Minute, RequestId};
+
+use super::load;
+use super::searches::windows;
+use crate::keys::certificates;
+use crate::records::tokens;
+use crate::state::rows::{PeriodStatistics, statistics};
+
+/// The gaps of a search, by kind, cause and time; `None` when the request is unknown or is not a search.
+///
+/// # Errors
+/// [`StoreError`] when the disk fails.
+pub fn search_gaps(
+    store: &dyn ReadStore,
+    id: RequestId,
+) -> Result<Option<Vec<SearchGap>>, StoreError> {
+    let Some(row) = load(store, &id)?.filter(|row| row.request.purpose == Purpose::Search) else {
+        return Ok(None);
+    };
+    let mut gaps = Vec::new();
+    for (period, stored) in statistics(store)? {
+        for category in Category::ALL {
+            for window in windows(&row.request.scope, category) {
+                gaps.extend(gap(
+                    store,
+                    &row.request,
+                    (period, &stored),
+                    category,
+                    window,
+                )?);
+            }
+        }
+    }
+    gaps.sort_unstable();
+    // Every key period has its own gap, and a letter should not list hundreds.
+    gaps.dedup_by(|later, earlier| {
+        let is_alike = (later.category, later.cause) == (earlier.category, earlier.cause);
+        if is_alike {
+            earlier.to = earlier.to.max(later.to);
+        }
+        is_alike
+    });
+    Ok(Some(gaps))
+}
+
+/// The gap in one key period, for one kind and window.
+fn gap(
+    store: &dyn ReadStore,
+    request: &DisclosureRequest,
+    (period, stored): (u32, &PeriodStatistics),
+    category: Category,
+    window: (Minute, Minute),
+) -> Result<Option<SearchGap>, StoreError> {
+    let first = stored.first_minute;
+    let end = Minute(stored.last_minute.0.saturating_add(1));
+    // A number may still be in use however long ago it was confirmed.
+    let (records, from, to) = match category {
+        Category::Phone => (stored.phones, first, end.min(window.1)),
+        Category::Ip => {
+            let addresses = stored.records.saturating_sub(stored.phones);
+            (addresses, first.max(window.0), end.min(window.1))
+        }
+    };
+    if records == 0 || from >= to {
+        return Ok(None);
+    }
+    let with_tokens =
+        |from, to| tokens::count_between(store, period, tokens::session_bounds(category, from, to));
+    let cause = if certificates::period(store, period)?.erase_by < request.kept_until() {
+        GapCause::KeysDue
+    } else if with_tokens(Minute(0), Minute(u32::MAX))? < records {
+        GapCause::NoTokens
+    } else if category == Category::Phone && with_tokens(window.0, Minute(u32::MAX))? < records {
+        GapCause::OutOfReach
+    } else {
+        return Ok(None);
+    };
+    Ok(Some(SearchGap::new(category, cause, from, to)))
+}
