@@ -11,6 +11,7 @@ use bailiwick_client::normalise::may_be_phone;
 use bailiwick_policy::Policy;
 use bailiwick_service::failure::{Failure, OrFail};
 use bailiwick_threshold::PseudonymKey;
+use bailiwick_types::account::{AccountError, number_or_address};
 use bailiwick_types::{Category, Jurisdiction};
 use futures::future::LocalBoxFuture;
 
@@ -86,6 +87,33 @@ pub fn custodies<'a>(
         let holdings = Some(holdings);
         Ok(Custodies { codes, holdings })
     })
+}
+
+/// Refuses the subject of a hold or an erasure if it is a phone number or an IP address: neither would affect any record.
+/// `asked` has the subject's spellings. Digits that only look like a number pass if they have records.
+///
+/// # Errors
+/// [`Failure`] (usage) says so; or the cluster does not answer.
+pub async fn check_is_account(
+    profile: &Profile,
+    cluster: &Cluster,
+    subject: &str,
+    asked: AskedAccounts<'_>,
+) -> Result<(), Failure> {
+    let why = match number_or_address(subject) {
+        Some((kind, _)) => AccountError::of_identifier(kind).to_string(),
+        None if may_be_phone(subject)
+            && look(profile, cluster, asked).await?.found().is_empty() =>
+        {
+            "it looks like a phone number, and no records were found under it".to_owned()
+        }
+        None => return Ok(()),
+    };
+    Err(Failure::usage(
+        "--subject must be an account id",
+        why,
+        "look up the account in the service's own directory; if this really is its id, add --accounts-as-written",
+    ))
 }
 
 /// Looks into every jurisdiction of the cluster whose pseudonym key the profile has.

@@ -90,6 +90,9 @@ pub struct PlaceHold {
     /// The subject's account id at the service; only its pseudonym leaves this device.
     #[arg(long)]
     pub subject: String,
+    /// Treat the subject as an account id even if it looks like a phone number or an IP address.
+    #[arg(long)]
+    pub accounts_as_written: bool,
     /// The custody jurisdiction. By default a hold is placed wherever the subject has records, or where
     /// that could not be checked; if there are none, in the profile's jurisdiction.
     #[arg(long)]
@@ -187,6 +190,10 @@ async fn place(caller: &Caller, options: &PlaceHold) -> Result<(), Failure> {
         line: line.expect("a subject has at least one spelling"),
         case: options.case.as_deref().unwrap_or(&options.basis),
     };
+    if !options.accounts_as_written {
+        custody::check_is_account(&caller.profile, &caller.cluster, &options.subject, asked)
+            .await?;
+    }
     let custodies = custodies(&caller.profile, &caller.cluster, &named, asked, true).await?;
     let looked = custodies
         .holdings

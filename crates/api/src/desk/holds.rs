@@ -47,6 +47,9 @@ shapes! {
         /// The reference of the platform's own case.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub case: Option<String>,
+        /// Treat the subjects as account ids even if they look like phone numbers or IP addresses.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub accounts_as_written: Option<bool>,
     }
 
     /// A page of holds.

@@ -44,6 +44,9 @@ pub struct RequestOptions {
     /// The subject's account id at the service; only its pseudonym leaves this device.
     #[arg(long)]
     pub subject: String,
+    /// Treat the subject as an account id even if it looks like a phone number or an IP address.
+    #[arg(long)]
+    pub accounts_as_written: bool,
     /// A custody jurisdiction; may be repeated. By default you see where the subject has records, and
     /// they are erased everywhere once you confirm; with --yes, only in the profile's jurisdiction.
     /// Each jurisdiction logs the search for the records.
@@ -94,6 +97,10 @@ async fn request(caller: &Caller, options: &RequestOptions) -> Result<(), Failur
         case: CASE,
     };
     let named = &options.jurisdictions;
+    if !options.accounts_as_written {
+        custody::check_is_account(&caller.profile, &caller.cluster, &options.subject, asked)
+            .await?;
+    }
     let custodies = custodies(&caller.profile, &caller.cluster, named, asked, true).await?;
     for (name, value) in custodies.holdings.iter().flat_map(custody::fields) {
         note(&format!("{name} {value}"));

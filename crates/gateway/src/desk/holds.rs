@@ -8,15 +8,19 @@ use bailiwick_api::desk::{OfJurisdiction, SignedObject};
 use bailiwick_api::hold::{DecideHold, HoldStep, HoldView};
 use bailiwick_casework::holds::NewHold;
 use bailiwick_client::holds;
+use bailiwick_client::intake::{Intake, scope_line};
+use bailiwick_client::normalise::may_be_phone;
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::hold::{HoldDecision, HoldOrder};
 use bailiwick_envelope::preservation::HoldOrigin;
 use bailiwick_policy::Law;
 use bailiwick_service::clock;
 use bailiwick_service::http::{Call, Problem, canonical, check_signature, signed};
+use bailiwick_threshold::pseudonym;
 use bailiwick_transport::Operation;
+use bailiwick_types::account::{AccountError, number_or_address, plain};
 use bailiwick_types::limits::{ACCOUNT_BYTES, SCOPE_LINES};
-use bailiwick_types::{Identity, Jurisdiction, Timestamp};
+use bailiwick_types::{Category, Identity, Jurisdiction, Timestamp};
 
 use super::Desk;
 use super::orders::salts;
@@ -94,6 +98,45 @@ fn check_subjects(ask: &PlaceHold) -> Result<(), Problem> {
 }
 
 impl Desk {
+    /// Refuses a phone number or an IP address among the subjects: a hold on it would preserve nothing. Digits that only
+    /// look like a number pass if they have records.
+    async fn check_accounts(&self, code: Jurisdiction, ask: &PlaceHold) -> Result<(), Problem> {
+        let refuse = |error: AccountError| {
+            let reason = format!(
+                "{error}: name the account, or set accounts_as_written if this really is its id"
+            );
+            Err(Problem::input("subjects", error.code(), &reason))
+        };
+        if let Some((kind, _)) = ask.subjects.iter().find_map(|one| number_or_address(one)) {
+            return refuse(AccountError::of_identifier(kind));
+        }
+        let key = &self.custody(code)?.pseudonyms;
+        let line = |one: &String| {
+            let subject = pseudonym(key, plain(one));
+            scope_line(subject, Category::ALL.to_vec(), Timestamp(0), clock::now())
+        };
+        let doubtful: Vec<_> = ask
+            .subjects
+            .iter()
+            .filter(|one| may_be_phone(one))
+            .map(line)
+            .collect();
+        if doubtful.is_empty() {
+            return Ok(());
+        }
+        let case = ask.case.as_ref().unwrap_or(&ask.basis);
+        let intake = Intake::new(self.cluster.clone());
+        if intake
+            .accounts_with_records(code, &doubtful, case)
+            .await?
+            .len()
+            < doubtful.len()
+        {
+            return refuse(AccountError::Number);
+        }
+        Ok(())
+    }
+
     /// The order of a hold. Sent again within the same hour it is the same hold; what comes in that hour is
     /// kept, too.
     fn hold_order(
@@ -130,6 +173,9 @@ pub(super) async fn place(
     let code = asked.jurisdiction;
     desk.home_shard(code).await?;
     check_subjects(&ask)?;
+    if ask.accounts_as_written != Some(true) {
+        desk.check_accounts(code, &ask).await?;
+    }
     let origin = origin(&ask)?;
     let is_unsigned =
         matches!(&origin, HoldOrigin::Authority(ticket) if ticket.signature.is_none());

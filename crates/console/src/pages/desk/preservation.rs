@@ -47,6 +47,7 @@ fn hold(order: &Draft, instrument: &str, arrival: Digest, days: u32) -> Result<P
         days,
         ticket: Some(hex::encode(ticket.to_bytes())),
         case: None,
+        accounts_as_written: None,
     })
 }
 
