@@ -86,18 +86,21 @@ pub fn canonical(text: &str) -> Result<Cow<'_, str>, AccountError> {
     }
 }
 
-/// Whom an order means by a name: the account of its one spelling. Written in another Unicode form, such as a letter and its
-/// accent apart, it means records under that form, too: they were stored as they came before there was one spelling.
+/// The accounts that an order means by a name: the one with its canonical spelling, and the name as it is written. Records
+/// were stored as they came before there was one spelling, so they may have another Unicode form, outer spaces or a
+/// leading `'`.
 ///
 /// # Errors
 /// As [`canonical`].
 pub fn named(text: &str) -> Result<Vec<String>, AccountError> {
-    let account = canonical(text)?.into_owned();
-    let written = plain(text).to_owned();
-    Ok(match written == account {
-        true => vec![account],
-        false => vec![account, written],
-    })
+    let mut accounts = vec![canonical(text)?.into_owned()];
+    for written in [plain(text), text] {
+        let was_storable = written.len() <= ACCOUNT_BYTES && !written.contains(char::is_control);
+        if was_storable && !accounts.iter().any(|known| known == written) {
+            accounts.push(written.to_owned());
+        }
+    }
+    Ok(accounts)
 }
 
 /// The phone number or IP address that an order names somebody by, in its one form: a plus and the digits of E.164, or the
@@ -350,6 +353,18 @@ mod tests {
                 prop_assert_eq!(canonical(&account), Ok(account.clone()));
                 prop_assert_eq!(&spellings(&text)[0], account.as_ref());
             }
+        }
+    }
+
+    #[test]
+    fn an_order_also_means_the_spelling_that_earlier_releases_stored() {
+        for (text, accounts) in [
+            (" anna ", &["anna", " anna "][..]),
+            ("'0123", &["0123", "'0123"]),
+            ("anna", &["anna"]),
+            ("anna\r\n", &["anna"]),
+        ] {
+            assert_eq!(named(text).expect("an account"), accounts);
         }
     }
 }
