@@ -131,26 +131,11 @@ pub struct Package {
     pub escaped: BTreeSet<char>,
 }
 
-/// Makes the files of an answer that does not restate its order.
-///
-/// # Errors
-/// [`PackageError`].
-pub fn package(
-    heading: &Heading,
-    language: Language,
-    request: &str,
-    salt: &Digest,
-    records: Vec<AnswerRecord>,
-) -> Result<Vec<File>, PackageError> {
-    let cover = Cover::default();
-    Ok(package_with_cover(heading, &cover, language, request, salt, records)?.files)
-}
-
 /// Makes the package of an answer. The records are sorted by account, kind and time.
 ///
 /// # Errors
 /// [`PackageError`].
-pub fn package_with_cover(
+pub fn package(
     heading: &Heading,
     cover: &Cover,
     language: Language,

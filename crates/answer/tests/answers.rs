@@ -4,7 +4,7 @@
 use bailiwick_answer::cover::{Asked, Cover, Period};
 use bailiwick_answer::impossibility::{Certificate, Impossibility};
 use bailiwick_answer::letter::Letter;
-use bailiwick_answer::package::{AnswerRecord, Manifest, package, package_with_cover};
+use bailiwick_answer::package::{AnswerRecord, Manifest, package};
 use bailiwick_answer::pdf::text_of;
 use bailiwick_answer::{Heading, Language, Reply};
 use bailiwick_envelope::approval::RefusalCode;
@@ -133,7 +133,16 @@ fn a_package_says_whose_each_record_is_and_can_be_made_again() {
     ];
     let make = |salt: u8, records: Vec<AnswerRecord>| {
         let salt = Digest([salt; 32]);
-        package(&heading(), Language::French, "25388b61", &salt, records).unwrap()
+        package(
+            &heading(),
+            &Cover::default(),
+            Language::French,
+            "25388b61",
+            &salt,
+            records,
+        )
+        .unwrap()
+        .files
     };
     let files = make(1, records.clone());
     assert_eq!(make(1, records.iter().rev().cloned().collect()).len(), 4);
@@ -170,7 +179,16 @@ fn a_found_person_has_an_account_and_what_led_to_it() {
         found("not known (subject 0b1c)", "+33199001215"),
     ];
     let salt = Digest([1; 32]);
-    let files = package(&heading(), Language::German, "25388b61", &salt, records).unwrap();
+    let files = package(
+        &heading(),
+        &Cover::default(),
+        Language::German,
+        "25388b61",
+        &salt,
+        records,
+    )
+    .unwrap()
+    .files;
     let text = |at: usize| String::from_utf8_lossy(&files[at].bytes).into_owned();
     let table = text(0);
     assert!(table.contains(",record,found_by\n"), "{table}");
@@ -225,7 +243,7 @@ fn an_answer_restates_its_order_and_says_what_was_not_found() {
     let request = "25388b61".repeat(8);
     let make = |language| {
         let salt = Digest([1; 32]);
-        package_with_cover(&heading, &cover, language, &request, &salt, records.clone()).unwrap()
+        package(&heading, &cover, language, &request, &salt, records.clone()).unwrap()
     };
     let package = make(Language::English);
     assert_eq!(package.escaped, ['王', '伟'].into());
@@ -271,7 +289,16 @@ fn a_number_is_listed_once_with_its_start_and_end() {
         current,
     ];
     let salt = Digest([1; 32]);
-    let files = package(&heading(), Language::English, "25388b61", &salt, records).unwrap();
+    let files = package(
+        &heading(),
+        &Cover::default(),
+        Language::English,
+        "25388b61",
+        &salt,
+        records,
+    )
+    .unwrap()
+    .files;
     let table = String::from_utf8_lossy(&files[0].bytes);
     assert_eq!(table.lines().count(), 3, "{table}");
     assert!(

@@ -24,6 +24,12 @@ pub struct PackageLine {
     pub made_at: Moment,
     /// When it is deleted.
     pub kept_until: Moment,
+    /// The subject and fingerprint of the certificate to which it is encrypted.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub encrypted_to: Option<String>,
+    /// Whether its PDF shows some characters as Unicode code points.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub has_escapes: Option<bool>,
 }
 
 /// A released request whose records shall be opened. They open once.
@@ -40,4 +46,7 @@ pub struct ToOpen {
     /// What `bailiwick request accounts` has written: whose account each person's is. Earlier releases refuse it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub accounts: Option<String>,
+    /// The file of a certificate to encrypt the answer to, in hexadecimal. Earlier releases refuse it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub certificate: Option<String>,
 }

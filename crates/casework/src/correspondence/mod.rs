@@ -42,6 +42,8 @@ pub struct OrderSaid {
     pub accounts: Vec<String>,
     /// The phone numbers and IP addresses that it names, likewise.
     pub identifiers: Vec<String>,
+    /// The certificates that it brings, if it asks for an encrypted answer.
+    pub certificates: Option<Vec<Vec<u8>>>,
 }
 
 impl OrderSaid {
@@ -66,7 +68,7 @@ impl OrderSaid {
         }
     }
 
-    fn of_received(order: &Received) -> Self {
+    pub(crate) fn of_received(order: &Received) -> Self {
         let issuing = &order.issuing;
         let spoken = issuing.contacts.iter().flat_map(|one| &one.languages);
         let name = |authority: Option<&Authority>| authority?.name.clone();
@@ -87,6 +89,7 @@ impl OrderSaid {
             enforcing_authority: name(order.enforcing.as_ref()),
             accounts: distinct(accounts.unwrap_or_default()),
             identifiers: distinct(identifiers.unwrap_or_default()),
+            certificates: order.encryption.clone().map(|asked| asked.certificates),
         }
     }
 
@@ -117,6 +120,7 @@ impl OrderSaid {
                     .collect(),
             ),
             identifiers: Vec::new(),
+            certificates: None,
         }
     }
 

@@ -1,15 +1,17 @@
 //! The package that answers an authority: records by account, as CSV, JSON and PDF, with a manifest.
 //! It is made of records as they are kept, so that it can be made again.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
+use bailiwick_answer::cover::{Asked, Cover, Period};
 use bailiwick_answer::package::{AnswerRecord, File, MANIFEST, NOT_KNOWN, package};
-use bailiwick_answer::{Heading, Language};
+use bailiwick_answer::{Heading, Language, pdf};
 use bailiwick_api::Refusal;
 use bailiwick_api::request::RequestView;
 use bailiwick_client::recipient::log_answer;
 use bailiwick_client::{CallFailure, Cluster};
+use bailiwick_envelope::request::ScopeLine;
 use bailiwick_envelope::{HashTag, hash, sha256};
 use bailiwick_service::failure::{Failure, ForFile, OrFail};
 use bailiwick_service::files::create_private_folder;
@@ -17,6 +19,7 @@ use bailiwick_types::{Digest, RequestId};
 use clap::Args;
 
 use super::encryption::AuthorityCertificate;
+use super::kept_packages::{ABOUT, About, ENCRYPTED};
 use crate::correspondence::OrderSaid;
 use crate::correspondence::accounts::{self, People, Person, subjects, unnamed};
 use crate::files::write_new;
@@ -43,6 +46,13 @@ pub struct AnswerOptions {
     /// -inkey KEY -out answer.pdf`.
     #[arg(long, value_name = "CERTIFICATE")]
     pub encrypt_to: Option<PathBuf>,
+    /// Write the package in clear text although the order asks for encryption. By default it is encrypted to the certificate
+    /// that came with the order.
+    #[arg(long, conflicts_with = "encrypt_to")]
+    pub unencrypted: bool,
+    /// Whether the package is kept for a console: in clear text, with the encrypted files in a folder of their own.
+    #[arg(skip)]
+    pub is_served: bool,
 }
 
 /// What stands in the place of an account that nobody names: earlier versions kept records without
@@ -54,6 +64,11 @@ pub struct Answer {
     request: String,
     heading: Heading,
     language: Language,
+    /// The order's facts, without what was looked for.
+    cover: Cover,
+    /// What was looked for.
+    scope: Vec<ScopeLine>,
+    is_served: bool,
     /// Hides the records behind the hash of the manifest, which vaults see.
     salt: Digest,
     /// Everybody whom the request is about, by what they are called without their account.
@@ -96,18 +111,35 @@ impl Answer {
             let person = sealed.get(subject).unwrap_or(&only);
             (unnamed(subject), person.clone())
         });
-        let certificate = options.encrypt_to.as_deref();
         let now = bailiwick_client::now();
+        let only_for = match (&options.encrypt_to, &order.certificates) {
+            (Some(file), _) => Some(AuthorityCertificate::load(file, now)?),
+            (None, Some(given)) if !options.unencrypted => {
+                Some(AuthorityCertificate::of_order(given, now)?)
+            }
+            (None, _) => None,
+        };
+        let mut heading = order.heading(profile, Some(view))?;
+        if let Some(address) = &order.address {
+            heading.authority = format!("{}\n{address}", heading.authority);
+        }
         Ok(Self {
-            only_for: certificate
-                .map(|file| AuthorityCertificate::load(file, now))
-                .transpose()?,
+            only_for,
+            cover: Cover {
+                legal_basis: Some(view.request.legal_basis.clone()),
+                issued_at: order.issued_at,
+                custody: Some(view.request.jurisdiction),
+                signatory: profile.signatory.clone(),
+                ..Cover::default()
+            },
+            scope: view.request.scope.clone(),
+            is_served: options.is_served,
             request: view.id.to_string(),
             salt: salt(profile, view.id)?,
             people: people.collect(),
             is_found,
             language: order.language(options.language, Some(view)),
-            heading: order.heading(profile, Some(view))?,
+            heading,
         })
     }
 
@@ -142,17 +174,50 @@ impl Answer {
             .strip_prefix(NOT_KNOWN)
             .and_then(|called| called.strip_prefix(" (")?.strip_suffix(')'))
             .unwrap_or(&record.account);
+        let found_by = self
+            .person(called)
+            .and_then(|(_, person)| person.found_by.clone());
+        let account = self.shown(called, found_by.is_some() || record.found_by.is_some());
+        record.found_by = found_by.or(record.found_by.take());
+        record.account = account;
+    }
+
+    /// What the package calls a person. `is_found` says that a number or an address led to them.
+    fn shown(&self, called: &str, is_found: bool) -> String {
         let account = self.account(called);
-        let person = self.person(called).map(|(_, person)| person);
-        let is_known = person.is_some_and(|person| person.account.is_some());
-        if let Some(found_by) = person.and_then(|person| person.found_by.as_ref()) {
-            record.found_by = Some(found_by.clone());
+        let is_known = self
+            .person(called)
+            .is_some_and(|(_, person)| person.account.is_some());
+        if (self.is_found || is_found) && !is_known {
+            format!("{NOT_KNOWN} ({account})")
+        } else {
+            account
         }
-        let is_found = self.is_found || record.found_by.is_some();
-        record.account = match is_found && !is_known {
-            true => format!("{NOT_KNOWN} ({account})"),
-            false => account,
-        };
+    }
+
+    /// Lists what was looked for, under the names that the records have.
+    fn asked(&self, records: &[AnswerRecord]) -> Vec<Asked> {
+        let mut asked = Vec::new();
+        for line in &self.scope {
+            let period = Period {
+                from: line.from.start(),
+                to: line.to.start(),
+            };
+            asked.extend(line.categories.iter().map(|kind| Asked {
+                account: self.shown(&unnamed(&line.subject), false),
+                kind: *kind,
+                period,
+            }));
+        }
+        // Kept records may have names that are not known here. It would then be false to say that an account has none.
+        let named: BTreeSet<&str> = records.iter().map(|one| one.account.as_str()).collect();
+        if !named
+            .iter()
+            .all(|name| asked.iter().any(|one| one.account == *name))
+        {
+            asked.retain(|one| named.contains(one.account.as_str()));
+        }
+        asked
     }
 
     /// How to learn whose each record is, where that is not known and matters: among several people, and in what the authority
@@ -189,12 +254,23 @@ impl Answer {
         for record in &mut records {
             self.name(record);
         }
-        let count = records.len();
-        let (heading, language) = (&self.heading, self.language);
-        let files = package(heading, language, &self.request, &self.salt, records);
+        let cover = Cover {
+            asked: self.asked(&records),
+            ..self.cover.clone()
+        };
+        let made = package(
+            &self.heading,
+            &cover,
+            self.language,
+            &self.request,
+            &self.salt,
+            records,
+        )
+        .for_file(kept.file)?;
         Ok(Package {
-            records: count,
-            files: files.for_file(kept.file)?,
+            records: made.records,
+            files: made.files,
+            escaped: made.escaped,
             only_for: self.only_for(),
         })
     }
@@ -216,8 +292,13 @@ impl Answer {
             Err(CallFailure::Refused(Refusal::NotFound(_))) => false,
             logged => logged.map(|()| true).or_fail("could not log the answer")?,
         };
-        package.write(folder)?;
+        if self.is_served {
+            package.write_served(folder)?;
+        } else {
+            package.write(folder)?;
+        }
         Ok(Written {
+            warning: pdf::warning(&package.escaped),
             records: package.records,
             is_logged,
         })
@@ -225,12 +306,14 @@ impl Answer {
 }
 
 /// The result of writing a package.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Written {
     /// How many records the package contains.
     pub records: usize,
     /// Whether the log names the package. Vault nodes of an earlier release cannot log it.
     pub is_logged: bool,
+    /// A warning if the PDF cannot show some characters.
+    pub warning: Option<String>,
 }
 
 /// The salt of a request's answers: the same when one is made again. It follows from the recipient's key.
@@ -249,6 +332,7 @@ pub struct Package<'a> {
     /// How many records are in it.
     pub records: usize,
     files: Vec<File>,
+    escaped: BTreeSet<char>,
     only_for: Option<&'a AuthorityCertificate>,
 }
 
@@ -275,6 +359,25 @@ impl Package<'_> {
             }
         }
         Ok(())
+    }
+
+    /// Writes the files for [`super::kept_packages`]. The clear manifest comes last, because it marks a whole package.
+    fn write_served(&self, folder: &Path) -> Result<(), Failure> {
+        create_private_folder(folder).for_file(folder)?;
+        if self.only_for.is_some() {
+            self.write(&folder.join(ENCRYPTED))?;
+        }
+        let about = About {
+            encrypted_to: self
+                .only_for
+                .map(|to| format!("{} (SHA-256 {})", to.subject, to.fingerprint)),
+            has_escapes: !self.escaped.is_empty(),
+        };
+        let path = folder.join(ABOUT);
+        write_new(&path, &serde_json::to_vec(&about).for_file(&path)?)?;
+        self.files
+            .iter()
+            .try_for_each(|file| write_new(&folder.join(file.name), &file.bytes))
     }
 }
 
@@ -499,5 +602,79 @@ mod tests {
         assert_eq!(accounts_in(folder, "known"), ["alice"]);
         let table = std::fs::read_to_string(folder.join("known/records.csv")).unwrap();
         assert!(table.ends_with(",'+33612345678\n"), "{table}");
+    }
+
+    /// An ETSI message with the certificate in it.
+    fn order_with_certificate(certificate: &str) -> String {
+        include_str!("encrypt-the-answer.xml").replace("CERTIFICATE", certificate)
+    }
+
+    #[test]
+    fn an_order_with_a_certificate_is_answered_encrypted_or_not_at_all() {
+        let folder = tempfile::tempdir().unwrap();
+        let (profile, folder) = (profile(folder.path()), folder.path());
+        let key = rcgen::KeyPair::generate().unwrap();
+        let certificate = rcgen::CertificateParams::default()
+            .self_signed(&key)
+            .unwrap();
+        let pem = certificate.pem();
+        let base64: String = pem.lines().filter(|line| !line.starts_with('-')).collect();
+        let order = folder.join("order.xml");
+        let mut options = AnswerOptions {
+            order: Some(order.clone()),
+            ..AnswerOptions::default()
+        };
+        let view = view_about(&[SubjectPseudonym([1; 16])]);
+
+        std::fs::write(&order, order_with_certificate(&base64)).unwrap();
+        let answer = Answer::prepare(&profile, &view, &options).unwrap();
+        assert_eq!(
+            answer.only_for().unwrap().fingerprint,
+            sha256(certificate.der())
+        );
+        let text = line(None);
+        let kept = Kept {
+            file: folder,
+            text: &text,
+        };
+        let served = folder.join("served");
+        answer.make(&kept).unwrap().write_served(&served).unwrap();
+        let zip = crate::disclose::kept_packages::zipped(&served).unwrap();
+        let zip = String::from_utf8_lossy(&zip);
+        assert!(zip.contains("records.csv.p7m") && !zip.contains("192.0.2.7"));
+
+        std::fs::write(&order, order_with_certificate("AAAA")).unwrap();
+        let stopped = Answer::prepare(&profile, &view, &options).err().unwrap();
+        assert!(stopped.why.contains("no X.509 certificate"), "{stopped}");
+        options.unencrypted = true;
+        assert!(
+            Answer::prepare(&profile, &view, &options)
+                .unwrap()
+                .only_for()
+                .is_none()
+        );
+    }
+
+    #[test]
+    fn an_account_without_records_is_named_only_where_that_is_certain() {
+        let folder = tempfile::tempdir().unwrap();
+        let people = [1, 2].map(|one| SubjectPseudonym([one; 16]));
+        let view = view_about(&people);
+        let answer =
+            Answer::prepare(&profile(folder.path()), &view, &AnswerOptions::default()).unwrap();
+        let printed = |text: &str| {
+            let package = answer
+                .make(&Kept {
+                    file: folder.path(),
+                    text,
+                })
+                .unwrap();
+            pdf::text_of(&package.files[2].bytes).unwrap()
+        };
+        let first = line(Some(&people[0]));
+        assert!(printed(&first).contains(&unnamed(&people[1])));
+        // Either person may be alice.
+        let renamed = printed(&first.replace(&unnamed(&people[0]), "alice"));
+        assert!(!renamed.contains("subject 0"), "{renamed}");
     }
 }

@@ -83,17 +83,34 @@ impl AuthorityCertificate {
     /// [`Failure`] (usage) when it is none, or nothing may be encrypted to it at `now`.
     pub fn load(file: &Path, now: Timestamp) -> Result<Self, Failure> {
         let bytes = std::fs::read(file).for_file(file)?;
-        let first = Pem::iter_from_buffer(up_to_first(&bytes))
-            .find(|block| !matches!(block, Ok(block) if block.label != "CERTIFICATE"));
-        let read = match first {
-            Some(Ok(block)) => Self::of(&block.contents, now),
-            Some(Err(_)) => Err(CertificateError::Malformed),
-            None => Self::of(&bytes, now),
-        };
-        read.or_usage(
+        Self::read(&bytes, now).or_usage(
             format!("cannot encrypt to {}", file.display()),
             "ask the authority for its certificate for encryption",
         )
+    }
+
+    /// Chooses the first of an order's certificates to which files may be encrypted at `now`.
+    ///
+    /// # Errors
+    /// [`Failure`] (refused) when there is none, with the fault of the first one.
+    pub fn of_order(certificates: &[Vec<u8>], now: Timestamp) -> Result<Self, Failure> {
+        let mut fault = None;
+        for certificate in certificates {
+            match Self::read(certificate, now) {
+                Ok(certificate) => return Ok(certificate),
+                Err(error) => fault = fault.or(Some(error.to_string())),
+            }
+        }
+        Err(Failure::refused(
+            "the order asks for an encrypted answer, which cannot be made",
+            fault.unwrap_or_else(|| "no certificate of the authority is at hand".to_owned()),
+            "ask the authority for its certificate, and give it with --encrypt-to, or add its file in the browser. If the \
+             authority accepts an answer in clear text, use --unencrypted",
+        ))
+    }
+
+    fn read(file: &[u8], now: Timestamp) -> Result<Self, CertificateError> {
+        Self::of(&first_certificate(file)?, now)
     }
 
     fn of(der: &[u8], now: Timestamp) -> Result<Self, CertificateError> {
@@ -249,7 +266,8 @@ impl PublicKey {
 
     fn may_be_used(&self, usage: &KeyUsage) -> bool {
         match self {
-            Self::Rsa(_) => usage.key_encipherment(),
+            // Regulation (EU) 2025/1550, Annex 6.4, asks for dataEncipherment.
+            Self::Rsa(_) => usage.key_encipherment() || usage.data_encipherment(),
             Self::Ec(..) => usage.key_agreement(),
         }
     }
@@ -284,6 +302,18 @@ fn derive(secret: &[u8], wrap: &[u8]) -> aws_lc_rs::digest::Digest {
     });
     let counter = 1_u32.to_be_bytes();
     digest(&SHA256, &[secret, &counter, &shared].concat())
+}
+
+/// The DER of a file's first certificate.
+fn first_certificate(file: &[u8]) -> Result<Vec<u8>, CertificateError> {
+    let first = Pem::iter_from_buffer(up_to_first(file))
+        .find(|block| !matches!(block, Ok(block) if block.label != "CERTIFICATE"));
+    match first {
+        Some(Ok(block)) => Ok(block.contents),
+        // DER begins with the tag of a sequence, and the reader of PEM stumbles over its bytes.
+        Some(Err(_)) if !file.starts_with(&[0x30, 0x82]) => Err(CertificateError::Malformed),
+        _ => Ok(file.to_vec()),
+    }
 }
 
 /// A file up to the end of its first certificate, which counts also when it is damaged: what follows it is often its issuer's. A
@@ -345,6 +375,7 @@ mod tests {
         let file = b"account,kind,value\n".repeat(50);
         for (key, usage) in [
             ("rsa:2048", "keyEncipherment"),
+            ("rsa:2048", "dataEncipherment"),
             ("ec -pkeyopt ec_paramgen_curve:P-256", "keyAgreement"),
             ("ec -pkeyopt ec_paramgen_curve:P-384", "keyAgreement"),
         ] {

@@ -9,14 +9,36 @@ use bailiwick_answer::package::{MANIFEST, Manifest};
 use bailiwick_api::packages::PackageLine;
 use bailiwick_types::{RequestId, Timestamp};
 
+use serde::{Deserialize, Serialize};
+
 use super::deliveries::{RECEIVED, has_package, paths};
+
+/// The folder within a package that has its encrypted files. If it exists, only those are handed out. The clear files stay,
+/// so that the answer can be encrypted again if the authority cannot read it.
+pub(super) const ENCRYPTED: &str = "encrypted";
+/// The file within a package that has its [`About`].
+pub(super) const ABOUT: &str = "about.json";
+
+/// What a clerk is told about a package.
+#[derive(Default, Serialize, Deserialize)]
+pub(super) struct About {
+    pub(super) encrypted_to: Option<String>,
+    pub(super) has_escapes: bool,
+}
 
 /// A whole package; the manifest is written last.
 pub fn line(package: &Path, kept: Duration) -> Option<PackageLine> {
     let path = package.join(MANIFEST);
     let manifest: Manifest = serde_json::from_slice(&std::fs::read(&path).ok()?).ok()?;
     let made_at = timestamp(std::fs::metadata(&path).ok()?.modified().ok()?);
+    // Packages of earlier releases have none.
+    let about: About = std::fs::read(package.join(ABOUT))
+        .ok()
+        .and_then(|bytes| serde_json::from_slice(&bytes).ok())
+        .unwrap_or_default();
     Some(PackageLine {
+        encrypted_to: about.encrypted_to,
+        has_escapes: about.has_escapes.then_some(true),
         request: manifest.request.parse().ok()?,
         reference: manifest.reference,
         made_at: made_at.into(),
@@ -60,7 +82,7 @@ pub fn delete_unfinished(folder: &Path) {
             continue;
         };
         let deleted = match path.extension().and_then(OsStr::to_str) {
-            Some("order" | "accounts") => std::fs::remove_file(&path),
+            Some("order" | "accounts" | "certificate") => std::fs::remove_file(&path),
             Some(RECEIVED) if !has_package(folder, request) => std::fs::remove_file(&path),
             None if matches!(lacks_manifest(&path), Ok(true)) => std::fs::remove_dir_all(&path),
             _ => continue,
@@ -85,22 +107,30 @@ fn lacks_manifest(package: &Path) -> std::io::Result<bool> {
 /// A package as one file.
 pub fn zipped(package: &Path) -> std::io::Result<Vec<u8>> {
     let manifest: Manifest = serde_json::from_slice(&std::fs::read(package.join(MANIFEST))?)?;
+    let encrypted = package.join(ENCRYPTED);
+    let (folder, ending) = if encrypted.try_exists()? {
+        (encrypted.as_path(), ".p7m")
+    } else {
+        (package, "")
+    };
     let files = manifest
         .files
         .iter()
         .map(|file| file.name.as_str())
         .chain([MANIFEST])
-        .map(|name| Ok((name, std::fs::read(package.join(name))?)))
-        .collect::<std::io::Result<Vec<(&str, Vec<u8>)>>>()?;
+        .map(|name| format!("{name}{ending}"))
+        .map(|name| Ok((std::fs::read(folder.join(&name))?, name)))
+        .collect::<std::io::Result<Vec<(Vec<u8>, String)>>>()?;
     let entries: Vec<Entry<'_>> = files
         .iter()
-        .map(|(name, bytes)| Entry { name, bytes })
+        .map(|(bytes, name)| Entry { name, bytes })
         .collect();
     archive(&entries).ok_or_else(|| std::io::Error::other("more than 4 GiB"))
 }
 
 #[cfg(test)]
 mod tests {
+    use bailiwick_answer::cover::Cover;
     use bailiwick_answer::package::package;
     use bailiwick_answer::{Heading, Language};
     use bailiwick_service::files::create_private_folder;
@@ -122,7 +152,16 @@ mod tests {
         let (salt, id) = (Digest([1; 32]), request.to_string());
         let path = folder.join(&id);
         create_private_folder(&path)?;
-        for file in package(&heading, Language::English, &id, &salt, Vec::new())? {
+        for file in package(
+            &heading,
+            &Cover::default(),
+            Language::English,
+            &id,
+            &salt,
+            Vec::new(),
+        )?
+        .files
+        {
             std::fs::write(path.join(file.name), file.bytes)?;
         }
         Ok(path)

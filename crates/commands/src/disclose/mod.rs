@@ -129,7 +129,7 @@ pub fn run(verb: &DiscloseVerb, global: &GlobalOptions) -> Result<(), Failure> {
 }
 
 async fn open(caller: &Caller, options: &OpenOptions) -> Result<(), Failure> {
-    check_encryption(options)?;
+    check_encryption(options, options.answer.encrypt_to.is_some())?;
     let recipient = caller.recipient()?;
     let view = read_named(caller, &options.request, options.jurisdiction).await?;
     if view.request.purpose == Purpose::Search {
@@ -142,7 +142,13 @@ async fn open(caller: &Caller, options: &OpenOptions) -> Result<(), Failure> {
             ),
         ));
     }
-    let answer = Answer::prepare(&caller.profile, &view, &options.answer)?;
+    let wanted = AnswerOptions {
+        // Only a package goes to the authority.
+        unencrypted: options.answer.unencrypted || options.package.is_none(),
+        ..options.answer.clone()
+    };
+    let answer = Answer::prepare(&caller.profile, &view, &wanted)?;
+    check_encryption(options, answer.only_for().is_some())?;
     if is_only_printed(options, caller.output) {
         warn_of_printing().await;
     }
@@ -224,8 +230,7 @@ async fn warn_of_printing() {
 
 /// Records open once, and whoever encrypts them to an authority cannot read them: they would be lost if the authority
 /// cannot either.
-fn check_encryption(options: &OpenOptions) -> Result<(), Failure> {
-    let is_encrypted = options.answer.encrypt_to.is_some();
+fn check_encryption(options: &OpenOptions, is_encrypted: bool) -> Result<(), Failure> {
     let is_kept = options.out.is_some() || options.no_acknowledgement;
     match (is_encrypted, &options.package) {
         (true, None) => Err(Failure::usage(
@@ -235,7 +240,7 @@ fn check_encryption(options: &OpenOptions) -> Result<(), Failure> {
         )),
         (true, Some(_)) if !is_kept => Err(Failure::usage(
             "the records could be lost",
-            "they open only once, and only the authority can read an encrypted package",
+            "they open only once, and the package is encrypted so that only the authority can read it",
             "keep them with --out FILE until the authority has confirmed that it can read its answer",
         )),
         _ => Ok(()),
@@ -256,6 +261,9 @@ async fn write_package(
         output::note(
             "the log will not name this answer: some vault nodes are of an earlier release",
         );
+    }
+    if let Some(warning) = &written.warning {
+        output::note(warning);
     }
     let mut fields = vec![
         ("package", folder.display().to_string()),

@@ -8,6 +8,7 @@
 //! FOLDER/<request>/              a package, as `disclose open --package` writes it
 //! FOLDER/<request>.order         the order that goes with it, while it is being opened
 //! FOLDER/<request>.accounts      whose account each person's is, likewise
+//! FOLDER/<request>.certificate   the certificate that a clerk gave, likewise
 //! FOLDER/<request>.received      there is still somebody to be told that the records were received
 //! ```
 //! Records open only once, so that the delivery is acknowledged when the package is on the disk, and not before. The console
@@ -176,20 +177,28 @@ async fn open(caller: &Caller, folder: &Path, asked: &ToOpen) -> Result<(), Fail
         };
     }
     deliveries::note(folder, asked.request, asked.jurisdiction)?;
-    let keep = |ending: &str, text: &Option<String>| -> Result<Option<PathBuf>, Failure> {
-        let Some(text) = text else {
+    let keep = |ending: &str, bytes: Option<&[u8]>| -> Result<Option<PathBuf>, Failure> {
+        let Some(bytes) = bytes else {
             return Ok(None);
         };
         let beside = folder.join(format!("{}.{ending}", asked.request));
-        replace(&beside, text.as_bytes()).for_file(&beside)?;
+        replace(&beside, bytes).for_file(&beside)?;
         Ok(Some(beside))
     };
+    let certificate = asked.certificate.as_ref().map(hex::decode).transpose();
+    let certificate = certificate.for_file(Path::new("certificate"))?;
     let answer = AnswerOptions {
-        order: keep("order", &asked.order)?,
-        accounts: keep("accounts", &asked.accounts)?,
+        encrypt_to: keep("certificate", certificate.as_deref())?,
+        is_served: true,
+        order: keep("order", asked.order.as_deref().map(str::as_bytes))?,
+        accounts: keep("accounts", asked.accounts.as_deref().map(str::as_bytes))?,
         ..AnswerOptions::default()
     };
-    let kept = [answer.order.clone(), answer.accounts.clone()];
+    let kept = [
+        answer.order.clone(),
+        answer.accounts.clone(),
+        answer.encrypt_to.clone(),
+    ];
     let options = OpenOptions {
         request: asked.request.into(),
         jurisdiction: Some(asked.jurisdiction),

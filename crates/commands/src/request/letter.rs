@@ -3,7 +3,7 @@
 
 use std::path::PathBuf;
 
-use bailiwick_answer::{Language, on_pages};
+use bailiwick_answer::{Language, pdf};
 use bailiwick_casework::correspondence::OrderSaid;
 use bailiwick_casework::files::write_new;
 use bailiwick_casework::letter::{Letter, LetterRequest, write};
@@ -119,9 +119,14 @@ pub(super) async fn run(caller: &Caller, options: &LetterOptions) -> Result<(), 
     let is_pdf = path
         .extension()
         .is_some_and(|one| one.eq_ignore_ascii_case("pdf"));
-    let bytes = match is_pdf {
-        true => on_pages(&text, text.lines().next().unwrap_or_default()),
-        false => text.into_bytes(),
+    let bytes = if is_pdf {
+        let printed = pdf::print(&text, text.lines().next().unwrap_or_default());
+        if let Some(warning) = pdf::warning(&printed.escaped) {
+            output::note(&warning);
+        }
+        printed.bytes
+    } else {
+        text.into_bytes()
     };
     write_new(path, &bytes)?;
     output.fields(&[("letter", path.display().to_string())]);

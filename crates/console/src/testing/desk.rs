@@ -375,6 +375,8 @@ async fn packages() -> Json<PackageList> {
             reference: "2026/4711".to_owned(),
             made_at: moment("2026-12-03T09:00:00Z"),
             kept_until: moment("2026-12-10T09:00:00Z"),
+            encrypted_to: Some("CN=Registry".to_owned()),
+            has_escapes: Some(true),
         }],
     })
 }

@@ -356,7 +356,10 @@ impl Maker {
             edge: None,
             trust: Some(PathBuf::from("../trust.toml")),
             policies: None,
-            letterhead: Vec::new(),
+            letterhead: letterhead(),
+            signatory: ["Sam Example", "Legal department"]
+                .map(str::to_owned)
+                .into(),
             register: None,
             recipient_key: None,
             caseworker_key: None,
@@ -439,13 +442,20 @@ pub(super) fn desk(ports: Ports) -> DeskConfig {
         trust: PathBuf::from("../trust.toml"),
         recipients: vec![PathBuf::from(format!("../keys/{RECIPIENT}.card.toml"))],
         register: Some(PathBuf::from("..").join(REGISTER)),
-        letterhead: Vec::new(),
+        letterhead: letterhead(),
         tls: tls(INTAKE),
         pseudonym_keys: pseudonym_keys(),
         reminders: None,
         console: None,
         log: log(),
     }
+}
+
+/// The invented provider that answers authorities.
+fn letterhead() -> Vec<String> {
+    ["Example Messenger SAS", "1 rue Exemple, 75001 Paris"]
+        .map(str::to_owned)
+        .into()
 }
 
 /// Where the vault nodes answer.

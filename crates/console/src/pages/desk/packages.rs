@@ -37,6 +37,8 @@ struct Row {
     kept_until: Value,
     link: String,
     name: String,
+    encrypted_to: Option<String>,
+    has_escapes: bool,
 }
 
 /// Where answers are.
@@ -72,6 +74,8 @@ fn row(console: &Console, language: Language, line: &PackageLine) -> Row {
         kept_until: instant(language, line.kept_until.0),
         link: console.address(&format!("/packages/{}", line.request)),
         name: name(&line.request),
+        encrypted_to: line.encrypted_to.clone(),
+        has_escapes: line.has_escapes == Some(true),
     }
 }
 
@@ -83,9 +87,12 @@ pub(crate) async fn open(
     form: Result<Multipart, MultipartRejection>,
 ) -> Result<Response, Trouble> {
     let upstream = upstream(&visit.console)?;
-    let (accounts, orders): (Vec<String>, Vec<String>) = receive(form)
+    let (certificates, texts): (Vec<Vec<u8>>, Vec<Vec<u8>>) = receive(form)
         .await?
         .files
+        .into_iter()
+        .partition(|file| is_certificate(file));
+    let (accounts, orders): (Vec<String>, Vec<String>) = texts
         .into_iter()
         .map(|file| String::from_utf8(file).map_err(|_| Trouble::Malformed))
         .collect::<Result<Vec<_>, _>>()?
@@ -96,10 +103,18 @@ pub(crate) async fn open(
         request: of.request,
         order: orders.into_iter().next(),
         accounts: accounts.into_iter().next(),
+        certificate: certificates.first().map(hex::encode),
     };
     let _: PackageList = upstream.post(&visit.person, "/v1/packages", &asked).await?;
     let next = visit.console.address("/packages");
     Ok(Redirect::to(&next).into_response())
+}
+
+/// Whether a file looks like a certificate, in DER or PEM. The recipient's machine reads it.
+fn is_certificate(file: &[u8]) -> bool {
+    let text = String::from_utf8_lossy(file);
+    let is_order = text.trim_start().starts_with(['{', '<']);
+    file.starts_with(&[0x30, 0x82]) || (!is_order && text.contains("-----BEGIN CERTIFICATE-----"))
 }
 
 /// `GET /packages/{request}`.

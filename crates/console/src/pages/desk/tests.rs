@@ -404,7 +404,7 @@ async fn a_request_says_what_to_do_and_whom_to_call() {
     assert!(asked.is_some_and(|asked| asked.order.is_none() && asked.accounts.is_none()));
     // In whichever order they are dropped.
     let accounts = r#"{"format": "bailiwick-accounts-2", "sealed": "00"}"#;
-    let files = [accounts.as_bytes(), ORDER.as_bytes()];
+    let files = [accounts.as_bytes(), b"\x30\x82\xff", ORDER.as_bytes()];
     world
         .drop(&format!("{REQUEST}/answer"), &files, &mila)
         .await;
@@ -412,6 +412,12 @@ async fn a_request_says_what_to_do_and_whom_to_call() {
     let asked = asked.expect("asked for again");
     assert_eq!(asked.order.as_deref(), Some(ORDER));
     assert_eq!(asked.accounts.as_deref(), Some(accounts));
+    assert_eq!(asked.certificate.as_deref(), Some("3082ff"));
+    let escapes = words(Language::English).desk.has_escapes;
+    assert_says(
+        &world.get("/packages", &mila).await,
+        &["CN=Registry", escapes],
+    );
     let file = world
         .get(&REQUEST.replace("/requests/DE", "/packages"), &mila)
         .await;

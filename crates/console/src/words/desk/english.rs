@@ -187,6 +187,8 @@ pub(in crate::words) const ENGLISH: DeskWords = DeskWords {
     back_to_request: "Back to the request",
 
     no_answers: "There are no answers here at the moment. To get one, open the records of a request: “To do” lists those that are ready.",
+    encrypted_to: "Encrypted to the authority's certificate:",
+    has_escapes: "The PDF cannot show some characters, and has their Unicode code points instead.",
     answers_hint: "Each holds the records, a letter and a list of its files.",
     made_at: "Created",
     kept_until: "Kept until",

@@ -195,6 +195,8 @@ pub(in crate::words) const FRENCH: DeskWords = DeskWords {
     back_to_request: "Retour à la demande",
 
     no_answers: "Il n'y a pas de réponse ici pour le moment. Pour en obtenir une, ouvrez les données d'une demande : la rubrique « À faire » indique celles qui sont prêtes.",
+    encrypted_to: "Chiffrée pour le certificat de l'autorité :",
+    has_escapes: "Le PDF ne peut pas afficher certains caractères et indique leur point de code Unicode.",
     answers_hint: "Chacune contient les données, une lettre et la liste de ses fichiers.",
     made_at: "Établie",
     kept_until: "Conservée jusqu'au",

@@ -190,6 +190,8 @@ pub(in crate::words) const GERMAN: DeskWords = DeskWords {
     back_to_request: "Zurück zum Ersuchen",
 
     no_answers: "Derzeit gibt es hier keine Antworten. Um eine zu erhalten, öffnen Sie die Datensätze eines Ersuchens: Unter „Zu erledigen“ steht, welche bereitliegen.",
+    encrypted_to: "Verschlüsselt für das Zertifikat der Behörde:",
+    has_escapes: "Das PDF kann einige Zeichen nicht darstellen und nennt stattdessen ihre Unicode-Codepunkte.",
     answers_hint: "Jede enthält die Datensätze, einen Brief und eine Liste ihrer Dateien.",
     made_at: "Erstellt",
     kept_until: "Aufbewahrt bis",

@@ -176,6 +176,8 @@ pub(crate) struct DeskWords {
 
     pub(crate) no_answers: &'static str,
     pub(crate) answers_hint: &'static str,
+    pub(crate) encrypted_to: &'static str,
+    pub(crate) has_escapes: &'static str,
     pub(crate) made_at: &'static str,
     pub(crate) kept_until: &'static str,
     pub(crate) file: &'static str,
