@@ -64,7 +64,7 @@ pub fn next_step(view: &RequestView) -> Option<NextStep> {
         }
         Awaited::Releases(..) => {
             let members = of_each_role(&alike, "member");
-            (format!("{members} to release"), Some(lapses))
+            (format!("{members} to release"), decide_by)
         }
         Awaited::Recipient => {
             let recipient = &view.request.recipient.name;
@@ -72,7 +72,7 @@ pub fn next_step(view: &RequestView) -> Option<NextStep> {
                 Purpose::Search => "make the search",
                 Purpose::Identify | Purpose::History => "open the records",
             };
-            (format!("{recipient} to {what}"), Some(lapses))
+            (format!("{recipient} to {what}"), decide_by)
         }
         Awaited::Validation(by) => {
             let words = "another authority to validate the order";

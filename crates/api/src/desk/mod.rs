@@ -304,6 +304,9 @@ shapes! {
         /// Whether it had been entered before; only in the answer to entering a request.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub entered_before: Option<bool>,
+        /// Whether the desk waits for somebody to mark the answer or the refusal as sent; only in its answer to reading a request.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub unsent: Option<bool>,
     }
 
     /// In which jurisdictions accounts have records on the days (UTC) that the order names.

@@ -111,9 +111,8 @@ shapes! {
         pub more_panel: bool,
         /// Jurisdictions that did not answer: what has to be done there is not in this list.
         pub missing: Vec<Jurisdiction>,
-        /// Requests that were entered through this desk and go on, and others whose records its recipients can open. Those whose
-        /// records wait to be opened come first, and last, for a week, those whose records nobody has opened in time; at most
-        /// 100.
+        /// Requests that go on, whose records can be opened, or whose answer has not been marked as sent; at most 100.
+        /// Emergencies come first, then those that wait for the desk's people.
         #[serde(default)]
         pub entered: Vec<EnteredRequest>,
     }
@@ -136,6 +135,12 @@ shapes! {
         /// What the values are for; earlier builds do not say it.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub purpose: Option<Purpose>,
+        /// The legal deadline for the answer or the refusal; earlier builds do not say it.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub due: Option<Moment>,
+        /// Whether a life is in danger; earlier builds do not say it.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub emergency: Option<bool>,
     }
 
     /// Something to do about a request.

@@ -159,5 +159,6 @@ pub fn detail(view: &RequestView) -> RequestDetail {
         records: None,
         contact: None,
         entered_before: None,
+        unsent: None,
     }
 }

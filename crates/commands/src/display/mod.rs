@@ -10,6 +10,7 @@ use bailiwick_client::JurisdictionTrust;
 use bailiwick_client::holdings::AskedAccounts;
 use bailiwick_envelope::approval::{Approval, Decision};
 use bailiwick_envelope::request::{DisclosureRequest, Purpose};
+use bailiwick_envelope::ticket::TicketPriority;
 use bailiwick_policy::next_step;
 use bailiwick_types::{Role, Timestamp};
 
@@ -73,7 +74,23 @@ pub fn summary(view: &RequestView) -> Vec<(&'static str, String)> {
         ("entered by", request.entered_by.to_string()),
         ("lapses", request.not_after.to_string()),
     ]);
+    fields.extend(deadline(view).map(|words| ("deadline", words)));
     fields
+}
+
+/// The legal deadline and the emergency mark. They stay after the decision, because the log does not say whether the authority
+/// has been answered.
+fn deadline(view: &RequestView) -> Option<String> {
+    let case = view.case.as_ref()?;
+    let urgency = if case.ticket.priority == TicketPriority::Emergency {
+        "EMERGENCY: "
+    } else {
+        ""
+    };
+    Some(format!(
+        "{urgency}the answer or refusal is due by {}",
+        case.decide_by?
+    ))
 }
 
 fn found_records(phones: u32, ips: u32) -> String {

@@ -334,5 +334,6 @@ pub(crate) fn request() -> RequestDetail {
         records: None,
         contact: None,
         entered_before: None,
+        unsent: None,
     }
 }

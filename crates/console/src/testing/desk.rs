@@ -40,6 +40,8 @@ const ESCALATED: RequestId = RequestId([3; 32]);
 
 /// The fourth one, which only finds whose a phone number is.
 const SEARCHED: RequestId = RequestId([4; 32]);
+/// An emergency whose records have been opened, and whose answer has not been sent.
+pub(crate) const OPENED: RequestId = RequestId([0x77; 32]);
 
 /// The fifth one, which the members have sent back because the clerk has left an answer open.
 const UNANSWERED: RequestId = RequestId([5; 32]);
@@ -129,6 +131,8 @@ fn tasks() -> TaskList {
         state,
         lapses: moment("2026-12-23T09:00:00Z"),
         purpose: (request == SEARCHED).then_some(Purpose::Search),
+        due: Some(moment("2026-12-04T17:00:00Z")),
+        emergency: Some(request == OPENED),
     };
     TaskList {
         tasks: TaskKind::ALL.map(task).into(),
@@ -138,6 +142,7 @@ fn tasks() -> TaskList {
         entered: vec![
             entered(DISCLOSED, RequestState::Disclosed),
             entered(SEARCHED, RequestState::Disclosed),
+            entered(OPENED, RequestState::Delivered),
             entered(RequestId([1; 32]), RequestState::Incomplete),
         ],
     }
@@ -250,6 +255,15 @@ async fn read(State(desk): State<Arc<Desk>>, Path(of): Path<OfRequest>) -> Json<
         DISCLOSED => disclosed(),
         ESCALATED => escalated(&desk),
         UNANSWERED => unanswered(),
+        OPENED => {
+            let mut opened = request();
+            opened.state = RequestState::Delivered;
+            opened.unsent = Some(true);
+            let case = opened.case.as_mut().expect("it came with its order");
+            case.priority = "emergency".to_owned();
+            case.due = Some(moment("2026-12-04T17:00:00Z"));
+            opened
+        }
         SEARCHED => RequestDetail {
             id: SEARCHED,
             purpose: Purpose::Search,

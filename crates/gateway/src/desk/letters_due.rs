@@ -1,8 +1,8 @@
-//! Requests that were entered here, for as long as there is something to do about them. Where one ends without records, somebody
-//! has to tell the authority. No vault knows whether that was done, so the desk notes it, in a file of its data folder.
+//! Requests whose answer or refusal has not been sent yet. No vault knows whether that was done, so the desk notes it in a
+//! file of its data folder until a person marks it as sent.
 //!
 //! ```text
-//! letters      "DE <id>" a line: a request that is open, whose records nobody has opened, or whose letter nobody has sent
+//! letters      "DE <id>" a line: a request that is open, or whose answer or letter has not been sent
 //! ```
 //! Not here: orders, and who they are about.
 
@@ -14,11 +14,9 @@ use bailiwick_api::Refusal;
 use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_client::intake::read_request;
 use bailiwick_client::{CallFailure, Cluster};
-use bailiwick_service::{clock, files};
+use bailiwick_service::files;
 use bailiwick_types::{Jurisdiction, RequestId};
 use futures::future::join_all;
-
-use super::others_requests::is_over;
 
 /// Most requests that are noted: a year of forty a day. Of more, the one with the lowest id is forgotten.
 const NOTED: usize = 16_384;
@@ -38,19 +36,18 @@ pub(super) struct LettersDue {
 /// What is left to do about a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Outcome {
-    /// It goes on, or its records wait to be opened.
+    /// It goes on, or its answer has not been sent.
     Open,
     /// A letter is due.
     Letter,
-    /// Nothing: the answer has its own letter, or nobody waits for one.
+    /// Nothing: the request was withdrawn, replaced or recalled.
     Nothing,
 }
 
 fn outcome(state: RequestState) -> Outcome {
     match state {
         RequestState::Refused | RequestState::NoData | RequestState::Lapsed => Outcome::Letter,
-        RequestState::Disclosed => Outcome::Open,
-        state if state.is_open() => Outcome::Open,
+        state if !state.is_end() => Outcome::Open,
         _ => Outcome::Nothing,
     }
 }
@@ -175,13 +172,8 @@ impl LettersDue {
     }
 
     fn learn(&self, noted: Noted, read: Result<RequestView, CallFailure>) {
-        let is_due = |view: &RequestView| match view.state {
-            // Nobody has opened its records, and people have seen that.
-            RequestState::Disclosed => !is_over(view.state, view.request.not_after, clock::now()),
-            state => outcome(state) != Outcome::Nothing,
-        };
         match read {
-            Ok(view) if is_due(&view) => {
+            Ok(view) if outcome(view.state) != Outcome::Nothing => {
                 // Somebody may have sent the letter in the meantime.
                 if let Some(read) = self.lock().get_mut(&noted) {
                     *read = Some(Box::new(view));
@@ -202,7 +194,6 @@ mod tests {
     use bailiwick_testkit::requests::{in_review, request};
 
     use super::*;
-    use crate::desk::others_requests::MISSED_FOR;
 
     #[test]
     fn a_letter_stays_due_until_somebody_has_sent_it() {
@@ -222,20 +213,20 @@ mod tests {
         assert_eq!(noted(&LettersDue::open(folder.path())), [second]);
     }
 
-    /// The clerk hears of an answer until somebody has opened it.
     #[test]
-    fn records_that_wait_are_looked_at_again_until_they_are_opened() {
+    fn an_answer_stays_due_after_its_records_were_opened() {
         let folder = tempfile::tempdir().expect("a folder");
         let letters = LettersDue::open(folder.path());
         let mut view = in_review(request("DE"), Awaited::Recipient);
-        view.request.not_after = clock::now();
         let noted = (view.request.jurisdiction, view.id);
         letters.note(noted.0, noted.1);
         let nobody = BTreeSet::new();
         for (state, is_left) in [
             (RequestState::Releasing, true),
             (RequestState::Disclosed, true),
-            (RequestState::Delivered, false),
+            (RequestState::Delivered, true),
+            (RequestState::Closed, true),
+            (RequestState::Recalled, false),
         ] {
             assert_eq!(letters.to_read(&nobody), [noted], "before it is {state}");
             view.state = state;
@@ -243,12 +234,6 @@ mod tests {
             assert_eq!(letters.has(noted.0, noted.1), is_left, "{state}");
         }
         assert!(letters.to_read(&nobody).is_empty());
-
-        view.state = RequestState::Disclosed;
-        view.request.not_after = clock::now().minus(MISSED_FOR);
-        letters.note(noted.0, noted.1);
-        letters.learn(noted, Ok(view));
-        assert!(letters.to_read(&nobody).is_empty(), "it ended long ago");
     }
 
     #[test]
@@ -258,7 +243,7 @@ mod tests {
             (RequestState::NoData, Outcome::Letter),
             (RequestState::Approved, Outcome::Open),
             (RequestState::Disclosed, Outcome::Open),
-            (RequestState::Delivered, Outcome::Nothing),
+            (RequestState::Delivered, Outcome::Open),
             (RequestState::Withdrawn, Outcome::Nothing),
         ] {
             assert_eq!(outcome(state), expected, "{state}");

@@ -11,6 +11,7 @@ use bailiwick_api::desk::{
     AskedHoldings, EnteredRequest, LetterKind, LetterPart, LetterText, Nothing, OfJurisdiction,
     OfRequest, OfficeDetail, RecordPlaces, Task, TaskKind, TaskList,
 };
+use bailiwick_api::moment::Moment;
 use bailiwick_api::queue::{QueueEntry, Urgency};
 use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_casework::correspondence::OrderSaid;
@@ -30,7 +31,7 @@ use bailiwick_types::limits::{SCOPE_LINES, TEXT_BYTES};
 use bailiwick_types::{Jurisdiction, Name, Timestamp};
 
 use super::Desk;
-use super::others_requests::{MISSED_FOR, records_wait};
+use super::others_requests::records_wait;
 
 /// Requests of a jurisdiction that are listed with something to do, the most urgent ones. The rights panel's are as many more.
 const TASKS: u32 = 200;
@@ -134,12 +135,16 @@ fn queued(entry: &QueueEntry) -> EnteredRequest {
         state: entry.state,
         lapses: entry.lapses,
         purpose: Some(entry.purpose),
+        due: Some(entry.due),
+        emergency: Some(entry.priority == Some(Urgency::Emergency)),
     }
 }
 
 /// One that the reviewers have approved.
 pub(super) fn approved(view: &RequestView) -> EnteredRequest {
     let request = &view.request;
+    let case = view.case.as_ref();
+    let due = case.and_then(|case| case.decide_by);
     EnteredRequest {
         jurisdiction: request.jurisdiction,
         request: view.id,
@@ -148,6 +153,11 @@ pub(super) fn approved(view: &RequestView) -> EnteredRequest {
         state: view.state,
         lapses: request.not_after.into(),
         purpose: Some(request.purpose),
+        due: Some(
+            due.map_or(request.not_after, |due| due.min(request.not_after))
+                .into(),
+        ),
+        emergency: Some(case.is_some_and(|case| case.ticket.priority == Urgency::Emergency)),
     }
 }
 
@@ -183,18 +193,33 @@ pub(super) async fn tasks(desk: Call<Desk>, _: Nothing) -> Result<TaskList, Prob
         }
     }
     list.entered.extend(desk.others.to_open(&desk.letters));
-    list.tasks.sort_by_key(|task| task.due);
+    list.tasks.sort_by_key(|task| (!task.emergency, task.due));
+    for one in &mut list.entered {
+        let since_arrival = |due: Moment| {
+            desk.due_since_arrival(one.jurisdiction, one.request, due.0)
+                .into()
+        };
+        one.due = one.due.map(since_arrival);
+    }
     list.more |= shorten(&mut list.entered, now);
     Ok(list)
 }
 
-/// Leaves the most urgent of the requests that go on, those whose records wait before all others, and last those whose records
-/// nobody has opened in time. Whether records wait that are left out.
+/// Keeps the most urgent of the requests that go on: emergencies, then those whose records or answers wait, and last those
+/// whose records were not opened in time. Returns whether any that wait were left out.
 fn shorten(entered: &mut Vec<EnteredRequest>, now: Timestamp) -> bool {
-    let waits = |one: &EnteredRequest| records_wait(one.state, one.lapses.0, now);
-    let is_missed = |one: &EnteredRequest| one.state == RequestState::Disclosed && !waits(one);
-    entered.retain(|one| !is_missed(one) || now < one.lapses.0.plus(MISSED_FOR));
-    entered.sort_by_key(|one| (is_missed(one), !waits(one), one.lapses));
+    let is_missed =
+        |one: &EnteredRequest| one.state == RequestState::Disclosed && one.lapses.0 <= now;
+    let waits = |one: &EnteredRequest| one.state.is_disclosed() && !is_missed(one);
+    entered.sort_by_key(|one| {
+        let due = one.due.unwrap_or(one.lapses);
+        (
+            one.emergency != Some(true),
+            is_missed(one),
+            !waits(one),
+            due,
+        )
+    });
     let more = entered.get(ENTERED).is_some_and(waits);
     entered.truncate(ENTERED);
     more
@@ -259,8 +284,10 @@ pub(super) async fn sent(
 ) -> Result<Nothing, Problem> {
     desk.home_shard(asked.jurisdiction).await?;
     let view = read_request(&desk.cluster, asked.jurisdiction, asked.request).await?;
-    // One that goes on may end without records later, or have an answer.
-    match view.state.is_end() && desk.letters.settle(asked.jurisdiction, asked.request) {
+    // A request that is open, or whose records can still be opened, has no answer yet.
+    let is_early =
+        view.state.is_open() || records_wait(view.state, view.request.not_after, clock::now());
+    match !is_early && desk.letters.settle(asked.jurisdiction, asked.request) {
         true => Ok(Nothing {}),
         false => Err(Problem::missing("request", "no letter about it is due")),
     }
@@ -364,16 +391,23 @@ mod tests {
             ..approved(&waiting(Awaited::Recipient))
         };
         let hour = Duration::from_secs(3600);
-        let [forgotten, late, ready] = [SOON.minus(MISSED_FOR), SOON, SOON.plus(hour)]
-            .map(|lapses| entered(RequestState::Disclosed, lapses));
+        let [late, ready] =
+            [SOON, SOON.plus(hour)].map(|lapses| entered(RequestState::Disclosed, lapses));
         let approved = entered(RequestState::Approved, SOON);
         let mut list = vec![late.clone(); ENTERED];
-        list.extend([approved.clone(), forgotten, ready.clone()]);
+        list.extend([approved.clone(), ready.clone()]);
         assert!(!shorten(&mut list, SOON), "those are late");
         assert_eq!(list[..3], [ready.clone(), approved, late]);
         list.extend(vec![ready; ENTERED]);
         assert!(shorten(&mut list, SOON), "another one waits");
         assert_eq!(list.len(), ENTERED);
+        let emergency = EnteredRequest {
+            emergency: Some(true),
+            ..entered(RequestState::Delivered, SOON.plus(hour))
+        };
+        list.push(emergency.clone());
+        shorten(&mut list, SOON);
+        assert_eq!(list[0], emergency);
     }
 
     /// The words are written in another crate, and a vault chooses what it lists by other means: whoever changes one of them finds

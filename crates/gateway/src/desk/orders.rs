@@ -153,14 +153,20 @@ pub(super) async fn enter_found(
     let (order, _) = read_package(&enter.package)?;
     let (key, subjects) = (&desk.custody(code)?.pseudonyms, enter.subjects.as_deref());
     let mut proofs = Vec::new();
-    for file in found_files(code, &ask.found)? {
+    let searches = found_files(code, &ask.found)?;
+    for file in &searches {
         proofs.extend(file.proofs(&order, subjects, key, &ask.people)?);
     }
     let found = accounts_of(proofs)?;
     let entered = desk.prepare(asked, &desk.caller, (enter, &ask), |entry| {
         entry.prepare_found(enter, found)
     })?;
-    desk.enter(entered, enter, asked.arrival).await
+    let detail = desk.enter(entered, enter, asked.arrival).await?;
+    // The new request now carries the order's deadline.
+    for search in searches {
+        desk.letters.settle(code, search.request);
+    }
+    Ok(detail)
 }
 
 /// What searches have found in a jurisdiction.

@@ -12,6 +12,7 @@ use std::time::Duration;
 use bailiwick_api::desk::EnteredRequest;
 use bailiwick_api::request::{RequestList, RequestState};
 use bailiwick_client::intake::{list_requests, read_request};
+use bailiwick_envelope::request::Purpose;
 use bailiwick_service::clock;
 use bailiwick_types::{Jurisdiction, RequestId, Timestamp};
 
@@ -24,7 +25,7 @@ const PAGE: u32 = 500;
 /// Between two pages of a jurisdiction: a round through 10,000 requests takes less than a minute.
 const PAUSE: Duration = Duration::from_secs(2);
 /// For so long people see that nobody has opened a request's records in time.
-pub(super) const MISSED_FOR: Duration = Duration::from_secs(7 * 24 * 60 * 60);
+const MISSED_FOR: Duration = Duration::from_secs(7 * 24 * 60 * 60);
 
 /// Requests whose records wait, as the clerk's list has them; `None` where they wait for nobody here.
 type Waiting = BTreeMap<RequestId, Option<EnteredRequest>>;
@@ -49,7 +50,7 @@ struct Seen {
 }
 
 /// Whether nobody has to hear of a request's records any more, now or later.
-pub(super) fn is_over(state: RequestState, lapses: Timestamp, now: Timestamp) -> bool {
+fn is_over(state: RequestState, lapses: Timestamp, now: Timestamp) -> bool {
     // What has lapsed by one vault's clock may still be released by another's.
     let may_open =
         state.is_open() || matches!(state, RequestState::Disclosed | RequestState::Lapsed);
@@ -146,6 +147,10 @@ async fn look(desk: &Desk, code: Jurisdiction) {
         if let Ok(view) = read_request(cluster, code, request).await {
             let is_ours = desk.recipients.contains_key(&view.request.recipient.name);
             let waits = is_ours && view.state == RequestState::Disclosed;
+            if waits && view.request.purpose != Purpose::Search {
+                // The desk's people send its answer.
+                desk.letters.note(code, request);
+            }
             read.insert(request, waits.then(|| approved(&view)));
         }
     }

@@ -175,7 +175,7 @@ pub(super) fn routes() -> Vec<Route<Arc<Desk>>> {
         post(
             "/v1/letters/{jurisdiction}/{request}/sent",
             "noteLetterSent",
-            "Note that the authority was told: the letter is no task any more.",
+            "Record that the answer or the refusal was sent. The request then leaves the list of tasks.",
             office::sent,
         ),
         get(

@@ -56,11 +56,12 @@ struct CasePage {
     form: Option<Form>,
 }
 
-/// When the decision is due.
-struct Due {
-    instant: String,
-    text: String,
-    left: String,
+/// When the decision and the answer are due.
+pub(crate) struct Due {
+    pub(crate) label: &'static str,
+    pub(crate) instant: String,
+    pub(crate) text: String,
+    pub(crate) left: String,
 }
 
 /// The order as its authority wrote it.
@@ -150,13 +151,14 @@ fn obstacle(visit: &Visit, file: &CaseFile) -> Option<&'static str> {
     }
 }
 
-fn is_emergency(file: &CaseFile) -> bool {
+/// Whether the order says that a life is in danger.
+pub(crate) fn is_emergency(file: &CaseFile) -> bool {
     let case = file.request.case.as_ref();
     case.is_some_and(|case| case.priority == TicketPriority::Emergency.as_str())
 }
 
-/// Until when an open case has to be decided.
-fn due(language: Language, file: &CaseFile) -> Option<Due> {
+/// The legal deadline, for as long as the authority is known to be waiting.
+pub(crate) fn due(language: Language, file: &CaseFile) -> Option<Due> {
     let request = &file.request;
     let due = request
         .case
@@ -164,7 +166,16 @@ fn due(language: Language, file: &CaseFile) -> Option<Due> {
         .and_then(|case| case.due)
         .map_or(request.lapses, |due| due.min(request.lapses))
         .0;
-    request.state.is_pending().then(|| Due {
+    let is_waiting = request.state.is_open()
+        || request.state == RequestState::Disclosed
+        || request.unsent == Some(true);
+    let w = words(language);
+    is_waiting.then(|| Due {
+        label: if request.state.is_pending() {
+            w.case.due
+        } else {
+            w.desk.answer_due
+        },
         instant: due.to_string(),
         text: moments::at(language, due),
         left: moments::left(language, due, clock::now()),

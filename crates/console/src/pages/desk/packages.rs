@@ -6,9 +6,11 @@ use axum::extract::multipart::{Multipart, MultipartRejection};
 use axum::http::header::{CONTENT_DISPOSITION, CONTENT_TYPE};
 use axum::response::{IntoResponse, Redirect, Response};
 use bailiwick_answer::Language;
+use bailiwick_api::desk::{EnteredRequest, TaskList};
 use bailiwick_api::packages::{PackageLine, PackageList, ToOpen};
 use bailiwick_types::RequestId;
 
+use super::tasks::link;
 use super::upload::{is_form, receive};
 use super::{Here, Tab, tabs};
 use crate::Console;
@@ -39,6 +41,15 @@ struct Row {
     name: String,
     encrypted_to: Option<String>,
     has_escapes: bool,
+    unsent: Option<Unsent>,
+}
+
+/// An answer that has not been marked as sent.
+struct Unsent {
+    /// The address of its request.
+    link: String,
+    due: Value,
+    is_emergency: bool,
 }
 
 /// Where answers are.
@@ -55,11 +66,17 @@ fn name(request: &RequestId) -> String {
 pub(crate) async fn show(visit: Visit) -> Result<Response, Trouble> {
     let upstream = upstream(&visit.console)?;
     let list: PackageList = upstream.get(&visit.person, "/v1/packages").await?;
-    let (console, language) = (&visit.console, visit.language);
-    let rows = list
-        .packages
-        .iter()
-        .map(|line| row(console, language, line));
+    let language = visit.language;
+    // Answers can be taken even while the desk is away.
+    let tasks = visit.get::<TaskList>("/v1/tasks").await;
+    let entered = tasks.map(|tasks| tasks.entered).unwrap_or_default();
+    let rows = list.packages.iter().map(|line| Row {
+        unsent: entered
+            .iter()
+            .find(|one| one.request == line.request)
+            .map(|one| unsent(&visit, one)),
+        ..row(&visit.console, language, line)
+    });
     Ok(page(&PackagesPage {
         shell: Shell::of(&visit, words(language).desk.answers),
         tabs: tabs(&visit, Here::Packages),
@@ -76,6 +93,15 @@ fn row(console: &Console, language: Language, line: &PackageLine) -> Row {
         name: name(&line.request),
         encrypted_to: line.encrypted_to.clone(),
         has_escapes: line.has_escapes == Some(true),
+        unsent: None,
+    }
+}
+
+fn unsent(visit: &Visit, entered: &EnteredRequest) -> Unsent {
+    Unsent {
+        link: link(visit, entered.jurisdiction, entered.request),
+        due: instant(visit.language, entered.due.unwrap_or(entered.lapses).0),
+        is_emergency: entered.emergency == Some(true),
     }
 }
 

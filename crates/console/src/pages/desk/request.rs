@@ -13,6 +13,7 @@ use bailiwick_api::desk::{
 use bailiwick_envelope::order::attachments_digest;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_policy::{Order, RuleId};
+use bailiwick_service::clock;
 use bailiwick_types::RequestState;
 use serde::Deserialize;
 
@@ -21,7 +22,7 @@ use super::signer::signer;
 use super::statement::{StateForm, facts_in, facts_of, state_form};
 use crate::pages::case::facts::{Section, Value, instant, order, sections};
 use crate::pages::case::findings::{Event, events, needed};
-use crate::pages::case::{Form, Open};
+use crate::pages::case::{Due, Form, Open, due, is_emergency};
 use crate::pages::sign::logged;
 use crate::pages::{Shell, page};
 use crate::trouble::Trouble;
@@ -38,6 +39,8 @@ struct RequestPage {
     authority: String,
     reference: String,
     state: codes::State,
+    is_emergency: bool,
+    due: Option<Due>,
     steps: Vec<Step>,
     needed: Vec<String>,
     sections: Vec<Section>,
@@ -51,6 +54,8 @@ struct RequestPage {
     replace: String,
     has_answer: bool,
     has_letter: bool,
+    /// Whether a person can record that the authority has been answered.
+    can_mark_sent: bool,
     /// Members refused how it was entered, and not the order.
     is_wrongly_entered: bool,
     is_european: bool,
@@ -140,6 +145,17 @@ fn request_page(
     // Whoever was found is still to be asked about when the recipient has acknowledged the search.
     let is_found = is_search && (can_open || state == RequestState::Delivered);
     let is_wrongly_entered = detail.wrongly_entered == Some(true);
+    let can_be_opened = state == RequestState::Disclosed && clock::now() < detail.lapses.0;
+    let can_mark_sent =
+        detail.unsent == Some(true) && !state.is_open() && !can_be_opened && !is_wrongly_entered;
+    let is_to_send = can_mark_sent
+        && !is_search
+        && matches!(state, RequestState::Delivered | RequestState::Closed);
+    let to_send = is_to_send.then(|| Step {
+        task: w.send_answer,
+        how: w.send_answer_hint.to_owned(),
+        ..Step::default()
+    });
     let panel = panel_form(visit, detail, signer, open);
     RequestPage {
         shell: Shell::of(visit, w.tasks),
@@ -147,9 +163,13 @@ fn request_page(
         authority: visit.console.authority(&detail.authority),
         reference: detail.reference.clone(),
         state: codes::state_of(language, detail.purpose, state),
+        is_emergency: is_emergency(&file),
+        due: due(language, &file),
+        can_mark_sent,
         steps: has_answer
             .then(|| to_open(language, detail))
             .into_iter()
+            .chain(to_send)
             .chain(is_found.then(|| to_find(language, detail)))
             .chain(steps(visit, detail, signer, panel.is_some()))
             .collect(),

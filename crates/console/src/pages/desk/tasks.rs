@@ -20,7 +20,6 @@ use super::panel::has_decided;
 use super::signer::signer;
 use super::{Here, Tab, tabs};
 use crate::moments;
-use crate::pages::case::findings::ListedRequest;
 use crate::pages::{Shell, of_places, page};
 use crate::trouble::Trouble;
 use crate::visit::Visit;
@@ -57,7 +56,7 @@ struct TasksPage {
     /// Whether anybody is to be called.
     has_contacts: bool,
     rows: Vec<Row>,
-    going_on: Vec<ListedRequest>,
+    going_on: Vec<Row>,
 }
 
 /// A task in a line.
@@ -65,6 +64,8 @@ struct Row {
     link: String,
     authority: String,
     reference: String,
+    /// Where its request is; absent for an order that has not been entered.
+    jurisdiction: Option<Jurisdiction>,
     task: &'static str,
     contact: String,
     left: String,
@@ -115,8 +116,8 @@ pub(crate) async fn show(visit: Visit, Query(part): Query<Part>) -> Result<Respo
         going_on: list
             .entered
             .iter()
-            .filter(|one| !is_panel && !is_to_open(&visit, one))
-            .map(|one| request(&visit, one))
+            .filter(|one| !is_panel && own_task(&visit, one).is_none())
+            .map(|one| entered_row(&visit, one, state(&visit, one), clock::now()))
             .collect(),
     }))
 }
@@ -153,9 +154,19 @@ async fn own_cases(visit: &Visit, list: &TaskList) -> OwnCases {
     own
 }
 
-/// Whether the clerk can open a request's records: only some consoles know who does that.
-fn is_to_open(visit: &Visit, entered: &EnteredRequest) -> bool {
-    visit.console.packages.is_some() && entered.state == RequestState::Disclosed
+/// What the clerk has to do about a request that was approved. Only some consoles can have records opened.
+fn own_task(visit: &Visit, entered: &EnteredRequest) -> Option<&'static str> {
+    let w = &words(visit.language).desk;
+    let is_opened = matches!(
+        entered.state,
+        RequestState::Delivered | RequestState::Closed
+    );
+    let can_open = visit.console.packages.is_some() && entered.state == RequestState::Disclosed;
+    match entered.purpose {
+        Some(Purpose::Search) => (is_opened || can_open).then_some(w.find),
+        _ if is_opened => Some(w.send_answer),
+        _ => can_open.then_some(w.open_answer),
+    }
 }
 
 /// The tasks of one of the two pages, the most urgent first. What waits for the person's seat on the panel is on both.
@@ -169,8 +180,8 @@ fn rows(
     let ready = list
         .entered
         .iter()
-        .filter(|one| !is_panel && is_to_open(visit, one))
-        .map(|one| to_open(visit, one, now));
+        .filter(|_| !is_panel)
+        .filter_map(|one| Some(entered_row(visit, one, own_task(visit, one)?, now)));
     let mut rows: Vec<Row> = list
         .tasks
         .iter()
@@ -181,12 +192,12 @@ fn rows(
         .map(|task| row(visit, task, own, now))
         .chain(ready)
         .collect();
-    rows.sort_by_key(|row| row.instant);
+    rows.sort_by_key(|row| (!row.is_emergency, row.instant));
     rows
 }
 
 /// The address of a request.
-fn link(visit: &Visit, jurisdiction: Jurisdiction, request: RequestId) -> String {
+pub(super) fn link(visit: &Visit, jurisdiction: Jurisdiction, request: RequestId) -> String {
     let path = format!("/requests/{jurisdiction}/{request}");
     visit.console.address(&path)
 }
@@ -197,6 +208,7 @@ fn row(visit: &Visit, task: &Task, own: &OwnCases, now: Timestamp) -> Row {
         link: link(visit, task.jurisdiction, task.request),
         authority: visit.console.authority(&task.authority),
         reference: task.reference.clone(),
+        jurisdiction: Some(task.jurisdiction),
         task: match (task.kind, own.get(&task.request)) {
             (TaskKind::Panel, Some(decided)) => tables::panel_task(language, *decided),
             _ => tables::task(language, task.kind),
@@ -221,6 +233,7 @@ fn to_enter(visit: &Visit, arrival: &ArrivalDetail, now: Timestamp) -> Row {
             .address(&format!("/orders/{}", arrival.arrival)),
         authority: arrival.title.clone(),
         reference: moments::at(language, arrival.received_at.0),
+        jurisdiction: None,
         task: if arrival.notes.preservation {
             w.to_preserve
         } else {
@@ -235,36 +248,27 @@ fn to_enter(visit: &Visit, arrival: &ArrivalDetail, now: Timestamp) -> Row {
     }
 }
 
-/// The task of whoever can open a request's records.
-fn to_open(visit: &Visit, ready: &EnteredRequest, now: Timestamp) -> Row {
-    let (language, due) = (visit.language, ready.lapses.0);
-    let w = &words(language).desk;
+/// A request with its legal deadline, and these words about it.
+fn entered_row(visit: &Visit, entered: &EnteredRequest, task: &'static str, now: Timestamp) -> Row {
+    let due = entered.due.unwrap_or(entered.lapses).0;
     Row {
-        link: link(visit, ready.jurisdiction, ready.request),
-        authority: visit.console.authority(&ready.authority),
-        reference: ready.reference.clone(),
-        task: match ready.purpose {
-            Some(Purpose::Search) => w.find,
-            _ => w.open_answer,
-        },
-        contact: String::new(),
-        left: moments::left(language, due, now),
-        due: moments::at(language, due),
-        instant: due,
-        is_overdue: due <= now,
-        is_emergency: false,
-    }
-}
-
-fn request(visit: &Visit, entered: &EnteredRequest) -> ListedRequest {
-    ListedRequest {
         link: link(visit, entered.jurisdiction, entered.request),
         authority: visit.console.authority(&entered.authority),
         reference: entered.reference.clone(),
-        jurisdiction: entered.jurisdiction.to_string(),
-        state: match entered.purpose {
-            Some(purpose) => codes::state_of(visit.language, purpose, entered.state).name,
-            None => codes::state(visit.language, entered.state).name,
-        },
+        jurisdiction: Some(entered.jurisdiction),
+        task,
+        contact: String::new(),
+        left: moments::left(visit.language, due, now),
+        due: moments::at(visit.language, due),
+        instant: due,
+        is_overdue: due <= now,
+        is_emergency: entered.emergency == Some(true),
+    }
+}
+
+fn state(visit: &Visit, entered: &EnteredRequest) -> &'static str {
+    match entered.purpose {
+        Some(purpose) => codes::state_of(visit.language, purpose, entered.state).name,
+        None => codes::state(visit.language, entered.state).name,
     }
 }

@@ -436,3 +436,33 @@ async fn each_console_has_its_own_pages() {
         assert_eq!(world.get(other, &cookie).await.status, 404, "{other}");
     }
 }
+
+#[tokio::test]
+async fn an_emergency_keeps_its_mark_and_deadline_until_its_answer_is_sent() {
+    let world = World::at(&Arc::default());
+    let mila = world.cookie();
+    let w = words(Language::English);
+    let opened = format!("/requests/DE/{}", "77".repeat(32));
+    let deadline = "datetime=\"2026-12-04T17:00:00Z\"";
+    let list = world.get("/", &mila).await.text;
+    let rows: Vec<&str> = list.split("<tr>").collect();
+    let at = rows
+        .iter()
+        .position(|row| row.contains(&opened))
+        .expect("a task");
+    for said in [deadline, w.queue.emergency, w.desk.send_answer] {
+        assert!(rows[at].contains(said), "{said}: {}", rows[at]);
+    }
+    // Routine tasks come later, although they are due earlier.
+    assert!(
+        rows[2..at]
+            .iter()
+            .all(|row| row.contains(w.queue.emergency))
+    );
+    let mark = format!("action=\"{opened}/sent\"");
+    let page = world.get(&opened, &mila).await;
+    assert_says(
+        &page,
+        &[deadline, w.queue.emergency, w.desk.send_answer, &mark],
+    );
+}

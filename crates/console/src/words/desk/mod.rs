@@ -163,6 +163,10 @@ pub(crate) struct DeskWords {
     pub(crate) write: &'static str,
     pub(crate) letter_hint: &'static str,
     pub(crate) sent: &'static str,
+    pub(crate) sent_hint: &'static str,
+    pub(crate) answer_due: &'static str,
+    pub(crate) send_answer: &'static str,
+    pub(crate) send_answer_hint: &'static str,
     /// Where members refused how a request was entered, and not the order.
     pub(crate) enter_again: &'static str,
     pub(crate) enter_again_hint: &'static str,
