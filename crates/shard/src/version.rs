@@ -59,7 +59,7 @@ pub(crate) const VERSION_8: CommandVersion = CommandVersion(8);
 /// - **13**: Holds can be placed while the log's time stands still after a jump. At most 4,096 requests share an
 ///   authority and a reference.
 /// - **14**: Clerks sign the transcription of an order. Large files of an order are kept in parts. A hold can rest on an
-///   order that no officer signed.
+///   order that no officer signed. Sessions are also listed under the hours of their late addresses.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct CommandVersion(pub u16);
 
