@@ -206,7 +206,6 @@ impl Story<'_> {
         browser.find(REQUEST).await?;
         self.is_told(cluster, request).await?;
         browser.open(request).await?;
-        browser.find("#order").await?.write(file).await?;
         self.inspect("request").await?;
         self.use_by_keys(TAKE_ANSWER).await?;
         browser.find(PACKAGE).await?;

@@ -10,6 +10,7 @@
 //! review          requests under review, as reviewers and clerks see them
 //! holds           preserving records from deletion
 //! correspondence  the details that letters and answers share
+//! cover_note      what intake tells the recipient, who writes the answer
 //! letter          refusing an order, or asking about it
 //! disclose        the answer: opened records, packages and their encryption
 //! profile         the profile of a person or a service
@@ -17,6 +18,7 @@
 //! ```
 
 pub mod correspondence;
+pub mod cover_note;
 pub mod custody;
 pub mod disclose;
 pub mod entered_before;

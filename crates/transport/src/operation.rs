@@ -227,8 +227,8 @@ operations! {
     LookAgain = 0x0615, "look-again", &[ApproverWorkflow, ApproverLegalReview, Reviewer] => Vault;
     /// Keep a part of a large file of an order.
     SubmitFilePart = 0x0616, "submit-file-part", &[Intake] => Vault;
-    /// An approver reads such a part.
-    ReadFilePart = 0x0617, "read-file-part", APPROVERS => Vault;
+    /// An approver reads such a part, or a recipient a part of its cover note.
+    ReadFilePart = 0x0617, "read-file-part", &[ApproverWorkflow, ApproverLegalReview, Recipient] => Vault;
     /// Propose a change of the register of authorities or of a policy.
     ProposeChange = 0x0620, "propose-change", OPERATORS => Vault;
     /// Confirm a change that another person proposed.

@@ -74,7 +74,8 @@ const MAY: [(&str, &str); 11] = [
         "desk-1",
         "relay read-obstacles \
          directory read-clock read-certificate read-log read-request list-requests find-named read-partials \
-         read-ciphertext acknowledge-delivery log-answer list-certificates find-records read-search-gaps",
+         read-ciphertext acknowledge-delivery log-answer list-certificates find-records read-search-gaps \
+         read-file-part",
     ),
     (
         "operator-1",

@@ -108,18 +108,22 @@ pub(crate) async fn answered(cluster: &Running) -> anyhow::Result<()> {
     desk.does(INTAKE, &[&read[..], &documents].concat()).await?;
     ensure!(std::fs::read(folder.join("kept/file-1.pdf"))? == b"%PDF-1.7");
 
-    let accounts = ["request", "accounts", "2026/77", "--order", "order.json"];
-    let out = ["--out", "accounts"];
-    desk.does(INTAKE, &[&accounts[..], &out].concat()).await?;
-    let named = ["--accounts", "accounts", "--order", "order.toml"];
+    // The recipient needs no file from intake.
     let open = ["disclose", "open", "2026/77", "--package", "answer"];
-    desk.does(RECIPIENT, &[&open[..], &named].concat()).await?;
+    desk.does(RECIPIENT, &open).await?;
     let expected = [("janine", "192.0.2.81"), ("karim", "192.0.2.82")]
         .map(|(account, value)| (account.to_owned(), value.to_owned()));
     ensure!(desk.records("answer")? == expected);
     let page = std::fs::read(folder.join("answer/answer.pdf"))?;
     let page = bailiwick_answer::pdf::text_of(&page).context("a PDF")?;
-    ensure!(page.contains("Tribunal Paris\n") && page.contains("\njanine\n"));
+    for said in [
+        "Example Messenger SAS\n",
+        "\njanine\n",
+        "\nkarim\n",
+        "Sam Example",
+    ] {
+        ensure!(page.contains(said), "{said}: {page}");
+    }
 
     // The members' parts are gone, and what was kept is enough.
     let said = desk

@@ -22,6 +22,7 @@ use super::encryption::AuthorityCertificate;
 use super::kept_packages::{ABOUT, About, ENCRYPTED};
 use crate::correspondence::OrderSaid;
 use crate::correspondence::accounts::{self, People, Person, subjects, unnamed};
+use crate::cover_note::{CoverNote, must_encrypt};
 use crate::files::write_new;
 use crate::keys::draw;
 use crate::profile::{Profile, recipient_key};
@@ -29,8 +30,9 @@ use crate::profile::{Profile, recipient_key};
 /// What an answer says beside its records.
 #[derive(Clone, Debug, Default, Args)]
 pub struct AnswerOptions {
-    /// The order as the authority sent it, or as it was typed in: the authority's name, file number
-    /// and language are taken from it, and the account if there is only one.
+    /// The order as the authority sent it, or as it was typed in. It is needed only if the request has no cover note, because
+    /// an earlier release entered it: the authority's name, language and certificate are taken from it, and the account if
+    /// there is only one.
     #[arg(long, value_name = "FILE")]
     pub order: Option<PathBuf>,
     /// Which account each subject is: the file that intake made with `request accounts`.
@@ -80,7 +82,25 @@ pub struct Answer {
 }
 
 impl Answer {
-    /// Reads all that an answer needs. Nothing has to be opened for that yet.
+    /// Reads the request's cover note, and then prepares the answer with it.
+    ///
+    /// # Errors
+    /// [`Failure`] when the note cannot be read, or as [`Answer::prepare`].
+    pub async fn load(
+        profile: &Profile,
+        cluster: &Cluster,
+        view: &RequestView,
+        options: &AnswerOptions,
+    ) -> Result<Self, Failure> {
+        // Only the recipient's key opens the note, and others may write an answer again from its records.
+        let note = match &profile.recipient_key {
+            Some(_) => CoverNote::read(cluster, view, &recipient_key(profile)?).await?,
+            None => None,
+        };
+        Self::with_note(profile, view, options, note.unwrap_or_default())
+    }
+
+    /// Reads all that an answer needs, for a request without a cover note. Nothing has to be opened for that yet.
     ///
     /// # Errors
     /// [`Failure`] when a file cannot be read, or belongs to another request.
@@ -89,17 +109,41 @@ impl Answer {
         view: &RequestView,
         options: &AnswerOptions,
     ) -> Result<Self, Failure> {
-        let order = options
+        Self::with_note(profile, view, options, CoverNote::default())
+    }
+
+    fn with_note(
+        profile: &Profile,
+        view: &RequestView,
+        options: &AnswerOptions,
+        note: CoverNote,
+    ) -> Result<Self, Failure> {
+        let mut order = options
             .order
             .as_deref()
             .map(OrderSaid::read)
             .transpose()?
             .unwrap_or_default();
         order.check_is_of(view)?;
-        let sealed = match &options.accounts {
+        order.authority = note.authority.or(order.authority);
+        order.address = note.address.or(order.address);
+        order.language = note
+            .language
+            .and_then(|code| code.parse().ok())
+            .or(order.language);
+        order.issued_at = note.issued_at.or(order.issued_at);
+        // A vault can withhold the note, but not the request's mark.
+        let marked = must_encrypt(&view.request).then(Vec::new);
+        order.certificates = note.certificates.or(order.certificates).or(marked);
+        let mut sealed = match &options.accounts {
             Some(file) => accounts::open(file, view.id, &recipient_key(profile)?)?,
             None => People::new(),
         };
+        for (subject, noted) in note.people {
+            let person = sealed.entry(subject).or_default();
+            person.account = noted.account.or(person.account.take());
+            person.found_by = noted.found_by.or(person.found_by.take());
+        }
         let subjects = subjects(view);
         let only = match (subjects.len(), &order.accounts[..], &order.identifiers[..]) {
             (1, [one], []) | (1, [], [one]) => Person::named(one.clone()),
@@ -129,8 +173,10 @@ impl Answer {
                 legal_basis: Some(view.request.legal_basis.clone()),
                 issued_at: order.issued_at,
                 custody: Some(view.request.jurisdiction),
+                ordered: note.period.map(|(from, to)| Period { from, to }),
+                asked: Vec::new(),
+                left_out: note.left_out,
                 signatory: profile.signatory.clone(),
-                ..Cover::default()
             },
             scope: view.request.scope.clone(),
             is_served: options.is_served,
@@ -676,5 +722,16 @@ mod tests {
         // Either person may be alice.
         let renamed = printed(&first.replace(&unnamed(&people[0]), "alice"));
         assert!(!renamed.contains("subject 0"), "{renamed}");
+    }
+
+    #[test]
+    fn a_withheld_note_does_not_lead_to_an_answer_in_clear_text() {
+        let folder = tempfile::tempdir().unwrap();
+        let mut view = view_about(&[SubjectPseudonym([1; 16])]);
+        let mut note = CoverNote::default();
+        note.certificates = Some(vec![b"a certificate".to_vec()]);
+        note.bind(&mut view.request);
+        let prepared = Answer::prepare(&profile(folder.path()), &view, &AnswerOptions::default());
+        assert!(prepared.err().unwrap().what.contains("encrypted answer"));
     }
 }

@@ -304,6 +304,22 @@ fn derive(secret: &[u8], wrap: &[u8]) -> aws_lc_rs::digest::Digest {
     digest(&SHA256, &[secret, &counter, &shared].concat())
 }
 
+/// Whether a file is a certificate whose key usage says that it is for encryption. A signer's or an issuer's is not.
+pub(crate) fn is_for_encryption(file: &[u8]) -> bool {
+    // Certificates have a few kilobytes, and a scan has megabytes.
+    let der = (file.len() <= 64 << 10)
+        .then(|| first_certificate(file).ok())
+        .flatten()
+        .unwrap_or_default();
+    X509Certificate::from_der(&der).is_ok_and(|(_, certificate)| {
+        let encrypts = |usage: &KeyUsage| {
+            usage.key_encipherment() || usage.data_encipherment() || usage.key_agreement()
+        };
+        !certificate.is_ca()
+            && matches!(certificate.key_usage(), Ok(Some(usage)) if encrypts(usage.value))
+    })
+}
+
 /// The DER of a file's first certificate.
 fn first_certificate(file: &[u8]) -> Result<Vec<u8>, CertificateError> {
     let first = Pem::iter_from_buffer(up_to_first(file))

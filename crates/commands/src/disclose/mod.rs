@@ -116,7 +116,8 @@ pub fn run(verb: &DiscloseVerb, global: &GlobalOptions) -> Result<(), Failure> {
             let (code, file) = (options.jurisdiction, &options.records);
             let text = std::fs::read_to_string(file).for_file(file)?;
             let view = read_named(caller, &options.request, code).await?;
-            let answer = Answer::prepare(&caller.profile, &view, &options.answer)?;
+            let answer =
+                Answer::load(&caller.profile, &caller.cluster, &view, &options.answer).await?;
             let kept = Kept { file, text: &text };
             write_package(caller, &view, &answer, (&options.out, &kept)).await
         }
@@ -147,7 +148,7 @@ async fn open(caller: &Caller, options: &OpenOptions) -> Result<(), Failure> {
         unencrypted: options.answer.unencrypted || options.package.is_none(),
         ..options.answer.clone()
     };
-    let answer = Answer::prepare(&caller.profile, &view, &wanted)?;
+    let answer = Answer::load(&caller.profile, &caller.cluster, &view, &wanted).await?;
     check_encryption(options, answer.only_for().is_some())?;
     if is_only_printed(options, caller.output) {
         warn_of_printing().await;

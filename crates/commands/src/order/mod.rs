@@ -14,6 +14,7 @@ use std::path::{Path, PathBuf};
 use bailiwick_api::desk::{EnterRequest, OrderPackage, OrderSummary};
 use bailiwick_api::moment::Moment;
 use bailiwick_api::request::RequestView;
+use bailiwick_casework::cover_note::CoverNote;
 use bailiwick_casework::custody::custodies;
 use bailiwick_casework::entered_before::{complete, withdraw_unsigned};
 use bailiwick_casework::entry::{Entered, Entry, read_package, sign_order, validate_order};
@@ -509,13 +510,15 @@ fn accepts_call_back(caller: &Caller, ticket: Option<&OrderTicket>) -> Result<bo
 /// Seals a request's order to the members, with the files that came with it, and submits it.
 pub(super) async fn seal_and_submit(
     caller: &Caller,
-    entered: Entered,
+    mut entered: Entered,
     attachments: &[PathBuf],
 ) -> Result<RequestView, Failure> {
     let contents = attachments
         .iter()
         .map(|path| std::fs::read(path).for_file(path))
         .collect::<Result<Vec<_>, _>>()?;
+    let key = pseudonym_key(&caller.profile, entered.request.jurisdiction)?;
+    let note = CoverNote::attach(&mut entered, &key, &contents);
     let files = match &entered.found {
         None => seal_files(&entered.document, &contents),
         Some(found) => {
@@ -547,6 +550,11 @@ pub(super) async fn seal_and_submit(
         .submit_with_files(entered.request, entered.ticket, sealed, files)
         .await
         .or_fail("could not submit the request")?;
+    if let Some(note) = note
+        && let Some(warning) = note.submit(&caller.cluster, &view).await
+    {
+        output::note(&warning);
+    }
     for file in &large {
         let sent = submit_large_file(&caller.cluster, code, view.id, file).await;
         kept += usize::from(sent.is_ok());

@@ -4,6 +4,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use bailiwick_api::request::RequestView;
+use bailiwick_casework::cover_note::CoverNote;
 use bailiwick_casework::custody::custodies;
 use bailiwick_casework::keys::{RecipientCard, draw};
 use bailiwick_casework::order_file::attachment;
@@ -181,9 +182,11 @@ pub fn enter<'a>(
 
 async fn seal_and_submit(
     caller: &Caller,
-    request: DisclosureRequest,
+    mut request: DisclosureRequest,
     document: &OrderDocument,
 ) -> Result<RequestView, Failure> {
+    let key = pseudonym_key(&caller.profile, request.jurisdiction)?;
+    let note = CoverNote::of_document(document, &key).bind(&mut request);
     let intake = Intake::new(caller.cluster.clone());
     let (trust, code) = (caller.profile.trust_file()?, request.jurisdiction);
     let sealed = intake.seal(&trust, code, document).await;
@@ -195,10 +198,14 @@ async fn seal_and_submit(
             Failure::refused(what, error.to_string(), remedy)
         }
     })?;
-    intake
+    let view = intake
         .submit(request, None, sealed)
         .await
-        .or_fail("could not submit the request")
+        .or_fail("could not submit the request")?;
+    if let Some(warning) = note.submit(&caller.cluster, &view).await {
+        crate::output::note(&warning);
+    }
+    Ok(view)
 }
 
 pub(super) async fn run(caller: &Caller, options: &NewRequestOptions) -> Result<(), Failure> {

@@ -37,6 +37,10 @@ pub const FILE_PART_BYTES: usize = 1 << 20;
 /// Most bytes of all [`FilePart`]s of one request: [`ORIGINALS_BYTES`], and 64 times what sealing adds.
 pub const FILE_PARTS_BYTES: usize = ORIGINALS_BYTES + FILE_PART_BYTES;
 
+/// The number under which the cover note for a request's recipient is kept in [`FilePart`]s. It follows the numbers of the
+/// attachments and of [`crate::found::FOUND_FILE`].
+pub const COVER_NOTE_FILE: u8 = 65;
+
 /// Longest encoding of intake's findings in bytes: 256 attributed addresses and a few words.
 pub const FINDINGS_BYTES: usize = 32 * 1024;
 

@@ -9,6 +9,7 @@ use bailiwick_api::desk::{
     RecordPlaces, RequestDetail,
 };
 use bailiwick_api::request::{RequestState, RequestView};
+use bailiwick_casework::cover_note::CoverNote;
 use bailiwick_casework::entered_before::{EnteredBefore, complete, withdraw_unsigned};
 use bailiwick_casework::entry::{Entered, Entry, read_package};
 use bailiwick_casework::found::{FoundError, FoundFile, FoundPerson, accounts_of};
@@ -298,6 +299,8 @@ impl Desk {
         files: &[Vec<u8>],
         again: bool,
     ) -> Result<(RequestView, bool), Problem> {
+        let key = &self.custody(entered.request.jurisdiction)?.pseudonyms;
+        let note = CoverNote::attach(&mut entered, key, files);
         let (own, is_signed) = (entered.request.id(), entered.ticket.is_some());
         let before = EnteredBefore::find(&self.cluster, &entered.request, is_signed).await?;
         let is_known = before.same.as_ref().is_some_and(|view| view.id == own);
@@ -332,6 +335,11 @@ impl Desk {
         let (view, _) = intake
             .submit_with_files(entered.request, entered.ticket, sealed, small)
             .await?;
+        if let Some(note) = note
+            && let Some(warning) = note.submit(&self.cluster, &view).await
+        {
+            tracing::warn!("{warning}");
+        }
         for file in large.iter().filter(|_| view.state.is_open()) {
             match submit_large_file(&self.cluster, code, view.id, file).await {
                 // The request has just ended, or a vault is of an earlier release. Reviewers are told that the file is missing.

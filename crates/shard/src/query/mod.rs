@@ -71,6 +71,7 @@ pub use requests::{
     requests_about, requests_named, selected,
 };
 
+pub use crate::requests::file_parts::cover_note_part;
 pub use crate::requests::search_gaps::search_gaps;
 
 /// Most requests, labels or leaves of one page, whatever is asked.

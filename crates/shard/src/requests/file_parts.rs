@@ -3,8 +3,11 @@
 //! The parts lie behind the request's small files in the same table, so they are deleted with them. A vault cannot open
 //! or check them: members compare the whole file with the digest that the order names.
 
-use bailiwick_envelope::order::{ATTACHMENTS, FILE_PART_BYTES, FILE_PARTS_BYTES, FilePart};
-use bailiwick_types::RequestId;
+use bailiwick_envelope::order::{
+    ATTACHMENTS, COVER_NOTE_FILE, FILE_PART_BYTES, FILE_PARTS_BYTES, FilePart,
+};
+use bailiwick_types::store::{ReadStore, StoreError};
+use bailiwick_types::{Name, RequestId};
 
 use super::entry::has_entered;
 use super::triage::illegal;
@@ -21,6 +24,24 @@ pub(crate) const PARTS_MARK: u8 = 0x80;
 /// The key of a part.
 pub(crate) fn part_key(id: &RequestId, number: u8, part: u8) -> Vec<u8> {
     [&id.0[..], &[PARTS_MARK, number, part]].concat()
+}
+
+/// A part of the cover note of a request. `None` when there is no such part, or the request names another recipient.
+///
+/// # Errors
+/// [`StoreError`] when the disk fails.
+pub fn cover_note_part(
+    store: &dyn ReadStore,
+    id: RequestId,
+    recipient: &Name,
+    part: u8,
+) -> Result<Option<Vec<u8>>, StoreError> {
+    match requests::load(store, &id)? {
+        Some(row) if row.request.recipient.name == *recipient => {
+            store.get(FILES, &part_key(&id, COVER_NOTE_FILE, part))
+        }
+        _ => Ok(None),
+    }
 }
 
 /// Keeps a part for the service that entered an open request. A part that is sent again replaces the earlier one,
@@ -53,7 +74,8 @@ pub(crate) fn keep(
     let total = before.saturating_sub(replaced as u64) + part.bytes.len() as u64;
     let fits =
         (1..=FILE_PART_BYTES).contains(&part.bytes.len()) && total <= FILE_PARTS_BYTES as u64;
-    if !fits || usize::from(part.number) >= ATTACHMENTS {
+    let is_known = usize::from(part.number) < ATTACHMENTS || part.number == COVER_NOTE_FILE;
+    if !fits || !is_known {
         return Err(RequestRejection::Files.into());
     }
     machine.store.put(FILES, &key, &part.bytes)?;

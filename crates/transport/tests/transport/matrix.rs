@@ -114,7 +114,7 @@ log-answer: recipient
 submit-with-files: intake
 read-files: approver-workflow approver-legal-review
 submit-file-part: intake
-read-file-part: approver-workflow approver-legal-review
+read-file-part: approver-workflow approver-legal-review recipient
 freeze-part: vault
 read-part-inputs: vault
 mirror-home: vault

@@ -8,6 +8,7 @@ use bailiwick_api::order::{
 use bailiwick_api::request::{Decide, LookAgain, RecallRequest, RequestView};
 use bailiwick_envelope::IdentityKey;
 use bailiwick_envelope::assessment::AssessedDisposition;
+use bailiwick_envelope::order::COVER_NOTE_FILE;
 use bailiwick_envelope::statement::{CaseStatement, Stated};
 use bailiwick_service::clock;
 use bailiwick_shard::{CommandBody, CommandVersion, Outcome, query};
@@ -58,12 +59,15 @@ impl Vault {
         message: ReadFilePart,
     ) -> Result<Option<Bytes>, Refusal> {
         let ReadOrder { shard, request } = message.order;
-        let Some(role) = peer.role.committee() else {
-            return Ok(None);
-        };
         let place = (message.number, message.part);
         let view = self.leader_view(shard).await?;
-        let part = read_inline(|| query::order_file_part(&view, request, (role, &peer.id), place))?;
+        let part = read_inline(|| match peer.role.committee() {
+            Some(role) => query::order_file_part(&view, request, (role, &peer.id), place),
+            None if message.number == COVER_NOTE_FILE => {
+                query::cover_note_part(&view, request, &peer.id, message.part)
+            }
+            None => Ok(None),
+        })?;
         Ok(part.map(Bytes::from))
     }
 

@@ -1,0 +1,313 @@
+//! The cover note of a request: what its recipient needs to write the answer, such as which account each pseudonym is and
+//! the authority's certificate. Intake seals it to the recipient, and the vaults keep it with the order's files.
+//!
+//! ```text
+//! request's salt = H("salt", "cover note", note)      its first 8 bytes are "encrypt:" if the answer must be encrypted
+//! sealed         = HPKE(recipient; info = E("documents", "cover note", request); note)
+//! ```
+//! # Security
+//! The request's id covers its salt, so a vault cannot change a note without changing the request that was approved. It can
+//! withhold the note, but the recipient still sees that the answer must be encrypted. Members do not see the note: it is
+//! intake's word.
+
+use bailiwick_api::request::RequestView;
+use bailiwick_client::Cluster;
+use bailiwick_client::large_files::{read_large_file, submit_large_file};
+use bailiwick_envelope::order::{COVER_NOTE_FILE, OrderDocument, SealedFile};
+use bailiwick_envelope::request::{DisclosureRequest, Purpose};
+use bailiwick_envelope::{HashTag, HpkeTag, hash};
+use bailiwick_intake::Mail;
+use bailiwick_policy::Order;
+use bailiwick_service::failure::{Failure, OrFail};
+use bailiwick_threshold::{DecapsulationKey, Identifier, PseudonymKey, hpke, pseudonym};
+use bailiwick_types::account::canonical;
+use bailiwick_types::{Digest, RejectionCode, RequestId, Timestamp};
+use serde::{Deserialize, Serialize};
+
+use crate::correspondence::OrderSaid;
+use crate::correspondence::accounts::People;
+use crate::disclose::encryption::is_for_encryption;
+use crate::entry::Entered;
+
+/// How the salt of a request begins whose answer must be encrypted.
+const MUST_ENCRYPT: &[u8; 8] = b"encrypt:";
+
+/// What intake tells the recipient of a request. Fields that a later release adds are ignored.
+#[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct CoverNote {
+    /// Everybody whom the request is about.
+    pub people: People,
+    /// The accounts, numbers and addresses that the order names and the request does not.
+    pub left_out: Vec<String>,
+    /// The authority's name, as it wrote it.
+    pub authority: Option<String>,
+    /// Its postal address.
+    pub address: Option<String>,
+    /// The code of its language.
+    pub language: Option<String>,
+    /// When the order was issued.
+    pub issued_at: Option<Timestamp>,
+    /// The order's period: its first instant, and the first one after it.
+    pub period: Option<(Timestamp, Timestamp)>,
+    /// The certificates, in DER or PEM, if the answer must be encrypted. The list is empty if the order asks for encryption
+    /// without one.
+    pub certificates: Option<Vec<Vec<u8>>>,
+    /// The salt that the request had before. It hides the note behind its hash.
+    salt: Digest,
+}
+
+bailiwick_types::debug_as!(CoverNote as note: "CoverNote({} people, redacted)", note.people.len());
+
+/// A note that a request is bound to.
+pub struct BoundNote(Vec<u8>);
+
+impl CoverNote {
+    /// Writes the note of a request that has not been submitted yet, and binds the request to it, which changes its id.
+    /// `files` came with the order. A search has no answer, and gets no note.
+    pub fn attach(
+        entered: &mut Entered,
+        key: &PseudonymKey,
+        files: &[Vec<u8>],
+    ) -> Option<BoundNote> {
+        if entered.request.purpose == Purpose::Search {
+            return None;
+        }
+        let mut note = Self::of_document(&entered.document, key);
+        for (subject, record) in entered.found.iter().flat_map(|found| &found.records) {
+            let person = note.people.entry(record.label.subject).or_default();
+            person.found_by = Some(match person.found_by.take() {
+                Some(earlier) => format!("{earlier}, {subject}"),
+                None => subject.clone(),
+            });
+        }
+        for file in files {
+            match Mail::parse(file) {
+                Some(mail) => mail
+                    .attachments
+                    .iter()
+                    .for_each(|one| note.read_file(&one.contents)),
+                None => note.read_file(file),
+            }
+        }
+        Some(note.bind(&mut entered.request))
+    }
+
+    /// The note about the accounts and the order in a document.
+    pub fn of_document(document: &OrderDocument, key: &PseudonymKey) -> Self {
+        let mut note = Self::default();
+        for account in &document.accounts {
+            if Identifier::named(account).is_none() {
+                let person = note.people.entry(pseudonym(key, account)).or_default();
+                person.account = Some(one_spelling(account));
+            }
+        }
+        let case = document.case.as_ref();
+        let order = case.and_then(|case| Order::parse(std::str::from_utf8(&case.order).ok()?).ok());
+        if let Some(order) = order {
+            let asked: Vec<String> = document
+                .accounts
+                .iter()
+                .map(|one| one_spelling(one))
+                .collect();
+            note.left_out = order
+                .scope
+                .subjects
+                .iter()
+                .map(|one| one_spelling(one))
+                .collect();
+            note.left_out.retain(|one| !asked.contains(one));
+            note.left_out.sort();
+            note.left_out.dedup();
+            note.issued_at = Some(order.issued_at);
+            note.period = Some((order.scope.from, order.scope.to));
+        }
+        note
+    }
+
+    /// Binds a request to this note, which changes its id.
+    pub fn bind(mut self, request: &mut DisclosureRequest) -> BoundNote {
+        self.salt = Digest(request.salt);
+        let bytes = serde_json::to_vec(&self).expect("all keys of a note are texts");
+        request.salt = salt_of(&bytes, self.certificates.is_some());
+        BoundNote(bytes)
+    }
+
+    /// Reads a request's note for its recipient. Returns `None` if the vaults have none: an earlier release entered the
+    /// request, or it ended a month ago.
+    ///
+    /// # Errors
+    /// [`Failure`] when the vaults do not answer, or show a note that the request is not bound to.
+    pub async fn read(
+        cluster: &Cluster,
+        view: &RequestView,
+        key: &DecapsulationKey,
+    ) -> Result<Option<Self>, Failure> {
+        read_large_file(cluster, view.request.jurisdiction, view.id, COVER_NOTE_FILE)
+            .await
+            .or_fail("could not read the request's cover note")?
+            .map(|file| Self::open(&view.request, key, &file.sealed))
+            .transpose()
+    }
+
+    fn open(
+        request: &DisclosureRequest,
+        key: &DecapsulationKey,
+        sealed: &[u8],
+    ) -> Result<Self, Failure> {
+        hpke::open(key, &info(request.id()), sealed)
+            .ok()
+            .filter(|bytes| salt_of(bytes, must_encrypt(request)) == request.salt)
+            .and_then(|bytes| serde_json::from_slice(&bytes).ok())
+            .ok_or_else(|| {
+                Failure::refused(
+                    "could not read the request's cover note",
+                    "it is sealed to another key, or it is not the note that intake wrote",
+                    "check `recipient_key` in the profile; if it is right, tell the operators of the vaults",
+                )
+            })
+    }
+
+    /// Takes over what a file of the order says: a message or form of the authority, or its certificate.
+    fn read_file(&mut self, file: &[u8]) {
+        if is_for_encryption(file) {
+            self.certificates
+                .get_or_insert_default()
+                .push(file.to_vec());
+        } else if let Ok(received) = bailiwick_intake::read(file) {
+            let said = OrderSaid::of_received(&received);
+            self.authority = self.authority.take().or(said.authority);
+            self.address = self.address.take().or(said.address);
+            let language = said.language.map(|language| language.to_string());
+            self.language = self.language.take().or(language);
+            if let Some(certificates) = said.certificates {
+                self.certificates
+                    .get_or_insert_default()
+                    .extend(certificates);
+            }
+        }
+    }
+}
+
+impl BoundNote {
+    /// Has the vaults keep the note with the request that was bound to it. Returns a warning if they do not; the request
+    /// stands all the same.
+    pub async fn submit(&self, cluster: &Cluster, view: &RequestView) -> Option<String> {
+        if !view.state.is_open() {
+            return None;
+        }
+        let warning = |why: &dyn std::fmt::Display| {
+            let request = &view.id.to_string()[..8];
+            format!(
+                "the vaults did not keep the cover note for the answer ({why}). Give the recipient the order's file, and \
+                 the file that `bailiwick request accounts {request}` writes"
+            )
+        };
+        let file = match self.seal(&view.request) {
+            Ok(file) => file,
+            Err(error) => return Some(warning(&error)),
+        };
+        let failure = submit_large_file(cluster, view.request.jurisdiction, view.id, &file)
+            .await
+            .err()?;
+        // Members may have refused the request meanwhile, and then it needs no note.
+        let has_ended = failure
+            .rejection_code()
+            .is_some_and(|code| *code != RejectionCode::UpgradeFirst);
+        (!has_ended).then(|| warning(&failure))
+    }
+
+    fn seal(&self, request: &DisclosureRequest) -> Result<SealedFile, hpke::SealToError> {
+        let recipient = &request.recipient.key;
+        let sealed = hpke::seal(&mut rand::rng(), recipient, &info(request.id()), &self.0)?;
+        Ok(SealedFile {
+            number: COVER_NOTE_FILE,
+            sealed: sealed.into(),
+        })
+    }
+}
+
+/// Whether the order of a request asks for an encrypted answer. This is known even without its note.
+pub fn must_encrypt(request: &DisclosureRequest) -> bool {
+    request.salt.starts_with(MUST_ENCRYPT)
+}
+
+fn salt_of(note: &[u8], must_encrypt: bool) -> [u8; 32] {
+    let Digest(mut salt) = hash(HashTag::Salt, |e| {
+        e.text("cover note").bytes(note);
+    });
+    if must_encrypt {
+        salt[..MUST_ENCRYPT.len()].copy_from_slice(MUST_ENCRYPT);
+    }
+    salt
+}
+
+fn info(request: RequestId) -> Vec<u8> {
+    HpkeTag::Documents.info(|e| {
+        e.text("cover note").bytes(request.as_bytes());
+    })
+}
+
+/// An account's records may be stored under several spellings, and an answer lists them under one.
+fn one_spelling(account: &str) -> String {
+    canonical(account).map_or_else(|_| account.to_owned(), Into::into)
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
+    use bailiwick_testkit::views::{recipient, view_about};
+
+    use super::*;
+
+    fn document(accounts: &[&str]) -> OrderDocument {
+        OrderDocument {
+            reference: "2026/4711".to_owned(),
+            pseudonym_version: 1,
+            accounts: accounts.iter().map(|one| (*one).to_owned()).collect(),
+            attachments: Vec::new(),
+            salt: [1; 32],
+            case: None,
+        }
+    }
+
+    /// Anyone can seal a note to the recipient's public key, so a vault could swap the names of two suspects.
+    #[test]
+    fn only_the_note_that_the_request_is_bound_to_opens() {
+        let key = PseudonymKey::new(1, [1; 32]);
+        let mut request = view_about(&[]).request;
+        let note = CoverNote::of_document(&document(&["Иван", "Петр"]), &key);
+        let forged = CoverNote::of_document(&document(&["Петр"]), &key).bind(&mut request.clone());
+        let bound = note.bind(&mut request);
+        let open = |note: &BoundNote| {
+            CoverNote::open(&request, &recipient(), &note.seal(&request).unwrap().sealed)
+        };
+        let people = open(&bound).unwrap().people;
+        assert_eq!(
+            people[&pseudonym(&key, "Иван")].account.as_deref(),
+            Some("Иван")
+        );
+        assert!(open(&forged).is_err());
+        assert!(!must_encrypt(&request));
+    }
+
+    #[test]
+    fn a_certificate_for_encryption_among_the_files_marks_the_request() {
+        use rcgen::KeyUsagePurpose::{DigitalSignature, KeyAgreement};
+
+        for (usage, is_marked) in [(KeyAgreement, true), (DigitalSignature, false)] {
+            let mut parameters = rcgen::CertificateParams::default();
+            parameters.key_usages = vec![usage];
+            let certificate = parameters
+                .self_signed(&rcgen::KeyPair::generate().unwrap())
+                .unwrap();
+            for file in [certificate.pem().into_bytes(), certificate.der().to_vec()] {
+                let mut note = CoverNote::default();
+                note.read_file(&file);
+                let mut request = view_about(&[]).request;
+                note.bind(&mut request);
+                assert_eq!(must_encrypt(&request), is_marked);
+            }
+        }
+    }
+}
