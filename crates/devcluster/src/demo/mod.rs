@@ -2,7 +2,8 @@
 //! is asserted. Any deviation ends it with what was expected and what was seen.
 //!
 //! The cluster is `dev::stage`'s; here are its `people` and their records, the steps of the `story`,
-//! the `orders` of its second act, the `report` that it ends with, and the `timeline` that is printed.
+//! the `mailed` order and the refused `orders` of its later acts, the `report` that it ends with,
+//! and the `timeline` that is printed.
 
 pub mod liar;
 mod mailed;
