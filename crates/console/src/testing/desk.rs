@@ -9,9 +9,9 @@ use axum::routing::{get, post};
 use axum::{Json, Router};
 use bailiwick_api::desk::{
     AskedFound, AskedHoldings, AssessmentDetail, EnterFound, EnterRequest, EnteredRequest, FoundBy,
-    FoundPeople, LetterPart, LetterText, Nothing, OfJurisdiction, OfRequest, OfficeDetail,
-    OrderPackage, PanelDetail, PersonFound, PolicyText, RecordPlaces, RequestDetail, SignedObject,
-    SignerDetail, Task, TaskKind, TaskList, ToSign, Withdrawal,
+    FoundPeople, HoldDetail, LetterPart, LetterText, Nothing, OfJurisdiction, OfRequest,
+    OfficeDetail, OrderPackage, PanelDetail, PersonFound, PlaceHold, PolicyText, RecordPlaces,
+    RequestDetail, SignedObject, SignerDetail, Task, TaskKind, TaskList, ToSign, Withdrawal,
 };
 use bailiwick_api::edge::{ErrorBody, FieldError};
 use bailiwick_api::packages::{PackageLine, PackageList, ToOpen};
@@ -24,7 +24,7 @@ use bailiwick_envelope::request::Purpose;
 use bailiwick_envelope::selection::Selection;
 use bailiwick_envelope::statement::CaseStatement;
 use bailiwick_policy::Policy;
-use bailiwick_types::{Jurisdiction, RequestId, RequestState, Role, Slot};
+use bailiwick_types::{HoldId, Jurisdiction, RequestId, RequestState, Role, Slot};
 
 use super::approver::{germany, moment, request};
 use super::inbox::Inbox;
@@ -54,6 +54,8 @@ const WRONGLY_ENTERED: RequestId = RequestId([6; 32]);
 pub(crate) struct Desk {
     /// What has arrived.
     pub(crate) inbox: Arc<Inbox>,
+    /// Every hold that was placed.
+    pub(crate) holds: Mutex<Vec<PlaceHold>>,
     /// A line that is added to the instrument of the policy.
     pub(crate) accepts: Mutex<&'static str>,
     /// Every order that was entered.
@@ -80,6 +82,7 @@ impl Desk {
             .route("/v1/tasks", get(|| async { Json(tasks()) }))
             .route("/v1/policies/{jurisdiction}", get(policy))
             .route("/v1/orders/check", post(check))
+            .route("/v1/holds/{jurisdiction}", post(hold))
             .route("/v1/holdings/{jurisdiction}", post(look))
             .route("/v1/requests/{jurisdiction}", post(enter))
             .route("/v1/found/{jurisdiction}", post(found))
@@ -179,6 +182,26 @@ async fn check(Json(package): Json<OrderPackage>) -> Response {
             (StatusCode::UNPROCESSABLE_ENTITY, body).into_response()
         }
     }
+}
+
+async fn hold(State(desk): State<Arc<Desk>>, Json(ask): Json<PlaceHold>) -> Json<HoldDetail> {
+    let detail = HoldDetail {
+        id: HoldId([7; 32]),
+        jurisdiction: germany(),
+        state: "received".to_owned(),
+        authority: name("amtsgericht-berlin"),
+        basis: ask.basis.clone(),
+        entered_by: name("ada"),
+        received_at: moment("2026-12-03T09:00:00Z"),
+        until: moment("2027-02-01T09:00:00Z"),
+        extensions: 0,
+        persons: 1,
+        signed: Vec::new(),
+        request: None,
+        to_sign: String::new(),
+    };
+    desk.holds.lock().expect("unpoisoned").push(ask);
+    Json(detail)
 }
 
 async fn look(

@@ -166,7 +166,8 @@ async fn a_scan_cannot_be_entered_without_evidence_that_the_policy_accepts() {
 
 #[tokio::test]
 async fn a_preservation_needs_no_offence_and_no_period() {
-    let world = World::at(&desk("accepts_call_backs = true"));
+    let desk = desk("accepts_call_backs = true");
+    let world = World::at(&desk);
     let mila = world.cookie();
     let (order, _) = dropped(&world, &[SCAN], &mila).await;
     let fields = [("aim", "preserve"), ("authority", "amtsgericht-berlin")];
@@ -176,6 +177,29 @@ async fn a_preservation_needs_no_offence_and_no_period() {
     assert!(!asks_for(&page, "offence.label") && !asks_for(&page, "scope.from"));
     let w = arrival_words(Language::English);
     assert_says(&world.get("/", &mila).await, &[w.to_preserve]);
+
+    let more = [
+        ("officer", "judge-weber"),
+        ("reference", "P-1"),
+        ("legal_basis", "Article 6"),
+        ("scope.subjects", "Иван"),
+        ("scope.kinds", "ip"),
+    ];
+    world
+        .post(&order, &[&fields[..], &more].concat(), &mila)
+        .await;
+    assert_says(&world.get(&order, &mila).await, &[w.preservation_ready]);
+    let page = world.post(&format!("{order}/preserve"), &[], &mila).await;
+    assert_says(&page, &[w.preserved, "bailiwick hold agree 0707"]);
+    let hold = desk
+        .holds
+        .lock()
+        .expect("unpoisoned")
+        .pop()
+        .expect("a hold");
+    assert_eq!(hold.subjects, ["Иван"]);
+    assert_eq!((hold.basis.as_str(), hold.days), ("Article 6 (P-1)", 60));
+    assert!(!world.get("/", &mila).await.text.contains(w.to_preserve));
 }
 
 #[tokio::test]
