@@ -14,7 +14,6 @@ use std::process::Command;
 
 use bailiwick_disclosure::{DraftKeys, LogFollower};
 use bailiwick_envelope::certificate::kid;
-use bailiwick_envelope::header::SealedPart;
 use bailiwick_envelope::hold::{Capsule, CapsulePlace};
 use bailiwick_envelope::schedule::DAY;
 use bailiwick_service::files;
@@ -26,7 +25,7 @@ use tempfile::TempDir;
 use super::follow::log_store_tests::{ORIGIN, leaves, step};
 use super::keys::keystore::Keystore;
 use super::keys::keystore_tests::{certificate, france, held, opens_documents};
-use super::succession::parts::SuppliedPart;
+use super::succession::parts::tests::supplied;
 use crate::wrapping::MasterSource;
 
 /// Names the folder to the process that is to be killed.
@@ -179,20 +178,6 @@ const OTHER_PERIOD: KeyId = KeyId([3; 32]);
 const HOLD: HoldId = HoldId([1; 32]);
 /// Two pages of re-supplied sessions.
 const PAGES: [[u32; 2]; 2] = [[1, 2], [3, 4]];
-
-/// A session's re-supplied part, as long as a true one.
-pub(super) fn supplied(number: u32) -> SuppliedPart {
-    let sealed = SealedPart {
-        role: Role::Workflow,
-        slot: Slot::new(1).expect("a slot"),
-        sealed: vec![number as u8; 1200],
-    };
-    SuppliedPart {
-        number,
-        sid: SessionId([number as u8; 32]),
-        part: Some(sealed),
-    }
-}
 
 /// Goes on behind what is there, as a successor does.
 fn resupply(store: &Keystore, period: KeyId) {

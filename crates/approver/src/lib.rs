@@ -17,7 +17,7 @@ pub mod config;
 mod console;
 mod follow;
 mod keys;
-#[cfg(test)]
+#[cfg(all(test, feature = "tools"))]
 mod kill_tests;
 mod metrics;
 mod orders;

@@ -39,7 +39,8 @@ impl Story {
     async fn is_refused(&self, request: &str, why: &str) -> anyhow::Result<()> {
         eventually("the members to miss a record", ENDS, || async {
             let shown = self.done(INTAKE, &["request", "show", request])?;
-            Ok(shown.to_string().contains(why).then_some(()))
+            ensure!(shown.to_string().contains(why), "the request is {shown}");
+            Ok(Some(()))
         })
         .await?;
         let opened = self.open(request, "3")?;
@@ -52,6 +53,8 @@ impl Story {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_record_that_the_leader_has_lost_is_shown_by_another_voter() -> anyhow::Result<()> {
+    // The damaged vault must still lead when the request arrives, and the other voters have a second to show the record.
+    bailiwick_tests::places::take_all();
     let mut story = Story::begin("30").await?;
     story.put("old", "192.0.2.7")?;
     story.put("old", "192.0.2.8")?;
@@ -65,6 +68,11 @@ async fn a_record_that_the_leader_has_lost_is_shown_by_another_voter() -> anyhow
 
     let window = [story.ago(60), story.ago(1)];
     let request = story.request("old", &window, "lacking")?;
+    let logged_by = story.cluster.stage.leader().await.map_err(failed)?;
+    ensure!(
+        logged_by == leader,
+        "{logged_by} has taken over from {leader}"
+    );
     story.approve(&request, &PEOPLE)?;
     story
         .is_refused(&request, "that the logged list lacks")

@@ -235,9 +235,24 @@ fn next(reader: &mut impl Read) -> io::Result<Option<(SuppliedPart, usize)>> {
 }
 
 #[cfg(test)]
-mod tests {
+pub(crate) mod tests {
+    use bailiwick_types::{Role, Slot};
+
     use super::*;
-    use crate::kill_tests::supplied;
+
+    /// Returns a session's re-supplied part of a realistic length.
+    pub(crate) fn supplied(number: u32) -> SuppliedPart {
+        let sealed = SealedPart {
+            role: Role::Workflow,
+            slot: Slot::new(1).expect("a slot"),
+            sealed: vec![number as u8; 1200],
+        };
+        SuppliedPart {
+            number,
+            sid: SessionId([number as u8; 32]),
+            part: Some(sealed),
+        }
+    }
 
     /// The session that nobody could re-supply.
     const LOST: u32 = 9;

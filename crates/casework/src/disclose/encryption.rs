@@ -360,6 +360,7 @@ fn write_oid(writer: DERWriter<'_>, components: &[u64]) {
 }
 
 #[cfg(test)]
+#[cfg(feature = "tools")]
 mod tests {
     #![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
     use std::process::Command;
