@@ -276,8 +276,12 @@ async fn due_records_are_swept(
     cluster: &Running,
     [due, held]: [&str; 2],
 ) -> anyhow::Result<([u8; 16], [[u8; 16]; 2])> {
-    let old = bailiwick_client::now().minus(Duration::from_secs(400 * 86_400));
-    let old = Timestamp::from_seconds(old.seconds()).to_string();
+    // The edge refuses records that are due, so these become due at the end of a minute that is about to end.
+    let due_at = bailiwick_client::now()
+        .plus(Duration::from_secs(75))
+        .minute()
+        .start();
+    let old = due_at.minus(Duration::from_secs(365 * 86_400)).to_string();
     let (gone, gone_id) = record(due, 0xa1, &old);
     let (kept_back, held_id) = record(held, 0xa2, &old);
     let (fresh, fresh_id) = record(due, 0xa3, &inside(window(), 1));
@@ -286,6 +290,7 @@ async fn due_records_are_swept(
         !with_bytes(cluster, &gone_id)?.is_empty(),
         "the search finds a record"
     );
+    tokio::time::sleep(due_at.since(bailiwick_client::now())).await;
     eventually("the sweep of the due record", FORGOTTEN, || async {
         Ok((kept(cluster, due).await? == 1).then_some(()))
     })

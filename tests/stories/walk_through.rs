@@ -7,6 +7,7 @@ use bailiwick_tests::pages;
 mod arrivals;
 mod day;
 mod evidence;
+mod numbers;
 mod search;
 mod team;
 

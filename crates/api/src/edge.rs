@@ -110,7 +110,29 @@ impl<'de> Deserialize<'de> for Whole {
 }
 
 // A record in clear must not reach a log line through `{:?}`.
-redacted_debug!(RecordInput, PhoneInput, IpInput);
+redacted_debug!(RecordInput, PhoneInput, IpInput, EndingInput);
+
+shapes! {
+    /// A statement that an account no longer has its phone number, and has no new one in the same jurisdiction.
+    #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+    #[serde(deny_unknown_fields)]
+    pub struct EndingInput {
+        /// The subject's account id at the service.
+        pub account: String as AccountId,
+        /// The residence under which the number was stored, or the `custody` that the edge answered then.
+        pub residence: String as CountryCode,
+        /// When the number ended, RFC 3339 with an offset.
+        pub ended_at: String as Instant,
+    }
+
+    /// The endings of one call.
+    #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+    #[serde(deny_unknown_fields)]
+    pub struct PutEndings {
+        /// 1 to 1,000 endings.
+        pub records: Vec<EndingInput>,
+    }
+}
 
 shapes! {
     /// A phone number.
@@ -382,6 +404,16 @@ word_codes! {
     Stopping = "stopping",
     ShardRefused = "shard_refused",
     NotSealable = "not_sealable",
+}
+
+// These codes are words, because a new variant would break programs that match on all of them.
+impl FieldErrorCode {
+    /// The record is older than its jurisdiction keeps records of its kind.
+    pub const PAST_RETENTION: &'static str = "past_retention";
+    /// The account had no phone number that could be ended at that time.
+    pub const NO_NUMBER: &'static str = "no_number";
+    /// The day's budget for ending phone numbers is used up.
+    pub const OVER_BUDGET: &'static str = "over_budget";
 }
 
 shapes! {

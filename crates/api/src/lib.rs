@@ -14,6 +14,7 @@ pub mod evidence;
 pub mod hold;
 pub mod log;
 pub mod moment;
+pub mod numbers;
 pub mod order;
 pub mod packages;
 pub mod partition;

@@ -87,6 +87,14 @@ pub struct SearchSupport {
     pub is_supported: bool,
 }
 
+/// `Operation::ReadRetention`: how long a jurisdiction keeps records; answers its `RetentionTerms`, or none if its policy
+/// states no retention.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ReadRetention {
+    /// The home shard.
+    pub shard: ShardId,
+}
+
 /// The answer to [`AppendRecords`]: the block is on disk on a quorum.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RecordsStored {

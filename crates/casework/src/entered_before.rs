@@ -12,7 +12,7 @@ use bailiwick_envelope::request::{DisclosureRequest, Purpose, ScopeLine};
 use bailiwick_policy::next_step::missing_finding;
 use bailiwick_policy::revision::{check_correction, contains};
 use bailiwick_policy::{IntakeFindings, is_same_reference};
-use bailiwick_types::{Category, Jurisdiction, RequestId};
+use bailiwick_types::{Category, Jurisdiction, RequestId, Timestamp};
 use futures::future::BoxFuture;
 
 use super::entry::Entered;
@@ -56,7 +56,7 @@ impl EnteredBefore {
                 self.unsigned.push(view.id);
             }
         } else if view.request.generation >= request.generation
-            && asks_for_all(&view.request, request)
+            && (asks_for_all(&view.request, request) || both_ask_for_current_number(&view, request))
             && is_answered_alike(&view.request, request)
             // Whoever repeats a call is shown their own request, though somebody has entered another one since.
             && self.same.as_ref().is_none_or(|same| same.id != request.id())
@@ -126,6 +126,23 @@ fn asks_for_all(request: &DisclosureRequest, other: &DisclosureRequest) -> bool 
         lines.any(|wide| contains(wide, line) || is_same_number(wide, line))
     };
     other.scope.iter().all(has)
+}
+
+/// Whether both requests are for an order without a period. Such a request asks for the numbers of the minute in which it is
+/// entered, so entering the order again gives a later window.
+fn both_ask_for_current_number(earlier: &RequestView, request: &DisclosureRequest) -> bool {
+    // A request reaches the log a moment after it was made, by another clock.
+    let is_current = |line: &ScopeLine, entered: Timestamp| {
+        line.categories == [Category::Phone]
+            && line.to.0 - line.from.0 == 1
+            && line.from.0.abs_diff(entered.minute().0) <= 1
+    };
+    request.scope.iter().all(|line| {
+        let is_same = |before: &ScopeLine| {
+            before.subject == line.subject && is_current(before, earlier.logged_at)
+        };
+        is_current(line, bailiwick_client::now()) && earlier.request.scope.iter().any(is_same)
+    })
 }
 
 /// Whether the same recipient gets the records, for the same purpose: another one would wait for an answer in vain.

@@ -360,7 +360,7 @@ impl Entry<'_> {
             Some(kinds) if !kinds.is_empty() => kinds.clone(),
             _ => asked.kinds.iter().copied().collect(),
         };
-        let (from, to) = window(order, ask)?;
+        let (from, to) = window(order, ask, self.now)?;
         let mut lines: Vec<ScopeLine> = subjects
             .map(|subject| scope_line(subject, kinds.clone(), from, to))
             .collect();
@@ -378,8 +378,12 @@ fn beyond(field: &'static str) -> OrderRefusal {
 pub(super) fn window(
     order: &Order,
     ask: &EnterRequest,
+    now: Timestamp,
 ) -> Result<(Timestamp, Timestamp), OrderRefusal> {
     let asked = &order.scope;
+    if asked.is_current {
+        return Ok(asked.window_at(now));
+    }
     let from = ask.from.map_or(asked.from, |from| from.0);
     let to = ask.to.map_or(asked.to, |to| to.0);
     if from < asked.from || to > asked.to {

@@ -9,6 +9,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use bailiwick_client::numbers::NumberSpans;
 use bailiwick_client::search::SearchResult;
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::found::{FOUND_RECORDS, FoundAccounts};
@@ -61,9 +62,22 @@ pub struct FoundPerson {
     pub first: String,
     /// The last one's.
     pub last: String,
+    /// Each time that the person confirmed the number. Only for a number that was given up or that several people had.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    confirmations: Vec<Confirmation>,
     /// The first record of each key period, with what proves whose it is. A period's keys are destroyed together: its other
     /// records prove nothing for longer.
     proofs: Vec<String>,
+}
+
+/// One confirmation of a phone number, in minutes since 1970.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Confirmation {
+    at: u32,
+    /// When the account's next record or an ending followed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    until: Option<u32>,
 }
 
 /// Why an order is not entered about whoever was found.
@@ -125,6 +139,38 @@ impl FoundFile {
         }
     }
 
+    /// Adds when each person had the number, so that an order finds the holder during its window.
+    #[must_use]
+    pub fn with_spans(mut self, result: &SearchResult, spans: &NumberSpans) -> Self {
+        for searched in self
+            .searched
+            .iter_mut()
+            .filter(|one| one.kind == Category::Phone)
+        {
+            let is_reused = searched.people.len() > 1;
+            for person in &mut searched.people {
+                let confirmations: Vec<Confirmation> = result
+                    .findings
+                    .iter()
+                    .filter(|one| {
+                        one.identifier == searched.identifier
+                            && one.record.label.subject == person.subject
+                    })
+                    .map(|one| Confirmation {
+                        at: one.record.label.minute.0,
+                        until: spans
+                            .of(&one.record.label)
+                            .and_then(|span| Some(span.end.minute()?.0)),
+                    })
+                    .collect();
+                if is_reused || confirmations.iter().any(|one| one.until.is_some()) {
+                    person.confirmations = confirmations;
+                }
+            }
+        }
+        self
+    }
+
     /// Reads a file's text.
     ///
     /// # Errors
@@ -179,7 +225,7 @@ impl FoundFile {
         Ok(proofs)
     }
 
-    /// Who had each of an order's numbers and addresses before its window ended, as far as they were searched for.
+    /// Who had each of an order's numbers and addresses during its window, as far as they were searched for.
     ///
     /// # Errors
     /// [`FoundError::OtherOrder`]: nobody must be told that there are no records because of a mistaken file.
@@ -188,12 +234,12 @@ impl FoundFile {
         order: &Order,
         key: &PseudonymKey,
     ) -> Result<Vec<(String, Searched)>, FoundError> {
-        let (_, end) = order.scope.minutes();
+        let window = order.scope.minutes();
         let people: Vec<(String, Searched)> = order
             .scope
             .subjects
             .iter()
-            .filter_map(|one| Some((one.clone(), self.searched_for(one, key)?.until(end))))
+            .filter_map(|one| Some((one.clone(), self.searched_for(one, key)?.during(window))))
             .collect();
         match people.is_empty() {
             true => Err(FoundError::OtherOrder),
@@ -204,9 +250,9 @@ impl FoundFile {
     /// What an order is entered with, and no more: whoever had a number in time, with one proof each.
     #[must_use]
     pub fn brief(mut self, order: &Order) -> Self {
-        let (_, end) = order.scope.minutes();
+        let (start, end) = order.scope.minutes();
         for searched in &mut self.searched {
-            *searched = searched.until(end);
+            *searched = searched.during((start, end));
             for person in &mut searched.people {
                 // Whoever enters the order is told of a damaged one.
                 if let Ok(proof) = person.proof(end) {
@@ -264,14 +310,26 @@ impl FoundFile {
 }
 
 impl Searched {
-    /// Without those who got the number only when the order's window was over: the search has looked until now.
-    fn until(&self, end: Minute) -> Self {
-        let mut until = self.clone();
-        let had_it = |person: &FoundPerson| {
-            Timestamp::parse_rfc3339(&person.first).is_ok_and(|first| first.minute() < end)
+    /// Only those who had the number during a window. A person has it until they give it up or another account confirms it.
+    /// The search for an address has already been limited to the window.
+    fn during(&self, (Minute(start), Minute(end)): (Minute, Minute)) -> Self {
+        let last_before = self
+            .people
+            .iter()
+            .flat_map(FoundPerson::confirmations)
+            .map(|one| one.at)
+            .filter(|at| *at <= start)
+            .max();
+        let counts = |one: &Confirmation| {
+            let is_carried =
+                Some(one.at) == last_before && one.until.is_none_or(|until| start < until);
+            one.at < end && (self.kind == Category::Ip || start <= one.at || is_carried)
         };
-        until.people.retain(had_it);
-        until
+        let mut during = self.clone();
+        during
+            .people
+            .retain(|person| person.confirmations().iter().any(counts));
+        during
     }
 
     fn chosen(self, chosen: &[String]) -> Result<Vec<FoundPerson>, FoundError> {
@@ -300,6 +358,7 @@ impl FoundPerson {
             records: records.len(),
             first: first.label.minute.to_string(),
             last: last.label.minute.to_string(),
+            confirmations: Vec::new(),
             proofs: records
                 .iter()
                 .filter(|record| periods.insert(record.header.body.kid))
@@ -310,10 +369,26 @@ impl FoundPerson {
 
     /// Adds the same person's records of another form of the number.
     fn add(&mut self, other: &Self) {
+        self.confirmations = [self.confirmations(), other.confirmations()].concat();
         self.records += other.records;
         self.first = other.first.as_str().min(&self.first).to_owned();
         self.last = other.last.as_str().max(&self.last).to_owned();
         self.proofs.extend_from_slice(&other.proofs);
+    }
+
+    /// The confirmations, or the first and the last one where the file lists none.
+    fn confirmations(&self) -> Vec<Confirmation> {
+        if !self.confirmations.is_empty() {
+            return self.confirmations.clone();
+        }
+        [&self.first, &self.last]
+            .into_iter()
+            .filter_map(|text| Timestamp::parse_rfc3339(text).ok())
+            .map(|at| Confirmation {
+                at: at.minute().0,
+                until: None,
+            })
+            .collect()
     }
 
     /// The record that proves whose number or address it was before the order's window ended; members accept no later one. Of
@@ -386,6 +461,7 @@ mod tests {
             records: 1,
             first: "2026-12-01T08:00:00Z".to_owned(),
             last: "2026-12-01T08:00:00Z".to_owned(),
+            confirmations: Vec::new(),
             proofs: Vec::new(),
         };
         Searched {
@@ -489,9 +565,32 @@ mod tests {
     #[test]
     fn nobody_is_meant_who_got_the_number_later() {
         let first = Timestamp::parse_rfc3339("2026-12-01T08:00:00Z").expect("an instant");
-        let found = |end: Minute| searched(&[1]).until(end).people.len();
+        let found = |end: Minute| searched(&[1]).during((Minute(0), end)).people.len();
         assert_eq!(found(first.minute()), 0);
         assert_eq!(found(Minute(first.minute().0 + 1)), 1);
+    }
+
+    #[test]
+    fn a_reused_number_leads_to_its_holder_during_the_window() {
+        let mut number = searched(&[1, 2]);
+        number.kind = Category::Phone;
+        let confirmed = |at, until| Confirmation { at, until };
+        // The first account's backend never said that it had lost the number.
+        number.people[0].confirmations = vec![confirmed(10, None), confirmed(70, None)];
+        number.people[1].confirmations = vec![confirmed(30, Some(50))];
+        for (window, holders) in [
+            ((0, 10), &[][..]),
+            ((15, 30), &[1]),
+            ((29, 31), &[1, 2]),
+            ((30, 31), &[2]),
+            ((40, 60), &[2]),
+            ((50, 70), &[]),
+            ((80, 90), &[1]),
+        ] {
+            let during = number.during((Minute(window.0), Minute(window.1)));
+            let found: Vec<u8> = during.people.iter().map(|one| one.subject.0[0]).collect();
+            assert_eq!(found, holders, "{window:?}");
+        }
     }
 
     /// A desk's console keeps and sends no more than that.

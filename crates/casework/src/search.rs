@@ -143,7 +143,7 @@ impl Entry<'_> {
         one: &Identifier,
     ) -> Result<ScopeLine, OrderRefusal> {
         let (from, to) = match one {
-            Identifier::Ip(_) => window(order, ask)?,
+            Identifier::Ip(_) => window(order, ask, self.now)?,
             Identifier::Phone(_) => self.reach(ask)?,
         };
         let subject = one.pseudonym(self.pseudonyms);

@@ -17,10 +17,10 @@ pub mod trust;
 
 pub use administration::{erasure, holds, operator, register, rosters, snapshot};
 pub use cluster::{CallFailure, Cluster, ClusterOptions};
-pub use records::{edge_http, leaders, normalise, sealing};
+pub use records::{edge_http, leaders, normalise, retention, sealing};
 pub use requests::{
-    case, holdings, intake, large_files, named, office_queue, queue, recipient, related, reviewer,
-    search,
+    case, holdings, intake, large_files, named, numbers, office_queue, queue, recipient, related,
+    reviewer, search,
 };
 pub use transparency::history::Forked;
 pub use transparency::{auditor, certificates, checkpoint, mirror, opened, receipt, web};

@@ -25,7 +25,7 @@ pub use encoding::{Canonical, DecodeError, Decoder, Encoder};
 pub use fields::Field;
 pub use keys::{EncapsulationKey, IdentityKey, Signature, SigningKey};
 pub use log::{change, continuation, leaf, report, step, tally, total};
-pub use records::{acknowledgement, block, header, label, partition, record, search};
+pub use records::{acknowledgement, block, header, label, numbers, partition, record, search};
 pub use requests::{
     approval, assessment, case, evidence, excerpt, found, notice, order, panel, refusal, release,
     request, second_look, selection, statement, ticket,

@@ -39,10 +39,15 @@ pub enum Field {
     SeenAt,
     /// The clock's error in milliseconds.
     AccuracyMs,
+    /// When a phone number ended; only in a file of endings.
+    EndedAt,
 }
 
+/// Stands for the number in a row of endings, so that its time is read like that of a confirmation.
+pub(crate) const ENDED: &str = "ended";
+
 /// Every field with its names: the column's first, then the API's path.
-const FIELDS: [(Field, &str, &str); 11] = [
+const FIELDS: [(Field, &str, &str); 12] = [
     (Field::Id, "id", "id"),
     (Field::Account, "account", "account"),
     (Field::Residence, "residence", "residence"),
@@ -54,6 +59,7 @@ const FIELDS: [(Field, &str, &str); 11] = [
     (Field::Event, "event", "ip.event"),
     (Field::SeenAt, "seen_at", "ip.seen_at"),
     (Field::AccuracyMs, "accuracy_ms", "ip.accuracy_ms"),
+    (Field::EndedAt, "ended_at", "ended_at"),
 ];
 
 impl Field {
@@ -109,6 +115,10 @@ impl Field {
             Self::Event => &mut row.event,
             Self::SeenAt => &mut row.seen_at,
             Self::AccuracyMs => &mut row.accuracy_ms,
+            Self::EndedAt => {
+                row.phone = Some(ENDED.to_owned());
+                &mut row.confirmed_at
+            }
         };
         *place = Some(text);
     }
@@ -130,6 +140,7 @@ pub enum Column {
 pub struct Mapping {
     said: BTreeMap<String, ColumnOverride>,
     ignores_unknown: bool,
+    has_endings: bool,
 }
 
 /// What the caller says about a heading.
@@ -185,11 +196,37 @@ impl Mapping {
         Ok(Self {
             said: said.iter().map(read).collect::<Result<_, _>>()?,
             ignores_unknown,
+            has_endings: false,
         })
+    }
+
+    /// The same for a file whose rows end phone numbers, if `has_endings`. Its other fields of records are ignored.
+    #[must_use]
+    pub fn with_endings(self, has_endings: bool) -> Self {
+        Self {
+            has_endings,
+            ..self
+        }
+    }
+
+    /// Whether the rows end phone numbers.
+    pub(crate) fn has_endings(&self) -> bool {
+        self.has_endings
     }
 
     /// What the column of a heading is.
     pub fn column(&self, heading: &str) -> Column {
+        match self.named_column(heading) {
+            Column::Holds(Field::EndedAt) if self.has_endings => Column::Holds(Field::EndedAt),
+            Column::Holds(Field::EndedAt) if self.ignores_unknown => Column::LeftOut,
+            Column::Holds(Field::EndedAt) => Column::Unknown,
+            column @ Column::Holds(Field::Account | Field::Residence) => column,
+            Column::Holds(_) if self.has_endings => Column::LeftOut,
+            column => column,
+        }
+    }
+
+    fn named_column(&self, heading: &str) -> Column {
         let name = folded(heading);
         if let Some(said) = self.said.get(&name) {
             said.is_found.store(true, Ordering::Relaxed);
@@ -223,7 +260,7 @@ impl Mapping {
 
     /// Whether nothing was given.
     pub fn is_plain(&self) -> bool {
-        self.said.is_empty() && !self.ignores_unknown
+        self.said.is_empty() && !self.ignores_unknown && !self.has_endings
     }
 }
 

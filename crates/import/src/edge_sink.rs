@@ -2,7 +2,7 @@
 
 use std::sync::Mutex;
 
-use bailiwick_api::edge::{PutRecords, RecordInput, RecordResult};
+use bailiwick_api::edge::{EndingInput, PutEndings, PutRecords, RecordInput, RecordResult};
 use bailiwick_client::edge_http::EdgeClient;
 use bailiwick_service::failure::Failure;
 use bailiwick_service::failure::calls::edge_failure;
@@ -14,6 +14,7 @@ use super::transfer::Sink;
 pub struct EdgeSink {
     first: EdgeClient,
     idle: Mutex<Vec<EdgeClient>>,
+    has_endings: bool,
 }
 
 impl EdgeSink {
@@ -22,6 +23,16 @@ impl EdgeSink {
         Self {
             first: edge,
             idle: Mutex::default(),
+            has_endings: false,
+        }
+    }
+
+    /// The same for rows that were read as endings ([`crate::columns::Mapping::with_endings`]), if `has_endings`.
+    #[must_use]
+    pub fn with_endings(self, has_endings: bool) -> Self {
+        Self {
+            has_endings,
+            ..self
         }
     }
 
@@ -36,9 +47,26 @@ impl Sink for EdgeSink {
     async fn put(&self, records: Vec<RecordInput>) -> Result<Vec<RecordResult>, Failure> {
         let kept = self.idle().pop();
         let edge = kept.unwrap_or_else(|| self.first.clone());
-        let put = edge.put(&PutRecords { records }).await;
+        let put = if self.has_endings {
+            let records = records.into_iter().map(ending).collect();
+            edge.end_numbers(&PutEndings { records }).await
+        } else {
+            edge.put(&PutRecords { records }).await
+        };
         self.idle().push(edge);
         put.map(|reply| reply.results)
             .map_err(|error| edge_failure(&error))
+    }
+}
+
+/// The ending that a row stands for. The edge refuses it if a value is missing.
+fn ending(row: RecordInput) -> EndingInput {
+    EndingInput {
+        account: row.account,
+        residence: row.residence.unwrap_or_default(),
+        ended_at: row
+            .phone
+            .map(|phone| phone.confirmed_at)
+            .unwrap_or_default(),
     }
 }

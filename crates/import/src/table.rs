@@ -117,6 +117,7 @@ impl Layout {
 
     fn lacks_columns(&self) -> FileFault {
         let lacks = match self.holds(Field::Account) {
+            true if self.mapping.has_endings() => "ended_at",
             true => "phone and no column address",
             false => "account",
         };
@@ -337,7 +338,10 @@ fn counts_rows(cells: &StringRecord) -> bool {
 /// Whether rows with these columns can be records.
 fn names_records(columns: &[Column]) -> bool {
     let holds = |field| columns.contains(&Column::Holds(field));
-    holds(Field::Account) && (holds(Field::Phone) || holds(Field::Address))
+    holds(Field::Account)
+        && [Field::Phone, Field::Address, Field::EndedAt]
+            .into_iter()
+            .any(holds)
 }
 
 /// How a table is written, so that its refused rows can be written alike.

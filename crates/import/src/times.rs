@@ -17,7 +17,7 @@ use clap::{Args, ValueEnum};
 use serde::Serialize;
 use time::{PrimitiveDateTime, Time};
 
-use super::columns::Field;
+use super::columns::{ENDED, Field};
 use super::fault::FileFault;
 use super::written_time::{WrittenDate, WrittenTime};
 use super::zone::Zone;
@@ -248,7 +248,14 @@ impl Times {
 /// A record's time and its column. A record of two identifiers, or of none, is refused by the edge.
 pub(super) fn time_of(record: &mut RecordInput) -> Option<(Field, &mut String)> {
     match (&mut record.phone, &mut record.ip) {
-        (Some(phone), None) => Some((Field::ConfirmedAt, &mut phone.confirmed_at)),
+        (Some(phone), None) => {
+            let field = if phone.number == ENDED {
+                Field::EndedAt
+            } else {
+                Field::ConfirmedAt
+            };
+            Some((field, &mut phone.confirmed_at))
+        }
         (None, Some(ip)) => Some((Field::SeenAt, &mut ip.seen_at)),
         _ => None,
     }

@@ -13,7 +13,9 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-use bailiwick_api::edge::{BATCH_RECORDS, FieldError, RecordInput, RecordResult, RecordStatus};
+use bailiwick_api::edge::{
+    BATCH_RECORDS, FieldError, FieldErrorCode, RecordInput, RecordResult, RecordStatus,
+};
 use bailiwick_service::failure::{Failure, FailureKind};
 use bailiwick_service::terminal::note;
 use bailiwick_types::{Digest, Jurisdiction};
@@ -72,6 +74,8 @@ pub struct Summary {
     pub duplicate: u64,
     /// Rows refused.
     pub refused: u64,
+    /// Those of the refused rows that are already past their retention.
+    pub past_retention: u64,
     /// Records whose outcome is unknown.
     pub unknown: u64,
     /// The jurisdictions of the records that were stored now or before.
@@ -138,6 +142,7 @@ impl Summary {
     /// Counts a refused row.
     pub fn refuse(&mut self, line: u64, error: &FieldError) {
         self.refused += 1;
+        self.past_retention += u64::from(error.code.as_str() == FieldErrorCode::PAST_RETENTION);
         let known = self
             .reasons
             .iter_mut()

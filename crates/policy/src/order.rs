@@ -7,6 +7,7 @@
 //! it, the custody jurisdiction's policy says ([`Order::check_subjects`]).
 
 use std::collections::BTreeSet;
+use std::time::Duration;
 
 use bailiwick_envelope::approval::RefusalCode;
 use bailiwick_envelope::request::{Purpose, ScopeLine};
@@ -65,9 +66,22 @@ pub struct OrderScope {
     pub from: Timestamp,
     /// First instant after the window.
     pub to: Timestamp,
+    /// Whether the order names no period and so asks for the current phone number. `from` and `to` then bound the time at
+    /// which it may be entered.
+    pub is_current: bool,
 }
 
 impl OrderScope {
+    /// The window of a request that is entered at `now`: the order's own, or that instant if it asks for the current number.
+    pub fn window_at(&self, now: Timestamp) -> (Timestamp, Timestamp) {
+        if !self.is_current {
+            return (self.from, self.to);
+        }
+        let tick = Duration::from_micros(1);
+        let at = now.min(self.to.minus(tick)).max(self.from);
+        (at, at.plus(tick))
+    }
+
     /// The window in whole minutes, rounded outward: the first one, and the first one after it.
     pub fn minutes(&self) -> (Minute, Minute) {
         Minute::around(self.from, self.to)
@@ -185,7 +199,7 @@ struct ScopeFile {
     subjects: Vec<String>,
     kinds: BTreeSet<Category>,
     purpose: Option<Purpose>,
-    from: String,
+    from: Option<String>,
     to: Option<String>,
 }
 
@@ -210,7 +224,7 @@ impl Order {
 
     pub(crate) fn of(file: OrderFile) -> Result<Self, OrderRefusal> {
         let order = Self {
-            scope: scope(file.scope)?,
+            scope: scope(file.scope, [&file.issued_at, &file.valid_until])?,
             issued_at: instant("issued_at", &file.issued_at)?,
             valid_from: instant("valid_from", &file.valid_from)?,
             valid_until: instant("valid_until", &file.valid_until)?,
@@ -314,7 +328,7 @@ fn instant(field: &'static str, text: &str) -> Result<Timestamp, OrderRefusal> {
         .map_err(|error| refuse(RefusalCode::ManifestErrors, field, error.to_string()))
 }
 
-fn scope(file: ScopeFile) -> Result<OrderScope, OrderRefusal> {
+fn scope(file: ScopeFile, [issued_at, valid_until]: [&str; 2]) -> Result<OrderScope, OrderRefusal> {
     let count = file.subjects.len();
     if count == 0 {
         return Err(refuse(RefusalCode::Incomplete, "scope.subjects", "none"));
@@ -348,11 +362,28 @@ fn scope(file: ScopeFile) -> Result<OrderScope, OrderRefusal> {
         .filter(|purpose| *purpose != Purpose::Search)
         .ok_or_else(|| missing("scope.purpose", "missing: identify or history"))?;
     let unbounded = || refuse(RefusalCode::Overbroad, "scope.to", "the window has no end");
-    let from = instant("scope.from", &file.from)?;
-    let to = instant("scope.to", &file.to.ok_or_else(unbounded)?)?;
+    let is_current =
+        file.from.is_none() && file.to.is_none() && !file.kinds.contains(&Category::Ip);
+    let (from, to) = if is_current {
+        (
+            instant("issued_at", issued_at)?,
+            instant("valid_until", valid_until)?,
+        )
+    } else {
+        let reason = "missing: only an order for the current phone number needs no period";
+        let from = file.from.ok_or_else(|| missing("scope.from", reason))?;
+        (
+            instant("scope.from", &from)?,
+            instant("scope.to", &file.to.ok_or_else(unbounded)?)?,
+        )
+    };
     if from >= to {
-        let reason = "the window ends before it starts";
-        return Err(refuse(RefusalCode::ManifestErrors, "scope.to", reason));
+        let (field, reason) = if is_current {
+            ("valid_until", "ends before the order was issued")
+        } else {
+            ("scope.to", "the window ends before it starts")
+        };
+        return Err(refuse(RefusalCode::ManifestErrors, field, reason));
     }
     Ok(OrderScope {
         subjects,
@@ -360,6 +391,7 @@ fn scope(file: ScopeFile) -> Result<OrderScope, OrderRefusal> {
         purpose,
         from,
         to,
+        is_current,
     })
 }
 

@@ -11,7 +11,7 @@ use std::collections::BTreeSet;
 use bailiwick_envelope::certificate::{TrustRoster, TrustedCommittee};
 use bailiwick_envelope::request::{DisclosureRequest, Recipient, ScopeLine};
 use bailiwick_envelope::{EncapsulationKey, HashTag, IdentityKey, hash};
-use bailiwick_types::{Digest, Jurisdiction, Name, SubjectPseudonym, Timestamp};
+use bailiwick_types::{Digest, Jurisdiction, Minute, Name, SubjectPseudonym, Timestamp};
 use serde::Deserialize;
 
 use crate::case::{
@@ -255,7 +255,12 @@ impl PastRequest {
         let order = Order::of(entry.order)
             .map_err(|refusal: OrderRefusal| wrong(refusal.field, refusal.reason))?;
         let received_at = instant("received_at", &entry.received_at)?;
-        let request = request(&order, entry.custody, &entry.entered_by, entry.cap);
+        let request = request(
+            &order,
+            entry.custody,
+            (&entry.entered_by, received_at),
+            entry.cap,
+        );
         let case = entry
             .findings
             .into_case(order, &request, &instant, &wrong)?;
@@ -280,9 +285,15 @@ fn pseudonym(subject: &str) -> SubjectPseudonym {
 }
 
 /// The request that intake would have entered: the window rounded outward to whole minutes.
-fn request(order: &Order, custody: Jurisdiction, entered_by: &Name, cap: u32) -> DisclosureRequest {
+fn request(
+    order: &Order,
+    custody: Jurisdiction,
+    (entered_by, at): (&Name, Timestamp),
+    cap: u32,
+) -> DisclosureRequest {
     let asked = &order.scope;
-    let (from, to) = asked.minutes();
+    let (from, to) = asked.window_at(at);
+    let (from, to) = Minute::around(from, to);
     let line = |subject: &String| ScopeLine {
         subject: pseudonym(subject),
         categories: asked.kinds.iter().copied().collect(),

@@ -13,6 +13,7 @@ use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::partitions::{self, parts};
 use crate::period_end::{self, Groups};
+use crate::records::numbers::endings;
 use crate::records::{blocks, indexes, lookups, sessions, stored_blocks};
 use crate::rejection::{ContinuationRejection, Rejection};
 use crate::report::tally;
@@ -80,7 +81,8 @@ fn apply_command(
     let digest = match &command.body {
         CommandBody::AppendBlock { .. }
         | CommandBody::AppendRecords { .. }
-        | CommandBody::AppendSearchable { .. } => None,
+        | CommandBody::AppendSearchable { .. }
+        | CommandBody::AppendNumbers { .. } => None,
         body => Some(command_digest(body).ok_or(Rejection::Malformed)?),
     };
     if let Some(digest) = &digest {
@@ -257,8 +259,17 @@ fn dispatch(
         Body::LogAnswer { request, manifest } => delivery::answer(machine, request, manifest),
         Body::LookAgain(look) => second_looks::look_again(machine, *look),
         Body::AppendSearchable { block, contents } => {
-            blocks::append_searchable(machine, &block, &contents)
+            blocks::append_searchable(machine, &block, &contents, &[])
         }
+        Body::AppendNumbers {
+            block,
+            contents,
+            numbers,
+        } => blocks::append_searchable(machine, &block, &contents, &numbers),
+        Body::EndNumbers {
+            shard,
+            endings: ended,
+        } => endings::end(machine, shard, &ended),
         Body::EnterSearch(with) => entry::enter_search(machine, with.order, &with.files),
         Body::KeepFilePart { request, part } => file_parts::keep(machine, request, &part),
     }

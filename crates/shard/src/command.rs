@@ -13,6 +13,7 @@ use bailiwick_envelope::erasure::ErasureStep;
 use bailiwick_envelope::header::SessionHeader;
 use bailiwick_envelope::hold::{HoldDecision, HoldOrder};
 use bailiwick_envelope::keys::{SignatureError, SigningKey, sign};
+use bailiwick_envelope::numbers::NumberTag;
 use bailiwick_envelope::offer::KeyOffer;
 use bailiwick_envelope::order::{FilePart, SealedDocument, SealedFile};
 use bailiwick_envelope::panel::PanelDecision;
@@ -33,8 +34,8 @@ use bailiwick_envelope::{
 use bailiwick_policy::register::AuthorityEntry;
 use bailiwick_types::codec::{self, CodecError};
 use bailiwick_types::{
-    CertificateId, ClusterId, CommandKey, Digest, HoldId, Jurisdiction, KeyId, Name, RequestId,
-    Role, ShardId, Slot, SubjectPseudonym, Timestamp,
+    CertificateId, ClusterId, CommandKey, Digest, HoldId, Jurisdiction, KeyId, Minute, Name,
+    RequestId, Role, ShardId, Slot, SubjectPseudonym, Timestamp,
 };
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
@@ -466,6 +467,22 @@ pub enum CommandBody {
         /// The part.
         part: FilePart,
     },
+    /// As [`CommandBody::AppendSearchable`], with the tags that show whether an account confirmed the same number again.
+    AppendNumbers {
+        /// The block's wire form.
+        block: Bytes,
+        /// As in [`CommandBody::AppendRecords`].
+        contents: Bytes,
+        /// One tag for each record, in order.
+        numbers: Vec<NumberTag>,
+    },
+    /// An edge ends phone numbers without giving new ones.
+    EndNumbers {
+        /// The group that has these subjects' records.
+        shard: ShardId,
+        /// Each subject with the first minute in which it no longer had its number.
+        endings: Vec<(SubjectPseudonym, Minute)>,
+    },
 }
 
 /// What a command holds whose number no release has ever written: nothing can. The number stays, since those after it are
@@ -602,6 +619,8 @@ impl CommandBody {
                 | Self::Forget
                 | Self::DecideByPasskey { .. }
                 | Self::AppendSearchable { .. }
+                | Self::AppendNumbers { .. }
+                | Self::EndNumbers { .. }
         )
     }
 

@@ -1,4 +1,4 @@
-//! What one service may do in a day: look up accounts, make answers.
+//! What one service may do in a day: look up accounts, make answers, end phone numbers.
 
 use bailiwick_types::store::{StoreError, Table};
 use serde::{Deserialize, Serialize};
@@ -23,8 +23,18 @@ pub(crate) fn spend(
     times: u32,
     limit: u32,
 ) -> Result<bool, StoreError> {
-    let (by, day) = (machine.by.clone(), machine.stamp.seconds() / DAY_SECONDS);
-    let key = by.as_str().as_bytes();
+    let by = machine.by.clone();
+    spend_of(machine, (table, by.as_str().as_bytes()), times, limit)
+}
+
+/// The same for the budget that is kept under this key.
+pub(crate) fn spend_of(
+    machine: &mut Machine<'_>,
+    (table, key): (Table, &[u8]),
+    times: u32,
+    limit: u32,
+) -> Result<bool, StoreError> {
+    let day = machine.stamp.seconds() / DAY_SECONDS;
     let known: SpentRow = read(machine.reader(), table, key)?.unwrap_or_default();
     let count = match known.day == day {
         true => known.count.saturating_add(times),

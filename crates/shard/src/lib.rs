@@ -47,6 +47,7 @@ pub use outcome::{BlockStored, Outcome};
 pub use period_end::OverdueKeys;
 pub use records::duplicates::CONTENT_BYTES;
 pub use records::lookups::LOOKUPS_A_DAY;
+pub use records::numbers::endings::ENDINGS_A_DAY;
 pub use rejection::Rejection;
 pub use requests::{office_queue, queue};
 pub use retention::RetentionView;

@@ -1,6 +1,7 @@
 //! What applying a command gives: a typed success, or a rejection that changed nothing.
 
 use bailiwick_envelope::change::PreservationPhase;
+use bailiwick_envelope::numbers::EndingOutcome;
 use bailiwick_envelope::selection::Selection;
 use bailiwick_types::codec::{self, CodecError};
 use bailiwick_types::{CertificateId, Digest, RequestId, SelectionId, SessionId, Timestamp};
@@ -126,6 +127,8 @@ pub enum Outcome {
         /// When it comes into force.
         takes_effect_at: Timestamp,
     },
+    /// What became of each ending of a phone number, in order.
+    NumbersEnded(Vec<EndingOutcome>),
 }
 
 impl Outcome {

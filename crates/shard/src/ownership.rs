@@ -49,6 +49,7 @@ pub fn owner_of_command(bytes: &[u8]) -> CommandOwner {
         CommandBody::OpenSession { header } => CommandOwner::Opens(header.id(), header.body.shard),
         CommandBody::AppendBlock { block }
         | CommandBody::AppendRecords { block, .. }
+        | CommandBody::AppendNumbers { block, .. }
         | CommandBody::AppendSearchable { block, .. } => match SealedBlock::from_wire(&block) {
             Ok(block) => CommandOwner::Block(block.manifest.sid),
             Err(_) => CommandOwner::Malformed,
@@ -61,6 +62,7 @@ pub fn owner_of_command(bytes: &[u8]) -> CommandOwner {
             CommandOwner::Jurisdiction(entry.order.request.jurisdiction)
         }
         CommandBody::EraseSubject { shard, .. }
+        | CommandBody::EndNumbers { shard, .. }
         | CommandBody::KeepRecords { shard, .. }
         | CommandBody::AllowDeletion { shard, .. } => CommandOwner::Shard(shard),
         CommandBody::InstallCertificate { certificate } => {

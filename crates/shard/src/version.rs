@@ -60,6 +60,8 @@ pub(crate) const VERSION_8: CommandVersion = CommandVersion(8);
 ///   authority and a reference.
 /// - **14**: Clerks sign the transcription of an order. Large files of an order are kept in parts. A hold can rest on an
 ///   order that no officer signed. Sessions are also listed under the hours of their late addresses.
+///   A request or a hold also gets the phone number that was in force when its window began. Blocks have tags of their
+///   numbers, and edges can end numbers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct CommandVersion(pub u16);
 
@@ -190,7 +192,9 @@ impl CommandBody {
             | Self::StateByPasskey { .. }
             | Self::AppendSearchable { .. }
             | Self::EnterSearch(_) => CommandVersion(10),
-            Self::KeepFilePart { .. } => CommandVersion(14),
+            Self::KeepFilePart { .. } | Self::AppendNumbers { .. } | Self::EndNumbers { .. } => {
+                CommandVersion(14)
+            }
         }
     }
 }

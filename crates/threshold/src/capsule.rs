@@ -102,7 +102,7 @@ pub fn seal_capsules(
     }
     for (at, (label, _)) in records.iter().enumerate() {
         let of_session = label.sid == header.sid() && label.block < header.body().max_block;
-        if !of_session || !hold.order().covers(label) {
+        if !of_session || !hold.order().may_keep(label) {
             return Err(CapsuleError::OutOfHold(at));
         }
     }

@@ -147,6 +147,12 @@ operations! {
     AppendSearchable = 0x0306, "append-searchable", EDGES => Vault;
     /// Whether a jurisdiction takes records with search tokens.
     SearchSupport = 0x0307, "search-support", EDGES => Vault;
+    /// Append a block with the tags of its phone numbers.
+    AppendNumbers = 0x0308, "append-numbers", EDGES => Vault;
+    /// Read how long a jurisdiction keeps records.
+    ReadRetention = 0x0309, "read-retention", EDGES => Vault;
+    /// End phone numbers.
+    EndNumbers = 0x030a, "end-numbers", EDGES => Vault;
     /// Ask the approvers for keys of coming periods.
     CallForKeys = 0x0400, "call-for-keys", OPERATORS => Vault;
     /// An approver's public keys for coming periods.
@@ -271,6 +277,8 @@ operations! {
     LogLookups = 0x070a, "log-lookups", VAULTS => Vault;
     /// Find the records that have the search tokens of an approved search.
     FindRecords = 0x070b, "find-records", &[Recipient] => Vault;
+    /// Read when accounts had the phone numbers that were released or found.
+    ReadNumberSpans = 0x070c, "read-number-spans", &[Recipient] => Vault;
     /// List the stored records that a search cannot look at.
     ReadSearchGaps = 0x070d, "read-search-gaps", &[Intake, Recipient] => Vault;
     /// Between vaults: freeze a partition's part of a request's selection.

@@ -104,6 +104,9 @@ impl Vault {
             Operation::AppendSearchable => {
                 answer(payload, |m| self.append_searchable(call, m)).await
             }
+            Operation::AppendNumbers => answer(payload, |m| self.append_numbers(call, m)).await,
+            Operation::EndNumbers => answer(payload, |m| self.end_numbers(name, m)).await,
+            Operation::ReadRetention => answer(payload, |m| self.read_retention(m)).await,
             Operation::SearchSupport => answer(payload, |m| self.read_search_support(m)).await,
             Operation::SessionStatus => answer(payload, |m| self.read_session(m)).await,
             Operation::AcknowledgeSession => {
@@ -200,6 +203,9 @@ impl Vault {
             Operation::ReadPartials => answer(payload, |m| self.read_partials(name, m)).await,
             Operation::ReadCiphertext => answer(payload, |m| self.read_ciphertext(name, m)).await,
             Operation::ReadSearchGaps => answer(payload, |m| self.read_search_gaps(m)).await,
+            Operation::ReadNumberSpans => {
+                answer(payload, |m| self.read_number_spans(name, m)).await
+            }
             Operation::FindRecords => answer(payload, |m| self.find_records(name, m)).await,
             Operation::FreezePart => answer(payload, |m| self.freeze_part(peer, m)).await,
             Operation::ReadPartInputs => answer(payload, |m| self.read_part_inputs(peer, m)).await,

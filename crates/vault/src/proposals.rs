@@ -47,9 +47,10 @@ impl CallContext<'_> {
         let payload = match self.operation {
             // The shard recognises a repeated block by its session and manifest; hashing all of it
             // here would hash every record once more.
-            Operation::AppendBlock | Operation::AppendRecords | Operation::AppendSearchable => {
-                &self.payload[..self.payload.len().min(BLOCK_KEY_BYTES)]
-            }
+            Operation::AppendBlock
+            | Operation::AppendRecords
+            | Operation::AppendSearchable
+            | Operation::AppendNumbers => &self.payload[..self.payload.len().min(BLOCK_KEY_BYTES)],
             _ => self.payload,
         };
         command_key(|e| {
@@ -134,6 +135,7 @@ impl Vault {
                 | CommandBody::Enter(Entry::Order(_) | Entry::Correction(_))
                 | CommandBody::EnterWithFiles(_)
                 | CommandBody::AppendSearchable { .. }
+                | CommandBody::AppendNumbers { .. }
                 | CommandBody::EnterSearch(_)
         );
         let is_retired = self.retired.load().contains(&shard.jurisdiction);

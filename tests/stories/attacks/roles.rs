@@ -32,7 +32,7 @@ const MAY: [(&str, &str); 11] = [
         "edge-1",
         "relay report-service \
          directory read-clock open-session append-block append-records session-status confirm-session read-certificate \
-         list-certificates append-searchable search-support",
+         list-certificates append-searchable search-support append-numbers read-retention end-numbers",
     ),
     ("backend-1", ""),
     (
@@ -75,7 +75,7 @@ const MAY: [(&str, &str); 11] = [
         "relay read-obstacles \
          directory read-clock read-certificate read-log read-request list-requests find-named read-partials \
          read-ciphertext acknowledge-delivery log-answer list-certificates find-records read-search-gaps \
-         read-file-part",
+         read-file-part read-number-spans",
     ),
     (
         "operator-1",

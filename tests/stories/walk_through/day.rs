@@ -172,6 +172,8 @@ pub(crate) async fn of_a_team(cluster: &Running) -> anyhow::Result<()> {
         search::a_phone_number(cluster).boxed_local(),
         search::an_address(cluster).boxed_local(),
         search::another_persons_proof(cluster).boxed_local(),
+        super::numbers::a_number_from_before_the_window(cluster).boxed_local(),
+        super::numbers::the_current_number(cluster).boxed_local(),
         an_emergency(cluster).boxed_local(),
         a_preservation(cluster).boxed_local(),
         a_refusal(cluster).boxed_local(),

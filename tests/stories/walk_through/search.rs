@@ -40,6 +40,19 @@ pub(crate) fn records() -> Vec<RecordInput> {
         phone("tilda", SEARCHED, NUMBERS[1], &at),
         // The order about her number ends before this: another record must show whose it is.
         phone("clara", SEARCHED, "+33612345601", &at),
+        // He had her number before, and gave it up before that order's window.
+        phone(
+            "viktor",
+            SEARCHED,
+            "+33612345601",
+            &ago(90 * 24 * 60).to_string(),
+        ),
+        phone(
+            "viktor",
+            SEARCHED,
+            "+33612345611",
+            &ago(60 * 24 * 60).to_string(),
+        ),
     ]
 }
 
@@ -54,7 +67,7 @@ fn ago(minutes: u64) -> Timestamp {
 }
 
 /// A court's order for the phone number of whoever is meant, with a window until now.
-fn order(file_number: &str, subject: &str) -> anyhow::Result<String> {
+pub(super) fn order(file_number: &str, subject: &str) -> anyhow::Result<String> {
     let mut order: Value = serde_json::from_str(&page("config/order.json")?)?;
     let issued = ago(24 * 60).to_string();
     let until = ago(0).plus(Duration::from_secs(20 * 86_400));
@@ -99,7 +112,7 @@ pub(crate) async fn a_phone_number(cluster: &Running) -> anyhow::Result<()> {
     let find = "disclose search 2026/102 --out found.json";
     let found = case.types(RECIPIENT, find).await?;
     let told = found["phone"].as_str().unwrap_or_default();
-    ensure!(told.contains("one account had this number"), "{found}");
+    ensure!(told.contains("2 accounts had this number"), "{found}");
     let text = case.text("found.json")?;
     ensure!(!text.contains("clara") && !text.contains("612345601"));
 
@@ -115,7 +128,7 @@ pub(crate) async fn a_phone_number(cluster: &Running) -> anyhow::Result<()> {
     case.types(RECIPIENT, open).await?;
     ensure!(case.answer("answer")? == [["clara", "+33612345601"].map(str::to_owned)]);
     let table = case.text("answer/records.csv")?;
-    ensure!(table.ends_with(",'+33612345601\n"), "{table}");
+    ensure!(table.contains(",'+33612345601,"), "{table}");
     Ok(())
 }
 

@@ -22,7 +22,7 @@ use serde_json::Value;
 
 /// Commands that one person types for one case, at most.
 const COMMANDS: usize = 6;
-/// Nine cases are worked on at once, by thirteen processes on two cores.
+/// Eleven cases are worked on at once, by thirteen processes on two cores.
 const PATIENCE: Duration = Duration::from_secs(60);
 /// Just enough reviewers of both committees.
 const REVIEWERS: [&str; 4] = ["anna", "ben", "dora", "emil"];

@@ -68,7 +68,11 @@ pub fn in_words(searched: &Searched) -> String {
         several => {
             let people: Vec<String> = several.iter().map(person).collect();
             let (count, people) = (several.len(), people.join("; "));
-            format!("{count} accounts {did}, and only one may be meant: {people}")
+            let meant = match searched.kind {
+                Category::Phone => "an order means the one that had it during its period",
+                Category::Ip => "only one may be meant",
+            };
+            format!("{count} accounts {did}, and {meant}: {people}")
         }
     }
 }

@@ -4,6 +4,7 @@
 pub mod answer;
 pub mod deliveries;
 pub mod encryption;
+pub mod in_force;
 pub mod kept_packages;
 pub mod lapse;
 pub mod opened;

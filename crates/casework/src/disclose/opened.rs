@@ -7,6 +7,7 @@ use bailiwick_threshold::{OpenedRecord, Opening};
 use bailiwick_types::{Role, Slot};
 use serde::Serialize;
 
+use super::in_force::InForce;
 use crate::correspondence::accounts::unnamed;
 
 /// An opened record in the output.
@@ -28,6 +29,9 @@ pub struct DisclosedRecord {
     pub circumstances: Option<Circumstances>,
     /// The exact instant.
     pub at: String,
+    /// When the account had the phone number.
+    #[serde(flatten, skip_serializing_if = "Option::is_none")]
+    pub in_force: Option<InForce>,
     /// Whose it is: the account, or `subject` and the first digits of the pseudonym where nobody said
     /// which account that is.
     pub account: String,
@@ -68,6 +72,7 @@ pub fn disclosed(opening: &Opening) -> Vec<DisclosedRecord> {
             port,
             circumstances,
             at: at.to_string(),
+            in_force: None,
             account: unnamed(&opened.label.subject),
         }
     };

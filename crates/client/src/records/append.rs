@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use bailiwick_api::Refusal;
+use bailiwick_api::numbers::{AppendNumbers, NumberTag};
 use bailiwick_api::search::AppendSearchable;
 use bailiwick_api::session::{AppendBlock, AppendRecords, BlockStored, RecordsStored};
 use bailiwick_transport::Operation;
@@ -18,17 +19,38 @@ pub(crate) struct BlockBytes {
     pub(crate) wire: Bytes,
     /// The tags of its records' contents.
     pub(crate) contents: Bytes,
+    /// The tags of its phone numbers; empty if it has none.
+    pub(crate) numbers: Vec<NumberTag>,
     /// Whether a record has a search token, which only the newest command takes.
     pub(crate) has_tokens: bool,
 }
 
-/// Sends a block to its shard's leader, with the tags of its contents if the leader's build takes them.
+/// Sends a block to its shard's leader, with the tags of its contents and numbers if the leader's build takes them.
 pub(crate) async fn append(
     cluster: &Cluster,
     shard: ShardId,
     block: &BlockBytes,
 ) -> Result<(Name, RecordsStored), CallFailure> {
     let (wire, contents) = (block.wire.clone(), block.contents.clone());
+    if !block.numbers.is_empty() {
+        let message = AppendNumbers {
+            shard,
+            block: wire.clone(),
+            contents: contents.clone(),
+            numbers: block.numbers.clone(),
+        };
+        let sent = cluster
+            .call_heard(
+                Some(shard),
+                Operation::AppendNumbers,
+                &message,
+                Duration::ZERO,
+            )
+            .await;
+        if !matches!(&sent, Err(CallFailure::Refused(Refusal::NotFound(_)))) {
+            return sent;
+        }
+    }
     if block.has_tokens {
         let message = AppendSearchable {
             shard,

@@ -136,6 +136,23 @@ impl EdgeClient {
         })
     }
 
+    /// Ends 1 to 1,000 phone numbers; one result each, in order. The call may be sent again after any failure.
+    ///
+    /// # Errors
+    /// As [`EdgeClient::put`]; status 404 from an edge of an earlier release.
+    pub fn end_numbers<'a>(
+        &'a self,
+        endings: &'a bailiwick_api::edge::PutEndings,
+    ) -> BoxFuture<'a, Result<PutRecordsReply, EdgeFailure>> {
+        Box::pin(async move {
+            let reply: PutRecordsReply = self.post("/v1/endings", endings).await?;
+            if reply.results.len() != endings.records.len() {
+                return Err(EdgeFailure::Malformed(200));
+            }
+            Ok(reply)
+        })
+    }
+
     /// Hands in one record.
     ///
     /// # Errors

@@ -7,6 +7,7 @@ pub(crate) mod high_water;
 pub mod leaders;
 pub(crate) mod log_time;
 pub mod normalise;
+pub mod retention;
 pub mod sealing;
 pub(crate) mod token_support;
 pub(crate) mod unconfirmed;

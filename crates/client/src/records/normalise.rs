@@ -11,6 +11,7 @@ mod account;
 mod address;
 mod content;
 mod custody;
+mod ending;
 mod instant;
 mod json;
 mod numbering;
@@ -23,8 +24,9 @@ pub use address::{Endpoint, RangePolicy, parse_address, parse_endpoint};
 pub use bailiwick_api::edge::CustodyBasis;
 pub use content::{ContentTag, RecordKey};
 pub use custody::{Rules, Unplanned, Unserved};
+pub use ending::{NormalisedEnding, normalise_ending};
 pub use instant::parse_instant;
-pub use json::{RECORD_BYTES, parse_batch, parse_record};
+pub use json::{RECORD_BYTES, parse_batch, parse_endings, parse_record};
 pub use phone::{E164, may_be_phone, parse_phone};
 pub use row::RecordRow;
 

@@ -20,6 +20,7 @@ use std::time::Duration;
 
 use bailiwick_api::session::{ConfirmSession, HeldSession};
 use bailiwick_envelope::block::{SealedBlock, SealedRecord};
+use bailiwick_envelope::numbers::NumberTag;
 use bailiwick_transport::{CallError, Operation};
 use bailiwick_types::limits::SESSION_GRACE;
 use bailiwick_types::{Digest, Name, RejectionCode, SessionId, ShardId, Timestamp, codec};
@@ -54,7 +55,7 @@ pub(crate) struct SentBlock {
 
 impl SentBlock {
     /// A block with a tag for each of its records.
-    pub(crate) fn new(block: &SealedBlock, contents: Bytes) -> Self {
+    pub(crate) fn new(block: &SealedBlock, contents: Bytes, numbers: &[NumberTag]) -> Self {
         let manifest = &block.manifest;
         let has_token = |record: &SealedRecord| record.search_token().is_some();
         Self {
@@ -65,6 +66,11 @@ impl SentBlock {
             bytes: BlockBytes {
                 wire: block.to_wire().into(),
                 contents,
+                numbers: if numbers.iter().any(|tag| *tag != NumberTag::NONE) {
+                    numbers.to_vec()
+                } else {
+                    Vec::new()
+                },
                 has_tokens: block.records.iter().any(has_token),
             },
         }

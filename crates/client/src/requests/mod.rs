@@ -5,6 +5,7 @@ pub mod holdings;
 pub mod intake;
 pub mod large_files;
 pub mod named;
+pub mod numbers;
 pub mod office_queue;
 pub mod queue;
 pub(crate) mod received_partials;

@@ -12,6 +12,7 @@ use std::time::Duration;
 
 use bailiwick_api::request::RequestView;
 use bailiwick_casework::disclose::answer::{Answer, AnswerOptions, Kept};
+use bailiwick_casework::disclose::in_force::add_spans;
 use bailiwick_casework::disclose::lapse::{patience, too_late};
 use bailiwick_casework::disclose::opened::lines;
 use bailiwick_casework::files::write_new;
@@ -166,7 +167,13 @@ async fn open(caller: &Caller, options: &OpenOptions) -> Result<(), Failure> {
             too_late(&view, &error, ["nothing was opened", remedy])
                 .unwrap_or_else(|| disclosure_failure(&error))
         })?;
+    let opened = &disclosure.opening.records;
+    let spans = recipient
+        .number_spans(&view.request, opened.iter().map(|one| &one.label).collect())
+        .await
+        .or_fail("could not read when the accounts had their phone numbers")?;
     let mut records = disclosed(&disclosure.opening);
+    add_spans(&mut records, (&view.request, opened), &spans);
     for record in &mut records {
         record.account = answer.account(&record.account);
     }
@@ -301,6 +308,13 @@ fn print_records(records: &[DisclosedRecord], output: Output) {
             ("at", |record| record.at.clone()),
             ("record", |record| record.record.clone()),
             ("account", |record| record.account.clone()),
+            ("in force", |record| {
+                record
+                    .in_force
+                    .as_ref()
+                    .map(ToString::to_string)
+                    .unwrap_or_default()
+            }),
         ],
     );
 }

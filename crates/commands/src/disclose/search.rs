@@ -58,7 +58,16 @@ pub(super) async fn run(caller: &Caller, options: &SearchOptions) -> Result<(), 
             too_late(&view, &error, ["nobody was searched for", remedy])
                 .unwrap_or_else(|| search_failure(&error))
         })?;
-    let found = FoundFile::new(&result);
+    let labels = result
+        .findings
+        .iter()
+        .map(|one| &one.record.label)
+        .collect();
+    let spans = recipient
+        .number_spans(&result.view.request, labels)
+        .await
+        .or_fail("could not read when the accounts had the number")?;
+    let found = FoundFile::new(&result).with_spans(&result, &spans);
     let text = serde_json::to_string_pretty(&found).for_file(&options.out)?;
     write_new(&options.out, (text + "\n").as_bytes())?;
 

@@ -138,6 +138,7 @@ pub(super) fn check(path: &Path, output: Output) -> Result<(), Failure> {
                 search_in_words,
             ),
         ),
+        ("phone numbers", number_retention(&policy)),
         ("unverified facts", policy.unverified().len().to_string()),
         (
             "illustrative",
@@ -145,6 +146,15 @@ pub(super) fn check(path: &Path, output: Output) -> Result<(), Failure> {
         ),
     ]);
     Ok(())
+}
+
+/// Says that a number in use is not kept longer than any other, which an author may not expect.
+fn number_retention(policy: &Policy) -> String {
+    let when = policy.statement().terms.retention.map_or_else(
+        || "when their keys are destroyed".to_owned(),
+        |terms| format!("{} days after they were confirmed", terms.phone.max),
+    );
+    format!("deleted {when}, even if the account still has the number")
 }
 
 /// What makes a policy permit nothing.

@@ -44,7 +44,7 @@ Columns, in any order; upper and lower case, spaces and underscores do not matte
   address, port, seen_at         an IP address, its source port, and when it was seen
   transport, event, accuracy_ms  tcp or udp; login, session or message; the clock's error (tcp, login and 0 when absent)
   id                             the record's id (a UUID); by default it is derived from the record's content
-A row with a phone number and an address is two records.
+A row with a phone number and an address is two records. A row that is already past its retention is refused.
 
 Times (confirmed_at, seen_at):
   2026-12-20T08:00:00Z, 2026-12-20 09:00+01, 2026-12-20 08:00 UTC, 2026/12/20 08:00
@@ -80,6 +80,10 @@ pub struct ImportOptions {
     /// is stored.
     #[arg(long)]
     pub dry_run: bool,
+    /// End phone numbers instead of storing records. The file has the columns account, residence and
+    /// ended_at.
+    #[arg(long, conflicts_with = "dry_run")]
+    pub endings: bool,
     /// What a column with another heading contains; leave the right side empty to ignore the
     /// column. May be repeated.
     #[arg(long, value_name = "HEADING=FIELD")]
@@ -113,6 +117,7 @@ impl ImportOptions {
         once(self.times.text())
             .chain(maps)
             .chain(encoding)
+            .chain(self.endings.then(|| "--endings".to_owned()))
             .filter(|text| !text.is_empty())
             .collect::<Vec<_>>()
             .join(" ")
@@ -132,7 +137,7 @@ pub(super) async fn run(
 ) -> Result<(), Failure> {
     let file = &options.file;
     let mut reading = Reading {
-        mapping: Mapping::new(&options.map, options.ignore_unknown)?,
+        mapping: Mapping::new(&options.map, options.ignore_unknown)?.with_endings(options.endings),
         encoding: options.encoding.as_deref().map(encoding).transpose()?,
         ..Reading::default()
     };
@@ -175,7 +180,7 @@ pub(super) async fn run(
         patience: Duration::from_secs(options.patience),
     };
     let watch = |summary: &Summary| progress.update(summary);
-    let sink = Arc::new(EdgeSink::new(edge));
+    let sink = Arc::new(EdgeSink::new(edge).with_endings(options.endings));
     let kept = (&mut journal, &mut refused);
     let moved = transfer(sink, source, survey.digest, kept, pace, watch).await;
     progress.end();
@@ -303,11 +308,20 @@ impl<'a> Imported<'a> {
     }
 }
 
+/// How many of the refused rows are too old to be kept, if any are.
+fn past_retention(summary: &Summary) -> String {
+    match summary.past_retention {
+        0 => String::new(),
+        rows => format!(" ({rows} past retention)"),
+    }
+}
+
 fn summary_text(summary: &Summary) -> String {
     let mut words = format!(
         "stored {}, already there {}, refused {}",
         summary.stored, summary.duplicate, summary.refused
     );
+    words += &past_retention(summary);
     for (count, word) in [
         (summary.unknown, "unknown"),
         (summary.skipped, "done by the interrupted import"),
@@ -367,7 +381,8 @@ fn check_text(checked: &Checked) -> String {
     };
     let (records, refused) = (checked.records, checked.refused.refused);
     lines.push(format!(
-        "would be stored: {records}{places}; would be refused: {refused}"
+        "would be stored: {records}{places}; would be refused: {refused}{}",
+        past_retention(&checked.refused)
     ));
     lines.join("\n")
 }

@@ -125,7 +125,7 @@ impl IndexVerifier {
                 && (trust.indexes_from..frozen).contains(leaf)
                 && !index.is_due(now, retention)
         });
-        let scope = request.request().scope.clone();
+        let scope = [&request.request().scope[..], labels.carried()].concat();
         let subjects: BTreeSet<_> = scope.iter().map(|line| line.subject).collect();
         let records = labels.records().iter().map(|record| record.position);
         Ok(Self {

@@ -12,8 +12,9 @@ use bailiwick_envelope::certificate::VerifiedCertificate;
 use bailiwick_envelope::header::{HeaderError, SessionHeader, VerifiedHeader};
 use bailiwick_envelope::keys::SignatureError;
 use bailiwick_envelope::leaf::LeafContent;
+use bailiwick_envelope::numbers::CarriedNumbers;
 use bailiwick_envelope::partition::partition_of;
-use bailiwick_envelope::request::Purpose;
+use bailiwick_envelope::request::{Purpose, ScopeLine};
 use bailiwick_envelope::search::SearchEntry;
 use bailiwick_envelope::selection::{RecordPosition, Selection};
 use bailiwick_tlog::VerifyError;
@@ -56,6 +57,7 @@ pub struct VerifiedLabels {
     records: Vec<VerifiedRecord>,
     sessions: BTreeMap<SessionId, SessionEvidence>,
     parts: Vec<(u16, SelectionId)>,
+    carried: Vec<ScopeLine>,
 }
 
 impl VerifiedLabels {
@@ -109,6 +111,12 @@ impl VerifiedLabels {
     /// What each touched partition froze; the home group's is the whole selection.
     pub fn parts(&self) -> &[(u16, SelectionId)] {
         &self.parts
+    }
+
+    /// The time from each listed number that was confirmed before a window until that window. A record of that time that is
+    /// not listed has ended the number.
+    pub(crate) fn carried(&self) -> &[ScopeLine] {
+        &self.carried
     }
 
     pub(crate) fn records(&self) -> &[VerifiedRecord] {
@@ -187,7 +195,8 @@ pub enum LabelRefusal {
         /// The block.
         block: u16,
     },
-    /// A label lies outside the request's scope, or names another edge than its session.
+    /// A label lies outside the request's scope, or names another edge than its session. Of the numbers confirmed before a
+    /// window, only those of one minute lie inside.
     #[error("the label of record {index} lies outside the request")]
     OutOfScope {
         /// Its place in the selection.
@@ -259,6 +268,7 @@ pub struct LabelVerifier<'a> {
     blocks: BTreeMap<(SessionId, u16), BatchManifest>,
     /// What a search looks for in the last session.
     searched: Option<(SessionId, Vec<SearchEntry>)>,
+    carried: CarriedNumbers,
     records: Vec<VerifiedRecord>,
 }
 
@@ -293,6 +303,7 @@ impl<'a> LabelVerifier<'a> {
             sessions: BTreeMap::new(),
             blocks: BTreeMap::new(),
             searched: None,
+            carried: CarriedNumbers::default(),
             records: Vec::new(),
         })
     }
@@ -448,6 +459,7 @@ impl<'a> LabelVerifier<'a> {
             request: self.request.id(),
             records: self.records,
             sessions: used,
+            carried: self.carried.lines(),
         })
     }
 
@@ -576,7 +588,7 @@ impl<'a> LabelVerifier<'a> {
     }
 
     fn record(
-        &self,
+        &mut self,
         partition: u16,
         record: &EvidenceRecord,
     ) -> Result<VerifiedRecord, LabelRefusal> {
@@ -592,7 +604,9 @@ impl<'a> LabelVerifier<'a> {
             .blocks
             .get(&(sid, block))
             .ok_or(LabelRefusal::NoBlock { sid, block })?;
-        let inside = self.request.request().covers(label);
+        let request = self.request.request();
+        let inside = label.jurisdiction == request.jurisdiction
+            && self.carried.admits(&request.scope, label);
         if !inside || label.edge != session.header.body().edge {
             return Err(LabelRefusal::OutOfScope { index });
         }

@@ -3,6 +3,7 @@
 //! A voter that has frozen another list than the logged one is asked for its own. What that one has besides was signed
 //! by an edge that the own trust file names, so that no vault can invent it: one such record outweighs any number of
 //! voters. Its list is read to the end, since the logged one may have another record in the place of one that it lacks.
+//! A number that was confirmed between a listed one and the window is such a record too: it has ended the listed one.
 //! But one voter that lies must not stop releases, either, by what an honest list lacks with good reason:
 //!
 //! ```text
@@ -23,7 +24,7 @@ use bailiwick_envelope::header::SessionHeader;
 use bailiwick_envelope::label::Label;
 use bailiwick_envelope::partition::partition_of;
 use bailiwick_envelope::proposal::RetentionTerms;
-use bailiwick_envelope::request::Purpose;
+use bailiwick_envelope::request::{Purpose, ScopeLine};
 use bailiwick_envelope::selection::RecordPosition;
 use bailiwick_types::limits::SELECTION_RECORDS;
 use bailiwick_types::{KeyId, RecordId, RequestId, SessionId, Timestamp};
@@ -83,6 +84,8 @@ pub struct ListedRecords {
     /// Ascending.
     positions: Vec<RecordPosition>,
     ids: BTreeSet<RecordId>,
+    /// See [`VerifiedLabels::carried`].
+    carried: Vec<ScopeLine>,
     /// How many records the voter has shown.
     shown: u32,
 }
@@ -116,6 +119,7 @@ impl ListedRecords {
             frozen_at: frozen.logged_at,
             positions: records.clone().map(|record| record.position).collect(),
             ids: records.map(|record| record.record).collect(),
+            carried: labels.carried().to_vec(),
             shown: 0,
         })
     }
@@ -194,7 +198,10 @@ impl ListedRecords {
             && body.shard.partition == partition
             && body.shard.jurisdiction == self.trust.jurisdiction()
             && body.edge == label.edge;
-        let is_asked_for = self.request.request().covers(label);
+        let ends_carried =
+            |line: &ScopeLine| line.covers(&label.subject, label.category, label.minute);
+        let is_asked_for =
+            self.request.request().covers(label) || self.carried.iter().any(ends_carried);
         if !is_here || !is_asked_for || self.is_explained(body.kid, manifest, label) {
             return None;
         }

@@ -330,7 +330,7 @@ impl Verifier<'_> {
         let session = self.sessions.get_mut(&label.sid).ok_or(missing.clone())?;
         let manifest = self.blocks.get(&(label.sid, label.block)).ok_or(missing)?;
         let body = session.header.body();
-        if !self.hold.order().covers(label) || label.edge != body.edge {
+        if !self.hold.order().may_keep(label) || label.edge != body.edge {
             return Err(HeldRefusal::OutOfHold(index));
         }
         let position = label.position(body.shard.partition);

@@ -494,3 +494,47 @@ fn holds_are_known_after_many_years() {
     assert!(next.is_some(), "they have ended");
     assert!(life.hold(extended).is_some(), "it stands");
 }
+
+/// The subject's number and its first address are both from before the hold's window. Only the number was still in force.
+#[test]
+fn the_number_in_force_gets_a_capsule_but_no_earlier_address() {
+    for (has_address, refusal) in [(false, None), (true, Some(HeldRefusal::OutOfHold(1)))] {
+        let mut world = World::new();
+        let mut order = order(&world);
+        order.scope[0].from.0 = NOON.minute().0 - 58;
+        let case = world.show(&world.request(1), |label| {
+            label.subject == subject(1) && (has_address || (label.block, label.index) != (0, 1))
+        });
+        let statement = HoldStatement {
+            hold: order.id(),
+            action: HoldAction::Place,
+            until: order.expires_at,
+            root: root(&case),
+        };
+        world.log(LeafContent::Hold(Box::new(order)));
+        decide(&mut world, statement);
+        let logged = logged(&mut world, statement.hold, statement.root).unwrap();
+        let named = HeldInPeriod {
+            hold: statement.hold,
+            count: case.selection.count,
+            root: statement.root,
+        };
+        let closed = (world.certificate.kid(0).unwrap(), &named);
+        let certificates = std::slice::from_ref(&world.certificate);
+        let held = HeldRecords::verify(&logged, &world.trust, certificates, closed, &case.pages);
+        assert_eq!(held.as_ref().err(), refusal.as_ref());
+        if let Ok(held) = held {
+            let key = HoldKey::draw(&mut world.rng);
+            let keys = &world.member(seat(Role::Workflow, 1)).keys;
+            let made = keys.make_capsules(
+                &logged,
+                &held,
+                &world.trust,
+                &key,
+                &BTreeMap::new(),
+                world.now,
+            );
+            assert_eq!(made.unwrap()[0].capsules.len(), 2);
+        }
+    }
+}

@@ -19,6 +19,7 @@ mod indexed;
 mod intents;
 mod keys;
 mod log;
+mod numbers;
 mod partitions;
 mod quorum;
 mod release;

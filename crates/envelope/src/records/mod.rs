@@ -4,6 +4,7 @@ pub mod acknowledgement;
 pub mod block;
 pub mod header;
 pub mod label;
+pub mod numbers;
 pub mod partition;
 pub mod record;
 pub mod search;

@@ -58,6 +58,12 @@ impl HoldOrder {
         let covers = |line: &ScopeLine| line.covers(&label.subject, label.category, label.minute);
         label.jurisdiction == self.jurisdiction && self.scope.iter().any(covers)
     }
+
+    /// Whether the hold may keep a record: it lies inside, or is a number that may have been in force when a window began.
+    pub fn may_keep(&self, label: &Label) -> bool {
+        let may_carry = self.scope.iter().any(|line| line.may_carry(label));
+        self.covers(label) || (label.jurisdiction == self.jurisdiction && may_carry)
+    }
 }
 
 canonical_fields!(

@@ -1,7 +1,7 @@
-//! The edge's HTTP API: `POST /v1/record`, `POST /v1/records`. Every record gets a result of its own;
+//! The edge's HTTP API: `POST /v1/record`, `POST /v1/records`, `POST /v1/endings`. Every record gets a result of its own;
 //! a call is refused as a whole only when it cannot be read or nothing could be done.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -12,17 +12,20 @@ use axum::response::{IntoResponse, Response};
 use axum::routing::post;
 use axum::{Json, Router};
 use bailiwick_api::edge::{
-    BODY_BYTES, CheckedRecord, CheckedRecords, ErrorBody, FieldError, FieldErrorCode, PutRecords,
-    PutRecordsReply, RecordInput, RecordResult, RecordStatus,
+    BODY_BYTES, CheckedRecord, CheckedRecords, ErrorBody, FieldError, FieldErrorCode, PutEndings,
+    PutRecords, PutRecordsReply, RecordInput, RecordResult, RecordStatus,
 };
+use bailiwick_api::numbers::NumberTag;
 use bailiwick_client::normalise::{
-    ContentTag, format_record_id, identify, parse_batch, parse_record,
+    ContentTag, NormalisedRecord, format_record_id, identify, parse_batch, parse_endings,
+    parse_record,
 };
+use bailiwick_client::retention::{check_retention, may_be_due};
 use bailiwick_client::sealing::{Sealed, SealingError};
 use bailiwick_service::clock;
 use bailiwick_service::http::{self, Problem, Route, refuse};
 use bailiwick_threshold::{Identifier, RecordToSeal};
-use bailiwick_types::{ShardId, SubjectPseudonym};
+use bailiwick_types::{Jurisdiction, ShardId, SubjectPseudonym};
 use tokio::task::JoinError;
 
 use super::Edge;
@@ -59,6 +62,13 @@ fn routes() -> Vec<Route<Arc<Edge>>> {
              stored.",
             &[200],
             post(check_batch),
+        ),
+        Route::raw::<PutEndings, PutRecordsReply>(
+            "/v1/endings",
+            "putEndings",
+            "End up to 1,000 phone numbers that have no successor; each has a result.",
+            &[200],
+            post(put_endings),
         ),
     ]
 }
@@ -121,6 +131,18 @@ async fn put_batch(
     Ok(Json(PutRecordsReply { results }))
 }
 
+async fn put_endings(
+    State(edge): State<Arc<Edge>>,
+    body: Bytes,
+) -> Result<Json<PutRecordsReply>, Response> {
+    let endings = tokio::task::spawn_blocking(move || parse_endings(&body))
+        .await
+        .map_err(stopping)?
+        .map_err(unreadable)?;
+    let results = edge.end_numbers(endings).await;
+    Ok(Json(PutRecordsReply { results }))
+}
+
 fn conflict() -> FieldError {
     let message = "another record has this id: give each record its own id, or none";
     FieldError::new("id", FieldErrorCode::Conflict, message)
@@ -130,14 +152,11 @@ async fn check_batch(
     State(edge): State<Arc<Edge>>,
     body: Bytes,
 ) -> Result<Json<CheckedRecords>, Response> {
-    let checking = edge.clone();
-    let results = tokio::task::spawn_blocking(move || {
-        let records = parse_batch(&body)?.into_iter();
-        Ok(records.map(|record| checking.check(record)).collect())
-    })
-    .await
-    .map_err(stopping)?
-    .map_err(unreadable)?;
+    let inputs = tokio::task::spawn_blocking(move || parse_batch(&body))
+        .await
+        .map_err(stopping)?
+        .map_err(unreadable)?;
+    let results = edge.admit(inputs).await?.into_iter().map(checked).collect();
     let cluster = tokio::time::timeout(DESCRIBED_WITHIN, edge.cluster.describe())
         .await
         .ok()
@@ -168,26 +187,72 @@ struct Group {
     places: Vec<usize>,
     records: Vec<RecordToSeal>,
     contents: Vec<ContentTag>,
+    numbers: Vec<NumberTag>,
     /// By what each record can be found, if it can.
     identifiers: Vec<Option<SubjectPseudonym>>,
 }
 
+/// A record in its one form with the tag of its content, or why it is refused.
+type Admitted = Result<(NormalisedRecord, ContentTag), FieldError>;
+
+/// What would become of a record.
+fn checked(identified: Admitted) -> CheckedRecord {
+    let (record, error) = match identified {
+        Ok((record, _)) => (Some(record), None),
+        Err(error) => (None, Some(error)),
+    };
+    CheckedRecord {
+        custody: record.as_ref().map(|record| record.custody),
+        basis: record.as_ref().map(|record| record.basis),
+        territory: record.as_ref().and_then(|record| record.territory),
+        record: record.map(|record| record.to_input()),
+        error,
+    }
+}
+
 impl Edge {
-    /// What would become of a record.
-    fn check(&self, input: Result<RecordInput, FieldError>) -> CheckedRecord {
-        let identified =
-            input.and_then(|input| identify(input, &self.rules, clock::now(), &self.record_key));
-        let (record, error) = match identified {
-            Ok((record, _)) => (Some(record), None),
-            Err(error) => (None, Some(error)),
-        };
-        CheckedRecord {
-            custody: record.as_ref().map(|record| record.custody),
-            basis: record.as_ref().map(|record| record.basis),
-            territory: record.as_ref().and_then(|record| record.territory),
-            record: record.map(|record| record.to_input()),
-            error,
+    /// Normalises records, and refuses those that are already past their retention.
+    async fn admit(
+        self: &Arc<Self>,
+        inputs: Vec<Result<RecordInput, FieldError>>,
+    ) -> Result<Vec<Admitted>, Response> {
+        let now = clock::now();
+        let edge = self.clone();
+        let mut records: Vec<Admitted> = tokio::task::spawn_blocking(move || {
+            let read = |input| identify(input, &edge.rules, now, &edge.record_key);
+            inputs
+                .into_iter()
+                .map(|input| input.and_then(read))
+                .collect()
+        })
+        .await
+        .map_err(stopping)?;
+        let with_old_records: BTreeSet<Jurisdiction> = records
+            .iter()
+            .flatten()
+            .filter(|(record, _)| may_be_due(&record.plaintext, now))
+            .map(|(record, _)| record.custody)
+            .collect();
+        let asked = with_old_records.into_iter().map(|custody| async move {
+            Some((
+                custody,
+                self.custodies.get(&custody)?.retention.terms().await?,
+            ))
+        });
+        let terms: BTreeMap<_, _> = futures::future::join_all(asked)
+            .await
+            .into_iter()
+            .flatten()
+            .collect();
+        for admitted in &mut records {
+            if let Ok((record, _)) = admitted
+                && let Some(terms) = terms.get(&record.custody)
+                && let Err(error) = check_retention(&record.plaintext, (record.custody, terms), now)
+            {
+                *admitted = Err(error);
+            }
         }
+        Ok(records)
     }
 
     /// Normalises, seals and stores; one result per record, in order. The error is the response for
@@ -197,8 +262,9 @@ impl Edge {
         inputs: Vec<Result<RecordInput, FieldError>>,
     ) -> Result<Vec<RecordResult>, Response> {
         let begun = Instant::now();
+        let records = self.admit(inputs).await?;
         let edge = self.clone();
-        let (mut results, groups) = tokio::task::spawn_blocking(move || edge.prepare(inputs))
+        let (mut results, groups) = tokio::task::spawn_blocking(move || edge.prepare(records))
             .await
             .map_err(stopping)?;
         let stored = groups
@@ -251,17 +317,11 @@ impl Edge {
         Ok(results)
     }
 
-    /// Validates and normalises every record and sorts them by custody and partition.
-    fn prepare(
-        &self,
-        inputs: Vec<Result<RecordInput, FieldError>>,
-    ) -> (Vec<RecordResult>, BTreeMap<ShardId, Group>) {
-        let now = clock::now();
+    /// Pseudonymises the records, and sorts them by custody and partition.
+    fn prepare(&self, inputs: Vec<Admitted>) -> (Vec<RecordResult>, BTreeMap<ShardId, Group>) {
         let mut groups: BTreeMap<ShardId, Group> = BTreeMap::new();
         let mut results = Vec::with_capacity(inputs.len());
-        for (place, input) in inputs.into_iter().enumerate() {
-            let normalised =
-                input.and_then(|input| identify(input, &self.rules, now, &self.record_key));
+        for (place, normalised) in inputs.into_iter().enumerate() {
             match normalised {
                 Ok((record, content)) => {
                     let custody = record.custody;
@@ -285,12 +345,14 @@ impl Edge {
                     let identifier = is_searched.then(|| {
                         Identifier::of(&record.plaintext).pseudonym(&served.pseudonym_key)
                     });
+                    let number = self.record_key.number_tag(&record);
                     let record = record.pseudonymised(&served.pseudonym_key);
                     let shard = served.sealing.shard_of(&record.subject);
                     let group = groups.entry(shard).or_default();
                     group.places.push(place);
                     group.records.push(record);
                     group.contents.push(content);
+                    group.numbers.push(number);
                     group.identifiers.push(identifier);
                 }
                 Err(error) => {
@@ -321,9 +383,9 @@ impl Edge {
         let outcome = match served.zip(lanes) {
             Some((served, lanes)) => {
                 let version = served.pseudonym_key.version;
-                let (contents, identifiers) = (group.contents, group.identifiers);
+                let tags = (group.contents, group.numbers);
                 lanes
-                    .put_searchable(group.records, contents, identifiers, version)
+                    .put_numbered(group.records, tags, group.identifiers, version)
                     .await
             }
             None => {

@@ -4,6 +4,7 @@
 
 mod api;
 pub mod config;
+mod endings;
 mod high_water;
 mod metrics;
 
@@ -17,6 +18,7 @@ use bailiwick_api::services::JurisdictionReport;
 use bailiwick_client::leaders::LeaderWatch;
 use bailiwick_client::normalise::{RangePolicy, RecordKey, Rules};
 use bailiwick_client::partitions::CustodySealing;
+use bailiwick_client::retention::RetentionCache;
 use bailiwick_client::sealing::SealingIdentity;
 use bailiwick_client::{Cluster, ClusterOptions};
 use bailiwick_envelope::{HashTag, MacTag, SigningKey, hash, mac};
@@ -42,6 +44,7 @@ const DEADLINE: Duration = Duration::from_secs(15);
 struct Custody {
     pseudonym_key: PseudonymKey,
     sealing: CustodySealing,
+    retention: RetentionCache,
     /// The kinds of identifier by which its records can be found.
     search: BTreeSet<Category>,
 }
@@ -127,6 +130,7 @@ impl Edge {
                 jurisdiction,
                 Custody {
                     pseudonym_key: files::read_pseudonym_key(path)?,
+                    retention: RetentionCache::new(cluster.clone(), jurisdiction),
                     sealing: CustodySealing::start(cluster, jurisdiction, identity, lanes),
                     search: search.unwrap_or_default(),
                 },

@@ -410,3 +410,32 @@ fn tests_elsewhere_that_the_table_names_exist() {
     }
     assert!(count >= 5, "{count} rows");
 }
+
+#[test]
+fn only_an_order_for_the_phone_number_needs_no_period() {
+    let (start, _) = ORDER.split_once(r#""kinds""#).unwrap();
+    let without_period = |kinds| {
+        Order::parse(&format!(
+            r#"{start}"kinds": [{kinds}], "purpose": "identify"}}}}"#
+        ))
+    };
+    let refused = without_period(r#""phone", "ip""#).unwrap_err();
+    assert_eq!(
+        (refused.field, refused.code),
+        ("scope.from", RefusalCode::Incomplete)
+    );
+
+    let order = without_period(r#""phone""#).unwrap();
+    let entered = Timestamp(order.issued_at.0 + 3 * DAY);
+    assert_eq!(
+        order.scope.window_at(entered),
+        (entered, Timestamp(entered.0 + 1))
+    );
+    assert_eq!(order.scope.window_at(Timestamp(0)).0, order.issued_at);
+    assert_eq!(
+        order.scope.window_at(Timestamp(u64::MAX)).1,
+        order.valid_until
+    );
+    let bounded = Order::parse(ORDER).unwrap().scope;
+    assert_eq!(bounded.window_at(entered), (bounded.from, bounded.to));
+}

@@ -365,6 +365,7 @@ fn case(
         gag_until: None,
         documents: Digest([5; 32]),
         scope: OrderScope {
+            is_current: false,
             subjects: vec!["u1".to_owned()],
             kinds: Category::ALL.into_iter().collect(),
             purpose: Purpose::Identify,

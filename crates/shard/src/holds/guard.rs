@@ -4,7 +4,7 @@
 //! request up to then is noted here with its subjects, so that what it asks about is kept from its own
 //! log entry on. The index may name what is over; what it names is looked at again each time.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use bailiwick_envelope::block::SealedRecord;
 use bailiwick_envelope::partition::KeptScope;
@@ -14,9 +14,10 @@ use bailiwick_types::{Digest, HoldId, RequestId, SubjectPseudonym, Timestamp};
 
 use crate::machine::Machine;
 use crate::query::SHORT_PAGE;
+use crate::records::numbers::with_carried;
 use crate::retention::partitioned;
 use crate::state::clock_jump::deletion_time;
-use crate::state::rows::{RequestRow, array, corrupt, demand, rows_after, tail_u32};
+use crate::state::rows::{RequestRow, array, corrupt, demand, rows_after, rows_between, tail_u32};
 use crate::state::tables::{HELD, REQUEST_NUMBERS, REQUESTS, held_key};
 use crate::view::RequestState;
 use crate::{holds, requests};
@@ -99,6 +100,27 @@ pub fn kept_by_requests(
     Ok((kept, last.transpose()?))
 }
 
+/// Whether the index names a subject, even for a hold or a request that is over.
+pub(crate) fn is_named(
+    store: &dyn ReadStore,
+    subject: &SubjectPseudonym,
+) -> Result<bool, StoreError> {
+    Ok(!store.scan_prefix(HELD, &subject.0, 1)?.is_empty())
+}
+
+/// All subjects that the index names.
+pub(crate) fn held_subjects(
+    store: &dyn ReadStore,
+) -> Result<BTreeSet<SubjectPseudonym>, StoreError> {
+    rows_between(store, HELD, (Vec::new(), None), PAGE)
+        .map(|row| {
+            let (key, _) = row?;
+            let subject = key.first_chunk().ok_or_else(|| corrupt(HELD))?;
+            Ok(SubjectPseudonym(*subject))
+        })
+        .collect()
+}
+
 /// What the index names: by which of the three, and its id.
 type Place = (u8, [u8; 32]);
 
@@ -108,27 +130,36 @@ pub(crate) struct Guard<'a> {
     now: Timestamp,
     /// The scope of what stands; nothing of what is over.
     known: BTreeMap<Place, Vec<ScopeLine>>,
+    /// [`Guard::lines_about`] the subjects that the index names.
+    about: BTreeMap<SubjectPseudonym, Vec<ScopeLine>>,
 }
 
 impl<'a> Guard<'a> {
     pub(crate) fn new(store: &'a dyn ReadStore, now: Timestamp) -> Self {
-        let known = BTreeMap::new();
-        Self { store, now, known }
+        Self {
+            store,
+            now,
+            known: BTreeMap::new(),
+            about: BTreeMap::new(),
+        }
     }
 
     /// Whether anything stands against the deletion of a record.
     pub(crate) fn keeps(&mut self, record: &SealedRecord) -> Result<bool, StoreError> {
         let covers =
             |line: &ScopeLine| line.covers(&record.subject, record.category, record.minute);
-        for place in self.places(&record.subject)? {
-            if self.standing(place)?.iter().any(covers) {
-                return Ok(true);
-            }
+        if let Some(lines) = self.about.get(&record.subject) {
+            return Ok(lines.iter().any(covers));
         }
-        Ok(false)
+        let lines = self.lines_about(&record.subject)?;
+        let is_kept = lines.iter().any(covers);
+        if !lines.is_empty() {
+            self.about.insert(record.subject, lines);
+        }
+        Ok(is_kept)
     }
 
-    /// All that stands against the deletion of records of a subject.
+    /// All that stands against the deletion of records of a subject, with the numbers that are carried into those windows.
     pub(crate) fn lines_about(
         &mut self,
         subject: &SubjectPseudonym,
@@ -138,7 +169,7 @@ impl<'a> Guard<'a> {
             let about = self.standing(place)?.iter();
             lines.extend(about.filter(|line| line.subject == *subject).cloned());
         }
-        Ok(lines)
+        with_carried(self.store, &lines)
     }
 
     /// What the index names for a subject.

@@ -33,6 +33,7 @@ use crate::administration::changes::terms;
 use crate::keys::certificates::member;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
+use crate::records::numbers::with_carried;
 use crate::rejection::{HoldRejection, RequestRejection};
 use crate::report::tally;
 use crate::requests::entry::{check_sender, has_entered};
@@ -250,8 +251,9 @@ fn is_available(machine: &Machine<'_>, scope: &[ScopeLine]) -> Result<bool, Stor
     if !tally::is_open(store)? || partitions::count(store)? > 1 {
         return Ok(true);
     }
+    let scope = with_carried(store, scope)?;
     for (period, _) in statistics(store)? {
-        for line in scope {
+        for line in &scope {
             if tally::has_record(store, period, line)? {
                 // Who sits in which slot is dearer to read.
                 match period_end::is_past_keeping(store, period, now)? {

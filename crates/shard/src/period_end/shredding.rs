@@ -13,7 +13,7 @@ use crate::keys::live_periods::{self, Stage};
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::partitions::count;
-use crate::records::{indexes, tokens};
+use crate::records::{indexes, numbers, tokens};
 use crate::rejection::{ErasureRejection, RetentionRejection};
 use crate::retention;
 use crate::state::rows::{
@@ -115,6 +115,7 @@ fn drop_records(machine: &mut Machine<'_>, number: u32) -> Result<u64, StoreErro
     let key = number.to_be_bytes();
     let statistics: PeriodStatistics =
         read(machine.reader(), STATISTICS, &key)?.unwrap_or_default();
+    numbers::endings::before_dropping(machine, number)?;
     let state = &mut machine.state;
     state.records = state.records.saturating_sub(statistics.records);
     state.phones = state.phones.saturating_sub(statistics.phones);
@@ -125,6 +126,7 @@ fn drop_records(machine: &mut Machine<'_>, number: u32) -> Result<u64, StoreErro
         machine.store.drop_table(table(number))?;
     }
     tokens::forget(machine, number)?;
+    numbers::forget(machine, number)?;
     indexes::forget(machine, number)?;
     retention::count_deleted(machine, statistics.records)?;
     Ok(statistics.records)

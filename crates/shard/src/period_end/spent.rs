@@ -15,6 +15,7 @@ use super::{SKIPS_SPENT, has_ended, load, periods};
 use crate::holds;
 use crate::keys::certificates::{member, period, period_of};
 use crate::machine::Machine;
+use crate::records::numbers::with_carried;
 use crate::state::clock_jump;
 use crate::state::rows::{PeriodRow, statistics};
 use crate::version::adopted;
@@ -28,9 +29,10 @@ pub(crate) fn spent(machine: &Machine<'_>, scope: &[ScopeLine]) -> Result<Spent,
     if adopted(store)? < SKIPS_SPENT {
         return Ok(spent);
     }
+    let scope = with_carried(store, scope)?;
     for (number, _) in statistics(store)? {
         let period = period(store, number)?;
-        if let Some(left) = still_openable(store, (number, &period), scope, machine.stamp)? {
+        if let Some(left) = still_openable(store, (number, &period), &scope, machine.stamp)? {
             spent.insert(number, left);
         }
     }
@@ -131,7 +133,9 @@ fn still_openable(
         else {
             continue;
         };
-        let lines = intersection(scope, &hold.order.scope);
+        let mut kept = hold.order.scope;
+        kept.retain(|line| scope.iter().any(|asked| asked.subject == line.subject));
+        let lines = intersection(scope, &with_carried(store, &kept)?);
         let mut able = opening.clone();
         able.retain(|sits| !is_gone(sits) || capsules.has(held.hold, sits));
         if !lines.is_empty() && are_enough(period, &able) {

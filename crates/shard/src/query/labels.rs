@@ -10,6 +10,7 @@ use bailiwick_types::store::{ReadStore, Row, StoreError};
 use bailiwick_types::{Category, Minute, RecordId, SubjectPseudonym};
 
 use super::PAGE;
+use crate::records::numbers::with_carried;
 use crate::report::tally::has_record;
 use crate::state::rows::{corrupt, statistics};
 use crate::state::tables::{Position, records, subject_bound, subject_key_parts, subjects};
@@ -53,7 +54,7 @@ pub fn labels(
 }
 
 /// Which lines of an order have records, by their places: of the kinds that a line names, on any day (UTC) that has one of
-/// its minutes.
+/// its minutes. A phone number counts on every day on which it is in force.
 ///
 /// # Errors
 /// [`StoreError`] when the disk fails.
@@ -68,10 +69,12 @@ pub fn lines_with_records(
             to: end_of_window(line.to),
             ..line.clone()
         };
-        for period in periods_of(&known, days.from, days.to) {
-            if has_record(store, period, &days)? {
-                found.push(place);
-                break;
+        'line: for asked in with_carried(store, &[days])? {
+            for period in periods_of(&known, asked.from, asked.to) {
+                if has_record(store, period, &asked)? {
+                    found.push(place);
+                    break 'line;
+                }
             }
         }
     }

@@ -6,6 +6,7 @@
 
 mod holds;
 mod labels;
+mod numbers;
 mod overview;
 mod requests;
 
@@ -64,6 +65,7 @@ pub use crate::retention::view as retention;
 pub use crate::version::adopted as adopted_version;
 pub use holds::{held_evidence, holds, kept_by_holds};
 pub use labels::{labels, lines_with_records};
+pub use numbers::number_spans;
 pub use overview::{ShardOverview, overview};
 pub use requests::{
     ciphertexts, evidence, frozen_evidence, frozen_selection, indexed, order_file_part,

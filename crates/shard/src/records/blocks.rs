@@ -6,6 +6,7 @@
 use bailiwick_envelope::DecodeError;
 use bailiwick_envelope::block::{BlockPlace, SealedBlock, SealedRecord, block_leaves};
 use bailiwick_envelope::leaf::LeafContent;
+use bailiwick_envelope::numbers::NumberTag;
 use bailiwick_tlog::MerkleTree;
 use bailiwick_types::limits::{HEADER_CLOCK_SKEW, SESSION_GRACE};
 use bailiwick_types::store::StoreError;
@@ -14,7 +15,7 @@ use bytes::Bytes;
 
 use super::duplicates::{Known, KnownIds};
 use super::sessions::{SessionPlace, place_of_blocks};
-use super::{stored_blocks, tokens};
+use super::{numbers, stored_blocks, tokens};
 use crate::administration::enrolment::edge_key;
 use crate::machine::{Machine, Stop};
 use crate::outcome::{BlockStored, CONFLICT, Outcome};
@@ -41,17 +42,22 @@ pub(crate) fn append(
 ) -> Result<Outcome, Stop> {
     // A block with search tokens does not decode for earlier builds: it has a command of its own.
     let block = SealedBlock::from_plain_wire(wire).map_err(malformed)?;
-    take(machine, block, contents, false)
+    take(machine, block, contents, false, &[])
 }
 
-/// The same of records that may have search tokens.
+/// The same of records that may have search tokens. `tags` has a number tag for each record, or is empty.
 pub(crate) fn append_searchable(
     machine: &mut Machine<'_>,
     wire: &[u8],
     contents: &[u8],
+    tags: &[NumberTag],
 ) -> Result<Outcome, Stop> {
     let block = SealedBlock::from_wire(wire).map_err(malformed)?;
-    take(machine, block, Some(contents), true)
+    if !tags.is_empty() && tags.len() != block.records.len() {
+        let reason = "expected one number tag for each record".to_owned();
+        return Err(BlockRejection::Malformed { reason }.into());
+    }
+    take(machine, block, Some(contents), true, tags)
 }
 
 fn malformed(error: DecodeError) -> BlockRejection {
@@ -65,6 +71,7 @@ fn take(
     block: SealedBlock,
     contents: Option<&[u8]>,
     has_tokens: bool,
+    tags: &[NumberTag],
 ) -> Result<Outcome, Stop> {
     let sid = block.manifest.sid;
     let unknown = BlockRejection::UnknownSession(sid);
@@ -97,6 +104,7 @@ fn take(
     if has_tokens {
         tokens::store(machine, (period, number), &session, (&block, &duplicates))?;
     }
+    numbers::store(machine, (period, number), (&block, &duplicates), tags)?;
     let manifest = ManifestRow {
         dropped: duplicates
             .iter()

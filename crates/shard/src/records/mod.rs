@@ -5,6 +5,7 @@ pub(crate) mod blocks;
 pub(crate) mod duplicates;
 pub(crate) mod indexes;
 pub(crate) mod lookups;
+pub(crate) mod numbers;
 pub(crate) mod sessions;
 pub(crate) mod stored_blocks;
 pub(crate) mod tokens;

@@ -29,6 +29,7 @@ use super::totals;
 use crate::holds::HoldRow;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
+use crate::records::numbers::with_carried;
 use crate::requests::triage_row;
 use crate::state::rows::{RequestRow, corrupt, parse, read, rows_between, write};
 use crate::state::tables::{
@@ -249,7 +250,7 @@ fn users(
     let partitions = crate::partitions::count(store)?;
     let is_whole = partitions == 1;
     let mut users = BTreeSet::new();
-    for line in &row.request.scope {
+    for line in &with_carried(store, &row.request.scope)? {
         if row.selection.count == 0 || users.contains(&line.subject) {
             continue;
         }

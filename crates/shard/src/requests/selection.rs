@@ -15,6 +15,7 @@ use bailiwick_types::{Category, Digest, RequestId, ShardId};
 use super::searches;
 use crate::machine::{Machine, Stop};
 use crate::period_end::{Spent, is_dropped};
+use crate::records::numbers::with_carried;
 use crate::rejection::RequestRejection;
 use crate::state::rows::{ManifestRow, SessionRow, corrupt, demand, rows_between, statistics};
 use crate::state::tables::{
@@ -165,7 +166,7 @@ pub(crate) fn positions_in_period(
     scope: &[ScopeLine],
 ) -> Result<Vec<(u32, Position)>, StoreError> {
     let mut search = Search::new(store, shard);
-    for line in scope {
+    for line in &with_carried(store, scope)? {
         search.line(period, line)?;
     }
     Ok(search.positions.into_values().collect())
@@ -178,8 +179,9 @@ fn find_positions(
     spent: &Spent,
 ) -> Result<Positions, StoreError> {
     let mut search = Search::new(store, shard);
+    let scope = with_carried(store, &request.scope)?;
     for (period, statistics) in statistics(store)? {
-        for line in spent.get(&period).unwrap_or(&request.scope) {
+        for line in spent.get(&period).unwrap_or(&scope) {
             if search.is_full() {
                 return Ok(search.positions);
             }

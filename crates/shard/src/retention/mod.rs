@@ -15,6 +15,7 @@ pub(crate) mod ended_cases;
 pub(crate) mod partitioned;
 pub(crate) mod subject_erasure;
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use bailiwick_envelope::block::SealedRecord;
@@ -29,6 +30,7 @@ use crate::keys::certificates;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::period_end;
+use crate::records::numbers::{self, endings};
 use crate::records::{indexes, tokens};
 use crate::requests::selection::RecordReader;
 use crate::state::clock_jump::deletion_time;
@@ -198,6 +200,7 @@ pub(crate) fn sweep(machine: &mut Machine<'_>) -> Result<Outcome, Stop> {
     };
     let (gone, finished) = look(machine, &mut pass)?;
     erase(machine, pass.period, &gone)?;
+    end_older_numbers(machine, &terms, &gone)?;
     indexes::swept(machine, pass.period, &gone)?;
     // At most RECORDS_PER_STEP.
     let deleted = gone.len() as u32;
@@ -216,6 +219,28 @@ pub(crate) fn sweep(machine: &mut Machine<'_>) -> Result<Outcome, Stop> {
     write(machine.store, SWEEP, &[], &row)?;
     let more = true;
     Ok(Outcome::Swept { deleted, more })
+}
+
+/// Keeps older numbers from coming back into force now that these records are deleted. An older number is due as well, so
+/// unless something holds it, it is in a period whose turn has come or is only put off.
+fn end_older_numbers(
+    machine: &mut Machine<'_>,
+    terms: &RetentionTerms,
+    gone: &[Placed],
+) -> Result<(), StoreError> {
+    let deleted = endings::deleted(gone);
+    if deleted.is_empty() {
+        return Ok(());
+    }
+    let soon = machine
+        .deletion_time()
+        .plus(LOG_INTERVAL.max(RECHECK_GROWN));
+    let due: BTreeSet<u32> = turns(machine.reader(), terms)?
+        .into_iter()
+        .filter(|(turn, ..)| *turn <= soon)
+        .map(|(_, period, _)| period)
+        .collect();
+    endings::after_deletion(machine, &deleted, |period| due.contains(&period))
 }
 
 /// Records that the pass under way has deleted, and that no leaf names yet.
@@ -317,6 +342,7 @@ fn erase(machine: &mut Machine<'_>, period: u32, gone: &[Placed]) -> Result<(), 
         erase_in_block(machine, period, block)?;
     }
     tokens::erase(machine, period, gone)?;
+    numbers::erase(machine, period, gone)?;
     let count = gone.len() as u64;
     let phone = |(_, record): &&Placed| record.category == Category::Phone;
     let phones = gone.iter().filter(phone).count() as u64;

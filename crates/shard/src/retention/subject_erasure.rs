@@ -20,6 +20,7 @@ use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::partitions::count;
 use crate::records::indexes;
+use crate::records::numbers::endings;
 use crate::rejection::{HoldRejection, RetentionRejection};
 use crate::requests::entry::check_sender;
 use crate::state::rows::{corrupt, read, rows_between, statistics, write};
@@ -55,6 +56,8 @@ pub(crate) fn erase_subject(
         erase(machine, *period, gone)?;
         erased += gone.len() as u32;
     }
+    let deleted = endings::deleted(found.gone.iter().flat_map(|(_, gone)| gone));
+    endings::after_deletion(machine, &deleted, |_| true)?;
     row.deleted += u64::from(erased);
     write(machine.store, SWEEP, &[], &row)?;
     let salt = hash(HashTag::Salt, |e| {

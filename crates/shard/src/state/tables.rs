@@ -60,6 +60,9 @@
 //!                              rd 32 | 0x80                                 bytes of all its parts, u64
 //!                              rd 32 | 0x80 | number u8 | part u8           a part of a large sealed file
 //! 54    -    SECOND_LOOKS      rd 32                                        second looks at decisions, as logged
+//! 55    p    NUMBERS           as SUBJECTS, of phone records                NumberRow
+//!                              (empty)                                      how many, u64
+//! 56    -    ENDINGS           (empty)                                      SpentRow
 //! 57    p    TOKENS            search token 16 | position 8                 (empty)
 //! 58    p    TOKEN_SESSIONS    category u8 | opened minute u32 | session u32 records with a token, u32
 //!                              0x82 | hour's first minute u32 | session u32 late addresses with a token, u32
@@ -101,7 +104,7 @@
 //! Integers in keys are big-endian, so that ascending keys are ascending numbers. "p": one table per
 //! key period, dropped whole when the period is erased. A record costs three puts (RECORDS,
 //! SUBJECTS, RECORD_IDS) and one get, or two in a period's first hour, and one more for each earlier period that has records
-//! of its minute, and one more put if it has a search token; everything else is per block or rarer.
+//! of its minute, and one more put each if it has a search token or is a phone number; everything else is per block or rarer.
 
 use bailiwick_types::store::Table;
 use bailiwick_types::{Category, Minute, RequestId, Role, Slot, SubjectPseudonym, Timestamp};
@@ -147,6 +150,7 @@ pub(crate) const REMEMBERED_ORDER: Table = Table::new(51);
 pub(crate) const ANSWERED: Table = Table::new(52);
 pub(crate) const FILES: Table = Table::new(53);
 pub(crate) const SECOND_LOOKS: Table = Table::new(54);
+pub(crate) const ENDINGS: Table = Table::new(56);
 pub(crate) const DIRECTORY: Table = Table::new(60);
 pub(crate) const COMMAND_VERSIONS: Table = Table::new(61);
 pub(crate) const CHANGES: Table = Table::new(70);
@@ -233,6 +237,11 @@ pub(crate) const fn index_erased(period: u32, category: Category) -> Table {
 /// The nonces of a period's sessions: they matter as long as its keys do, which they are mixed with.
 pub(crate) const fn nonces(period: u32) -> Table {
     Table::of_period(46, period)
+}
+
+/// Phone records by subject and minute.
+pub(crate) const fn numbers(period: u32) -> Table {
+    Table::of_period(55, period)
 }
 
 /// Records by their search tokens.

@@ -124,6 +124,8 @@ fn an_ended_period(adopted: bool) -> World {
     let block = session.block(world.now, records).to_wire().into();
     let contents = vec![1; 20].into();
     world.by("edge-1", CommandBody::AppendRecords { block, contents });
+    crate::numbers::confirm(&mut world, &[(1, 2)]);
+    crate::numbers::end(&mut world, &[START.minute()]);
     world.answer(session.sid, Role::Workflow, 1, Verdict::Ok);
     let mut hold = order(&world, 2, 1);
     hold.scope[0].from = Minute(0);

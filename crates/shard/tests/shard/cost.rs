@@ -91,12 +91,21 @@ fn a_record_costs_three_puts_and_one_get() {
     let outcome = Outcome::from_bytes(&outcome).unwrap();
     assert_eq!(outcome, Outcome::BlockStored(BlockStored::default()));
     // State, session, manifest, statistics; state, session's place and row, edge, partitions,
-    // statistics, the blocks before.
-    assert_eq!((store.puts, store.gets.get()), (3 * 4096 + 4, 4096 + 7));
+    // statistics, the blocks before, the adopted version.
+    assert_eq!((store.puts, store.gets.get()), (3 * 4096 + 4, 4096 + 8));
     let bytes = store.bytes as f64 / 4096.0;
     assert!(bytes < 230.0, "{bytes} bytes of keys and values a record");
     let micros = elapsed.as_secs_f64() * 1e6 / 4096.0;
     eprintln!("apply: {micros:.2} us a record, {bytes:.0} B of keys and values");
+
+    // Once all nodes keep a table of phone numbers, every third record costs a row in it, and the block their count.
+    world.adopt();
+    let mut store = Counting {
+        inner: world.store.clone(),
+        ..Counting::default()
+    };
+    bailiwick_shard::apply(&mut store, world.now, &command).unwrap();
+    assert_eq!(store.puts, 3 * 4096 + 4 + 4096 / 3 + 1);
 }
 
 /// Besides its records, a block of a further partition costs a leaf, its place, and nodes of the tree.

@@ -26,6 +26,7 @@ mod limits;
 mod log;
 mod lookups;
 mod notices;
+mod numbers;
 mod orders;
 mod padding;
 mod partitions;

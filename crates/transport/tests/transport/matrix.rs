@@ -48,6 +48,9 @@ append-block: edge
 append-records: edge
 append-searchable: edge
 search-support: edge
+append-numbers: edge
+read-retention: edge
+end-numbers: edge
 session-status: edge operator
 acknowledge-session: approver-workflow approver-legal-review
 confirm-session: edge
@@ -109,6 +112,7 @@ read-partials: recipient
 read-ciphertext: recipient
 find-records: recipient
 read-search-gaps: intake recipient
+read-number-spans: recipient
 acknowledge-delivery: recipient
 log-answer: recipient
 submit-with-files: intake

@@ -284,8 +284,16 @@ impl Vault {
         peer: &Identity,
         message: CheckRelease,
     ) -> Result<Accepted, Refusal> {
+        self.check_region(peer, message.shard.jurisdiction)?;
+        self.check_recipient_may_read(message).await
+    }
+
+    /// Refuses unless the request names this recipient and is being released.
+    pub(crate) async fn check_recipient_may_read(
+        &self,
+        message: CheckRelease,
+    ) -> Result<Accepted, Refusal> {
         let (shard, id) = (message.shard, message.request);
-        self.check_region(peer, shard.jurisdiction)?;
         let may_have = self
             .linearizable_request(shard, id)
             .await?

@@ -2,15 +2,17 @@
 
 use bailiwick_api::Refusal;
 use bailiwick_api::session::{
-    AppendBlock, AppendRecords, AppendSearchable, BlockStored, ReadSearchSupport, RecordsStored,
-    SearchSupport,
+    AppendBlock, AppendRecords, AppendSearchable, BlockStored, ReadRetention, ReadSearchSupport,
+    RecordsStored, SearchSupport,
 };
 use bailiwick_envelope::block::SealedBlock;
-use bailiwick_shard::{CommandBody, CommandVersion, Outcome};
+use bailiwick_envelope::proposal::RetentionTerms;
+use bailiwick_shard::{CommandBody, CommandVersion, Outcome, query};
 use bailiwick_types::ShardId;
 
 use crate::Vault;
 use crate::proposals::{CallContext, unexpected_outcome};
+use crate::queries::read_inline;
 
 /// The version since which a block comes with tags of its records' contents.
 const TAGGED_RECORDS: CommandVersion = CommandVersion(8);
@@ -80,7 +82,17 @@ impl Vault {
         Ok(SearchSupport { is_supported })
     }
 
-    async fn append(
+    /// How long the jurisdiction keeps records, so that an edge can refuse those that are already due.
+    pub(crate) async fn read_retention(
+        &self,
+        message: ReadRetention,
+    ) -> Result<Option<RetentionTerms>, Refusal> {
+        let store = self.leader_view(message.shard).await?;
+        let policy = read_inline(|| query::policy(&store))?;
+        Ok(policy.and_then(|policy| policy.terms.retention))
+    }
+
+    pub(super) async fn append(
         &self,
         call: &CallContext<'_>,
         shard: ShardId,

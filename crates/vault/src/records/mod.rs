@@ -3,4 +3,5 @@
 
 mod append;
 mod labels;
+mod numbers;
 mod sessions;

@@ -9,6 +9,7 @@
 //! phone numbers leave 150,000 candidates and IPv4 as many as 65,536. The price: of two records of one account that differ
 //! in nothing but the number or the address, not even in the microsecond, one in 65,536 counts as the other.
 
+use bailiwick_envelope::numbers::NumberTag;
 use bailiwick_envelope::record::{IpRecord, PhoneRecord, Plaintext};
 use bailiwick_envelope::{Encoder, HashTag, MacTag, hash, mac};
 use bailiwick_types::RecordId;
@@ -59,6 +60,26 @@ impl RecordKey {
         let mut tag = [0; TAG_BYTES];
         tag.copy_from_slice(&self.id_of(record).0[..TAG_BYTES]);
         ContentTag(tag)
+    }
+
+    /// The tag by which a vault sees that an account has confirmed the same number again; [`NumberTag::NONE`] for an address.
+    ///
+    /// It hides `c` under a pad for each account, so it reveals no more of a number than the record's id does, and the tags of
+    /// two accounts cannot be compared.
+    pub fn number_tag(&self, record: &NormalisedRecord) -> NumberTag {
+        let Plaintext::Phone(phone) = &record.plaintext else {
+            return NumberTag::NONE;
+        };
+        let derive = |account: &str, purpose: &str| {
+            let input = hash(HashTag::Record, |e| {
+                e.text(account).text(purpose);
+            });
+            mac(&self.0, MacTag::Record, &input.0)
+        };
+        let key = derive("", "key");
+        let pad = derive(&record.account, "number");
+        let number = self.shortened(phone.digits.as_bytes());
+        NumberTag([key[0], key[1], pad[0] ^ number[0], pad[1] ^ number[1]])
     }
 
     /// Every field, and of the identifier two bytes.

@@ -6,7 +6,7 @@
 
 use std::fmt;
 
-use bailiwick_api::edge::{BATCH_RECORDS, BODY_BYTES, FieldError, RecordInput, Whole};
+use bailiwick_api::edge::{BATCH_RECORDS, BODY_BYTES, EndingInput, FieldError, RecordInput, Whole};
 use serde::Deserialize;
 use serde::de::{Deserializer, MapAccess, SeqAccess, Visitor};
 use serde_json::value::RawValue;
@@ -25,6 +25,30 @@ type Parsed = Result<RecordInput, FieldError>;
 /// [`FieldError`] of field `body` or `records` when it is not JSON of the call's form, or has no or
 /// too many records.
 pub fn parse_batch(body: &[u8]) -> Result<Vec<Parsed>, FieldError> {
+    Ok(batch(body)?.into_iter().map(record).collect())
+}
+
+/// Parses the body of `POST /v1/endings`.
+///
+/// # Errors
+/// As [`parse_batch`].
+pub fn parse_endings(body: &[u8]) -> Result<Vec<Result<EndingInput, FieldError>>, FieldError> {
+    let ending = |raw: &RawValue| {
+        serde_json::from_str(raw.get()).map_err(|_| {
+            check_object("", raw, ENDING).unwrap_or_else(|| {
+                fault(
+                    "record",
+                    Code::Form,
+                    "expected an object with account, residence and ended_at",
+                )
+            })
+        })
+    };
+    Ok(batch(body)?.into_iter().map(ending).collect())
+}
+
+/// The unparsed records of a call.
+fn batch(body: &[u8]) -> Result<Vec<&RawValue>, FieldError> {
     let batch: Batch<'_> = envelope(body)?;
     if batch.records.over {
         return Err(fault(
@@ -40,7 +64,7 @@ pub fn parse_batch(body: &[u8]) -> Result<Vec<Parsed>, FieldError> {
             "a call must have 1 to 1000 records",
         ));
     }
-    Ok(batch.records.found.into_iter().map(record).collect())
+    Ok(batch.records.found)
 }
 
 /// Parses the body of `POST /v1/record`.
@@ -159,6 +183,12 @@ enum Form {
 
 /// A field: its name, its form, whether it is needed.
 type Field = (&'static str, Form, bool);
+
+const ENDING: &[Field] = &[
+    ("account", Form::Text, true),
+    ("residence", Form::Text, true),
+    ("ended_at", Form::Text, true),
+];
 
 const RECORD: &[Field] = &[
     ("id", Form::Text, false),

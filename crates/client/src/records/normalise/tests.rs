@@ -513,3 +513,51 @@ fn one_bad_record_refuses_only_itself() {
     );
     assert!(parse_record(GOOD.as_bytes()).is_ok());
 }
+
+#[test]
+fn number_tags_compare_only_within_one_account_and_key() {
+    let tag = |account: &str, number: &str, at: &str, key: u8| {
+        let mut input = phone(number);
+        input.account = account.to_owned();
+        input.phone.as_mut().expect("a number").confirmed_at = at.to_owned();
+        let key = RecordKey::new([key; 32]);
+        let (record, _) = identify(input, &rules(), now(), &key).expect("a record");
+        key.number_tag(&record)
+    };
+    let first = tag("alice", "+33612345678", "2026-01-01T00:00:00Z", 1);
+    let later = "2026-06-01T00:00:00Z";
+    for (other, is_same) in [
+        (tag("alice", "+33 6 12 34 56 78", later, 1), Some(true)),
+        (tag("alice", "+33612345679", later, 1), Some(false)),
+        (tag("bob", "+33612345678", later, 1), Some(false)),
+        (tag("alice", "+33612345678", later, 2), None),
+    ] {
+        assert_eq!(first.is_same_number(other), is_same);
+    }
+}
+
+#[test]
+fn each_ending_is_read_or_refused_by_itself() {
+    let body = br#"{"records": [
+        {"account": "alice", "residence": "de", "ended_at": "2026-11-24T08:30:59+01:00"},
+        {"account": "alice", "residence": "DE"},
+        {"account": "alice", "residence": " ", "ended_at": "2026-11-24T07:00:00Z"},
+        {"account": "alice", "residence": "DE", "ended_at": "2027-01-01T00:00:00Z"}]}"#;
+    let read: Vec<String> = super::parse_endings(body)
+        .expect("a call")
+        .into_iter()
+        .map(|input| {
+            match input.and_then(|input| super::normalise_ending(input, &rules(), now())) {
+                Ok(ending) => format!("{} {}", ending.custody, ending.minute),
+                Err(error) => format!("{} {}", error.field, error.code.as_str()),
+            }
+        })
+        .collect();
+    let expected = [
+        "DE 2026-11-24T07:30:00Z",
+        "ended_at missing",
+        "residence missing",
+        "ended_at future",
+    ];
+    assert_eq!(read, expected);
+}

@@ -5,6 +5,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use bailiwick_api::session::RecordsStored;
+use bailiwick_envelope::numbers::NumberTag;
 use bailiwick_envelope::search::late_identifier;
 use bailiwick_threshold::{RecordToSeal, SealError};
 use bailiwick_types::limits::SESSION_BLOCKS;
@@ -45,6 +46,7 @@ struct UnsealedBlock {
     records: Vec<RecordToSeal>,
     identifiers: Vec<Option<SubjectPseudonym>>,
     contents: Bytes,
+    numbers: Vec<NumberTag>,
     pseudonym_version: u16,
 }
 
@@ -147,17 +149,20 @@ impl Lane {
     async fn store_jobs(&mut self, jobs: Vec<Job>) {
         let (mut records, mut identifiers) = (Vec::new(), Vec::new());
         let (mut contents, mut replies) = (Vec::new(), Vec::new());
+        let mut numbers = Vec::new();
         let pseudonym_version = jobs.first().map_or(0, |job| job.pseudonym_version);
         for job in jobs {
             replies.push((job.records.len(), job.reply));
             records.extend(job.records);
             identifiers.extend(job.identifiers);
+            numbers.extend(job.numbers);
             contents.extend(job.contents.into_iter().flat_map(|tag| tag.0));
         }
         let block = UnsealedBlock {
             records,
             identifiers,
             contents: contents.into(),
+            numbers,
             pseudonym_version,
         };
         match self.store(block).await {
@@ -345,7 +350,7 @@ async fn seal(
         let sent = session
             .sealer
             .seal_searchable(records, &identifiers, version, now)
-            .map(|block| SentBlock::new(&block, unsealed.contents.clone()));
+            .map(|block| SentBlock::new(&block, unsealed.contents.clone(), &unsealed.numbers));
         (session, sent)
     };
     tokio::task::spawn_blocking(work)

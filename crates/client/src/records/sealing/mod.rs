@@ -19,6 +19,7 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use bailiwick_envelope::SigningKey;
+use bailiwick_envelope::numbers::NumberTag;
 use bailiwick_threshold::RecordToSeal;
 use bailiwick_types::limits::BLOCK_RECORDS;
 use bailiwick_types::{CertificateId, Name, ShardId, SubjectPseudonym};
@@ -102,6 +103,7 @@ struct Job {
     records: Vec<RecordToSeal>,
     /// One for each record, in order.
     contents: Vec<ContentTag>,
+    numbers: Vec<NumberTag>,
     /// By what each record can be found, if it can.
     identifiers: Vec<Option<SubjectPseudonym>>,
     pseudonym_version: u16,
@@ -194,7 +196,24 @@ impl Sealing {
         identifiers: Vec<Option<SubjectPseudonym>>,
         pseudonym_version: u16,
     ) -> Result<Vec<Sealed>, SealingError> {
-        if records.len() != contents.len() || records.len() != identifiers.len() {
+        let numbers = vec![NumberTag::NONE; records.len()];
+        self.put_numbered(records, (contents, numbers), identifiers, pseudonym_version)
+            .await
+    }
+
+    /// As [`Sealing::put_searchable`], with the tag of each phone number ([`crate::normalise::RecordKey::number_tag`]). Without
+    /// the tags, an answer cannot tell a repeated confirmation outside its window from a change of number.
+    ///
+    /// # Errors
+    /// As [`Sealing::put`].
+    pub async fn put_numbered(
+        &self,
+        records: Vec<RecordToSeal>,
+        (contents, numbers): (Vec<ContentTag>, Vec<NumberTag>),
+        identifiers: Vec<Option<SubjectPseudonym>>,
+        pseudonym_version: u16,
+    ) -> Result<Vec<Sealed>, SealingError> {
+        if [contents.len(), numbers.len(), identifiers.len()] != [records.len(); 3] {
             return Err(SealingError::Record(
                 "expected one tag and one identifier for each record".to_owned(),
             ));
@@ -215,6 +234,7 @@ impl Sealing {
         let job = Job {
             records,
             contents,
+            numbers,
             identifiers,
             pseudonym_version,
             reply,

@@ -7,8 +7,8 @@ use bailiwick_envelope::index::{
     BucketEntry, IndexedRecord, IndexedSubject, ProvenErasure, ShownRecord, ShownSubject,
 };
 use bailiwick_envelope::request::ScopeLine;
-use bailiwick_types::Digest;
 use bailiwick_types::store::{ReadStore, StoreError};
+use bailiwick_types::{Category, Digest};
 
 use super::{
     ErasedRow, IndexRow, Sids, bucket_bounds, entries, erased_key, is_crowded, of_index, row_key,
@@ -35,7 +35,14 @@ pub(crate) fn show(
     let Some(IndexRow::Whole(index)) = row else {
         return Ok(None);
     };
-    let is_asked = |line: &ScopeLine| line.subject == asked.subject && index.meets(line);
+    // Members also ask whether a later number has ended the one that is carried into a window.
+    let may_carry = |line: &ScopeLine| {
+        index.category == Category::Phone
+            && line.asks_for_numbers_of(&asked.subject)
+            && index.from < line.from
+    };
+    let is_asked =
+        |line: &ScopeLine| (line.subject == asked.subject && index.meets(line)) || may_carry(line);
     if !scope.iter().any(is_asked) {
         return Ok(None);
     }

@@ -1,0 +1,223 @@
+//! The start and end of each opened phone number.
+//!
+//! The opened records decide wherever they can, because they are proven and have exact times. The vault's spans add what
+//! happened outside the window.
+
+use std::collections::BTreeMap;
+
+use bailiwick_client::numbers::{NumberEnd, NumberSpans};
+use bailiwick_envelope::record::{PhoneRecord, Plaintext};
+use bailiwick_envelope::request::DisclosureRequest;
+use bailiwick_threshold::OpenedRecord;
+use bailiwick_types::{Minute, SubjectPseudonym};
+use serde::Serialize;
+
+use super::opened::DisclosedRecord;
+
+/// When an account had a phone number, in whole minutes. Without either end, it still has the number.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct InForce {
+    /// The start.
+    pub from: String,
+    /// The end.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub until: Option<String>,
+    /// A lower bound of the end, if the end is not known.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub at_least_until: Option<String>,
+}
+
+impl InForce {
+    fn new(from: Minute, end: NumberEnd) -> Self {
+        let minute = end.minute().map(|minute| minute.to_string());
+        let is_exact = matches!(end, NumberEnd::At(_));
+        Self {
+            from: from.to_string(),
+            until: minute.clone().filter(|_| is_exact),
+            at_least_until: minute.filter(|_| !is_exact),
+        }
+    }
+}
+
+impl std::fmt::Display for InForce {
+    fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        match (&self.until, &self.at_least_until) {
+            (Some(end), _) => write!(formatter, "{} to {end}", self.from),
+            (None, Some(end)) => write!(formatter, "{} to at least {end}", self.from),
+            (None, None) => write!(formatter, "since {}", self.from),
+        }
+    }
+}
+
+/// An opened phone record.
+type Number<'a> = (&'a OpenedRecord, &'a PhoneRecord);
+
+/// Adds the start and end to each phone number, and removes numbers that were replaced before the window.
+///
+/// Such a number is opened if its successor was confirmed in the same minute, because labels do not show seconds.
+pub fn add_spans(
+    records: &mut Vec<DisclosedRecord>,
+    (request, opened): (&DisclosureRequest, &[OpenedRecord]),
+    spans: &NumberSpans,
+) {
+    let found = in_force(opened, |record| request.covers(&record.label), spans);
+    records.retain_mut(|record| {
+        if let Some(span) = found.get(&record.index) {
+            record.in_force.clone_from(span);
+        }
+        record.kind != "phone" || found.contains_key(&record.index)
+    });
+}
+
+/// The phone records to show, by their places in the selection. A record has no span if the vault gave none.
+fn in_force(
+    opened: &[OpenedRecord],
+    is_in_window: impl Fn(&OpenedRecord) -> bool,
+    spans: &NumberSpans,
+) -> BTreeMap<u32, Option<InForce>> {
+    let mut by_subject = BTreeMap::<SubjectPseudonym, Vec<Number<'_>>>::new();
+    for record in opened {
+        if let Plaintext::Phone(phone) = &record.plaintext {
+            by_subject
+                .entry(record.label.subject)
+                .or_default()
+                .push((record, phone));
+        }
+    }
+    let mut found = BTreeMap::new();
+    for mut numbers in by_subject.into_values() {
+        numbers.sort_by_key(|(_, phone)| phone.confirmed_at);
+        let mut shown = Vec::new();
+        for minute in numbers.chunk_by(|(a, _), (b, _)| a.label.minute == b.label.minute) {
+            let (_, last) = minute[minute.len() - 1];
+            shown.extend(minute.iter().copied().filter(|(record, phone)| {
+                is_in_window(record)
+                    || phone.digits == last.digits
+                    || phone.confirmed_at == last.confirmed_at
+            }));
+        }
+        found.extend(runs(&shown, spans));
+    }
+    found
+}
+
+/// The span of each of one account's records, which are in the order of their confirmation.
+fn runs(numbers: &[Number<'_>], spans: &NumberSpans) -> Vec<(u32, Option<InForce>)> {
+    let ends_before = |(record, _): &Number<'_>, (next, _): &Number<'_>| {
+        let end = spans.of(&record.label).and_then(|span| span.end.minute());
+        end.is_some_and(|end| end < next.label.minute)
+    };
+    let runs: Vec<&[Number<'_>]> = numbers
+        .chunk_by(|a, b| a.1.digits == b.1.digits && !ends_before(a, b))
+        .collect();
+    let mut found = Vec::new();
+    for (at, run) in runs.iter().enumerate() {
+        let (first, _) = run[0];
+        let last = &run[run.len() - 1];
+        let before = runs[..at].last().and_then(|before| before.last());
+        let next = runs.get(at + 1).map(|next| &next[0]);
+        let span = spans.of(&first.label).zip(spans.of(&last.0.label));
+        let span = span.map(|(start, end)| {
+            let overlaps = before.is_some_and(|(before, _)| start.from <= before.label.minute);
+            let successor = next.filter(|next| {
+                last.1.confirmed_at < next.1.confirmed_at && !ends_before(last, next)
+            });
+            InForce::new(
+                if overlaps {
+                    first.label.minute
+                } else {
+                    start.from
+                },
+                successor.map_or(end.end, |(next, _)| NumberEnd::At(next.label.minute)),
+            )
+        });
+        found.extend(run.iter().map(|(record, _)| (record.index, span.clone())));
+    }
+    found
+}
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_client::numbers::NumberSpan;
+    use bailiwick_envelope::label::Label;
+    use bailiwick_types::{Category, RecordId, SessionId, Timestamp};
+
+    use super::*;
+
+    /// The minute in which the window begins.
+    const WINDOW: u32 = 10;
+
+    /// Each record is a number, the second of its confirmation, and the vault's span. Returns the spans that are shown.
+    fn shown(records: &[(&str, u64, u32, NumberEnd)]) -> Vec<(u32, InForce)> {
+        let mut spans = NumberSpans::default();
+        let mut opened = Vec::new();
+        for (index, (digits, second, from, end)) in (0..).zip(records) {
+            let confirmed_at = Timestamp::from_seconds(*second);
+            let label = Label {
+                sid: SessionId([1; 32]),
+                block: 0,
+                index: 0,
+                jurisdiction: "DE".parse().expect("a jurisdiction"),
+                edge: "edge-1".parse().expect("a name"),
+                record: RecordId([index; 16]),
+                pseudonym_version: 1,
+                subject: SubjectPseudonym([1; 16]),
+                category: Category::Phone,
+                minute: confirmed_at.minute(),
+            };
+            spans.insert(&label, NumberSpan::new(Minute(*from), *end));
+            let digits = (*digits).to_owned();
+            opened.push(OpenedRecord {
+                index: u32::from(index),
+                label,
+                plaintext: Plaintext::Phone(PhoneRecord {
+                    digits,
+                    confirmed_at,
+                }),
+            });
+        }
+        in_force(&opened, |record| record.label.minute.0 >= WINDOW, &spans)
+            .into_iter()
+            .map(|(index, span)| (index, span.expect("a span")))
+            .collect()
+    }
+
+    fn span(from: u32, end: NumberEnd) -> InForce {
+        InForce::new(Minute(from), end)
+    }
+
+    /// The vault cannot compare records of an earlier release, but the recipient has opened them.
+    #[test]
+    fn opened_records_show_which_confirmations_repeat_a_number() {
+        let unsure = |minute| NumberEnd::NotBefore(Minute(minute));
+        let records = [
+            ("1", 300, 5, unsure(11)),
+            ("1", 660, 11, unsure(12)),
+            ("2", 720, 12, unsure(90)),
+        ];
+        let first = span(5, NumberEnd::At(Minute(12)));
+        assert_eq!(
+            shown(&records),
+            [(0, first.clone()), (1, first), (2, span(12, unsure(90)))]
+        );
+    }
+
+    #[test]
+    fn a_number_replaced_within_a_minute_before_the_window_is_left_out() {
+        let records = [
+            ("2", 330, 5, NumberEnd::Open),
+            ("1", 310, 2, NumberEnd::Open),
+        ];
+        assert_eq!(shown(&records), [(0, span(5, NumberEnd::Open))]);
+    }
+
+    #[test]
+    fn a_number_that_was_ended_and_taken_again_has_two_spans() {
+        let ended = NumberEnd::At(Minute(11));
+        let records = [("1", 300, 2, ended), ("1", 900, 15, NumberEnd::Open)];
+        assert_eq!(
+            shown(&records),
+            [(0, span(2, ended)), (1, span(15, NumberEnd::Open))]
+        );
+    }
+}

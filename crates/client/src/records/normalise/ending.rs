@@ -1,0 +1,49 @@
+//! A backend's statement that an account no longer has its phone number, in its one form.
+
+use bailiwick_api::edge::{CustodyBasis, EndingInput, FieldError};
+use bailiwick_types::account::plain;
+use bailiwick_types::{Jurisdiction, Minute, Timestamp};
+use zeroize::Zeroizing;
+
+use super::{Code, Rules, account, both, fault, instant};
+
+/// A checked ending. `Debug` does not show the account.
+#[non_exhaustive]
+pub struct NormalisedEnding {
+    /// The account id, zeroed on drop; it never leaves the edge.
+    pub account: Zeroizing<String>,
+    /// The jurisdiction in which the number ends.
+    pub custody: Jurisdiction,
+    /// What custody was chosen by.
+    pub basis: CustodyBasis,
+    /// The first minute in which the account no longer had the number.
+    pub minute: Minute,
+}
+
+bailiwick_types::debug_as!(NormalisedEnding as one: "NormalisedEnding({}, redacted)", one.custody);
+
+/// Checks an ending, and finds the jurisdiction that it is for.
+///
+/// # Errors
+/// [`FieldError`] names the first field at fault, and its message the others.
+pub fn normalise_ending(
+    input: EndingInput,
+    rules: &Rules,
+    now: Timestamp,
+) -> Result<NormalisedEnding, FieldError> {
+    let custody = if plain(&input.residence).is_empty() {
+        let message = "missing value: give the country under which the number was stored";
+        Err(fault("residence", Code::Missing, message))
+    } else {
+        rules.custody(Some(&input.residence), None)
+    };
+    let account = account::parse_account(&Zeroizing::new(input.account));
+    let ended_at = instant::past("ended_at", &input.ended_at, now);
+    let ((account, custody), ended_at) = both(both(account, custody), ended_at)?;
+    Ok(NormalisedEnding {
+        account,
+        custody: custody.jurisdiction,
+        basis: custody.basis,
+        minute: ended_at.minute(),
+    })
+}

@@ -1,0 +1,108 @@
+//! When accounts had the phone numbers that a recipient has opened or found (docs/cryptography.md section 15).
+//!
+//! The numbers and their confirmations are proven. The start and end of a span are the vault's statement, because they come
+//! from records that were not released.
+
+use std::collections::BTreeMap;
+
+use bailiwick_api::Refusal;
+use bailiwick_api::numbers::ReadNumberSpans;
+use bailiwick_envelope::label::Label;
+use bailiwick_envelope::partition::partition_of;
+use bailiwick_envelope::request::DisclosureRequest;
+use bailiwick_transport::Operation;
+use bailiwick_types::{Category, Minute, RecordId, ShardId, SubjectPseudonym};
+use futures::future::BoxFuture;
+
+use crate::cluster::CallFailure;
+use crate::partitions::count;
+use crate::recipient::Recipient;
+
+pub use bailiwick_envelope::numbers::{NumberEnd, NumberSpan};
+
+/// Records of one question.
+const PAGE: usize = 1024;
+
+/// The spans of phone records.
+#[derive(Clone, Debug, Default)]
+pub struct NumberSpans(BTreeMap<(SubjectPseudonym, Minute, RecordId), NumberSpan>);
+
+impl NumberSpans {
+    /// The span of a phone record. `None` for an address, and where the vaults run an earlier release.
+    pub fn of(&self, label: &Label) -> Option<NumberSpan> {
+        self.0
+            .get(&(label.subject, label.minute, label.record))
+            .copied()
+    }
+
+    /// Adds the span of a record, unless it contradicts the minute in which the number was confirmed.
+    pub fn insert(&mut self, label: &Label, span: NumberSpan) {
+        if span.from <= label.minute && span.end.minute().is_none_or(|end| label.minute < end) {
+            self.0
+                .insert((label.subject, label.minute, label.record), span);
+        }
+    }
+}
+
+impl Recipient {
+    /// Asks for the spans of the phone records among these labels. Call it before the request is acknowledged.
+    ///
+    /// # Errors
+    /// [`CallFailure`].
+    pub fn number_spans<'a>(
+        &'a self,
+        request: &'a DisclosureRequest,
+        mut labels: Vec<&'a Label>,
+    ) -> BoxFuture<'a, Result<NumberSpans, CallFailure>> {
+        Box::pin(async move {
+            let mut spans = NumberSpans::default();
+            labels.retain(|label| label.category == Category::Phone);
+            if labels.is_empty() {
+                return Ok(spans);
+            }
+            let partitions = count(&self.cluster, request.jurisdiction).await?;
+            let mut by_partition = BTreeMap::<u16, Vec<&Label>>::new();
+            for label in labels {
+                let partition = partition_of(&label.subject, partitions);
+                by_partition.entry(partition).or_default().push(label);
+            }
+            for (partition, labels) in by_partition {
+                for page in labels.chunks(PAGE) {
+                    let found = self.read_spans(request, partition, page).await?;
+                    for (label, span) in page.iter().zip(found) {
+                        if let Some(span) = span {
+                            spans.insert(label, span);
+                        }
+                    }
+                }
+            }
+            Ok(spans)
+        })
+    }
+
+    async fn read_spans(
+        &self,
+        request: &DisclosureRequest,
+        partition: u16,
+        labels: &[&Label],
+    ) -> Result<Vec<Option<NumberSpan>>, CallFailure> {
+        let shard = ShardId {
+            jurisdiction: request.jurisdiction,
+            partition,
+        };
+        let message = ReadNumberSpans {
+            shard,
+            request: request.clone(),
+            records: labels
+                .iter()
+                .map(|label| (label.position(partition), label.record))
+                .collect(),
+        };
+        let operation = Operation::ReadNumberSpans;
+        match self.cluster.call(Some(shard), operation, &message).await {
+            // A vault of an earlier release does not know the question.
+            Err(CallFailure::Refused(Refusal::NotFound(_))) => Ok(Vec::new()),
+            answer => answer,
+        }
+    }
+}

@@ -1,0 +1,162 @@
+//! Vaults that use the rule for phone numbers to get a number released that was not in force during the window.
+
+use std::time::Duration;
+
+use bailiwick_envelope::index::{
+    BucketEntry, IndexedRecord, PeriodIndex, ShownRecord, ShownSubject, bucket_leaf,
+};
+use bailiwick_envelope::label::Label;
+use bailiwick_envelope::leaf::LeafContent;
+use bailiwick_types::{Category, Digest, Minute, Role};
+
+use super::world::{Case, NOON, SecondVoter, World, name, seat, subject};
+use crate::checks::{ConfirmationRefusal, IndexRefusal, LabelRefusal, ListComparison};
+use crate::refusal::ReleaseRefusal;
+
+/// Subject 1's records by how many minutes before noon they were observed. The window is the last 120 minutes.
+const OLD_NUMBER: u32 = 9000;
+const NUMBER_IN_FORCE: u32 = 5000;
+const OLD_ADDRESS: u32 = 4000;
+const NEW_NUMBER: u32 = 60;
+
+fn minute(before_noon: u32) -> Minute {
+    Minute(NOON.minute().0 - before_noon)
+}
+
+fn world() -> World {
+    let mut world = World::without_records();
+    let records = [
+        (0, OLD_NUMBER),
+        (0, NUMBER_IN_FORCE),
+        (1, OLD_ADDRESS),
+        (0, NEW_NUMBER),
+    ];
+    world.write(&records.map(|(kind, before)| (1, kind, minute(before).0)));
+    // By now the records have reached every honest voter.
+    world.now = NOON.plus(Duration::from_secs(120));
+    world
+}
+
+fn list(world: &World, minutes: &[u32]) -> Case {
+    let is_listed = |label: &Label| minutes.iter().any(|one| minute(*one) == label.minute);
+    world.show(&world.request(1), is_listed)
+}
+
+/// Logs a list, and has both committees approve it.
+fn approved(world: &mut World, minutes: &[u32]) -> Case {
+    let case = list(world, minutes);
+    world.submit_case(&case);
+    world.approve_by_quorums(&case);
+    case
+}
+
+fn refusal(world: &mut World, case: &Case) -> Option<ReleaseRefusal> {
+    world.checks(case, seat(Role::Workflow, 1)).err()
+}
+
+#[test]
+fn the_number_in_force_is_released_but_no_other_record_from_before_the_window() {
+    for (minutes, outside) in [
+        (&[NUMBER_IN_FORCE, NEW_NUMBER][..], None),
+        // Vaults of earlier releases froze lists like this one.
+        (&[NEW_NUMBER], None),
+        (&[OLD_NUMBER, NUMBER_IN_FORCE, NEW_NUMBER], Some(1)),
+        (&[OLD_ADDRESS, NEW_NUMBER], Some(0)),
+    ] {
+        let mut world = world();
+        let case = approved(&mut world, minutes);
+        let expected = outside.map(|index| LabelRefusal::OutOfScope { index }.into());
+        assert_eq!(refusal(&mut world, &case), expected, "{minutes:?}");
+    }
+}
+
+/// Attack: the leader lists the number before the one in force. Each label is correct by itself.
+#[test]
+fn a_voter_that_shows_the_later_number_stops_the_release_of_the_earlier_one() {
+    let mut world = world();
+    let honest = list(&world, &[NUMBER_IN_FORCE, NEW_NUMBER]);
+    let logged = approved(&mut world, &[OLD_NUMBER, NEW_NUMBER]);
+
+    world.second_voter = SecondVoter::Silent;
+    let alone = refusal(&mut world, &logged);
+    assert!(
+        matches!(
+            alone,
+            Some(ReleaseRefusal::Confirmation(
+                ConfirmationRefusal::TooFew { .. }
+            ))
+        ),
+        "{alone:?}"
+    );
+
+    world.second_voter = SecondVoter::Outvoted(honest.selection.id());
+    world.shown = Some(honest.pages[0].clone());
+    let omitted = ConfirmationRefusal::Omitted {
+        voter: name("vault-2"),
+        partition: 0,
+    };
+    assert_eq!(
+        refusal(&mut world, &logged),
+        Some(ReleaseRefusal::Confirmation(omitted))
+    );
+}
+
+/// Attack: one voter shows the earlier number, to stop the release of the right one.
+#[test]
+fn an_earlier_number_is_not_missing_from_the_list() {
+    let mut world = world();
+    let logged = approved(&mut world, &[NUMBER_IN_FORCE, NEW_NUMBER]);
+    let lie = list(&world, &[OLD_NUMBER, NEW_NUMBER]);
+    let compared = world
+        .listed(&logged)
+        .compare(Some(&lie.pages[0]), Duration::ZERO);
+    assert_eq!(compared, ListComparison::Unfinished);
+}
+
+/// Attack: all voters list the earlier number. The log's index has the one that ended it.
+#[test]
+fn the_index_shows_that_the_listed_number_had_ended() {
+    for (carried, is_refused) in [(OLD_NUMBER, true), (NUMBER_IN_FORCE, false)] {
+        let mut world = world();
+        let indexed = |label: &Label| IndexedRecord {
+            minute: label.minute,
+            sid: label.sid,
+            block: label.block,
+            index: label.index,
+        };
+        let records: Vec<_> = list(&world, &[OLD_NUMBER, NUMBER_IN_FORCE]).pages[0]
+            .records
+            .iter()
+            .map(|record| indexed(&record.label))
+            .collect();
+        let mut index = PeriodIndex {
+            kid: world.header.body.kid,
+            category: Category::Phone,
+            from: Minute(0),
+            to: minute(1000),
+            until: NOON.plus(Duration::from_secs(86_400)),
+            records: 2,
+            depth: 0,
+            root: Digest::default(),
+        };
+        let entries: Vec<_> = records.iter().map(IndexedRecord::entry).collect();
+        let bucket = vec![BucketEntry::new(
+            index.subject(subject(1)).owner(),
+            &entries,
+        )];
+        index.root = Digest(bucket_leaf(&bucket));
+        world.log(LeafContent::PeriodIndex(index));
+        world.indexed = vec![ShownSubject {
+            bucket,
+            proof: Vec::new(),
+            records: records.into_iter().map(ShownRecord::Kept).collect(),
+            erasures: Vec::new(),
+        }];
+        let logged = approved(&mut world, &[carried, NEW_NUMBER]);
+        let omitted = ReleaseRefusal::Index(IndexRefusal::Omitted {
+            kid: index.kid,
+            minute: minute(NUMBER_IN_FORCE),
+        });
+        assert_eq!(refusal(&mut world, &logged), is_refused.then_some(omitted));
+    }
+}

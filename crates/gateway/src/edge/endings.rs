@@ -1,0 +1,119 @@
+//! Ends phone numbers for a backend: the edge turns each account into its pseudonym, and asks the group that has its records.
+
+use std::collections::BTreeMap;
+
+use bailiwick_api::Refusal;
+use bailiwick_api::edge::{EndingInput, FieldError, FieldErrorCode, RecordResult, RecordStatus};
+use bailiwick_api::numbers::{EndNumbers, EndingOutcome};
+use bailiwick_client::CallFailure;
+use bailiwick_client::normalise::normalise_ending;
+use bailiwick_service::clock;
+use bailiwick_threshold::pseudonym;
+use bailiwick_transport::Operation;
+use bailiwick_types::{Minute, RejectionCode, ShardId, SubjectPseudonym};
+
+use super::Edge;
+
+/// The endings of one group, each with its place in the call.
+type Group = Vec<(usize, (SubjectPseudonym, Minute))>;
+
+impl Edge {
+    /// Ends the numbers; one result for each ending, in order.
+    pub(super) async fn end_numbers(
+        &self,
+        inputs: Vec<Result<EndingInput, FieldError>>,
+    ) -> Vec<RecordResult> {
+        let now = clock::now();
+        let mut groups = BTreeMap::<ShardId, Group>::new();
+        let mut results = Vec::with_capacity(inputs.len());
+        for (place, input) in inputs.into_iter().enumerate() {
+            let mut result = RecordResult {
+                id: None,
+                status: RecordStatus::Unknown,
+                custody: None,
+                basis: None,
+                territory: None,
+                error: None,
+            };
+            match input.and_then(|input| normalise_ending(input, &self.rules, now)) {
+                Err(error) => (result.status, result.error) = (RecordStatus::Refused, Some(error)),
+                Ok(ending) => {
+                    (result.custody, result.basis) = (Some(ending.custody), Some(ending.basis));
+                    // Until the edge knows the groups, it cannot tell which one has the subject.
+                    let served = self.custodies.get(&ending.custody);
+                    if let Some(served) = served.filter(|served| served.sealing.of(0).is_some()) {
+                        let subject = pseudonym(&served.pseudonym_key, &ending.account);
+                        let group = groups.entry(served.sealing.shard_of(&subject)).or_default();
+                        group.push((place, (subject, ending.minute)));
+                    }
+                }
+            }
+            results.push(result);
+        }
+        let calls: Vec<_> = groups
+            .iter()
+            .map(|(shard, group)| self.end_in_group(*shard, group))
+            .collect();
+        for (group, answer) in groups.values().zip(futures::future::join_all(calls).await) {
+            for (at, (place, _)) in group.iter().enumerate() {
+                let result = &mut results[*place];
+                (result.status, result.error) = match &answer {
+                    Ok(outcomes) => status(outcomes.get(at).copied()),
+                    Err(failure) => (RecordStatus::Unknown, Some(not_ended(failure))),
+                };
+            }
+        }
+        results
+    }
+
+    async fn end_in_group(
+        &self,
+        shard: ShardId,
+        group: &Group,
+    ) -> Result<Vec<EndingOutcome>, CallFailure> {
+        let endings = group.iter().map(|(_, ending)| *ending).collect();
+        let message = EndNumbers { shard, endings };
+        self.cluster
+            .call(Some(shard), Operation::EndNumbers, &message)
+            .await
+    }
+}
+
+fn status(outcome: Option<EndingOutcome>) -> (RecordStatus, Option<FieldError>) {
+    let refused = |field, code, message| {
+        (
+            RecordStatus::Refused,
+            Some(FieldError::new(field, code, message)),
+        )
+    };
+    match outcome {
+        Some(EndingOutcome::Ended) => (RecordStatus::Stored, None),
+        Some(EndingOutcome::Repeated) => (RecordStatus::Duplicate, None),
+        Some(EndingOutcome::NoNumber) => refused(
+            "ended_at",
+            FieldErrorCode::NO_NUMBER,
+            "the account had no phone number in this jurisdiction just before that minute",
+        ),
+        Some(EndingOutcome::OverBudget) => refused(
+            "record",
+            FieldErrorCode::OVER_BUDGET,
+            "today's budget for ending phone numbers is used up: send it again after midnight UTC",
+        ),
+        _ => (RecordStatus::Unknown, None),
+    }
+}
+
+/// Why a group gave no outcome. The fault is never the ending's, so the backend sends it again.
+fn not_ended(failure: &CallFailure) -> FieldError {
+    let (code, message) = match failure {
+        CallFailure::Refused(Refusal::NotFound(_)) => (
+            FieldErrorCode::ShardRefused,
+            "phone numbers cannot be ended until all vaults are upgraded".to_owned(),
+        ),
+        _ if failure.rejection_code() == Some(&RejectionCode::Frozen) => {
+            (FieldErrorCode::Frozen, failure.to_string())
+        }
+        _ => (FieldErrorCode::ShardRefused, failure.to_string()),
+    };
+    FieldError::new("record", code, &message)
+}

@@ -1,0 +1,194 @@
+//! Ends that no later record shows: a backend ends a number, or the record that ended it is deleted.
+//!
+//! In the second case a hold may keep an old number longer than its successor. Without a recorded end, the old number would
+//! be the account's last one again, and an order about a later time would get it.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use bailiwick_envelope::numbers::{EndingOutcome, NumberEnd};
+use bailiwick_envelope::partition::partition_of;
+use bailiwick_types::store::StoreError;
+use bailiwick_types::{Category, Minute, ShardId, SubjectPseudonym};
+
+use super::history::{Confirmation, History};
+use super::{NUMBER_STATES, NumberPeriod, NumberRow, change_row_count, periods};
+use crate::administration::enrolment::edge_key;
+use crate::daily_budget::spend_of;
+use crate::holds::guard::{held_subjects, is_named};
+use crate::machine::{Machine, Stop};
+use crate::outcome::Outcome;
+use crate::partitions::count;
+use crate::rejection::{BlockRejection, HoldRejection, Rejection, RetentionRejection};
+use crate::retention::Placed;
+use crate::state::rows::write;
+use crate::state::tables::{ENDINGS, numbers, subject_key};
+use crate::version::adopted;
+
+/// Most endings of one command.
+const ENDINGS_PER_COMMAND: usize = 1_000;
+/// A group accepts this many endings a day, or one for every [`NUMBERS_PER_ENDING`] phone records if that is more. An
+/// ended number is hidden from orders about later times, so a faulty or stolen backend must not end all of them at once.
+pub const ENDINGS_A_DAY: u32 = 1_000;
+/// See [`ENDINGS_A_DAY`].
+const NUMBERS_PER_ENDING: u64 = 100;
+
+/// The minutes of deleted phone records, by subject.
+pub(crate) type Deleted = BTreeMap<SubjectPseudonym, BTreeSet<Minute>>;
+
+/// The phone records among these.
+pub(crate) fn deleted<'a>(gone: impl IntoIterator<Item = &'a Placed>) -> Deleted {
+    let mut deleted = Deleted::new();
+    for (_, record) in gone {
+        if record.category == Category::Phone {
+            deleted
+                .entry(record.subject)
+                .or_default()
+                .insert(record.minute);
+        }
+    }
+    deleted
+}
+
+/// Ends the number that each subject had just before a minute.
+pub(crate) fn end(
+    machine: &mut Machine<'_>,
+    shard: ShardId,
+    endings: &[(SubjectPseudonym, Minute)],
+) -> Result<Outcome, Stop> {
+    check(machine, shard, endings)?;
+    let share = u32::try_from(machine.state.phones / NUMBERS_PER_ENDING).unwrap_or(u32::MAX);
+    let budget = share.max(ENDINGS_A_DAY);
+    let periods = periods(machine.reader())?;
+    let mut outcomes = Vec::with_capacity(endings.len());
+    for (subject, minute) in endings {
+        let history = History::read(machine.reader(), &periods, subject, *minute)?;
+        let records = history.last_before(*minute);
+        let known = records.first().map(|one| history.end_after(one.minute));
+        outcomes.push(match known {
+            None => EndingOutcome::NoNumber,
+            Some(end) if end == NumberEnd::At(*minute) => EndingOutcome::Repeated,
+            Some(end) if end.minute().is_some_and(|end| end < *minute) => EndingOutcome::NoNumber,
+            Some(_) if !spend_of(machine, (ENDINGS, &[]), 1, budget)? => EndingOutcome::OverBudget,
+            Some(_) => {
+                record_end(machine, subject, records, NumberEnd::At(*minute))?;
+                EndingOutcome::Ended
+            }
+        });
+    }
+    Ok(Outcome::NumbersEnded(outcomes))
+}
+
+fn check(
+    machine: &Machine<'_>,
+    shard: ShardId,
+    endings: &[(SubjectPseudonym, Minute)],
+) -> Result<(), Stop> {
+    if shard != machine.state.shard {
+        return Err(HoldRejection::OtherJurisdiction.into());
+    }
+    if endings.len() > ENDINGS_PER_COMMAND {
+        return Err(Rejection::Malformed.into());
+    }
+    machine.check_not_frozen()?;
+    if edge_key(machine.reader(), &machine.by)?.is_none() {
+        return Err(BlockRejection::NotEnrolled(machine.by.clone()).into());
+    }
+    let partitions = count(machine.reader())?;
+    if endings
+        .iter()
+        .any(|(subject, _)| partition_of(subject, partitions) != shard.partition)
+    {
+        return Err(RetentionRejection::OtherPartition.into());
+    }
+    Ok(())
+}
+
+/// Records on the remaining numbers that these deleted records had ended them.
+///
+/// For a subject that no hold or request names, only the key periods that `may_have_older` accepts are read.
+pub(crate) fn after_deletion(
+    machine: &mut Machine<'_>,
+    deleted: &Deleted,
+    may_have_older: impl Fn(u32) -> bool,
+) -> Result<(), StoreError> {
+    if deleted.is_empty() || adopted(machine.reader())? < NUMBER_STATES {
+        return Ok(());
+    }
+    let all = periods(machine.reader())?;
+    let mut some = all.clone();
+    some.retain(|period| may_have_older(period.number));
+    for (subject, minutes) in deleted {
+        let is_held = is_named(machine.reader(), subject)?;
+        end_before(
+            machine,
+            if is_held { &all } else { &some },
+            subject,
+            minutes,
+        )?;
+    }
+    Ok(())
+}
+
+/// The same for a key period that is about to be dropped whole, for the subjects that holds and requests name. The period
+/// may have millions of other subjects, which is too many for one command.
+pub(crate) fn before_dropping(machine: &mut Machine<'_>, period: u32) -> Result<(), StoreError> {
+    if adopted(machine.reader())? < NUMBER_STATES {
+        return Ok(());
+    }
+    let (dropped, others): (Vec<_>, Vec<_>) = periods(machine.reader())?
+        .into_iter()
+        .partition(|one| one.number == period);
+    if dropped.is_empty() {
+        return Ok(());
+    }
+    for subject in held_subjects(machine.reader())? {
+        let history = History::read(machine.reader(), &dropped, &subject, Minute(u32::MAX))?;
+        let minutes = history.minutes().map(|records| records[0].minute).collect();
+        end_before(machine, &others, &subject, &minutes)?;
+    }
+    Ok(())
+}
+
+fn end_before(
+    machine: &mut Machine<'_>,
+    periods: &[NumberPeriod],
+    subject: &SubjectPseudonym,
+    deleted: &BTreeSet<Minute>,
+) -> Result<(), StoreError> {
+    let Some(last) = deleted.last() else {
+        return Ok(());
+    };
+    let history = History::read(machine.reader(), periods, subject, *last)?;
+    let mut ended = None;
+    for minute in deleted {
+        let records = history.last_before(*minute);
+        // Only the first deleted record after a number ends it.
+        let Some(first) = records.first().filter(|one| ended != Some(one.minute)) else {
+            continue;
+        };
+        ended = Some(first.minute);
+        let known = history.end_after(first.minute).minute();
+        if known.is_none_or(|known| *minute < known) {
+            record_end(machine, subject, records, NumberEnd::NotBefore(*minute))?;
+        }
+    }
+    Ok(())
+}
+
+fn record_end(
+    machine: &mut Machine<'_>,
+    subject: &SubjectPseudonym,
+    records: &[Confirmation],
+    end: NumberEnd,
+) -> Result<(), StoreError> {
+    for record in records {
+        let key = subject_key(subject, record.minute, Category::Phone, record.position);
+        let row = NumberRow {
+            end,
+            ..record.row()
+        };
+        write(machine.store, numbers(record.period), &key, &row)?;
+        change_row_count(machine, record.period, i64::from(record.stored.is_none()))?;
+    }
+    Ok(())
+}

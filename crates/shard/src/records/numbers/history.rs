@@ -1,0 +1,162 @@
+//! One account's phone records in the order of their minutes, and what follows from them.
+
+use std::collections::BTreeMap;
+
+use bailiwick_envelope::numbers::{NumberEnd, NumberSpan};
+use bailiwick_types::store::{ReadStore, StoreError};
+use bailiwick_types::{Category, Minute, SubjectPseudonym};
+
+use super::{NumberPeriod, NumberRow};
+use crate::state::rows::{corrupt, parse, read, rows_between};
+use crate::state::tables::{Position, numbers, subject_bound, subject_key_parts, subjects};
+
+/// Rows read at a time.
+const PAGE: usize = 1024;
+
+/// One phone record.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Confirmation {
+    pub(super) minute: Minute,
+    pub(super) period: u32,
+    pub(super) position: Position,
+    /// `None` for a record that an earlier build stored.
+    pub(super) stored: Option<NumberRow>,
+}
+
+impl Confirmation {
+    pub(super) fn row(&self) -> NumberRow {
+        self.stored.unwrap_or(NumberRow::UNKNOWN)
+    }
+}
+
+/// The phone records of one account, oldest first.
+pub(super) struct History(Vec<Confirmation>);
+
+impl History {
+    /// Reads the records of the minutes up to and including `last`.
+    pub(super) fn read(
+        store: &dyn ReadStore,
+        periods: &[NumberPeriod],
+        subject: &SubjectPseudonym,
+        last: Minute,
+    ) -> Result<Self, StoreError> {
+        let end = subject_bound(subject, Minute(last.0.saturating_add(1)));
+        let mut confirmations = Vec::new();
+        for period in periods.iter().filter(|period| period.first_minute <= last) {
+            let table = if period.is_complete {
+                numbers(period.number)
+            } else {
+                subjects(period.number)
+            };
+            let bounds = (subject.0.to_vec(), Some(end.to_vec()));
+            for row in rows_between(store, table, bounds, PAGE) {
+                let (key, value) = row?;
+                let (minute, category) = subject_key_parts(&key).ok_or_else(|| corrupt(table))?;
+                if category != Category::Phone {
+                    continue;
+                }
+                confirmations.push(Confirmation {
+                    minute,
+                    period: period.number,
+                    position: Position::of_tail(&key).ok_or_else(|| corrupt(table))?,
+                    stored: if period.is_complete {
+                        Some(parse(table, &value)?)
+                    } else {
+                        read(store, numbers(period.number), &key)?
+                    },
+                });
+            }
+        }
+        confirmations.sort_by_key(|one| (one.minute, one.period, one.position));
+        Ok(Self(confirmations))
+    }
+
+    /// The records of the last minute before `minute` that has any.
+    pub(super) fn last_before(&self, minute: Minute) -> &[Confirmation] {
+        let before = &self.0[..self.0.partition_point(|one| one.minute < minute)];
+        before
+            .chunk_by(|a, b| a.minute == b.minute)
+            .next_back()
+            .unwrap_or_default()
+    }
+
+    /// The minutes in which the account confirmed a number, each with its records.
+    pub(super) fn minutes(&self) -> impl Iterator<Item = &[Confirmation]> {
+        self.0.chunk_by(|a, b| a.minute == b.minute)
+    }
+
+    /// The first recorded end after a minute in which a number was confirmed. It may be on an earlier record, because
+    /// records can arrive after the ending that follows them.
+    pub(super) fn end_after(&self, confirmed: Minute) -> NumberEnd {
+        self.0
+            .iter()
+            .take_while(|one| one.minute <= confirmed)
+            .map(|one| one.row().end)
+            .filter(|end| end.minute().is_some_and(|end| confirmed < end))
+            .min_by_key(|end| end.minute())
+            .unwrap_or(NumberEnd::Open)
+    }
+
+    /// When the number that is in force in this minute was last confirmed.
+    pub(super) fn in_force(&self, minute: Minute) -> Option<Minute> {
+        let confirmed = self.0.iter().rfind(|one| one.minute <= minute)?.minute;
+        let end = self.end_after(confirmed).minute();
+        end.is_none_or(|end| minute < end).then_some(confirmed)
+    }
+
+    /// The span of each record, by its key period and position. Confirmations of the same number that follow each other
+    /// share one span.
+    pub(super) fn spans(&self) -> BTreeMap<(u32, Position), NumberSpan> {
+        let minutes: Vec<&[Confirmation]> = self.minutes().collect();
+        // Each run is a span with the records that share it. `open` has the runs that reach the minute being read.
+        let mut runs: Vec<(NumberSpan, Vec<Confirmation>)> = Vec::new();
+        let mut open: BTreeMap<[u8; 4], usize> = BTreeMap::new();
+        let mut ends: BTreeMap<Minute, NumberEnd> = BTreeMap::new();
+        for (at, records) in minutes.iter().enumerate() {
+            let minute = records[0].minute;
+            let recorded = records.iter().map(|one| one.row().end);
+            ends.extend(recorded.filter_map(|end| Some((end.minute()?, end))));
+            ends = ends.split_off(&Minute(minute.0.saturating_add(1)));
+            let next = minutes.get(at + 1).copied().unwrap_or_default();
+            let recorded = ends
+                .first_key_value()
+                .filter(|(end, _)| next.first().is_none_or(|next| **end < next.minute));
+            let mut reaching = BTreeMap::new();
+            for record in *records {
+                let tag = record.row().tag;
+                let is_tagged = tag.is_same_number(tag).is_some();
+                let known = reaching.get(&tag.0).or_else(|| open.get(&tag.0));
+                let run = known.copied().filter(|_| is_tagged).unwrap_or_else(|| {
+                    runs.push((NumberSpan::new(minute, NumberEnd::Open), Vec::new()));
+                    runs.len() - 1
+                });
+                reaching.insert(tag.0, run);
+                runs[run].0.end = recorded.map_or_else(|| end_by(record, next), |(_, end)| *end);
+                runs[run].1.push(*record);
+            }
+            open = if recorded.is_some() {
+                BTreeMap::new()
+            } else {
+                reaching
+            };
+        }
+        runs.iter()
+            .flat_map(|(span, records)| {
+                records
+                    .iter()
+                    .map(|one| ((one.period, one.position), *span))
+            })
+            .collect()
+    }
+}
+
+/// How the records of the next minute end a record's span, unless one of them continues it.
+fn end_by(record: &Confirmation, next: &[Confirmation]) -> NumberEnd {
+    let differs =
+        |one: &Confirmation| one.row().tag.is_same_number(record.row().tag) == Some(false);
+    match next.first() {
+        None => NumberEnd::Open,
+        Some(first) if next.iter().all(differs) => NumberEnd::At(first.minute),
+        Some(first) => NumberEnd::NotBefore(first.minute),
+    }
+}

@@ -1,0 +1,225 @@
+//! Phone numbers as states: which number an account had at a time (docs/cryptography.md section 15).
+//!
+//! Each key period has a table of its phone records, so that an account's numbers are found without reading its addresses.
+//! A row has the number's tag and, where no later record shows it, the number's end. The row with the empty key counts the
+//! others. If it counts fewer than the period has, some were stored before [`NUMBER_STATES`], and the table of subjects is
+//! read instead.
+
+pub(crate) mod endings;
+mod history;
+
+use std::collections::btree_map::{BTreeMap, Entry};
+
+use bailiwick_envelope::block::{SealedBlock, SealedRecord};
+use bailiwick_envelope::numbers::{NumberEnd, NumberSpan, NumberTag};
+use bailiwick_envelope::request::ScopeLine;
+use bailiwick_envelope::selection::RecordPosition;
+use bailiwick_types::store::{ReadStore, StoreError};
+use bailiwick_types::{Category, Minute, RecordId, SubjectPseudonym};
+use serde::{Deserialize, Serialize};
+
+use super::sessions;
+use crate::machine::Machine;
+use crate::outcome::CONFLICT;
+use crate::retention::Placed;
+use crate::state::rows::{PeriodStatistics, corrupt, read, statistics, write};
+use crate::state::tables::{Position, numbers, records, subject_key};
+use crate::version::{CommandVersion, adopted};
+
+use history::History;
+
+/// From this version on, a window also selects the number that was in force when it began.
+pub(crate) const NUMBER_STATES: CommandVersion = CommandVersion(14);
+
+/// What a vault knows about a phone record beside its label.
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
+struct NumberRow {
+    tag: NumberTag,
+    /// The minute in which the backend ended the number, or of a later record that was deleted.
+    end: NumberEnd,
+}
+
+impl NumberRow {
+    /// The row of a record that was stored without one.
+    const UNKNOWN: Self = Self {
+        tag: NumberTag::NONE,
+        end: NumberEnd::Open,
+    };
+}
+
+/// A key period that has phone records.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct NumberPeriod {
+    pub(crate) number: u32,
+    first_minute: Minute,
+    /// Whether each of its phone records has a row.
+    is_complete: bool,
+}
+
+/// The key periods that have phone records.
+pub(crate) fn periods(store: &dyn ReadStore) -> Result<Vec<NumberPeriod>, StoreError> {
+    let period = |(number, statistics): (u32, PeriodStatistics)| {
+        Ok(NumberPeriod {
+            number,
+            first_minute: statistics.first_minute,
+            is_complete: row_count(store, number)? == statistics.phones,
+        })
+    };
+    statistics(store)?
+        .into_iter()
+        .filter(|(_, statistics)| statistics.phones > 0)
+        .map(period)
+        .collect()
+}
+
+fn row_count(store: &dyn ReadStore, period: u32) -> Result<u64, StoreError> {
+    Ok(read(store, numbers(period), &[])?.unwrap_or_default())
+}
+
+fn change_row_count(machine: &mut Machine<'_>, period: u32, by: i64) -> Result<(), StoreError> {
+    // Replicas of earlier builds have no such table, so nothing may be written where nothing changes.
+    if by == 0 {
+        return Ok(());
+    }
+    let count = row_count(machine.reader(), period)?.saturating_add_signed(by);
+    write(machine.store, numbers(period), &[], &count)
+}
+
+/// Adds the phone records of a block, except for the `dropped` ones, which are ascending. `tags` has one tag for each
+/// record, or is empty.
+pub(crate) fn store(
+    machine: &mut Machine<'_>,
+    (period, session): (u32, u32),
+    (block, dropped): (&SealedBlock, &[u16]),
+    tags: &[NumberTag],
+) -> Result<(), StoreError> {
+    let is_stored = |index: &u16| {
+        dropped
+            .binary_search_by_key(index, |known| known & !CONFLICT)
+            .is_err()
+    };
+    let mut phones = (0..)
+        .zip(&block.records)
+        .filter(|(index, record)| record.category == Category::Phone && is_stored(index))
+        .peekable();
+    if phones.peek().is_none() || (tags.is_empty() && adopted(machine.reader())? < NUMBER_STATES) {
+        return Ok(());
+    }
+    let mut added = 0;
+    for (index, record) in phones {
+        let position = Position {
+            session,
+            block: block.manifest.block,
+            index,
+        };
+        let key = subject_key(&record.subject, record.minute, Category::Phone, position);
+        let row = NumberRow {
+            tag: tags.get(usize::from(index)).copied().unwrap_or_default(),
+            end: NumberEnd::Open,
+        };
+        write(machine.store, numbers(period), &key, &row)?;
+        added += 1;
+    }
+    change_row_count(machine, period, added)
+}
+
+/// Deletes the rows of records that are erased.
+pub(crate) fn erase(
+    machine: &mut Machine<'_>,
+    period: u32,
+    gone: &[Placed],
+) -> Result<(), StoreError> {
+    let mut removed = 0;
+    for (position, record) in gone
+        .iter()
+        .filter(|(_, one)| one.category == Category::Phone)
+    {
+        let key = subject_key(&record.subject, record.minute, Category::Phone, *position);
+        if machine.store.get(numbers(period), &key)?.is_some() {
+            machine.store.delete(numbers(period), &key)?;
+            removed += 1;
+        }
+    }
+    change_row_count(machine, period, -removed)
+}
+
+/// Drops the table of a period whose records are gone.
+pub(crate) fn forget(machine: &mut Machine<'_>, period: u32) -> Result<(), StoreError> {
+    if machine.store.last(numbers(period))?.is_some() {
+        machine.store.drop_table(numbers(period))?;
+    }
+    Ok(())
+}
+
+/// The scope, and a further line for each number that is carried into one of its windows.
+pub(crate) fn with_carried(
+    store: &dyn ReadStore,
+    scope: &[ScopeLine],
+) -> Result<Vec<ScopeLine>, StoreError> {
+    let mut lines = scope.to_vec();
+    let mut asking = scope
+        .iter()
+        .filter(|line| line.categories.contains(&Category::Phone) && line.from > Minute(0))
+        .peekable();
+    if asking.peek().is_none() || adopted(store)? < NUMBER_STATES {
+        return Ok(lines);
+    }
+    let periods = periods(store)?;
+    for line in asking {
+        let history = History::read(store, &periods, &line.subject, line.from)?;
+        let confirmed = history.in_force(line.from);
+        let carried = confirmed.filter(|confirmed| *confirmed < line.from);
+        lines.extend(carried.map(|confirmed| line.carried_from(confirmed)));
+    }
+    Ok(lines)
+}
+
+/// When the account had the number of each of these records, by the records of the minutes up to `last`.
+///
+/// An answer is `None` unless a phone record with that id is at that position and its subject is `allowed`.
+pub(crate) fn spans(
+    store: &dyn ReadStore,
+    asked: &[(RecordPosition, RecordId)],
+    allowed: impl Fn(&SubjectPseudonym) -> bool,
+    last: Minute,
+) -> Result<Vec<Option<NumberSpan>>, StoreError> {
+    let periods = periods(store)?;
+    let mut known = BTreeMap::new();
+    let mut spans = Vec::with_capacity(asked.len());
+    for (place, id) in asked {
+        let found = phone_record(store, place)?
+            .filter(|(_, (_, record))| record.record == *id && allowed(&record.subject));
+        let Some((period, (position, record))) = found else {
+            spans.push(None);
+            continue;
+        };
+        let of_subject = match known.entry(record.subject) {
+            Entry::Occupied(entry) => entry.into_mut(),
+            Entry::Vacant(entry) => {
+                entry.insert(History::read(store, &periods, &record.subject, last)?.spans())
+            }
+        };
+        spans.push(of_subject.get(&(period, position)).copied());
+    }
+    Ok(spans)
+}
+
+/// The phone record at a position, with the number of its key period.
+fn phone_record(
+    store: &dyn ReadStore,
+    place: &RecordPosition,
+) -> Result<Option<(u32, Placed)>, StoreError> {
+    let Some((period, session)) = sessions::place(store, &place.sid)? else {
+        return Ok(None);
+    };
+    let position = Position {
+        session,
+        block: place.block,
+        index: place.index,
+    };
+    let Some(row) = store.get(records(period), &position.key())? else {
+        return Ok(None);
+    };
+    let record = SealedRecord::from_row(&row).map_err(|_| corrupt(records(period)))?;
+    Ok((record.category == Category::Phone).then_some((period, (position, record))))
+}

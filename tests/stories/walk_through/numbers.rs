@@ -1,0 +1,117 @@
+//! Orders for the phone numbers of users who confirmed them long before the order's window.
+
+use std::time::Duration;
+
+use anyhow::{Context, ensure};
+use bailiwick_cli::dev::layout::{BACKEND, INTAKE, RECIPIENT};
+use bailiwick_tests::Running;
+use bailiwick_types::Timestamp;
+use serde_json::{Value, json};
+
+use super::day::COURT_OFFICER;
+use super::search::order;
+use super::team::Case;
+
+/// Midnight so many days before `now`.
+fn day(now: Timestamp, ago: u64) -> Timestamp {
+    Timestamp::from_seconds((now.seconds() / 86_400 - ago) * 86_400)
+}
+
+/// Enters and approves the case's order, and returns the records of its answer.
+async fn answer(case: &Case<'_>, number: &str) -> anyhow::Result<Vec<Value>> {
+    case.signs(COURT_OFFICER, "order").await?;
+    let enter =
+        "order enter order-signed.json --recipient desk-1.card.toml --findings findings.json";
+    case.types(INTAKE, enter).await?;
+    case.is_approved("DE").await?;
+    let open = format!("disclose open {number} --order order.json --package answer");
+    case.types(RECIPIENT, &open).await?;
+    Ok(serde_json::from_str(&case.text("answer/records.json")?)?)
+}
+
+/// The user changed numbers twice, and confirmed the second one three times. Only that one is in the answer.
+pub(crate) async fn a_number_from_before_the_window(cluster: &Running) -> anyhow::Result<()> {
+    let now = bailiwick_client::now();
+    let rows = [(1, 150), (2, 100), (2, 80), (2, 30), (3, 10), (4, 1000)]
+        .map(|(number, ago)| format!("nadia,DE,+491511234562{number},{}\n", day(now, ago)));
+    let users = format!("account,residence,phone,confirmed_at\n{}", rows.concat());
+    let mut order: Value = serde_json::from_str(&order("2026/120", "nadia")?)?;
+    order["scope"]["from"] = json!(day(now, 50).to_string());
+    order["scope"]["to"] = json!(day(now, 50).plus(Duration::from_secs(3600)).to_string());
+    let files = [("users.csv", users), ("order.json", order.to_string())];
+    let case = Case::open(cluster, "2026/120", &files)?;
+
+    for import in [
+        "record import users.csv --dry-run",
+        "record import users.csv",
+    ] {
+        let said = case
+            .tries(BACKEND, import)
+            .await?
+            .err()
+            .context("a row is too old")?;
+        let reason =
+            "line 7, phone.confirmed_at: past its retention: DE keeps a phone number for 180 days";
+        ensure!(
+            said.contains("1 of 6 rows refused") && said.contains(reason),
+            "{said}"
+        );
+    }
+
+    let records = answer(&case, "2026/120").await?;
+    let shown: Vec<_> = records
+        .iter()
+        .map(|one| json!([one["value"], one["from"], one["until"]]))
+        .collect();
+    let expected = json!([
+        "+4915112345622",
+        day(now, 100).to_string(),
+        day(now, 10).to_string()
+    ]);
+    ensure!(shown == [expected], "{records:?}");
+    Ok(())
+}
+
+/// An order without a period gets the current number of one user, and nothing of another whose number was ended.
+pub(crate) async fn the_current_number(cluster: &Running) -> anyhow::Result<()> {
+    let now = bailiwick_client::now();
+    let rows =
+        [("olga", 1, 150), ("olga", 2, 100), ("piet", 3, 100)].map(|(account, number, ago)| {
+            format!("{account},DE,+491511234563{number},{}\n", day(now, ago))
+        });
+    let users = format!("account,residence,phone,confirmed_at\n{}", rows.concat());
+    let endings = format!("Account;Residence;Ended At\npiet;DE;{}\n", day(now, 20));
+    let mut order: Value = serde_json::from_str(&order("2026/121", "olga")?)?;
+    order["scope"] =
+        json!({"subjects": ["olga", "piet"], "kinds": ["phone"], "purpose": "identify"});
+    let files = [
+        ("users.csv", users),
+        ("endings.csv", endings),
+        ("order.json", order.to_string()),
+    ];
+    let case = Case::open(cluster, "2026/121", &files)?;
+
+    let end = "record import --endings endings.csv";
+    let said = case
+        .tries(BACKEND, end)
+        .await?
+        .err()
+        .context("there is no number yet")?;
+    ensure!(said.contains("the account had no phone number"), "{said}");
+    case.types(BACKEND, "record import users.csv").await?;
+    for outcome in ["stored", "duplicate"] {
+        let summary = case.types(BACKEND, end).await?;
+        ensure!(summary[outcome] == 1, "{summary}");
+    }
+
+    let records = answer(&case, "2026/121").await?;
+    let shown: Vec<_> = records
+        .iter()
+        .map(|one| json!([one["value"], one["from"], one["until"]]))
+        .collect();
+    ensure!(
+        shown == [json!(["+4915112345632", day(now, 100).to_string(), null])],
+        "{records:?}"
+    );
+    Ok(())
+}
