@@ -10,6 +10,7 @@ use bailiwick_envelope::continuation::LogBefore;
 use bailiwick_envelope::departed_members::{FormerMember, check_former};
 use bailiwick_envelope::people::{Caseworker, PanelMember};
 use bailiwick_envelope::second_look::SecondLookWait;
+use bailiwick_envelope::trust_table::{TrustReader, TrustTable};
 use bailiwick_types::{Category, Jurisdiction, Name, Role, Slot};
 use serde::Deserialize;
 use serde::de::IgnoredAny;
@@ -25,51 +26,63 @@ pub struct TrustFile {
 
 /// What is believed about one jurisdiction.
 #[derive(Debug, Clone, Deserialize)]
-#[serde(deny_unknown_fields)]
+#[serde(from = "TrustTable<Client>")]
+#[non_exhaustive]
 pub struct JurisdictionTrust {
     /// The jurisdiction.
     pub jurisdiction: Jurisdiction,
     /// Its log's origin line.
     pub origin: String,
     /// The log that it goes on from, if it does.
-    #[serde(default)]
     pub continues: Option<LogBefore>,
     /// Its committees.
     pub roster: TrustRoster,
     /// Members that have left their slots.
-    #[serde(default)]
     pub former: Vec<FormerMember>,
     /// The vaults that may lead its groups. Where none is listed, any vault's word counts.
-    #[serde(default)]
     pub voters: Vec<TrustedVoter>,
     /// How long the members wait before they count an approval by passkey: each by its own trust file.
-    #[serde(default)]
     pub second_look: SecondLookWait,
     /// The keys of the rights panel.
-    #[serde(default)]
     pub panel: Vec<PanelMember>,
     /// Who may state what about a case, and with which keys.
-    #[serde(default)]
     pub caseworkers: Vec<Caseworker>,
     /// By which kinds of identifier records can be found: edges add search tokens to these. None by default.
-    #[serde(default)]
     pub search: BTreeSet<Category>,
     /// Who may receive what is released.
-    #[serde(default)]
     pub recipients: Vec<TrustedRecipient>,
-    /// What only approvers look at.
-    #[serde(default, rename = "budget")]
-    _budget: Option<IgnoredAny>,
-    #[serde(default, rename = "witnesses")]
-    _witnesses: Option<IgnoredAny>,
-    #[serde(default, rename = "cosignatures")]
-    _cosignatures: Option<IgnoredAny>,
-    #[serde(default, rename = "edges")]
-    _edges: Option<IgnoredAny>,
-    #[serde(default, rename = "policies")]
-    _policies: Option<IgnoredAny>,
-    #[serde(default, rename = "register")]
-    _register: Option<IgnoredAny>,
+}
+
+/// A client skips the keys that only approvers need, and does not require them.
+struct Client;
+
+impl TrustReader for Client {
+    type Budget = Option<IgnoredAny>;
+    type Voter = TrustedVoter;
+    type Recipient = TrustedRecipient;
+    type Witnesses = IgnoredAny;
+    type Cosignatures = IgnoredAny;
+    type Edges = IgnoredAny;
+    type Policies = IgnoredAny;
+    type Register = IgnoredAny;
+}
+
+impl From<TrustTable<Client>> for JurisdictionTrust {
+    fn from(table: TrustTable<Client>) -> Self {
+        Self {
+            jurisdiction: table.jurisdiction,
+            origin: table.origin,
+            continues: table.continues,
+            roster: table.roster,
+            former: table.former,
+            voters: table.voters,
+            second_look: table.second_look,
+            panel: table.panel,
+            caseworkers: table.caseworkers,
+            search: table.search,
+            recipients: table.recipients,
+        }
+    }
 }
 
 /// A vault that may lead a jurisdiction's groups.
@@ -220,5 +233,29 @@ impl TrustFile {
     ) -> Result<&JurisdictionTrust, Error> {
         self.jurisdiction(jurisdiction)
             .ok_or_else(|| error(jurisdiction))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Parses the sample with one more line in the table of its first jurisdiction.
+    fn sample_with(line: &str) -> Result<TrustFile, toml::de::Error> {
+        let sample = include_str!("../../../config/trust.toml");
+        let table = "\n[[jurisdictions]]\n";
+        assert!(sample.contains(table));
+        toml::from_str(&sample.replacen(table, &format!("{table}{line}\n"), 1))
+    }
+
+    /// A runbook tells operators to add this key to each trust file, and clients read the same files.
+    #[test]
+    fn a_key_for_approvers_is_skipped_and_an_unknown_key_is_refused() {
+        sample_with("indexes_from = 1000").expect("a key of the trust file");
+        let refused = sample_with("index_from = 1000").expect_err("a typing error");
+        assert!(
+            refused.message().contains("unknown field `index_from`"),
+            "{refused}"
+        );
     }
 }

@@ -20,7 +20,9 @@ pub mod tags;
 #[doc(hidden)]
 // Its name in earlier releases.
 pub use committee::departed_members as former;
-pub use committee::{certificate, departed_members, offer, people, resupply, roster, schedule};
+pub use committee::{
+    certificate, departed_members, offer, people, resupply, roster, schedule, trust_table,
+};
 pub use encoding::{Canonical, DecodeError, Decoder, Encoder};
 pub use fields::Field;
 pub use keys::{EncapsulationKey, IdentityKey, Signature, SigningKey};

@@ -4,21 +4,19 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use bailiwick_envelope::certificate::{TrustRoster, TrustedCommittee};
-use bailiwick_envelope::continuation::LogBefore;
-use bailiwick_envelope::departed_members::{FormerMember, check_former};
-use bailiwick_envelope::second_look::SecondLookWait;
+use bailiwick_envelope::departed_members::check_former;
 use bailiwick_envelope::statement::Stated;
+use bailiwick_envelope::trust_table::{TrustReader, TrustTable};
 use bailiwick_envelope::{EncapsulationKey, IdentityKey};
 use bailiwick_tlog::{Checkpoint, KeyType, NoteVerifier, empty_root};
 use bailiwick_types::digest::parse_hex;
-use bailiwick_types::{Category, Digest, Jurisdiction, Name, Role, Slot, Threshold};
+use bailiwick_types::{Digest, Jurisdiction, Name, Role, Slot, Threshold};
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use ed25519_dalek::VerifyingKey;
 use serde::Deserialize;
 
 use super::{
-    Budget, Caseworker, Cosigner, JurisdictionTrust, PanelMember, PolicyReference, Seat,
-    TrustError, TrustedRecipient,
+    Budget, Cosigner, JurisdictionTrust, PolicyReference, Seat, TrustError, TrustedRecipient,
 };
 use crate::cosignatures::Cosignatures;
 use crate::witnesses::OutsideWitnesses;
@@ -30,46 +28,25 @@ pub(super) struct FileForm {
     pub(super) jurisdictions: Vec<JurisdictionForm>,
 }
 
-#[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
-pub(super) struct JurisdictionForm {
-    pub(super) jurisdiction: Jurisdiction,
-    origin: String,
-    roster: TrustRoster,
-    budget: Budget,
-    #[serde(default)]
-    continues: Option<LogBefore>,
-    #[serde(default)]
-    voters: Vec<VoterForm>,
-    #[serde(default)]
-    recipients: Vec<RecipientForm>,
-    #[serde(default)]
-    witnesses: OutsideWitnesses,
-    #[serde(default)]
-    cosignatures: Cosignatures,
-    #[serde(default)]
-    edges: Vec<EdgeForm>,
-    #[serde(default)]
-    policies: Vec<PolicyReference>,
-    register: Option<String>,
-    #[serde(default)]
-    panel: Vec<PanelMember>,
-    #[serde(default)]
-    caseworkers: Vec<Caseworker>,
-    #[serde(default)]
-    former: Vec<FormerMember>,
-    #[serde(default)]
-    indexes_from: u64,
-    #[serde(default)]
-    second_look: SecondLookWait,
-    /// What only edges look at.
-    #[serde(default, rename = "search")]
-    _search: BTreeSet<Category>,
+type JurisdictionForm = TrustTable<Approver>;
+
+/// An approver parses every key of the table strictly.
+pub(super) struct Approver;
+
+impl TrustReader for Approver {
+    type Budget = Budget;
+    type Voter = VoterForm;
+    type Recipient = RecipientForm;
+    type Witnesses = OutsideWitnesses;
+    type Cosignatures = Cosignatures;
+    type Edges = Vec<EdgeForm>;
+    type Policies = Vec<PolicyReference>;
+    type Register = Option<String>;
 }
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-struct RecipientForm {
+pub(super) struct RecipientForm {
     name: Name,
     key: String,
     certificate: Digest,
@@ -81,14 +58,14 @@ struct RecipientForm {
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-struct VoterForm {
+pub(super) struct VoterForm {
     name: Name,
     key: IdentityKey,
 }
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-struct EdgeForm {
+pub(super) struct EdgeForm {
     name: Name,
     key: IdentityKey,
 }

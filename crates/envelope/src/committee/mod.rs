@@ -9,4 +9,5 @@ pub mod resupply;
 pub mod roster;
 pub(crate) mod roster_error;
 pub mod schedule;
+pub mod trust_table;
 pub(crate) mod trusted;
