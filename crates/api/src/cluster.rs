@@ -1,12 +1,12 @@
 //! The cluster: its nodes, groups and jurisdictions; administration; a node's status.
 
+pub use bailiwick_envelope::enrolment::Enrolment;
 use bailiwick_envelope::proposal::PolicyStatement;
-use bailiwick_envelope::{EncapsulationKey, IdentityKey};
 /// Its name for users of this library.
 pub use bailiwick_types::VaultNode as NodeDescription;
 use bailiwick_types::{
-    ClusterId, CommandKey, Digest, GroupId, Jurisdiction, Name, NodeId, Region, ShardId, Slot,
-    Timestamp, VaultNode,
+    ClusterId, CommandKey, Digest, GroupId, Jurisdiction, Name, NodeId, Region, ShardId, Timestamp,
+    VaultNode,
 };
 use serde::{Deserialize, Serialize};
 
@@ -96,50 +96,6 @@ pub struct Enrol {
     pub shard: ShardId,
     /// Who.
     pub who: Enrolment,
-}
-
-/// An identity's enrolment.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Enrolment {
-    /// An edge with the key that signs its headers and manifests.
-    Edge {
-        /// Its id.
-        name: Name,
-        /// Its key.
-        key: IdentityKey,
-    },
-    /// A disclosure workflow's service.
-    Intake {
-        /// Its id.
-        name: Name,
-    },
-    /// A recipient with its key.
-    Recipient {
-        /// Its id.
-        name: Name,
-        /// Its X-Wing key.
-        key: EncapsulationKey,
-        /// SHA-256 of the certificate that vouches for the key.
-        certificate: Digest,
-    },
-    /// A person of the rights panel.
-    Panel {
-        /// The person's id.
-        name: Name,
-        /// The seat.
-        seat: Slot,
-        /// The key that the person signs with.
-        key: IdentityKey,
-    },
-    /// The same by a passkey, beside the key file. Nodes of earlier builds cannot read it, and refuse it.
-    PanelPasskey {
-        /// The person's id.
-        name: Name,
-        /// The seat.
-        seat: Slot,
-        /// The passkey's identity.
-        key: IdentityKey,
-    },
 }
 
 /// `Operation::Revoke`: the enrolment of this identity ends.

@@ -11,6 +11,7 @@ use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 
 pub use bailiwick_envelope::offer::{CommitteePlan, PlannedMember};
+pub use bailiwick_envelope::session_state::SessionState;
 
 /// `Operation::OpenSession`; answers [`crate::cluster::Accepted`].
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -30,22 +31,6 @@ pub struct ReadSession {
     pub sid: SessionId,
     /// How long to wait, at most 30,000 ms.
     pub wait_ms: u32,
-}
-
-/// Where a session stands.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase")]
-pub enum SessionState {
-    /// Not committed.
-    Unknown,
-    /// Committed; the members have not all answered.
-    Pending,
-    /// At least min(n, t + 1) members of each role opened their parts.
-    Confirmed,
-    /// Exactly t members of a role opened theirs, for 10 s.
-    Degraded,
-    /// Fewer than t members of a role opened theirs, for 60 s: nothing may be sealed under it.
-    Failed,
 }
 
 /// `Operation::AppendBlock`.

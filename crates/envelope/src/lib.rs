@@ -21,13 +21,16 @@ pub mod tags;
 // Its name in earlier releases.
 pub use committee::departed_members as former;
 pub use committee::{
-    certificate, departed_members, offer, people, resupply, roster, schedule, trust_table,
+    certificate, departed_members, enrolment, offer, people, resupply, roster, schedule,
+    trust_table,
 };
 pub use encoding::{Canonical, DecodeError, Decoder, Encoder};
 pub use fields::Field;
 pub use keys::{EncapsulationKey, IdentityKey, Signature, SigningKey};
 pub use log::{change, continuation, leaf, report, step, tally, total};
-pub use records::{acknowledgement, block, header, label, numbers, partition, record, search};
+pub use records::{
+    acknowledgement, block, header, label, numbers, partition, record, search, session_state,
+};
 pub use requests::{
     approval, assessment, case, evidence, excerpt, found, notice, order, panel, refusal, release,
     request, second_look, selection, statement, ticket,

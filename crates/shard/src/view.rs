@@ -4,14 +4,14 @@
 use bailiwick_envelope::certificate::{CertificateBody, KeyCertificate};
 use bailiwick_envelope::leaf::OpenedLeaf;
 use bailiwick_envelope::selection::Selection;
-use bailiwick_envelope::{EncapsulationKey, IdentityKey};
 use bailiwick_types::{ClusterId, Digest, KeyId, Name, Role, SessionId, ShardId, Slot, Timestamp};
-use serde::{Deserialize, Serialize};
-
-pub use bailiwick_types::RequestState;
 
 use crate::command::CertificatePlan;
 use crate::keys::certificates::DRAFT_LIFETIME;
+
+pub use bailiwick_envelope::enrolment::Enrolment as Enrolled;
+pub use bailiwick_envelope::session_state::SessionState;
+pub use bailiwick_types::RequestState;
 
 /// What a shard is and holds.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -38,20 +38,6 @@ pub struct ShardInfo {
     pub requests: u32,
     /// Leaves in the log.
     pub leaves: u64,
-}
-
-/// Where a session stands that the shard has committed; see [`crate::query::session`]. The API's enum has one state more, for
-/// a session that it has not.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum SessionState {
-    /// The members have not all answered.
-    Pending,
-    /// At least min(n, t + 1) members of each role opened their parts.
-    Confirmed,
-    /// Exactly t members of a role opened theirs, for 10 s: confirmed, but one short of spare.
-    Degraded,
-    /// Fewer than t members of a role opened theirs, for 60 s: nothing may be sealed under it.
-    Failed,
 }
 
 /// A session.
@@ -111,53 +97,6 @@ impl DraftView {
     /// Whether nobody waits for it any more at `now`: the next call for keys removes it.
     pub fn is_forgotten(&self, now: Timestamp) -> bool {
         now.since(self.called_at) > DRAFT_LIFETIME
-    }
-}
-
-/// Who is enrolled.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Enrolled {
-    /// An edge.
-    Edge {
-        /// Its id.
-        name: Name,
-        /// Its key.
-        key: IdentityKey,
-    },
-    /// A disclosure workflow's service.
-    Intake {
-        /// Its id.
-        name: Name,
-    },
-    /// A recipient.
-    Recipient {
-        /// Its id.
-        name: Name,
-        /// Its X-Wing key.
-        key: EncapsulationKey,
-        /// SHA-256 of the certificate that vouches for the key.
-        certificate: Digest,
-    },
-    /// A person of the rights panel.
-    Panel {
-        /// The person's id.
-        name: Name,
-        /// The seat.
-        seat: Slot,
-        /// The key that the person signs with.
-        key: IdentityKey,
-    },
-}
-
-impl Enrolled {
-    /// Whose enrolment it is.
-    pub(crate) fn name(&self) -> &Name {
-        match self {
-            Self::Edge { name, .. }
-            | Self::Intake { name }
-            | Self::Recipient { name, .. }
-            | Self::Panel { name, .. } => name,
-        }
     }
 }
 

@@ -3,6 +3,7 @@
 pub mod certificate;
 pub mod departed_members;
 pub(crate) mod effective_threshold;
+pub mod enrolment;
 pub mod offer;
 pub mod people;
 pub mod resupply;

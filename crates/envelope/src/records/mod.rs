@@ -8,3 +8,4 @@ pub mod numbers;
 pub mod partition;
 pub mod record;
 pub mod search;
+pub mod session_state;

@@ -230,7 +230,7 @@ fn fields(encoder: &mut Encoder, enrolled: &Enrolled) {
             encoder.u8(Kind::Recipient as u8).text(name.as_str());
             encoder.bytes(key.as_bytes()).digest(certificate);
         }
-        Enrolled::Panel { name, seat, key } => {
+        Enrolled::Panel { name, seat, key } | Enrolled::PanelPasskey { name, seat, key } => {
             encoder.u8(Kind::Panel as u8).text(name.as_str());
             encoder.u8(seat.number()).bytes(&key.0);
         }

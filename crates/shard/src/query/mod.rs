@@ -232,7 +232,8 @@ pub fn home_state(store: &dyn ReadStore) -> Result<Option<HomeState>, StoreError
             Enrolled::Edge { name, key } => home.edges.push((name, key)),
             Enrolled::Intake { name } => home.intakes.push(name),
             // Whether a recipient may fetch anything, the home group is asked; there the panel sits.
-            Enrolled::Recipient { .. } | Enrolled::Panel { .. } => {}
+            Enrolled::Recipient { .. } | Enrolled::Panel { .. } | Enrolled::PanelPasskey { .. } => {
+            }
         }
     }
     Ok(Some(home))

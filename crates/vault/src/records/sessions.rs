@@ -6,7 +6,7 @@ use bailiwick_api::Refusal;
 use bailiwick_api::cluster::Accepted;
 use bailiwick_api::session::{OpenSession, ReadSession, SessionState};
 use bailiwick_service::clock;
-use bailiwick_shard::{CommandBody, query, view};
+use bailiwick_shard::{CommandBody, query};
 use bailiwick_types::{RejectionCode, ShardId};
 use tokio::time::Instant;
 
@@ -50,12 +50,7 @@ impl Vault {
             let state = self
                 .query(message.shard, move |store| query::session(store, sid, now))
                 .await?
-                .map_or(SessionState::Unknown, |session| match session.state {
-                    view::SessionState::Pending => SessionState::Pending,
-                    view::SessionState::Confirmed => SessionState::Confirmed,
-                    view::SessionState::Degraded => SessionState::Degraded,
-                    view::SessionState::Failed => SessionState::Failed,
-                });
+                .map_or(SessionState::Unknown, |session| session.state);
             // A pending session may also change by time alone: look again within a second.
             let step = until.min(Instant::now() + Duration::from_secs(1));
             if state != SessionState::Pending || Instant::now() >= until {

@@ -93,12 +93,7 @@ async fn enrol(caller: &Caller, verb: &EnrolVerb) -> Result<(), Failure> {
             "rights panel",
         ),
     };
-    let (Enrolment::Edge { name, .. }
-    | Enrolment::Intake { name }
-    | Enrolment::Recipient { name, .. }
-    | Enrolment::Panel { name, .. }
-    | Enrolment::PanelPasskey { name, .. }) = &who;
-    let what = format!("could not enrol {name} in {code}");
+    let what = format!("could not enrol {} in {code}", who.name());
     caller.operator().enrol(code, who).await.or_fail(what)?;
     caller.output.fields(&[
         ("jurisdiction", code.to_string()),
