@@ -8,8 +8,7 @@ use std::time::Duration;
 
 use bailiwick_envelope::block::{BlockContext, SealedBlock};
 use bailiwick_envelope::certificate::{
-    Committee, Member, MemberSignature, TrustRoster, TrustedCommittee, TrustedMember,
-    TrustedReviewer, VerifiedCertificate, kid,
+    Member, MemberSignature, TrustRoster, VerifiedCertificate, kid,
 };
 use bailiwick_envelope::header::{SessionHeader, VerifiedHeader};
 use bailiwick_envelope::offer::KeyOffer;
@@ -20,17 +19,17 @@ use bailiwick_shard::{
     CertificatePlan, Command, CommandBody, CommitteePlan, Outcome, PlannedMember, PlannedPeriod,
     query,
 };
+use bailiwick_testkit::parties::{france, name, signing_key, slot, trusted};
 use bailiwick_threshold::{
     DecapsulationKey, MemberPart, Opening, OpeningError, Sealer, SelectedRecord, SessionParameters,
     VerifiedPartial, open_part, open_partial, open_records, open_session, seal_partial,
 };
 use bailiwick_types::store::{MemoryStore, StoreError, WriteStore};
 use bailiwick_types::{
-    ClusterId, CommandKey, Digest, Jurisdiction, Name, RequestId, Role, ShardId, Slot, Threshold,
-    Timestamp,
+    ClusterId, CommandKey, Digest, Name, RequestId, Role, ShardId, Slot, Threshold, Timestamp,
 };
+use rand::SeedableRng;
 use rand::rngs::StdRng;
-use rand::{Rng, SeedableRng};
 
 /// The shard's time: 2027-01-15T08:00:00Z.
 pub const NOW: Timestamp = Timestamp(1_800_000_000_000_000);
@@ -59,24 +58,6 @@ pub struct World {
     members: BTreeMap<(Role, Slot), MemberKeys>,
     recipient: DecapsulationKey,
     rng: StdRng,
-}
-
-fn name(text: &str) -> Name {
-    text.parse().expect("names of the benches are valid")
-}
-
-fn france() -> Jurisdiction {
-    "FR".parse().expect("FR is assigned")
-}
-
-fn signing_key(rng: &mut StdRng) -> SigningKey {
-    let mut seed = [0; 32];
-    rng.fill_bytes(&mut seed);
-    SigningKey::from_bytes(&seed)
-}
-
-fn slot(number: u8) -> Slot {
-    Slot::new(number).expect("benches use slots 1 to 5")
 }
 
 fn committee(
@@ -109,23 +90,6 @@ fn plan(threshold: Threshold, members: &BTreeMap<(Role, Slot), MemberKeys>) -> C
         not_before: begin,
         not_after: begin.plus(DAY),
         periods: vec![period],
-    }
-}
-
-fn trusted(committee: &Committee) -> TrustedCommittee {
-    let member = |member: &Member| TrustedMember {
-        slot: member.slot,
-        name: member.name.clone(),
-        organisation: member.organisation.clone(),
-        identity: member.identity,
-        reviewers: vec![TrustedReviewer {
-            person: name("person"),
-            key: member.reviewers[0],
-        }],
-    };
-    TrustedCommittee {
-        needed: committee.threshold.needed(),
-        members: committee.members.iter().map(member).collect(),
     }
 }
 

@@ -1,5 +1,6 @@
 //! Sample data that the tests of several crates share. It is not part of the program.
 
+pub mod parties;
 #[allow(
     missing_docs,
     reason = "the fields are those of the WebAuthn specification"

@@ -26,8 +26,8 @@ use bailiwick_threshold::{
 };
 use bailiwick_tlog::{Checkpoint, MerkleTree, SignedCheckpoint, leaf_hash, sign_checkpoint};
 use bailiwick_types::{
-    Category, Digest, Jurisdiction, Minute, Name, RecordId, Role, SelectionId, ShardId, Slot,
-    SubjectPseudonym, Timestamp,
+    Category, Digest, Minute, Name, RecordId, Role, SelectionId, ShardId, Slot, SubjectPseudonym,
+    Timestamp,
 };
 use rand::SeedableRng as _;
 use rand::rngs::StdRng;
@@ -42,9 +42,11 @@ use crate::refusal::ReleaseRefusal;
 use crate::subjects::{SubjectRefusal, SubjectsConfirmed};
 use crate::trust::{JurisdictionTrust, PolicyCopies, Seat, TrustFile};
 use crate::voucher::VouchedCheckpoint;
+use parties::{certify, members, trust_text};
+
+pub(crate) use bailiwick_testkit::parties::{france, name};
 
 pub(crate) use parties::offered_body;
-use parties::{certify, members, trust_text};
 
 /// 2026-11-24T12:00:00Z.
 pub(crate) const NOON: Timestamp = Timestamp(1_795_521_600_000_000);
@@ -69,14 +71,6 @@ max_records = 5000
 forums = ["FR"]
 authorities = ["tribunal-paris"]
 "#;
-
-pub(crate) fn name(text: &str) -> Name {
-    text.parse().unwrap()
-}
-
-pub(crate) fn france() -> Jurisdiction {
-    "FR".parse().unwrap()
-}
 
 pub(crate) fn seat(role: Role, slot: u8) -> Seat {
     let slot = Slot::new(slot).unwrap();

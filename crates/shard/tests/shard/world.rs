@@ -21,6 +21,7 @@ use bailiwick_shard::{
     CertificatePlan, Command, CommandBody, CommandVersion, CommitteePlan, Entry, Outcome,
     PlannedMember, PlannedPeriod, query,
 };
+pub use bailiwick_testkit::parties::{name, slot};
 use bailiwick_threshold::DecapsulationKey;
 use bailiwick_types::store::MemoryStore;
 use bailiwick_types::{
@@ -33,14 +34,6 @@ use std::time::Duration;
 
 pub const START: Timestamp = Timestamp(1_800_000_000_000_000);
 pub const DAY: Duration = Duration::from_secs(24 * 60 * 60);
-
-pub fn name(text: &str) -> Name {
-    text.parse().expect("a valid name")
-}
-
-pub fn slot(number: u8) -> Slot {
-    Slot::new(number).expect("1 to 7")
-}
 
 pub fn jurisdiction() -> Jurisdiction {
     "FR".parse().expect("a state")

@@ -14,23 +14,25 @@ use std::time::Duration;
 use bailiwick_envelope::block::{BlockContext, SealedBlock};
 use bailiwick_envelope::certificate::{
     CertificateBody, Committee, KeyCertificate, Member, MemberSignature, Period, TrustRoster,
-    TrustedCommittee, TrustedMember, TrustedReviewer, VerifiedCertificate,
+    VerifiedCertificate,
 };
 use bailiwick_envelope::header::{SessionHeader, VerifiedHeader};
 use bailiwick_envelope::record::{IpEvent, IpRecord, PhoneRecord, Plaintext, TransportProtocol};
 use bailiwick_envelope::release::{PartialBody, PartialPlace, RecordValues};
 use bailiwick_envelope::selection::Selection;
 use bailiwick_envelope::{EncapsulationKey, IdentityKey, SUITE, SigningKey};
+use bailiwick_testkit::parties::{signing_key, trusted};
 use bailiwick_threshold::{
     DecapsulationKey, MemberPart, Opening, OpeningError, RecordToSeal, Sealer, SelectedRecord,
     SessionParameters, VerifiedPartial, open_part, open_partial, open_records, open_session,
     seal_partial,
 };
 use bailiwick_types::{
-    Digest, Jurisdiction, KeyId, RecordId, RequestId, Role, ShardId, Slot, SubjectPseudonym,
-    Threshold, Timestamp,
+    Digest, KeyId, RecordId, RequestId, Role, ShardId, Slot, SubjectPseudonym, Threshold, Timestamp,
 };
 use rand_core::{TryCryptoRng, TryRng};
+
+pub use bailiwick_testkit::parties::{france, slot};
 
 /// The world's start: 2026-11-24T00:00:00Z.
 pub const START: Timestamp = Timestamp(1_795_478_400_000_000);
@@ -98,20 +100,6 @@ pub struct World {
     pub now: Timestamp,
 }
 
-pub fn slot(number: u8) -> Slot {
-    Slot::new(number).unwrap()
-}
-
-pub fn france() -> Jurisdiction {
-    "FR".parse().unwrap()
-}
-
-fn signing_key(rng: &mut FixedRng) -> SigningKey {
-    let mut seed = [0; 32];
-    rng.try_fill_bytes(&mut seed).unwrap();
-    SigningKey::from_bytes(&seed)
-}
-
 fn committee(
     rng: &mut FixedRng,
     role: Role,
@@ -143,23 +131,6 @@ fn committee(
     Committee {
         threshold,
         members: threshold.slots().map(member).collect(),
-    }
-}
-
-fn trusted(committee: &Committee) -> TrustedCommittee {
-    let member = |member: &Member| TrustedMember {
-        slot: member.slot,
-        name: member.name.clone(),
-        organisation: member.organisation.clone(),
-        identity: member.identity,
-        reviewers: vec![TrustedReviewer {
-            person: "person".parse().unwrap(),
-            key: member.reviewers[0],
-        }],
-    };
-    TrustedCommittee {
-        needed: committee.threshold.needed(),
-        members: committee.members.iter().map(member).collect(),
     }
 }
 
