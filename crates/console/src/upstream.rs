@@ -11,11 +11,10 @@ use axum::http::{Method, Request, Response, StatusCode};
 use bailiwick_api::desk::ARRIVAL_BODY_BYTES;
 use bailiwick_api::edge::ErrorBody;
 use bailiwick_service::local;
+use bailiwick_transport::http::{HttpConnection, read_body};
 use bailiwick_types::Name;
-use http_body_util::{BodyExt, Limited};
+use http_body_util::BodyExt;
 use hyper::body::Incoming;
-use hyper::client::conn::http1::{SendRequest, handshake};
-use hyper_util::rt::TokioIo;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use tokio::net::UnixStream;
@@ -112,30 +111,26 @@ impl Upstream {
         person: &Name,
         path: &str,
         body: Vec<u8>,
-    ) -> anyhow::Result<(SendRequest<Body>, Response<Incoming>)> {
+    ) -> anyhow::Result<(HttpConnection, Response<Incoming>)> {
         let address = local::address(&self.socket)?;
         let stream = UnixStream::connect(address.path()).await?;
-        let (mut sender, connection) = handshake(TokioIo::new(stream)).await?;
-        // It ends with `sender`.
-        tokio::spawn(connection);
+        let mut sender = HttpConnection::over(stream).await?;
         let call = Request::builder()
             .method(method)
             .uri(path)
             .header(HOST, "console")
             .header(CONTENT_TYPE, "application/json")
             .header("bailiwick-person", person.as_str())
-            .body(Body::from(body))?;
-        let response = sender.send_request(call).await?;
+            .body(body.into())?;
+        let response = sender.send(call).await?;
         Ok((sender, response))
     }
 }
 
 async fn whole(body: Incoming) -> anyhow::Result<Bytes> {
-    let body = Limited::new(body, ARRIVAL_BODY_BYTES)
-        .collect()
+    read_body(body, ARRIVAL_BODY_BYTES)
         .await
-        .map_err(|error| anyhow!("the answer broke off: {error}"))?;
-    Ok(body.to_bytes())
+        .map_err(|error| anyhow!("the answer broke off: {error}"))
 }
 
 /// Why the service did not do it.

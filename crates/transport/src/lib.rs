@@ -14,6 +14,7 @@ mod dial;
 mod duplex;
 pub mod error;
 pub mod frame;
+pub mod http;
 pub mod in_memory;
 pub mod limits;
 pub mod operation;

@@ -10,15 +10,12 @@ use std::time::Duration;
 use bailiwick_api::edge::{
     CheckedRecords, ErrorBody, FieldError, PutRecords, PutRecordsReply, RecordInput,
 };
+use bailiwick_transport::http::{HttpConnection, connect_tls, read_body};
 use bailiwick_transport::{ExpectedPeer, PendingHandshake, TlsIdentity, Validity};
 use bytes::Bytes;
 use futures::future::BoxFuture;
-use http_body_util::{BodyExt, Full, Limited};
-use hyper::client::conn::http1::{SendRequest, handshake};
 use hyper::header::{CONTENT_TYPE, HOST};
 use hyper::{Request, Response, StatusCode, body::Incoming};
-use hyper_util::rt::TokioIo;
-use rustls::pki_types::ServerName;
 use tokio::sync::Mutex;
 use tokio::time::timeout;
 use tokio_rustls::TlsConnector;
@@ -80,7 +77,7 @@ pub struct EdgeClient {
 
 /// A connection between two calls.
 struct Kept {
-    sender: SendRequest<Full<Bytes>>,
+    connection: HttpConnection,
     validity: Arc<Validity>,
 }
 
@@ -197,12 +194,12 @@ impl EdgeClient {
         let request = Request::post(path)
             .header(HOST, &self.address)
             .header(CONTENT_TYPE, "application/json")
-            .body(Full::new(body))
+            .body(body)
             .map_err(|error| self.unreachable(&error))?;
         let unknown = |error: &dyn std::fmt::Display| EdgeFailure::Unknown(error.to_string());
         let response = kept
-            .sender
-            .send_request(request)
+            .connection
+            .send(request)
             .await
             .map_err(|error| match error {
                 error if error.is_canceled() => self.unreachable(&error),
@@ -217,7 +214,7 @@ impl EdgeClient {
     async fn ready(&self, kept: Option<Kept>) -> Result<Kept, EdgeFailure> {
         if let Some(mut kept) = kept
             && kept.validity.lasts(self.deadline)
-            && kept.sender.ready().await.is_ok()
+            && kept.connection.ready().await.is_ok()
         {
             return Ok(kept);
         }
@@ -228,43 +225,29 @@ impl EdgeClient {
 
     async fn connect(&self) -> Result<Kept, EdgeFailure> {
         let failed = |error: std::io::Error| self.unreachable(&error);
-        let stream = bailiwick_transport::dial(&self.address)
-            .await
-            .map_err(failed)?;
         let pending = PendingHandshake::new(&self.tls);
         let mut config = (*self.tls.client_config_http_for(&ExpectedPeer::edge())).clone();
         // One call at a time: HTTP/2 would buy nothing but its flow control.
         config.alpn_protocols = vec![b"http/1.1".to_vec()];
-        let host = self
-            .address
-            .rsplit_once(':')
-            .map_or(self.address.as_str(), |(host, _)| host);
-        let name = ServerName::try_from(host.trim_matches(['[', ']']).to_owned())
-            .map_err(|error| self.unreachable(&error))?;
-        let stream = TlsConnector::from(Arc::new(config))
-            .connect(name, stream)
+        let connector = TlsConnector::from(Arc::new(config));
+        let stream = connect_tls(&self.address, &connector)
             .await
             .map_err(failed)?;
         let certificates = stream.get_ref().1.peer_certificates().unwrap_or_default();
         let validity = Arc::new(pending.dialled(certificates));
-        let (sender, connection) = handshake(TokioIo::new(stream))
-            .await
-            .map_err(|error| self.unreachable(&error))?;
         let holds = validity.clone();
-        tokio::spawn(async move {
-            tokio::select! {
-                ended = connection => {
-                    if let Err(error) = ended {
-                        tracing::debug!(%error, "connection to the edge ended");
-                    }
-                }
-                invalidated = holds.invalidated() => {
-                    let error = &invalidated as &dyn std::error::Error;
-                    tracing::warn!(error, "connection to the edge closed");
-                }
-            }
-        });
-        Ok(Kept { sender, validity })
+        let invalidated = async move {
+            let invalidated = holds.invalidated().await;
+            let error = &invalidated as &dyn std::error::Error;
+            tracing::warn!(error, "connection to the edge closed");
+        };
+        let connection = HttpConnection::until(stream, invalidated)
+            .await
+            .map_err(failed)?;
+        Ok(Kept {
+            connection,
+            validity,
+        })
     }
 
     fn unreachable(&self, reason: &dyn std::fmt::Display) -> EdgeFailure {
@@ -277,11 +260,10 @@ impl EdgeClient {
 
 async fn read(response: Response<Incoming>) -> Result<(StatusCode, Bytes), EdgeFailure> {
     let status = response.status();
-    let body = Limited::new(response.into_body(), REPLY_BYTES)
-        .collect()
+    let body = read_body(response.into_body(), REPLY_BYTES)
         .await
         .map_err(|error| EdgeFailure::Unknown(error.to_string()))?;
-    Ok((status, body.to_bytes()))
+    Ok((status, body))
 }
 
 #[cfg(test)]

@@ -8,16 +8,14 @@ use std::path::Path;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
+use bailiwick_transport::http::{HttpConnection, read_body};
 use bytes::Bytes;
 use futures::future::BoxFuture;
-use http_body_util::{BodyExt, Full, Limited};
-use hyper::client::conn::http1::{SendRequest, handshake};
 use hyper::header::{ACCEPT_ENCODING, CONTENT_ENCODING, HOST};
 use hyper::http::HeaderValue;
 use hyper::{Method, Request};
-use hyper_util::rt::TokioIo;
+use rustls::pki_types::CertificateDer;
 use rustls::pki_types::pem::PemObject;
-use rustls::pki_types::{CertificateDer, ServerName};
 use tokio::time::timeout;
 use tokio_rustls::TlsConnector;
 
@@ -53,10 +51,9 @@ pub enum WebError {
 /// One place on the web. Calls side by side take connections of their own, which are kept.
 pub struct Web {
     address: String,
-    host: String,
     prefix: String,
     tls: Option<TlsConnector>,
-    idle: Mutex<Vec<SendRequest<Full<Bytes>>>>,
+    idle: Mutex<Vec<HttpConnection>>,
 }
 
 impl Web {
@@ -85,10 +82,6 @@ impl Web {
         };
         let path = path.trim_end_matches('/');
         Ok(Self {
-            host: address
-                .rsplit_once(':')
-                .map_or("", |(host, _)| host)
-                .to_owned(),
             address,
             prefix: if path.is_empty() {
                 String::new()
@@ -144,16 +137,20 @@ impl Web {
             {
                 return Ok(answer);
             }
-            let sender = timeout(CONNECT, self.connect())
-                .await
-                .unwrap_or_else(|_| Err(self.failed(&"timed out connecting")))?;
+            let sender = timeout(
+                CONNECT,
+                HttpConnection::open(&self.address, self.tls.as_ref()),
+            )
+            .await
+            .map_err(|_| self.failed(&"timed out connecting"))?
+            .map_err(|error| self.failed(&error))?;
             self.send(sender, &method, path, body, most).await
         })
     }
 
     async fn send(
         &self,
-        mut sender: SendRequest<Full<Bytes>>,
+        mut sender: HttpConnection,
         method: &Method,
         path: &str,
         body: Bytes,
@@ -164,21 +161,19 @@ impl Web {
             .uri(format!("{}/{path}", self.prefix))
             .header(HOST, &self.address)
             .header(ACCEPT_ENCODING, "gzip, identity")
-            .body(Full::new(body))
+            .body(body)
             .map_err(|error| self.failed(&error))?;
         let answered = async {
             sender.ready().await.map_err(|error| self.failed(&error))?;
             let answer = sender
-                .send_request(request)
+                .send(request)
                 .await
                 .map_err(|error| self.failed(&error))?;
             let status = answer.status().as_u16();
             let encoding = answer.headers().get(CONTENT_ENCODING).cloned();
-            let body = Limited::new(answer.into_body(), most)
-                .collect()
+            let body = read_body(answer.into_body(), most)
                 .await
-                .map_err(|error| self.failed(&error))?
-                .to_bytes();
+                .map_err(|error| self.failed(&error))?;
             let body = match encoding.as_ref().map(HeaderValue::as_bytes) {
                 None | Some(b"identity") => body,
                 Some(b"gzip") => expand(&body, most).map_err(|error| self.failed(&error))?,
@@ -194,37 +189,6 @@ impl Web {
             .unwrap_or_else(PoisonError::into_inner)
             .push(sender);
         Ok(answer)
-    }
-
-    async fn connect(&self) -> Result<SendRequest<Full<Bytes>>, WebError> {
-        let stream = bailiwick_transport::dial(&self.address)
-            .await
-            .map_err(|error| self.failed(&error))?;
-        let Some(tls) = &self.tls else {
-            return self.speak(stream).await;
-        };
-        let name = ServerName::try_from(self.host.trim_matches(['[', ']']).to_owned())
-            .map_err(|error| self.failed(&error))?;
-        let stream = tls
-            .connect(name, stream)
-            .await
-            .map_err(|error| self.failed(&error))?;
-        self.speak(stream).await
-    }
-
-    async fn speak<Stream>(&self, stream: Stream) -> Result<SendRequest<Full<Bytes>>, WebError>
-    where
-        Stream: tokio::io::AsyncRead + tokio::io::AsyncWrite + Unpin + Send + 'static,
-    {
-        let (sender, connection) = handshake(TokioIo::new(stream))
-            .await
-            .map_err(|error| self.failed(&error))?;
-        tokio::spawn(async move {
-            if let Err(error) = connection.await {
-                tracing::debug!(%error, "connection ended");
-            }
-        });
-        Ok(sender)
     }
 
     fn failed(&self, reason: &dyn std::fmt::Display) -> WebError {
@@ -286,18 +250,15 @@ mod tests {
     fn an_address_has_its_usual_port_and_its_path() {
         let parts = |url| {
             let web = Web::new(url).expect("an address");
-            (web.address.clone(), web.host.clone(), web.prefix.clone())
+            (web.address.clone(), web.prefix.clone())
         };
-        let owned = |a: &str, b: &str, c: &str| (a.to_owned(), b.to_owned(), c.to_owned());
-        assert_eq!(
-            parts("http://log.example"),
-            owned("log.example:80", "log.example", "")
-        );
+        let owned = |address: &str, prefix: &str| (address.to_owned(), prefix.to_owned());
+        assert_eq!(parts("http://log.example"), owned("log.example:80", ""));
         assert_eq!(
             parts("http://log.example:81/log/FR/"),
-            owned("log.example:81", "log.example", "/log/FR")
+            owned("log.example:81", "/log/FR")
         );
-        assert_eq!(parts("http://[::1]/a"), owned("[::1]:80", "[::1]", "/a"));
+        assert_eq!(parts("http://[::1]/a"), owned("[::1]:80", "/a"));
         for wrong in [
             "log.example",
             "ftp://a",

@@ -13,7 +13,6 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::Context;
-use axum::body::Body;
 use bailiwick_api::desk::{Reminder, ReminderEvent};
 use bailiwick_api::queue::{QUEUE_PAGE, QueueEntry};
 use bailiwick_client::queue::{QueueAsk, review_queue};
@@ -21,19 +20,17 @@ use bailiwick_client::{CallFailure, Cluster};
 use bailiwick_service::exposition::registered;
 use bailiwick_service::{clock, files};
 use bailiwick_transport::TlsFiles;
+use bailiwick_transport::http::HttpConnection;
 use bailiwick_types::Timestamp;
 use hmac::{Hmac, KeyInit, Mac};
-use hyper::client::conn::http1::handshake;
 use hyper::{Request, StatusCode, Uri};
-use hyper_util::rt::TokioIo;
 use prometheus_client::metrics::counter::Counter;
 use prometheus_client::metrics::gauge::Gauge;
 use prometheus_client::registry::Registry;
+use rustls::pki_types::CertificateDer;
 use rustls::pki_types::pem::PemObject;
-use rustls::pki_types::{CertificateDer, ServerName};
 use rustls::{ClientConfig, RootCertStore};
 use sha2::Sha256;
-use tokio::io::{AsyncRead, AsyncWrite};
 use tokio_rustls::TlsConnector;
 use zeroize::Zeroizing;
 
@@ -110,33 +107,16 @@ impl Webhook {
 
     async fn post(&self, reminder: &Reminder) -> anyhow::Result<StatusCode> {
         let body = serde_json::to_vec(reminder)?;
-        let stream = bailiwick_transport::dial((self.host.as_str(), self.port)).await?;
-        match &self.tls {
-            None => self.exchange(stream, body).await,
-            Some(tls) => {
-                let name = ServerName::try_from(self.host.clone())?;
-                let stream = tls.connect(name, stream).await?;
-                self.exchange(stream, body).await
-            }
-        }
-    }
-
-    async fn exchange<Io>(&self, stream: Io, body: Vec<u8>) -> anyhow::Result<StatusCode>
-    where
-        Io: AsyncRead + AsyncWrite + Send + Unpin + 'static,
-    {
-        let (mut sender, connection) = handshake(TokioIo::new(stream)).await?;
-        let connection = tokio::spawn(connection);
+        let address = format!("{}:{}", self.host, self.port);
+        let mut connection = HttpConnection::open(&address, self.tls.as_ref()).await?;
         let path = self.uri.path_and_query().map_or("/", |path| path.as_str());
         let seconds = clock::now().0 / 1_000_000;
         let request = Request::post(path)
             .header("host", &self.host)
             .header("content-type", "application/json")
             .header("bailiwick-signature", signature(&self.key, seconds, &body))
-            .body(Body::from(body))?;
-        let status = sender.send_request(request).await?.status();
-        connection.abort();
-        Ok(status)
+            .body(body.into())?;
+        Ok(connection.send(request).await?.status())
     }
 }
 

@@ -3,14 +3,15 @@
 use std::time::Duration;
 
 use anyhow::Context;
-use tokio::io::{AsyncReadExt, AsyncWriteExt};
-use tokio::net::TcpStream;
+use bailiwick_transport::http::{HttpConnection, read_body};
+use hyper::Request;
+use hyper::header::HOST;
 
 /// How long the service's own health listener may take.
 const PATIENCE: Duration = Duration::from_secs(3);
 
 /// How many bytes of an answer are read at most.
-const ANSWER_BYTES: u64 = 8 << 20;
+const ANSWER_BYTES: usize = 8 << 20;
 
 /// The status and the body of a GET on a health listener.
 ///
@@ -18,15 +19,14 @@ const ANSWER_BYTES: u64 = 8 << 20;
 /// When there is no valid HTTP answer in time.
 pub async fn get(address: &str, path: &str) -> anyhow::Result<(u16, String)> {
     let exchange = async {
-        let mut stream = TcpStream::connect(address).await?;
-        let request = format!("GET {path} HTTP/1.0\r\nHost: localhost\r\n\r\n");
-        stream.write_all(request.as_bytes()).await?;
-        let mut answer = Vec::new();
-        stream.take(ANSWER_BYTES).read_to_end(&mut answer).await?;
-        let answer = String::from_utf8_lossy(&answer).into_owned();
-        let (head, body) = answer.split_once("\r\n\r\n").context("no HTTP answer")?;
-        let status = head.split_whitespace().nth(1).context("no status line")?;
-        Ok((status.parse()?, body.to_owned()))
+        let mut connection = HttpConnection::open(address, None).await?;
+        let request = Request::get(path)
+            .header(HOST, "localhost")
+            .body(Default::default())?;
+        let answer = connection.send(request).await?;
+        let status = answer.status().as_u16();
+        let body = read_body(answer.into_body(), ANSWER_BYTES).await?;
+        Ok((status, String::from_utf8_lossy(&body).into_owned()))
     };
     tokio::time::timeout(PATIENCE, exchange)
         .await
