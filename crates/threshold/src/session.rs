@@ -376,11 +376,6 @@ impl Sealer {
         self.next_block
     }
 
-    /// How many blocks are left.
-    pub fn blocks_left(&self) -> u16 {
-        self.max_block - self.next_block
-    }
-
     /// When the session ends, exclusive.
     pub fn expires_at(&self) -> Timestamp {
         self.expires_at

@@ -207,7 +207,7 @@ fn the_last_block_ends_the_keys() {
     let mut parameters = world.parameters();
     parameters.max_block = 1;
     let (_, mut sealer) = open_session(&mut world::FixedRng::new(4), parameters).expect("valid");
-    assert_eq!((sealer.next_block(), sealer.blocks_left()), (0, 1));
+    assert_eq!((sealer.next_block(), sealer.max_block), (0, 1));
     sealer
         .seal(&some_records(), 1, world.now)
         .expect("the only block");
