@@ -4,10 +4,12 @@
 
 use bailiwick_envelope::order::ATTACHMENTS;
 use bailiwick_types::Timestamp;
-use mail_parser::{Message, MessageParser, MimeHeaders};
+use mail_parser::{HeaderName, Message, MessageParser, MessagePart, MimeHeaders};
 
 /// How deep an e-mail may be forwarded within others and still be taken apart.
 const FORWARDED: usize = 4;
+/// Most `Content-Type` headers of an e-mail. Each level of nesting needs one, and the parser frees its levels recursively.
+const TYPED_PARTS: usize = 512;
 /// The headers of an e-mail are looked for in so many bytes. Mail servers add some kilobytes of their own.
 const HEADER_BYTES: usize = 256 << 10;
 
@@ -40,12 +42,20 @@ pub struct Attachment {
 bailiwick_types::debug_as!(Mail as mail: "Mail({} attachments, redacted)", mail.attachments.len());
 
 impl Mail {
-    /// Takes an e-mail apart. `None` if the file is not an e-mail.
+    /// Takes an e-mail apart. `None` if the file is not an e-mail, or has more than 512 parts.
     pub fn parse(file: &[u8]) -> Option<Self> {
-        if !is_mail(file) {
+        if !is_mail(file) || typed_parts(file) > TYPED_PARTS {
             return None;
         }
-        let message = MessageParser::default().parse(without_mark(file))?;
+        let file = without_mark(file);
+        // This parser decodes nothing, because an encoded part could hide further levels from the count.
+        let message = MessageParser::new()
+            .with_mime_headers()
+            .header_address(HeaderName::From)
+            .header_text(HeaderName::Subject)
+            .header_date(HeaderName::Date)
+            .ignore_header(HeaderName::ContentTransferEncoding)
+            .parse(file)?;
         let mut mail = Self {
             sender: sender(&message),
             subject: message.subject().unwrap_or_default().to_owned(),
@@ -56,30 +66,79 @@ impl Mail {
                 .map(Timestamp::from_seconds),
             ..Self::default()
         };
-        mail.add_contents(&message, FORWARDED);
+        mail.add_contents(file, &message, FORWARDED);
         Some(mail)
     }
 
-    fn add_contents(&mut self, message: &Message<'_>, depth: usize) {
-        for text in (0..message.text_body_count()).filter_map(|at| message.body_text(at)) {
-            self.text.push_str(text.trim_end());
-            self.text.push('\n');
+    fn add_contents(&mut self, file: &[u8], message: &Message<'_>, depth: usize) {
+        for (at, part) in message.text_bodies().enumerate() {
+            let alone = decoded(file, part);
+            let text = match &alone {
+                Some(alone) => alone.body_text(0),
+                None => message.body_text(at),
+            };
+            if let Some(text) = text {
+                self.text.push_str(text.trim_end());
+                self.text.push('\n');
+            }
         }
         for part in message.attachments() {
             match part.message() {
                 Some(forwarded) if depth > 0 => {
                     let subject = forwarded.subject().unwrap_or_default();
                     self.text += &format!("\n--- {}: {subject}\n", sender(forwarded));
-                    self.add_contents(forwarded, depth - 1);
+                    self.add_contents(file, forwarded, depth - 1);
                 }
-                _ if self.attachments.len() == ATTACHMENTS => self.left_out += 1,
-                _ => self.attachments.push(Attachment {
-                    name: part.attachment_name().unwrap_or_default().to_owned(),
-                    contents: part.contents().to_vec(),
-                }),
+                Some(_) => self.left_out += 1,
+                None if self.attachments.len() == ATTACHMENTS => self.left_out += 1,
+                None => {
+                    let alone = decoded(file, part);
+                    let contents = alone
+                        .as_ref()
+                        .and_then(|alone| alone.parts.first())
+                        .unwrap_or(part)
+                        .contents();
+                    self.attachments.push(Attachment {
+                        name: part.attachment_name().unwrap_or_default().to_owned(),
+                        contents: contents.to_vec(),
+                    });
+                }
             }
         }
     }
+}
+
+/// A part that has a transfer encoding and no parts of its own, decoded by parsing it alone.
+fn decoded<'a>(file: &'a [u8], part: &MessagePart<'_>) -> Option<Message<'a>> {
+    let is_encoded = part
+        .headers
+        .iter()
+        .any(|header| header.name == HeaderName::ContentTransferEncoding);
+    if !is_encoded || part.is_message() || part.is_multipart() {
+        return None;
+    }
+    MessageParser::default().parse(file.get(part.offset_header as usize..part.offset_end as usize)?)
+}
+
+/// How often a file has the name `Content-Type`. The parser ignores letter case and spaces within a header's name.
+fn typed_parts(file: &[u8]) -> usize {
+    const NAME: &[u8] = b"content-type:";
+    let mut count = 0;
+    let mut matched = 0;
+    for byte in file.iter().filter(|byte| !byte.is_ascii_whitespace()) {
+        let byte = byte.to_ascii_lowercase();
+        // The name's first letter does not occur in it again.
+        matched = if byte == NAME[matched] {
+            matched + 1
+        } else {
+            usize::from(byte == NAME[0])
+        };
+        if matched == NAME.len() {
+            count += 1;
+            matched = 0;
+        }
+    }
+    count
 }
 
 fn sender(message: &Message<'_>) -> String {
@@ -151,6 +210,31 @@ Content-Transfer-Encoding: base64\r\n\r\nJVBERi0xLjc=\r\n--b--\r\n";
         assert_eq!(mail.sender, "reception@example.org");
         assert!(mail.text.contains("For you.") && mail.text.contains("Иван"));
         assert_eq!(mail.attachments[0].contents, b"%PDF-1.7");
+    }
+
+    #[test]
+    fn endless_nesting_does_not_overflow_the_stack() {
+        use base64::prelude::{BASE64_STANDARD, Engine};
+
+        let levels = |header: &str| {
+            format!("{header}: message/rfc822\n\n").repeat(100_000) + "Subject: a\n\nb"
+        };
+        for header in ["Content-Type", "cONTENT- type"] {
+            let nested = format!("From: a@example.org\n{}", levels(header));
+            assert_eq!(Mail::parse(nested.as_bytes()), None, "{header}");
+        }
+        let hidden = format!(
+            "From: a@example.org\nContent-Type: message/rfc822\nContent-Transfer-Encoding: base64\n\n{}",
+            BASE64_STANDARD.encode(levels("Content-Type")),
+        );
+        assert!(Mail::parse(hidden.as_bytes()).is_none_or(|mail| mail.attachments.is_empty()));
+    }
+
+    #[test]
+    fn encoded_text_is_decoded() {
+        let mail = b"From: a@example.org\nContent-Type: text/plain; charset=iso-8859-1\n\
+Content-Transfer-Encoding: quoted-printable\n\nM=FCnchen\n";
+        assert_eq!(Mail::parse(mail).expect("an e-mail").text, "München\n");
     }
 
     #[test]
