@@ -1,5 +1,7 @@
 //! An order as a court really sends it: an e-mail with a PDF, and no signature that a program could verify.
 
+use std::time::Duration;
+
 use bailiwick_answer::on_pages;
 use bailiwick_api::edge::{IpInput, PhoneInput, RecordInput};
 use bailiwick_envelope::record::{IpEvent, TransportProtocol};
@@ -15,6 +17,8 @@ pub const RECORDS: [(&str, &str); 2] = [
     ("+4915112345671", "192.0.2.71"),
     ("+4915112345672", "192.0.2.72"),
 ];
+/// How long before the order's hour the accounts confirmed their numbers.
+const CONFIRMED_BEFORE: Duration = Duration::from_secs(90 * 24 * 3600);
 /// Characters of base64 in a line of an e-mail.
 const LINE: usize = 76;
 
@@ -52,7 +56,7 @@ impl MailedOrder {
         let of_account = |(account, (number, address)): (&String, (&str, &str))| {
             let phone = PhoneInput {
                 number: number.to_owned(),
-                confirmed_at: at.clone(),
+                confirmed_at: self.window.from.minus(CONFIRMED_BEFORE).to_string(),
             };
             let ip = IpInput {
                 address: address.to_owned(),

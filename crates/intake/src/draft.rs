@@ -166,6 +166,8 @@ struct Entry {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Draft {
     entries: BTreeMap<&'static str, Entry>,
+    /// Whether the order asks for the current phone number, and so needs no period.
+    is_current: bool,
 }
 
 impl Draft {
@@ -207,6 +209,13 @@ impl Draft {
     #[must_use]
     pub fn with(mut self, other: &Self) -> Self {
         self.entries.extend(other.entries.clone());
+        self
+    }
+
+    /// The same as an order for the current phone number, which needs no period.
+    #[must_use]
+    pub fn without_period(mut self) -> Self {
+        self.is_current = true;
         self
     }
 
@@ -264,6 +273,7 @@ impl Draft {
             .iter()
             .filter(|field| !self.entries.contains_key(field.key))
             .filter(|field| match field.key.split_once('.') {
+                Some(("scope", "from" | "to")) => !self.is_current,
                 Some(("scope", _)) => true,
                 Some((group, _)) => self.has_group(group),
                 None => field.key != "gag_until",

@@ -139,6 +139,12 @@ texts! {
         "Seulement si l'injonction l'indique.",
         "Nur wenn die Anordnung das angibt.",
     ],
+    period: ["Period", "Période", "Zeitraum"],
+    current_number: [
+        "None: the order asks for the current phone number.",
+        "Aucune : l'injonction demande le numéro de téléphone actuel.",
+        "Keiner: Die Anordnung verlangt die aktuelle Telefonnummer.",
+    ],
     period_hint: [
         "Leave this empty if the order asks only for the current phone number.",
         "Laissez ce champ vide si l'injonction ne demande que le numéro de téléphone actuel.",

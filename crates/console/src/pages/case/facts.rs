@@ -12,6 +12,7 @@ use bailiwick_types::account::number_or_address;
 use bailiwick_types::time::MICROS_PER_MINUTE;
 
 use crate::moments;
+use crate::words::arrival::arrival_words;
 use crate::words::{CaseWords, codes, words};
 
 /// Bars of a chart. Longer periods have several days in one bar.
@@ -181,13 +182,21 @@ fn which(language: Language, w: &CaseWords, file: &CaseFile, order: Option<&Orde
         fact(w.found, found(language, request)),
         fact(w.recipient, request.recipient.as_str()),
     ];
-    if let Some(order) = order {
-        let from = instant(language, order.scope.from);
-        let to = instant(language, order.scope.to);
-        facts.push(fact(w.from, from));
-        facts.push(fact(w.to, to));
-    }
+    facts.extend(order.into_iter().flat_map(|order| period(language, order)));
     facts
+}
+
+/// The period that an order asks about.
+pub(in crate::pages) fn period(language: Language, order: &Order) -> Vec<Fact> {
+    if order.scope.is_current {
+        let w = arrival_words(language);
+        return vec![fact(w.period, w.current_number)];
+    }
+    let w = &words(language).case;
+    vec![
+        fact(w.from, instant(language, order.scope.from)),
+        fact(w.to, instant(language, order.scope.to)),
+    ]
 }
 
 /// How many records would be disclosed.

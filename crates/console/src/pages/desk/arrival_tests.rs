@@ -134,6 +134,7 @@ async fn a_clerk_chooses_from_lists_and_types_only_what_the_order_needs() {
         .expect("entered");
     let entered = Order::parse(&ask.package.order).expect("an order");
     assert_eq!(entered.scope.subjects, ["Иван"]);
+    assert!(entered.scope.is_current, "no period was invented");
     assert_eq!(entered.documents, attachments_digest(&[sha256(SCAN)]));
     assert_eq!(ask.attachments, [sha256(SCAN)]);
     assert!(ask.package.ticket.is_none());

@@ -170,8 +170,7 @@ impl OrderDraft {
             Source::Paper => self.scan_only(),
         };
         let (typed, wrong) = self.typed();
-        let received_at = self.arrival.as_ref().map(|arrival| arrival.received_at.0);
-        let filled = lists.complete(stated.clone().with(&typed), received_at.unwrap_or_default());
+        let filled = lists.complete(stated.clone().with(&typed));
         let is_whole = filled.missing().is_empty() && wrong.is_empty() && !self.is_preservation();
         DraftStatus {
             order: is_whole.then(|| filled.order()),

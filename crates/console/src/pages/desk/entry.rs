@@ -67,6 +67,9 @@ pub(super) fn entry_form(
 ) -> EntryForm {
     let w = &words(language).desk;
     let (mut fields, mut less) = (Vec::new(), less(language, order));
+    if order.scope.is_current {
+        less.retain(|field| !["from", "to"].contains(&field.name.as_str()));
+    }
     let (kind, title, likely) = match entering {
         Entering::Accounts(places) => (None, w.enter, places.found.clone()),
         Entering::Search(codes) => {

@@ -7,7 +7,7 @@ use bailiwick_policy::law::{CategoryTerms, Instrument};
 use bailiwick_policy::vocabulary::DataCategory;
 use bailiwick_policy::{Law, Policy};
 use bailiwick_types::limits::REQUEST_LIFETIME;
-use bailiwick_types::{Jurisdiction, Minute, Name, Timestamp};
+use bailiwick_types::{Jurisdiction, Name, Timestamp};
 
 use super::draft::OrderDraft;
 use crate::trouble::Trouble;
@@ -79,7 +79,7 @@ impl Lists {
     }
 
     /// An order with the fields that follow from the others. The register has the last word on an authority's state and role.
-    pub(super) fn complete(&self, order: Draft, received_at: Timestamp) -> Draft {
+    pub(super) fn complete(&self, order: Draft) -> Draft {
         let mut known = Draft::default();
         if let Some(card) = self.authority(order.value("authority")) {
             imply(&mut known, "forum", card.forum);
@@ -109,19 +109,12 @@ impl Lists {
         }
         if asks_for_numbers_only(&order) {
             imply(&mut usual, "scope.purpose", "identify");
-            // An order without a period asks for the number that the account had when the order arrived.
             if order
                 .value("scope.from")
                 .or(order.value("scope.to"))
                 .is_none()
             {
-                let end = received_at.minute();
-                imply(
-                    &mut usual,
-                    "scope.from",
-                    Minute(end.0.saturating_sub(1)).start(),
-                );
-                imply(&mut usual, "scope.to", end.start());
+                usual = usual.without_period();
             }
         }
         usual.with(&order).with(&known)

@@ -361,11 +361,12 @@ async fn places(
         return known.clone();
     }
     let scope = &order.scope;
+    let (from, to) = scope.window_at(clock::now());
     let ask = AskedHoldings {
         accounts: scope.subjects.clone(),
         kinds: scope.kinds.iter().copied().collect(),
-        from: scope.from.into(),
-        to: scope.to.into(),
+        from: from.into(),
+        to: to.into(),
         reference: order.reference.clone(),
     };
     let looks = office

@@ -6,7 +6,7 @@ use bailiwick_policy::Order;
 use bailiwick_types::Timestamp;
 
 use super::draft::{DraftStatus, OrderDraft, Source};
-use crate::pages::case::facts::{Fact, Value, fact, instant, named};
+use crate::pages::case::facts::{Fact, Value, fact, instant, named, period};
 use crate::words::desk::tables;
 use crate::words::{codes, words};
 
@@ -57,8 +57,7 @@ fn of_order(language: Language, order: &Order) -> Vec<Fact> {
     }
     let kinds = scope.kinds.iter().map(|kind| tables::kind(language, *kind));
     facts.push(texts(all.desk.asked_data, kinds.map(str::to_owned)));
-    facts.push(fact(w.from, instant(language, scope.from)));
-    facts.push(fact(w.to, instant(language, scope.to)));
+    facts.extend(period(language, order));
     facts
 }
 
