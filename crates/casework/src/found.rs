@@ -250,9 +250,10 @@ impl FoundFile {
     /// What an order is entered with, and no more: whoever had a number in time, with one proof each.
     #[must_use]
     pub fn brief(mut self, order: &Order) -> Self {
-        let (start, end) = order.scope.minutes();
+        let (_, end) = order.scope.minutes();
         for searched in &mut self.searched {
-            *searched = searched.during((start, end));
+            // Earlier holders stay, because one of them may have ended another's claim to the number's other form.
+            *searched = searched.during((Minute(0), end));
             for person in &mut searched.people {
                 // Whoever enters the order is told of a damaged one.
                 if let Ok(proof) = person.proof(end) {
