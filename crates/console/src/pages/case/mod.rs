@@ -13,6 +13,7 @@ use bailiwick_api::console::CaseFile;
 use bailiwick_api::desk::OfRequest;
 use bailiwick_envelope::ticket::TicketPriority;
 use bailiwick_service::clock;
+use bailiwick_types::RequestState;
 
 use super::sign::logged;
 use super::{Shell, page};
@@ -206,7 +207,6 @@ fn order_text(file: &CaseFile) -> Option<OrderText> {
 
 #[cfg(test)]
 mod tests {
-    use bailiwick_types::RequestState;
 
     use crate::testing::{CASE, World};
 
