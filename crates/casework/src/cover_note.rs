@@ -120,7 +120,8 @@ impl CoverNote {
             note.left_out.sort();
             note.left_out.dedup();
             note.issued_at = Some(order.issued_at);
-            note.period = Some((order.scope.from, order.scope.to));
+            let scope = &order.scope;
+            note.period = (!scope.is_current).then_some((scope.from, scope.to));
         }
         note
     }
