@@ -52,7 +52,7 @@ pub enum PolicyFileVerb {
         /// The policy file.
         #[arg(value_name = "FILE")]
         file: PathBuf,
-        /// Requests with their expected results (JSON; see docs/legal-process.md).
+        /// Requests with their expected results (JSON; see docs/policies.md).
         #[arg(long, value_name = "FILE")]
         requests: PathBuf,
     },
@@ -64,7 +64,7 @@ pub enum PolicyFileVerb {
         /// The draft.
         #[arg(long, value_name = "FILE")]
         draft: PathBuf,
-        /// Past requests (JSON; see docs/legal-process.md).
+        /// Past requests (JSON; see docs/policies.md).
         #[arg(long, value_name = "FILE")]
         requests: PathBuf,
     },
