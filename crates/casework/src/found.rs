@@ -630,4 +630,25 @@ mod tests {
             assert_eq!(mistaken, Err(FoundError::OtherOrder));
         }
     }
+
+    /// Two people behind two forms of one number need a choice, like two people behind one form.
+    #[test]
+    fn both_forms_of_a_number_have_one_list_of_people() {
+        let key = PseudonymKey::new(1, [1; 32]);
+        let form = |digits: &str, people: &[u8]| Searched {
+            identifier: Identifier::Phone(digits.to_owned()).pseudonym(&key),
+            kind: Category::Phone,
+            ..searched(people)
+        };
+        let file = FoundFile {
+            format: FORMAT.to_owned(),
+            request: RequestId([1; 32]),
+            jurisdiction: "DE".parse().expect("a jurisdiction"),
+            searched: vec![form("541123456789", &[1]), form("5491123456789", &[1, 2])],
+        };
+        let found = file.searched_for("+541123456789", &key).expect("searched");
+        let records: Vec<usize> = found.people.iter().map(|one| one.records).collect();
+        assert_eq!(records, [2, 1]);
+        assert!(matches!(found.chosen(&[]), Err(FoundError::Choice(_))));
+    }
 }

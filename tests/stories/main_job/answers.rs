@@ -148,7 +148,21 @@ pub(crate) async fn answered(cluster: &Running) -> anyhow::Result<()> {
             .context("it takes the whole log")?;
         ensure!(said.contains("ask an auditor"), "{said}");
     }
+    numbers_are_not_accounts(&desk).await?;
     both_logged(cluster, request.parse()?).await
+}
+
+/// A hold or an erasure that took a phone number for an account would affect no record.
+async fn numbers_are_not_accounts(desk: &Desk<'_>) -> anyhow::Result<()> {
+    let hold = ["hold", "place", "--basis", "terms", "--case", "report-1"];
+    for command in [&hold[..], &["erase", "request"]] {
+        for number in ["+33612345678", "06 12 34 56 78"] {
+            let arguments = [command, &["--subject", number, "--yes"]].concat();
+            let said = desk.run(INTAKE, &arguments).await?.err().context(number)?;
+            ensure!(said.contains("phone number"), "{said}");
+        }
+    }
+    Ok(())
 }
 
 /// Anna finds on her own device what she has approved, and confirms it: without that members would wait for ten minutes.
