@@ -207,6 +207,7 @@ fn order_text(file: &CaseFile) -> Option<OrderText> {
 
 #[cfg(test)]
 mod tests {
+    use bailiwick_types::RequestState;
 
     use crate::testing::{CASE, World};
 
