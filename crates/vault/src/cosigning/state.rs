@@ -176,6 +176,7 @@ impl Cosigning {
         let mut state = self.state();
         let joined = state.rounds.add_cosignature(role, slot, size, line);
         let has_found = state.rounds.has_unreported_forgers();
+        let has_members = !state.rounds.cosigners().members.is_empty();
         drop(state);
         if has_found {
             self.verify();
@@ -186,6 +187,8 @@ impl Cosigning {
                 self.driver.notify_one();
             }
             Ok(false) => {}
+            // Approvers start to cosign before the first call for keys has named them. That is no fault.
+            Err(_) if !has_members => {}
             Err(error) => tracing::warn!(%role, %slot, %error, "cosignature rejected"),
         }
     }
