@@ -145,10 +145,10 @@ mod tests {
             file.reopen().expect("the file"),
             false,
         );
-        handle
-            .reload(super::filter(&section).expect("a filter"))
-            .expect("reloads");
         tracing::dispatcher::with_default(&logger, || {
+            handle
+                .reload(super::filter(&section).expect("a filter"))
+                .expect("reloads");
             tracing::debug!(target: "bailiwick_vault::cosigning::driver", "not bailiwick_vault");
             tracing::debug!(target: "bailiwick_approver::wrapping::pin", "a line");
             tracing::debug!(target: "bailiwick_gateway::desk", "a line");
