@@ -148,6 +148,11 @@ pub fn print(text: &str) {
     }
 }
 
+/// Removes control characters from a text that another service wrote, so that it cannot control the terminal or forge lines.
+pub(crate) fn printable(text: &str) -> String {
+    text.replace(char::is_control, "")
+}
+
 /// Prints a failure to standard error.
 pub fn print_failure(failure: &Failure) {
     note(&failure.to_string());

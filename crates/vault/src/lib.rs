@@ -55,6 +55,7 @@ use bailiwick_shard::directory::DiskId;
 use bailiwick_types::{GroupId, Jurisdiction, Name, Region, ShardId, Timestamp, VaultNode};
 use tokio_util::sync::CancellationToken;
 
+use cluster::relay::Relays;
 use cluster::services::ServiceBoard;
 use cluster::versions::Versions;
 use cosigning::state::Cosigning;
@@ -94,6 +95,7 @@ pub struct Vault {
     disk: DiskId,
     versions: Arc<Versions>,
     services: ServiceBoard,
+    relays: Relays,
     metrics: VaultMetrics,
     snapshots: Snapshots,
     published: PublishedLogs,

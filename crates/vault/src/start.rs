@@ -21,6 +21,7 @@ use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
 
 use super::cluster::joining::disk_id;
+use super::cluster::relay::Relays;
 use super::cluster::services::ServiceBoard;
 use super::cluster::versions::Versions;
 use super::cosigning::witnesses::OutsideWitness;
@@ -91,6 +92,7 @@ pub fn run(
             note_key: note_key(&config.data)?,
             spool: Spool::default(),
             services: ServiceBoard::default(),
+            relays: Relays::default(),
             cosigning: Mutex::default(),
             notices: Mutex::default(),
             groups: ArcSwap::default(),

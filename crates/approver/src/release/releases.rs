@@ -271,7 +271,8 @@ impl JurisdictionFollower {
         };
         match news {
             ReleaseNews::OverBudget(refusal) => {
-                waits(format!("its budget for today has no room: {refusal}"));
+                // The refusal counts other requests, of which a recipient must not learn.
+                waits("its budget for today has no room for this request".to_owned());
                 tracing::warn!(%shard, %request, %refusal, "the request waits: it exceeds this member's budget for today");
             }
             ReleaseNews::Unsupplied => {

@@ -349,7 +349,13 @@ async fn refusals(operator: &Operator, code: Jurisdiction) -> Vec<String> {
     }
     by_reason
         .iter()
-        .map(|(reason, names)| format!("refused by {}: {reason}", names.join(", ")))
+        .map(|(reason, names)| {
+            format!(
+                "refused by {}: {}",
+                names.join(", "),
+                output::printable(reason)
+            )
+        })
         .collect()
 }
 

@@ -126,7 +126,12 @@ async fn obstacles(caller: &Caller, view: &RequestView) -> Vec<(&'static str, St
     let obstacles: Obstacles = asked.await.unwrap_or_default();
     obstacles
         .into_iter()
-        .map(|(member, reason)| ("held back by", format!("{member}: {reason}")))
+        .map(|(member, reason)| {
+            (
+                "held back by",
+                format!("{member}: {}", crate::output::printable(&reason)),
+            )
+        })
         .collect()
 }
 

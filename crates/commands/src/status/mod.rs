@@ -18,7 +18,7 @@ use serde::Serialize;
 use tokio::time::Instant;
 
 use crate::options::GlobalOptions;
-use crate::output::{Output, listed};
+use crate::output::{Output, listed, printable};
 use faults::{GroupFault, at_risk, ensure_no_faults, group_name, leaderless_groups};
 use services::{JurisdictionRow, Overview};
 
@@ -256,7 +256,7 @@ pub fn run(only: Option<Jurisdiction>, check: bool, global: &GlobalOptions) -> R
         match document.problems.first() {
             Some(first) if check => Err(Failure::refused(
                 "the system needs an operator",
-                first.clone(),
+                printable(first),
                 "fix the problems that are listed; docs/runbooks.md describes the steps",
             )),
             _ => Ok(()),
@@ -386,8 +386,7 @@ fn say_wrapped(output: Output, text: &str) {
         if !line.is_empty() {
             line.push(' ');
         }
-        // Other services wrote parts of the text, and must not control the terminal.
-        line.extend(word.chars().filter(|letter| !letter.is_control()));
+        line.push_str(&printable(word));
     }
     output.say(&line);
 }

@@ -12,7 +12,7 @@ use bailiwick_client::{Cluster, TrustFile};
 use bailiwick_envelope::certificate::TrustRoster;
 use bailiwick_envelope::sha256;
 use bailiwick_transport::{Operation, TlsIdentity};
-use bailiwick_types::{Digest, Jurisdiction, Role};
+use bailiwick_types::{Digest, Jurisdiction, Role, ShardId};
 use futures::future::join_all;
 use tokio::time::{Instant, sleep};
 use tokio_util::sync::CancellationToken;
@@ -119,7 +119,7 @@ pub fn start(service: Arc<dyn Reporting>, cluster: Cluster, stop: CancellationTo
 }
 
 async fn run(service: Arc<dyn Reporting>, cluster: Cluster) {
-    let mut vaults = BTreeSet::new();
+    let mut vaults = BTreeMap::new();
     let mut describe_at = Instant::now();
     let mut certificates = NewestCertificates::default();
     loop {
@@ -140,11 +140,15 @@ async fn run(service: Arc<dyn Reporting>, cluster: Cluster) {
             }
             vaults = found;
         }
-        let calls = vaults.iter().map(|address| {
+        let reports: Vec<(&String, ServiceReport)> = vaults
+            .iter()
+            .map(|(address, hosted)| (address, about(&report, hosted)))
+            .collect();
+        let calls = reports.iter().map(|(address, report)| {
             cluster.call_node_within::<_, ReportAnswer>(
                 address,
                 Operation::ReportService,
-                Some(&report),
+                Some(report),
                 REPORT_PERIOD,
             )
         });
@@ -163,14 +167,35 @@ async fn run(service: Arc<dyn Reporting>, cluster: Cluster) {
     }
 }
 
-/// The addresses of the voters of these jurisdictions' home groups.
-fn vaults_of(cluster: &ClusterDescription, served: &[JurisdictionReport]) -> BTreeSet<String> {
-    served
-        .iter()
-        .filter_map(|one| cluster.group(bailiwick_types::ShardId::home(one.jurisdiction)))
-        .flat_map(|group| &group.voters)
-        .filter_map(|id| Some(cluster.node(*id)?.address.clone()))
-        .collect()
+/// The addresses of the voters of these jurisdictions' home groups, each with the jurisdictions in which it votes.
+fn vaults_of(
+    cluster: &ClusterDescription,
+    served: &[JurisdictionReport],
+) -> BTreeMap<String, BTreeSet<Jurisdiction>> {
+    let mut vaults: BTreeMap<String, BTreeSet<Jurisdiction>> = BTreeMap::new();
+    for code in served.iter().map(|one| one.jurisdiction) {
+        let voters = cluster
+            .group(ShardId::home(code))
+            .into_iter()
+            .flat_map(|group| &group.voters);
+        for node in voters.filter_map(|id| cluster.node(*id)) {
+            vaults.entry(node.address.clone()).or_default().insert(code);
+        }
+    }
+    vaults
+}
+
+/// The report for one vault, which must not learn of requests in jurisdictions that it does not hold.
+fn about(report: &ServiceReport, hosted: &BTreeSet<Jurisdiction>) -> ServiceReport {
+    let mut report = report.clone();
+    for one in report
+        .jurisdictions
+        .iter_mut()
+        .filter(|one| !hosted.contains(&one.jurisdiction))
+    {
+        one.waiting.clear();
+    }
+    report
 }
 
 /// The number of each jurisdiction's newest key certificate.
@@ -203,6 +228,20 @@ impl NewestCertificates {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_vault_hears_only_of_requests_in_its_own_jurisdictions() {
+        let codes = ["FR", "US"].map(|code| code.parse::<Jurisdiction>().expect("a code"));
+        let mut report = ServiceReport::default();
+        for code in codes {
+            let mut one = JurisdictionReport::new(code, Digest([1; 32]));
+            one.waiting
+                .push((bailiwick_types::RequestId([1; 32]), "a reason".to_owned()));
+            report.jurisdictions.push(one);
+        }
+        let sent = about(&report, &BTreeSet::from([codes[0]])).jurisdictions;
+        assert_eq!((sent[0].waiting.len(), sent[1].waiting.len()), (1, 0));
+    }
 
     #[test]
     fn the_trust_digest_follows_the_roster_and_not_its_order() {

@@ -5,7 +5,7 @@ mod directory;
 pub(super) mod joining;
 mod peers;
 mod readiness;
-mod relay;
+pub(super) mod relay;
 pub(super) mod services;
 mod status;
 pub(super) mod versions;

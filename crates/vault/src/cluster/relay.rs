@@ -1,17 +1,56 @@
 //! Relays a client's connection to another vault that the client cannot reach directly.
 
+use std::sync::Mutex;
 use std::time::Duration;
 
 use bailiwick_api::Refusal;
 use bailiwick_transport::relay::copy_both_ways;
 use bailiwick_transport::{StreamReceiver, StreamSender, dial};
-use bailiwick_types::Identity;
+use bailiwick_types::{Identity, PeerRole};
 use tokio::time::timeout;
 
-use crate::Vault;
+use crate::{Vault, lock};
 
 /// How long connecting to the other vault may take.
 const CONNECT: Duration = Duration::from_secs(2);
+
+/// Most connections that one identity may have relayed at once.
+const RELAYS_PER_PEER: usize = 4;
+/// Most connections that are relayed at once. It is well below the 256 handshakes that the other vault lets wait, so silent
+/// relayed connections cannot push out others there.
+const RELAYS: usize = 64;
+
+/// The callers whose connections are being relayed, once for each connection.
+#[derive(Default)]
+pub(crate) struct Relays(Mutex<Vec<Identity>>);
+
+impl Relays {
+    fn admit<'a>(&'a self, peer: &'a Identity) -> Result<RelayPlace<'a>, Refusal> {
+        let mut peers = lock(&self.0);
+        if peers.len() >= RELAYS
+            || peers.iter().filter(|one| *one == peer).count() >= RELAYS_PER_PEER
+        {
+            return Err(Refusal::Overloaded);
+        }
+        peers.push(peer.clone());
+        Ok(RelayPlace { relays: self, peer })
+    }
+}
+
+/// A place among the limits, which is given back when this is dropped.
+struct RelayPlace<'a> {
+    relays: &'a Relays,
+    peer: &'a Identity,
+}
+
+impl Drop for RelayPlace<'_> {
+    fn drop(&mut self) {
+        let mut peers = lock(&self.relays.0);
+        if let Some(index) = peers.iter().position(|one| one == self.peer) {
+            peers.swap_remove(index);
+        }
+    }
+}
 
 impl Vault {
     /// Copies bytes between the stream and the vault whose address is in `header`.
@@ -25,6 +64,11 @@ impl Vault {
         sender: StreamSender,
         receiver: StreamReceiver,
     ) -> Result<(), Refusal> {
+        // Vaults have their own routes, and a witness is an outsider.
+        if matches!(peer.role, PeerRole::Vault | PeerRole::Witness) {
+            return Err(Refusal::NotFound("a relay for this role".to_owned()));
+        }
+        let _place = self.relays.admit(peer)?;
         let target = self
             .directory()
             .nodes
@@ -37,5 +81,30 @@ impl Vault {
         tracing::info!(%peer, to = %target.name, "relaying a connection to another vault");
         copy_both_ways(socket, sender, receiver).await;
         Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn relays_are_limited_for_each_caller_and_in_total() {
+        let edge = |number| Identity {
+            trust_domain: "bailiwick.example".parse().expect("a name"),
+            role: PeerRole::Edge,
+            region: None,
+            id: format!("edge-{number}").parse().expect("a name"),
+        };
+        let edges: Vec<Identity> = (0..=RELAYS).map(edge).collect();
+        let relays = Relays::default();
+        let mut places: Vec<_> = (0..10)
+            .filter_map(|_| relays.admit(&edges[0]).ok())
+            .collect();
+        assert_eq!(places.len(), RELAYS_PER_PEER);
+        places.extend(edges.iter().filter_map(|edge| relays.admit(edge).ok()));
+        assert_eq!(places.len(), RELAYS);
+        places.clear();
+        assert!(relays.admit(&edges[0]).is_ok());
     }
 }

@@ -1,6 +1,6 @@
 //! The latest reports of edges, approvers and desks, kept in memory for `bailiwick status` and `request show`.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, OnceLock, Weak};
 use std::time::Duration;
 
@@ -103,6 +103,17 @@ impl Vault {
             )));
         }
         let report: ServiceReport = decoded(payload)?;
+        // This bounds the work for one report by the number of jurisdictions that exist.
+        let mut seen = BTreeSet::new();
+        if !report
+            .jurisdictions
+            .iter()
+            .all(|one| seen.insert(one.jurisdiction))
+        {
+            return Err(Refusal::Malformed(
+                "a report names a jurisdiction twice".to_owned(),
+            ));
+        }
         let mut answer = ReportAnswer::default();
         answer.other_trust = self.services.note((peer.role, peer.id.clone()), &report);
         if peer.role == PeerRole::Edge {
