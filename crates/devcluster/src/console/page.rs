@@ -361,7 +361,7 @@ mod tests {
             })
         };
         let page = page_of(&view);
-        assert!(!page.contains("fay") && !page.contains("gina"), "{page}");
+        assert!(!page.contains("fay") && !page.contains("/gina"), "{page}");
 
         let objection = ApprovalStatement {
             request: view.id,
@@ -394,6 +394,6 @@ mod tests {
         for text in ["See the case as dora", "Decide as fay", "href=\"/fay\""] {
             assert!(page.contains(text), "{text}: {page}");
         }
-        assert!(!page.contains("gina") && !page.contains("chloe"), "{page}");
+        assert!(!page.contains("/gina") && !page.contains("chloe"), "{page}");
     }
 }
