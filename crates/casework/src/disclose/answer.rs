@@ -718,10 +718,12 @@ mod tests {
             pdf::text_of(&package.files[2].bytes).unwrap()
         };
         let first = line(Some(&people[0]));
-        assert!(printed(&first).contains(&unnamed(&people[1])));
+        // The table breaks the name of an unknown subject before its digits.
+        let second = "02".repeat(8);
+        assert!(printed(&first).contains(&second));
         // Either person may be alice.
         let renamed = printed(&first.replace(&unnamed(&people[0]), "alice"));
-        assert!(!renamed.contains("subject 0"), "{renamed}");
+        assert!(!renamed.contains(&second), "{renamed}");
     }
 
     #[test]
