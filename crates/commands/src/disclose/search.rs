@@ -7,6 +7,7 @@ use bailiwick_answer::{Language, unsearched};
 use bailiwick_casework::correspondence::found::{FoundFile, in_words};
 use bailiwick_casework::disclose::lapse::{patience, too_late};
 use bailiwick_casework::files::write_new;
+use bailiwick_casework::found::Searched;
 use bailiwick_client::named::RequestName;
 use bailiwick_client::search::search_gaps;
 use bailiwick_envelope::request::Purpose;
@@ -71,9 +72,17 @@ pub(super) async fn run(caller: &Caller, options: &SearchOptions) -> Result<(), 
     let text = serde_json::to_string_pretty(&found).for_file(&options.out)?;
     write_new(&options.out, (text + "\n").as_bytes())?;
 
+    let is_number = |one: &&Searched| one.kind == Category::Phone;
+    let has_forms = found.searched.iter().filter(is_number).count() > 1;
     let words = found.searched.iter().map(|one| {
         let digits = &one.identifier.to_string()[..8];
-        (one.kind.as_str(), format!("{digits}: {}", in_words(one)))
+        // Another line may be the same number in its other form.
+        let said = if has_forms && is_number(&one) && one.people.is_empty() {
+            "nobody had this number in this form".to_owned()
+        } else {
+            in_words(one)
+        };
+        (one.kind.as_str(), format!("{digits}: {said}"))
     });
     let mut fields: Vec<(&str, String)> = words.collect();
     let describe = |gap| unsearched::describe(gap, Language::English);
@@ -96,11 +105,7 @@ pub(super) async fn run(caller: &Caller, options: &SearchOptions) -> Result<(), 
         },
     ));
     caller.output.fields(&fields);
-    let numbers = found
-        .searched
-        .iter()
-        .filter(|one| one.kind == Category::Phone);
-    if numbers.count() > 1 {
+    if has_forms {
         output::note("a number that its country has written in two forms has a line for each form");
     }
     if result.has_more {
