@@ -28,10 +28,12 @@ impl Story<'_> {
         let (_, member) = PANEL[0];
         let list = format!("{}/{member}", cluster.address);
         browser.open(&list).await?;
-        browser.find(TASK).await?;
+        let id = request.rsplit('/').next().unwrap_or_default();
+        let task = format!("{TASK}[href$='{id}']");
+        browser.find(&task).await?;
         self.inspect("panel").await?;
 
-        self.use_by_keys(TASK).await?;
+        self.use_by_keys(&task).await?;
         browser.find(APPROVE).await?;
         self.inspect("panel-request").await?;
         self.answer_checklist().await?;
