@@ -364,7 +364,8 @@ mod tests {
 
     async fn client(answers: Vec<Option<String>>) -> (EdgeClient, Arc<AtomicUsize>) {
         let (address, connections) = serve("edge", answers).await;
-        let deadline = Duration::from_millis(1500);
+        // Only a failing test waits this long, even on a busy machine.
+        let deadline = Duration::from_secs(20);
         (
             EdgeClient::new(address, tls("recipient"), deadline),
             connections,
@@ -409,8 +410,10 @@ mod tests {
 
     #[tokio::test]
     async fn silence_is_an_unknown_outcome_and_leaves_no_answer_behind() {
-        let (client, connections) = client(vec![None, stored()]).await;
+        let (mut client, connections) = client(vec![None, stored()]).await;
+        let deadline = std::mem::replace(&mut client.deadline, Duration::from_millis(1500));
         let silent = client.put(&records()).await.expect_err("no answer");
+        client.deadline = deadline;
         assert!(silent.outcome_unknown() && silent.is_transient());
         client.put(&records()).await.expect("a new connection");
         assert_eq!(connections.load(Ordering::SeqCst), 2);
