@@ -22,20 +22,20 @@ worded_enum! {
 }
 
 impl Category {
-    /// The byte that enters a canonical encoding.
+    /// Returns the byte that represents the category in canonical encodings.
     pub fn code(self) -> u8 {
         self as u8
     }
 
-    /// The category of a byte.
+    /// Returns the category with this byte.
     pub fn from_code(code: u8) -> Option<Self> {
         Self::ALL
             .into_iter()
             .find(|category| category.code() == code)
     }
 
-    /// Bytes that a plaintext of this category is padded to before sealing, so that a ciphertext's
-    /// length says nothing but its category.
+    /// Returns the length in bytes to which a plaintext of this category is padded before sealing.
+    /// A ciphertext's length then reveals nothing but its category.
     pub fn padded_length(self) -> usize {
         match self {
             Self::Phone => 32,

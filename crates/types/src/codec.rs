@@ -1,21 +1,23 @@
-//! The one bincode codec: messages between our own processes and values in our own stores.
+//! The bincode codec for messages between Bailiwick's processes and for values in its stores.
 //!
-//! bincode accepts trailing bytes and non-canonical integers, so [`decode`] checks that all input
-//! was consumed and nothing is ever signed or hashed over this encoding; what is signed or hashed
-//! uses `bailiwick-envelope`'s canonical encoding.
+//! bincode accepts trailing bytes and non-canonical integers. [`decode`] therefore checks that all
+//! input was consumed, and nothing is ever signed or hashed in this encoding. Signatures and hashes
+//! use the canonical encoding of `bailiwick-envelope`.
 //!
-//! Version 2.0.1 is pinned, with fixed-width integers: the format is small and finished. The crate is unmaintained
-//! (RUSTSEC-2025-0141), without a known vulnerability, and 3.0.0 does not compile. Rejected: forks with one maintainer each;
-//! postcard, another format for no gain.
+//! The bincode version is pinned to 2.0.1 with fixed-width integers, because that format is small
+//! and stable. The crate is unmaintained (RUSTSEC-2025-0141) but has no known vulnerability, and
+//! 3.0.0 does not compile. Its forks each have a single maintainer, and postcard would change the
+//! format for no gain.
 
 use bincode::config::{Configuration, Fixint, Limit, LittleEndian};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-/// Longest encoding that [`decode`] reads, in bytes: a snapshot chunk or a full block, doubled.
+/// The maximum length in bytes of an encoding that [`decode`] reads. It is twice the size of a
+/// snapshot chunk or a full block.
 pub const DECODE_LIMIT: usize = 8 << 20;
 
-/// Longest file of our own that is kept as one value, in bytes.
+/// The maximum length in bytes of a file that holds one encoded value.
 pub const FILE_LIMIT: usize = 1 << 30;
 
 const FILES: Configuration<LittleEndian, Fixint, Limit<FILE_LIMIT>> = bincode::config::standard()
@@ -26,13 +28,13 @@ const CONFIGURATION: Configuration<LittleEndian, Fixint, Limit<DECODE_LIMIT>> =
         .with_fixed_int_encoding()
         .with_limit::<DECODE_LIMIT>();
 
-/// Why bytes are no value.
+/// The reason that a value could not be encoded or decoded.
 #[derive(Debug, thiserror::Error)]
 pub enum CodecError {
     /// The value cannot be encoded.
     #[error("cannot encode")]
     Encode(#[source] bincode::error::EncodeError),
-    /// The encoding is longer than what decodes it reads.
+    /// The encoding is longer than the decoder would accept.
     #[error("{0} bytes are more than the limit")]
     TooLong(usize),
     /// The bytes are not an encoding of the type.
@@ -46,8 +48,8 @@ pub enum CodecError {
 /// Encodes a value.
 ///
 /// # Errors
-/// [`CodecError::TooLong`] when the encoding is longer than [`DECODE_LIMIT`]: bincode's own limit is
-/// not looked at when it encodes.
+/// [`CodecError::TooLong`] if the encoding is longer than [`DECODE_LIMIT`]. This is checked here
+/// because bincode ignores its own limit when it encodes.
 pub fn encode<T: Serialize + ?Sized>(value: &T) -> Result<Vec<u8>, CodecError> {
     let bytes = bincode::serde::encode_to_vec(value, CONFIGURATION).map_err(CodecError::Encode)?;
     if bytes.len() > DECODE_LIMIT {
@@ -57,7 +59,8 @@ pub fn encode<T: Serialize + ?Sized>(value: &T) -> Result<Vec<u8>, CodecError> {
     }
 }
 
-/// Encodes a value for a file of our own, which may grow beyond a message; for [`decode_file`].
+/// Encodes a value for a file, which may be larger than a message. Read it back with
+/// [`decode_file`].
 ///
 /// # Errors
 /// [`CodecError::TooLong`] when the encoding is longer than [`FILE_LIMIT`].
@@ -70,7 +73,7 @@ pub fn encode_file<T: Serialize + ?Sized>(value: &T) -> Result<Vec<u8>, CodecErr
     }
 }
 
-/// Decodes a value from exactly the bytes of a file of our own.
+/// Decodes a value that takes up all of a file's bytes.
 ///
 /// # Errors
 /// As [`decode`], with [`FILE_LIMIT`].
@@ -97,14 +100,14 @@ pub fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, CodecError> {
     }
 }
 
-/// Whether bytes are a `Head` and then a variant that the enum `Body` does not have: what a newer program
-/// wrote, as far as this one can tell.
+/// Returns whether `bytes` holds a `Head` followed by a variant that the enum `Body` does not have.
+/// This usually means that a newer program wrote them.
 pub fn has_unknown_variant<Head: DeserializeOwned, Body: DeserializeOwned>(bytes: &[u8]) -> bool {
     let head = bincode::serde::decode_from_slice::<Head, _>(bytes, CONFIGURATION);
     let Ok((_, consumed)) = head else {
         return false;
     };
-    // The number alone: a variant that is known lacks its fields, at most.
+    // Decode only the variant's number. A known variant can then fail only for lack of its fields.
     let Some(number) = bytes[consumed..].first_chunk::<4>() else {
         return false;
     };

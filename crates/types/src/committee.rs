@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 use crate::worded_enum;
 
 worded_enum! {
-    /// A committee.
+    /// One of the two committees.
     #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
     #[serde(rename_all = "kebab-case")]
     #[repr(u8)]
@@ -25,12 +25,13 @@ worded_enum! {
 }
 
 impl Role {
-    /// The byte that enters a canonical encoding: W = 1, L = 2.
+    /// Returns the byte that represents the role in canonical encodings: workflow is 1, and legal
+    /// review is 2.
     pub fn code(self) -> u8 {
         self as u8
     }
 
-    /// The role of a byte.
+    /// Returns the role with this byte.
     pub fn from_code(code: u8) -> Option<Self> {
         Self::ALL.into_iter().find(|role| role.code() == code)
     }
@@ -55,7 +56,7 @@ impl FromStr for Role {
     }
 }
 
-/// A member's place in its role, from 1 to 7.
+/// A member's number within its role, from 1 to 7.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(try_from = "u8", into = "u8")]
 pub struct Slot(u8);
@@ -64,7 +65,7 @@ impl Slot {
     /// The highest slot.
     pub const LIMIT: u8 = 7;
 
-    /// The slot of a number.
+    /// Creates a slot from its number.
     ///
     /// # Errors
     /// [`SlotError`] outside 1 to 7.
@@ -76,7 +77,7 @@ impl Slot {
         }
     }
 
-    /// The number, 1 to 7.
+    /// Returns the slot's number, from 1 to 7.
     pub fn number(self) -> u8 {
         self.0
     }
@@ -102,7 +103,7 @@ impl From<Slot> for u8 {
     }
 }
 
-/// The number is no slot.
+/// The number is not a valid slot.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("slot {0} is outside 1 to 7")]
 pub struct SlotError(pub u8);
@@ -114,28 +115,28 @@ pub struct SlotError(pub u8);
 pub struct SlotMask(pub u8);
 
 impl SlotMask {
-    /// The set of one slot.
+    /// Creates a set that contains only `slot`.
     pub fn of(slot: Slot) -> Self {
         Self(1 << (slot.number() - 1))
     }
 
-    /// The union with one more slot.
+    /// Returns this set with `slot` added.
     #[must_use]
     pub fn with(self, slot: Slot) -> Self {
         Self(self.0 | Self::of(slot).0)
     }
 
-    /// Whether the slot is in the set.
+    /// Returns whether the set contains `slot`.
     pub fn contains(self, slot: Slot) -> bool {
         self.0 & Self::of(slot).0 != 0
     }
 
-    /// How many slots the set has.
+    /// Returns the number of slots in the set.
     pub fn count(self) -> u8 {
         self.0.count_ones() as u8
     }
 
-    /// The slots, ascending.
+    /// Iterates over the slots in ascending order.
     pub fn slots(self) -> impl Iterator<Item = Slot> {
         (1..=Slot::LIMIT)
             .map(Slot)
@@ -158,10 +159,10 @@ pub struct Threshold {
 }
 
 impl Threshold {
-    /// `needed` of `members`.
+    /// Creates a threshold of `needed` out of `members`.
     ///
     /// # Errors
-    /// [`ThresholdError`] unless `2 <= needed < members <= 7`; a quorum of 0 or 1 is never one.
+    /// [`ThresholdError`] unless `2 <= needed < members <= 7`. A single member is never a quorum.
     pub fn new(needed: u8, members: u8) -> Result<Self, ThresholdError> {
         if needed >= 2 && needed < members && members <= Slot::LIMIT {
             Ok(Self { needed, members })
@@ -170,28 +171,28 @@ impl Threshold {
         }
     }
 
-    /// How many members must act (`t`).
+    /// Returns the number of members that must act (`t`).
     pub fn needed(self) -> u8 {
         self.needed
     }
 
-    /// How many members there are (`n`); slots are 1 to `n`.
+    /// Returns the number of members (`n`). Their slots are 1 to `n`.
     pub fn members(self) -> u8 {
         self.members
     }
 
-    /// All slots of the role, ascending.
+    /// Iterates over all slots of the role in ascending order.
     pub fn slots(self) -> impl Iterator<Item = Slot> {
         (1..=self.members).map(Slot)
     }
 
-    /// Whether the slot exists in this role.
+    /// Returns whether the role has this slot.
     pub fn has(self, slot: Slot) -> bool {
         slot.number() <= self.members
     }
 
-    /// The holder sets in canonical order (mask ascending): every subset of `n - t + 1` slots; at
-    /// most 35.
+    /// Returns the holder sets, which are all subsets of `n - t + 1` slots, in canonical order
+    /// (mask ascending). There are at most 35.
     pub fn holder_sets(self) -> Vec<SlotMask> {
         let size = self.members - self.needed + 1;
         (1..1u16 << self.members)
@@ -221,13 +222,13 @@ impl From<Threshold> for (u8, u8) {
     }
 }
 
-/// The pair is no threshold.
+/// The two numbers are not a valid threshold.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("invalid threshold {needed} of {members}: 2 <= needed < members <= 7")]
 pub struct ThresholdError {
-    /// The asked quorum.
+    /// The quorum that was given.
     pub needed: u8,
-    /// The asked size.
+    /// The committee size that was given.
     pub members: u8,
 }
 

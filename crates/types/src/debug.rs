@@ -1,6 +1,8 @@
-//! What `{:?}` says of types that hold secrets, name people or would fill a log.
+//! Custom `Debug` output for types that hold secrets, identify people, or are too large for a log
+//! line.
 
-/// Implements `Debug` as this text, such as `debug_as!(MemberKeys as keys: "MemberKeys({:?}, redacted)", keys.name)`.
+/// Implements `Debug` with a format string, as in `debug_as!(MemberKeys as keys: "MemberKeys({:?},
+/// redacted)", keys.name)`.
 #[macro_export]
 macro_rules! debug_as {
     ($kind:ident $(as $value:ident)?: $($text:tt)+) => {

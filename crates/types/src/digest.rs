@@ -1,10 +1,11 @@
-//! A 32-byte SHA-256 value. What it is the hash of is said by the name of the field or function
-//! that holds it; `bailiwick-envelope` computes them under typed domain tags.
+//! A 32-byte SHA-256 value, and helpers for byte ids that print as hexadecimal. The field or
+//! function that holds a digest says what was hashed. `bailiwick-envelope` computes digests under
+//! typed domain tags.
 
 use std::fmt;
 use std::str::FromStr;
 
-/// Declares an id of so many bytes, which is printed as lower-case hexadecimal digits.
+/// Declares a fixed-length byte id that prints as lower-case hexadecimal.
 macro_rules! byte_id {
     ($(#[$doc:meta])* $name:ident, $length:literal) => {
         $(#[$doc])*
@@ -17,7 +18,7 @@ macro_rules! byte_id {
             /// Length in bytes.
             pub const LENGTH: usize = $length;
 
-            /// The bytes.
+            /// Returns the id's bytes.
             pub fn as_bytes(&self) -> &[u8; $length] {
                 &self.0
             }
@@ -53,7 +54,7 @@ byte_id! {
 }
 
 impl Digest {
-    /// The first eight hexadecimal digits, for logs and tables; not unique.
+    /// Returns the first eight hexadecimal digits, for logs and tables. They are not unique.
     pub fn short(&self) -> String {
         hex::encode(&self.0[..4])
     }
@@ -65,8 +66,8 @@ impl From<[u8; 32]> for Digest {
     }
 }
 
-/// Serde for a newtype over `[u8; N]`: hexadecimal text in readable formats, the bare bytes in
-/// binary ones.
+/// Implements serde's traits for a newtype over `[u8; N]`, as hexadecimal text in readable formats
+/// and as raw bytes in binary ones.
 #[macro_export]
 macro_rules! hex_serde {
     ($name:ident, $length:literal) => {
@@ -93,7 +94,7 @@ macro_rules! hex_serde {
     };
 }
 
-/// The text is not 64 lower-case hexadecimal digits.
+/// The text is not the expected number of lower-case hexadecimal digits.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("expected {expected} lower-case hexadecimal digits, got {got} characters")]
 pub struct ParseHexError {

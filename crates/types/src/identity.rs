@@ -1,7 +1,8 @@
-//! Who a process or person is: the one URI name of its certificate.
+//! The identity of a process or person, which is the only URI name in its certificate.
 //!
-//! `spiffe://<trust domain>/<role>/<id>`, for vaults `spiffe://<trust domain>/vault/<region>/<id>`.
-//! The certificate says who; for which jurisdictions that identity may act is replicated enrolment.
+//! The name has the form `spiffe://<trust domain>/<role>/<id>`, or
+//! `spiffe://<trust domain>/vault/<region>/<id>` for vaults. The certificate only identifies its
+//! holder. Enrolments in the replicated state say in which jurisdictions that identity may act.
 
 use std::fmt;
 use std::str::FromStr;
@@ -44,7 +45,7 @@ worded_enum! {
 }
 
 impl PeerRole {
-    /// The approver role of a committee.
+    /// Returns the peer role of a committee's approvers.
     pub fn approver(role: Role) -> Self {
         match role {
             Role::Workflow => Self::ApproverWorkflow,
@@ -52,7 +53,7 @@ impl PeerRole {
         }
     }
 
-    /// The committee of an approver; `None` for every other role.
+    /// Returns an approver's committee, or `None` for every other role.
     pub fn committee(self) -> Option<Role> {
         match self {
             Self::ApproverWorkflow => Some(Role::Workflow),
@@ -92,7 +93,7 @@ impl fmt::Display for Identity {
     }
 }
 
-/// Why a URI is no identity.
+/// The reason that a URI is not a valid identity.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ParseIdentityError {
     /// The scheme is not `spiffe`.
@@ -104,7 +105,7 @@ pub enum ParseIdentityError {
     /// Too few or too many path segments for the role.
     #[error("the path must be <role>/<id>, or vault/<region>/<id> for vaults")]
     Path,
-    /// A segment is no valid name.
+    /// A path segment is not a valid name.
     #[error("a segment of the identity is not a valid name")]
     Name,
 }

@@ -32,8 +32,9 @@ impl GroupId {
     /// The directory's group.
     pub const DIRECTORY: Self = Self(0);
 
-    /// Which of a group's first voters makes it, and leads it at first: each in its turn, so that hundreds of
-    /// new groups are not led by the same node. The directory is made by the lowest. `None` without voters.
+    /// Chooses which of a group's initial voters creates the group and leads it first. The choice
+    /// rotates with the group's number, so that hundreds of new groups do not share one leader. The
+    /// voter with the lowest id creates the directory. Returns `None` if there are no voters.
     #[must_use]
     pub fn maker(self, first_voters: &[NodeId]) -> Option<NodeId> {
         let mut voters = first_voters.to_vec();
@@ -66,7 +67,7 @@ byte_id! {
     RequestId, 32
 }
 byte_id! {
-    /// A frozen selection: `H("selection", rd, count, root)`.
+    /// A frozen selection: `H("selection", rd, count, phone numbers, root)`.
     SelectionId, 32
 }
 byte_id! {
@@ -78,8 +79,8 @@ byte_id! {
     ClusterId, 16
 }
 byte_id! {
-    /// Identifies a record: the caller's 16 bytes (idempotency), or random at the edge. An import
-    /// uses the hash of the file's digest and the line number.
+    /// Identifies a record, so that a record which is sent twice is stored once. The caller chooses
+    /// the id, or else the edge derives it from the record's content.
     RecordId, 16
 }
 byte_id! {
@@ -93,8 +94,8 @@ byte_id! {
     SessionNonce, 16
 }
 byte_id! {
-    /// Makes a command idempotent: 16 bytes chosen by whoever proposes it. The same key gives the
-    /// first outcome again.
+    /// An idempotency key of 16 bytes, chosen by the command's sender. A command that repeats a key
+    /// gets the first outcome again.
     CommandKey, 16
 }
 
@@ -105,16 +106,16 @@ byte_id! {
 pub struct Name(String);
 
 impl Name {
-    /// Most characters of a name.
+    /// The maximum number of characters in a name.
     pub const LIMIT: usize = 64;
 
-    /// The name's text.
+    /// Returns the name's text.
     pub fn as_str(&self) -> &str {
         &self.0
     }
 }
 
-/// The text is no valid [`Name`].
+/// The text is not a valid [`Name`].
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error(
     "a name has 1 to 64 characters of a-z, 0-9, '-', '.', '_' and begins with a letter or digit"

@@ -1,5 +1,5 @@
-//! Jurisdictions, shards and regions. A jurisdiction is a state with an ISO 3166-1 alpha-2 code;
-//! a region is where a node stands. Which region a jurisdiction allows is directory state.
+//! Jurisdictions, shards and regions. A jurisdiction is a state with an ISO 3166-1 alpha-2 code,
+//! and a region is a node's location. The directory records which regions each jurisdiction allows.
 
 use std::fmt;
 use std::str::FromStr;
@@ -17,7 +17,8 @@ MY MZ NA NC NE NF NG NI NL NO NP NR NU NZ OM PA PE PF PG PH PK PL PM PN PR PS PT
 RU RW SA SB SC SD SE SG SH SI SJ SK SL SM SN SO SR SS ST SV SX SY SZ TC TD TF TG TH TJ TK TL TM TN \
 TO TR TT TV TW TZ UA UG UM US UY UZ VA VC VE VG VI VN VU WF WS YE YT ZA ZM ZW";
 
-/// For each first letter the second ones that are assigned with it, as bits: codes are read in every message.
+/// For each first letter, a bit mask of the second letters that form an assigned code. The lookup
+/// must be fast, because every message contains codes.
 const ASSIGNED: [u32; 26] = {
     let (codes, mut assigned, mut at) = (ISO_3166.as_bytes(), [0; 26], 0);
     while at < codes.len() {
@@ -42,18 +43,18 @@ fn is_assigned(first: u8, second: u8) -> bool {
 pub struct Jurisdiction([u8; 2]);
 
 impl Jurisdiction {
-    /// The two upper-case letters.
+    /// Returns the code as two upper-case letters.
     pub fn as_str(&self) -> &str {
         std::str::from_utf8(&self.0).unwrap_or("??")
     }
 
-    /// The two bytes, as they enter a canonical encoding.
+    /// Returns the code as two bytes, as in canonical encodings.
     pub fn as_bytes(&self) -> &[u8; 2] {
         &self.0
     }
 }
 
-/// The text is no assigned ISO 3166-1 alpha-2 code.
+/// The text is not an assigned ISO 3166-1 alpha-2 code.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ParseJurisdictionError {
     /// `EU` is a family of instruments of its member states.
@@ -108,7 +109,7 @@ pub struct ShardId {
 }
 
 impl ShardId {
-    /// The home group of a jurisdiction.
+    /// Returns the shard of a jurisdiction's home group.
     pub fn home(jurisdiction: Jurisdiction) -> Self {
         Self {
             jurisdiction,
@@ -129,7 +130,7 @@ impl fmt::Debug for ShardId {
     }
 }
 
-/// Where a node stands, as its certificate says: a [`crate::Name`] such as `eu-west`.
+/// A node's location, as stated in its certificate: a [`crate::Name`] such as `eu-west`.
 pub type Region = crate::ids::Name;
 
 #[cfg(test)]

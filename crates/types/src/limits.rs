@@ -1,17 +1,18 @@
-//! Every limit that more than one crate must agree on, with its arithmetic.
+//! The limits that more than one crate must agree on, each with the reasoning behind its value.
 
 use std::time::Duration;
 
-/// Most records of a block: one block is one signed batch and one Raft entry. At about 300 bytes a
-/// record a full block is 1.2 MB, well under [`MESSAGE_BYTES`].
+/// The maximum number of records in a block, which is one signed batch and one Raft entry. At about
+/// 300 bytes a record, a full block is 1.2 MB, well under [`MESSAGE_BYTES`].
 pub const BLOCK_RECORDS: usize = 4096;
-/// Most blocks of a session; block numbers are below this.
+/// The maximum number of blocks in a session. Block numbers are below this.
 pub const SESSION_BLOCKS: u16 = 4096;
 /// Longest session unless policy says otherwise.
 pub const SESSION_LIFETIME: Duration = Duration::from_secs(10 * 60);
 /// Longest session that any policy may allow.
 pub const SESSION_LIFETIME_CEILING: Duration = Duration::from_secs(60 * 60);
-/// A batch is still taken this long after its session's expiry: it may have been under way.
+/// How long after a session expires its blocks are still accepted, since they may have been in
+/// flight.
 pub const SESSION_GRACE: Duration = Duration::from_secs(30);
 /// A leader's stamp may be this far ahead of a follower's clock.
 pub const STAMP_LEAD: Duration = Duration::from_secs(10);
@@ -19,30 +20,34 @@ pub const STAMP_LEAD: Duration = Duration::from_secs(10);
 pub const HEADER_CLOCK_SKEW: Duration = Duration::from_secs(60);
 /// Sessions that one edge may open in a shard within [`SESSION_LIFETIME`].
 pub const SESSIONS_PER_LIFETIME: u32 = 240;
-/// Records of one chunk of a partial.
+/// The maximum number of records in one chunk of a partial.
 pub const PARTIAL_CHUNK_RECORDS: usize = 1024;
-/// Most records that one request may select; policy caps lie below.
+/// The maximum number of records that one request may select. Policies set lower caps.
 pub const SELECTION_RECORDS: u32 = 100_000;
-/// A request may be released at most this long after it is entered: until then it keeps what it asks
-/// about from deletion. A year and its leap day: no instrument of a shipped policy is valid for longer.
+/// How long after its entry a request may be released. Until then, it protects the records in its
+/// scope from deletion. The value is a leap year, because no instrument in a shipped policy is
+/// valid for longer.
 pub const REQUEST_LIFETIME: Duration = Duration::from_secs(366 * 24 * 60 * 60);
-/// What a request asked about is kept for so long after its end, if its recipient has not opened what was disclosed. Members
-/// release nothing by then: only what they released on the last day can still be fetched, for [`SPOOL_LIFETIME`].
+/// How long after a request expires its records are kept, if its recipient has not opened them.
+/// Members release nothing in this time, but partials released on the last day can still be fetched
+/// for [`SPOOL_LIFETIME`].
 pub const DELIVERY_TIME: Duration = Duration::from_secs(7 * 24 * 60 * 60);
-/// After its end a vault keeps a request or a hold for at least so long: a year, and a month to look back at it.
+/// The minimum time for which a vault keeps a request or a hold after it ends: a year, plus a month
+/// to review that year.
 pub const CASES_KEPT: Duration = Duration::from_secs(400 * 24 * 60 * 60);
-/// While its users have not been told of a disclosure, the request is kept for so long: a secrecy order may last for years.
+/// How long a disclosed request is kept while its users have not been notified. A secrecy order may
+/// last for years.
 pub const NOTICE_AWAITED: Duration = Duration::from_secs(10 * 366 * 24 * 60 * 60);
-/// Most scope lines of one request.
+/// The maximum number of scope lines in one request.
 pub const SCOPE_LINES: usize = 256;
-/// Periods that one key certificate may carry: a month of days plus slack.
+/// The maximum number of periods in one key certificate: a month of days, plus a few spare.
 pub const CERTIFICATE_PERIODS: usize = 40;
-/// Key certificates that one shard may keep live.
+/// The maximum number of live key certificates in one shard.
 pub const LIVE_CERTIFICATES: usize = 64;
 /// Longest text field (reference, legal basis, reason) in bytes.
 pub const TEXT_BYTES: usize = 1024;
-/// Longest order in bytes: 256 subjects of 128 bytes, a dozen texts of 1 KiB, and room to say by
-/// field what is too much.
+/// The maximum length of an order in bytes. It fits 256 subjects of 128 bytes and a dozen texts of
+/// 1 KiB, with room to spare so that an error can name the field that is too long.
 pub const ORDER_BYTES: usize = 128 * 1024;
 /// Longest account id in bytes.
 pub const ACCOUNT_BYTES: usize = 128;
@@ -59,5 +64,6 @@ pub const MESSAGE_BYTES: usize = 4 << 20;
 pub const PARTIAL_BYTES: usize = 2 << 20;
 /// Released partials stay in the spool at most this long.
 pub const SPOOL_LIFETIME: Duration = Duration::from_secs(24 * 60 * 60);
-/// Command outcomes kept for idempotency, per shard; the oldest goes first.
+/// The number of command outcomes that each shard keeps for idempotency. The oldest is dropped
+/// first.
 pub const REMEMBERED_COMMANDS: u64 = 65_536;

@@ -1,18 +1,18 @@
-//! One vault node: its number, its name, and where it stands and listens.
+//! The description of a vault node: its number, name, region and address.
 
 use serde::{Deserialize, Serialize};
 
 use crate::{Name, NodeId, Region};
 
-/// A vault node, as the directory lists it and as everybody is told of it.
+/// A vault node, as the directory lists it and as clients see it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct VaultNode {
-    /// Its number, from 1; never reused.
+    /// The node's number, from 1. Numbers are never reused.
     pub id: NodeId,
-    /// Its id, as in its certificate name.
+    /// The node's id, as it appears in the name of its certificate.
     pub name: Name,
-    /// Where it stands.
+    /// The node's region.
     pub region: Region,
-    /// Where it listens for frames: `host:port`, at most 256 bytes.
+    /// The address at which the node listens for frames: `host:port`, at most 256 bytes.
     pub address: String,
 }

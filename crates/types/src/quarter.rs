@@ -8,7 +8,7 @@ use time::{Date, Month, OffsetDateTime, UtcOffset};
 
 use crate::Timestamp;
 
-/// A quarter of a year, counted from the first of the year 0.
+/// A quarter of a year, stored as the number of quarters since the start of the year 0.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub struct Quarter(u32);
@@ -17,9 +17,9 @@ pub struct Quarter(u32);
 const BOUNDS: std::ops::RangeInclusive<u32> = 1970 * 4..=9999 * 4 + 3;
 
 impl Quarter {
-    /// The quarter that holds an instant.
+    /// Returns the quarter that contains `at`.
     pub fn of(at: Timestamp) -> Self {
-        // Below the year 10000, as an instant promises.
+        // A `Timestamp` is meant to be before the year 10000. Later values map to the last quarter.
         let seconds = i64::try_from(at.seconds()).unwrap_or(i64::MAX);
         let date = OffsetDateTime::from_unix_timestamp(seconds).map(|at| at.date());
         match date {
@@ -28,33 +28,33 @@ impl Quarter {
         }
     }
 
-    /// The quarter with this number, if an instant can lie in it.
+    /// Returns the quarter with this number, if it lies within the years 1970 to 9999.
     pub fn from_number(number: u32) -> Option<Self> {
         BOUNDS.contains(&number).then_some(Self(number))
     }
 
-    /// Its number: four for each year, from the year 0.
+    /// Returns the number of quarters since the start of the year 0.
     pub fn number(self) -> u32 {
         self.0
     }
 
-    /// The year.
+    /// Returns the year.
     pub fn year(self) -> u32 {
         self.0 / 4
     }
 
-    /// Its place in the year, 1 to 4.
+    /// Returns the quarter's position in its year, from 1 to 4.
     pub fn of_year(self) -> u32 {
         self.0 % 4 + 1
     }
 
-    /// The next quarter.
+    /// Returns the next quarter.
     #[must_use]
     pub fn next(self) -> Self {
         Self(self.0 + 1)
     }
 
-    /// Its first instant.
+    /// Returns the quarter's first instant.
     pub fn begin(self) -> Timestamp {
         let month = [Month::January, Month::April, Month::July, Month::October];
         let month = month[self.0 as usize % 4];
@@ -64,7 +64,7 @@ impl Quarter {
         Timestamp::from_seconds(u64::try_from(seconds).unwrap_or(0))
     }
 
-    /// The first instant after it.
+    /// Returns the first instant after the quarter.
     pub fn end(self) -> Timestamp {
         self.next().begin()
     }
@@ -76,7 +76,7 @@ impl fmt::Display for Quarter {
     }
 }
 
-/// The text is no quarter.
+/// The text is not a valid quarter.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("expected a year and a quarter, such as 2026-Q4")]
 pub struct ParseQuarterError;

@@ -1,11 +1,12 @@
-//! Why a vault rejected a message, as a code for programs. Messages and HTTP answers have it as a word.
+//! Machine-readable codes for the reasons that a vault rejects a message. They appear as strings in
+//! messages and HTTP responses.
 //!
-//! The words are part of the public API: none is changed, or given to another reason.
+//! The strings are part of the public API. Never change one, or reuse it for a different reason.
 
 crate::word_codes! {
     /// Why a vault rejected a message.
     RejectionCode,
-    // The state machine of a jurisdiction: `bailiwick_shard::rejection`.
+    // Codes from a jurisdiction's state machine; see `bailiwick_shard::rejection`.
     Malformed = "malformed",
     /// The shard has no genesis yet.
     NotInitialised = "not-initialised",
@@ -171,7 +172,7 @@ crate::word_codes! {
     ErasureHeld = "erasure-held",
     ErasureOtherRecords = "erasure-other-records",
     LookupsSpent = "lookups-spent",
-    // Vault nodes, before anything is proposed.
+    // Codes from a vault node's own checks, before it proposes a command.
     Region = "region",
     RegionNotAllowed = "region_not_allowed",
     /// The node that asks is not in the home group of the jurisdiction.

@@ -1,4 +1,4 @@
-//! The states of a request. Which event leads from one to another is said by `bailiwick_policy::lifecycle`.
+//! The states of a request. `bailiwick_policy::lifecycle` defines the transitions between them.
 
 use std::fmt;
 
@@ -7,11 +7,11 @@ use serde::{Deserialize, Serialize};
 use crate::worded_enum;
 
 worded_enum! {
-    /// Where a request stands.
+    /// The state of a request.
     #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
     #[serde(rename_all = "kebab-case")]
     pub enum RequestState {
-        /// Reviewers decide.
+        /// The request is waiting for reviewers to decide.
         InReview => "in-review",
         /// Both quorums approved; approvers are checking.
         Approved => "approved",
@@ -19,36 +19,36 @@ worded_enum! {
         Releasing => "releasing",
         /// A quorum of each role logged its release.
         Disclosed => "disclosed",
-        /// The recipient acknowledged.
+        /// The recipient acknowledged delivery.
         Delivered => "delivered",
-        /// Nothing in scope.
+        /// No records are in the request's scope.
         NoData => "no-data",
-        /// Refused, finally.
+        /// The request was refused. This is final.
         Refused => "refused",
-        /// Recalled, or a later generation took its place.
+        /// The request was recalled, or replaced by a later generation.
         Recalled => "recalled",
         /// The order expired, or was not corrected or validated in time, before anything was disclosed.
         Lapsed => "lapsed",
-        /// Members open the order and evaluate the rules.
+        /// Members are opening the order and evaluating the policy's rules.
         Triage => "triage",
-        /// It went back to the authority.
+        /// The request was returned to the authority for correction.
         Incomplete => "incomplete",
-        /// It waits for the enforcing authority.
+        /// The request is waiting for the enforcing authority.
         HeldForAuthority => "held-for-authority",
-        /// The rights panel decides.
+        /// The request is waiting for the rights panel to decide.
         Escalated => "escalated",
-        /// Intake or the authority took it back before anything was disclosed.
+        /// The intake service or the authority withdrew the request before anything was disclosed.
         Withdrawn => "withdrawn",
         /// Delivered, and notice to the subject is settled.
         Closed => "closed",
-        /// So many members refuse that no quorum can release it. Who refused may look again, and release the same
-        /// selection to the same recipient.
+        /// So many members have refused that no quorum can release the request. A member that
+        /// refused may check again later, and release the same selection to the same recipient.
         Failed => "failed",
     }
 }
 
 impl RequestState {
-    /// The states in which nothing was disclosed yet, and may be.
+    /// The states in which nothing has been disclosed yet but disclosure is still possible.
     pub const OPEN: [Self; 8] = [
         Self::Triage,
         Self::Incomplete,
@@ -60,7 +60,7 @@ impl RequestState {
         Self::Failed,
     ];
 
-    /// Whether it is not approved yet, and may be.
+    /// Returns whether the request is not yet approved but still could be.
     pub fn is_pending(self) -> bool {
         matches!(
             self,
@@ -72,22 +72,23 @@ impl RequestState {
         )
     }
 
-    /// Whether nothing was disclosed yet, and may be.
+    /// Returns whether nothing has been disclosed yet but disclosure is still possible.
     pub fn is_open(self) -> bool {
         Self::OPEN.contains(&self)
     }
 
-    /// Whether something was disclosed, so that only a recall can answer what comes later.
+    /// Returns whether records were disclosed. From then on, the request can only be recalled, not
+    /// refused or withdrawn.
     pub fn is_disclosed(self) -> bool {
         matches!(self, Self::Disclosed | Self::Delivered | Self::Closed)
     }
 
-    /// Whether nothing leads out of it.
+    /// Returns whether the request has ended and has no further transitions.
     pub fn is_end(self) -> bool {
         !self.is_open() && !self.is_disclosed()
     }
 
-    /// Whether a release may be logged in this state.
+    /// Returns whether a member may log a release in this state.
     pub fn may_release(self) -> bool {
         matches!(
             self,

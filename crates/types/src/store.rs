@@ -1,10 +1,12 @@
-//! The ordered store that the replicated state machines are written against.
+//! The ordered key-value store that the replicated state machines use.
 //!
-//! `bailiwick-shard` reads and writes through these traits and never sees a file; `bailiwick-storage`
-//! implements them over a transaction of the record store, and [`MemoryStore`] over ordered maps for
-//! tests, simulation and the comparison "snapshot and tail equal full replay". A shard is too large for memory, and its logic
-//! must be testable without a disk.
-//! A table belongs to a key period or to none; erasure drops a period's tables whole.
+//! A shard is too large for memory, but its logic must be testable without a disk.
+//! `bailiwick-shard` therefore reads and writes only through these traits. `bailiwick-storage`
+//! implements them over a transaction of the record store. [`MemoryStore`] implements them over
+//! ordered maps, for tests, for simulation, and for checking that a snapshot plus the log's tail
+//! equals a full replay.
+//!
+//! A table may belong to a key period. Erasing the period drops its tables whole.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -12,7 +14,7 @@ use std::ops::Bound;
 
 use serde::{Deserialize, Serialize};
 
-/// One table: which one, and of which key period (0 for what belongs to none).
+/// Identifies a table by its kind and its key period.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Table {
     /// The table's number; the state machine's crate names them.
@@ -22,12 +24,12 @@ pub struct Table {
 }
 
 impl Table {
-    /// A table that belongs to no period.
+    /// Returns the table of this kind that belongs to no period.
     pub const fn new(kind: u16) -> Self {
         Self { kind, period: 0 }
     }
 
-    /// The table of this kind that belongs to `period`.
+    /// Returns the table of this kind that belongs to `period`.
     pub const fn of_period(kind: u16, period: u32) -> Self {
         Self { kind, period }
     }
@@ -39,8 +41,8 @@ impl fmt::Display for Table {
     }
 }
 
-/// The store could not be read or written: the disk's fault, and the end of the process that meets
-/// it while applying.
+/// The store could not be read or written because of a disk failure. A process that gets this error
+/// while applying a command stops.
 #[derive(Debug, thiserror::Error)]
 #[error("record store: {0}")]
 pub struct StoreError(pub String);
@@ -54,34 +56,34 @@ pub type KeyRange<'keys> = (Bound<&'keys [u8]>, Bound<&'keys [u8]>);
 /// Every key.
 pub const ALL_KEYS: KeyRange<'static> = (Bound::Unbounded, Bound::Unbounded);
 
-/// Reads of one consistent state.
+/// Read access to one consistent state of the store.
 pub trait ReadStore {
-    /// The value under a key.
+    /// Returns the value stored under `key`.
     ///
     /// # Errors
     /// [`StoreError`] when the disk fails.
     fn get(&self, table: Table, key: &[u8]) -> Result<Option<Vec<u8>>, StoreError>;
 
-    /// At most `limit` rows with keys in a range, ascending.
+    /// Returns up to `limit` rows whose keys are in a range, in ascending order.
     ///
     /// # Errors
     /// [`StoreError`] when the disk fails.
     fn scan(&self, table: Table, keys: KeyRange<'_>, limit: usize) -> Result<Vec<Row>, StoreError>;
 
-    /// The row with the greatest key of a table.
+    /// Returns the row with the greatest key in a table.
     ///
     /// # Errors
     /// [`StoreError`] when the disk fails.
     fn last(&self, table: Table) -> Result<Option<Row>, StoreError>;
 
-    /// All tables that exist, ascending. A table that was never written does not exist; one that
-    /// was written and emptied may.
+    /// Lists all existing tables in ascending order. A table that was never written is not listed,
+    /// but one that was written and then emptied may be.
     ///
     /// # Errors
     /// [`StoreError`] when the disk fails.
     fn tables(&self) -> Result<Vec<Table>, StoreError>;
 
-    /// At most `limit` rows whose keys begin with `prefix`, ascending.
+    /// Returns up to `limit` rows whose keys begin with `prefix`, in ascending order.
     ///
     /// # Errors
     /// [`StoreError`] when the disk fails.
@@ -97,7 +99,7 @@ pub trait ReadStore {
     }
 }
 
-/// Writes within one transaction; reads see them.
+/// Write access within one transaction. Reads see the transaction's earlier writes.
 pub trait WriteStore: ReadStore {
     /// Sets a key's value.
     ///
@@ -105,20 +107,21 @@ pub trait WriteStore: ReadStore {
     /// [`StoreError`] when the disk fails.
     fn put(&mut self, table: Table, key: &[u8], value: &[u8]) -> Result<(), StoreError>;
 
-    /// Removes a key, present or not.
+    /// Removes a key, if it exists.
     ///
     /// # Errors
     /// [`StoreError`] when the disk fails.
     fn delete(&mut self, table: Table, key: &[u8]) -> Result<(), StoreError>;
 
-    /// Removes a table with all its rows, present or not.
+    /// Removes a table with all its rows, if it exists.
     ///
     /// # Errors
     /// [`StoreError`] when the disk fails.
     fn drop_table(&mut self, table: Table) -> Result<(), StoreError>;
 }
 
-/// Whether a range holds nothing by the order of its bounds alone; ordered trees panic on such ranges.
+/// Returns whether the order of a range's bounds makes it empty. Ordered trees panic on such
+/// ranges.
 pub fn is_empty_range(keys: KeyRange<'_>) -> bool {
     match keys {
         (Bound::Unbounded, _) | (_, Bound::Unbounded) => false,
@@ -130,7 +133,8 @@ pub fn is_empty_range(keys: KeyRange<'_>) -> bool {
     }
 }
 
-/// The least key greater than every key that begins with `prefix`; `None` when there is none.
+/// Returns the smallest key that is greater than every key beginning with `prefix`, or `None` if
+/// there is no such key.
 pub fn prefix_end(prefix: &[u8]) -> Option<Vec<u8>> {
     let mut end = prefix.to_vec();
     while let Some(last) = end.pop() {
@@ -142,7 +146,7 @@ pub fn prefix_end(prefix: &[u8]) -> Option<Vec<u8>> {
     None
 }
 
-/// The store as ordered maps: the model that the real one is tested against.
+/// An in-memory store built on ordered maps. The disk store is tested against it as a model.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct MemoryStore {
     tables: BTreeMap<Table, BTreeMap<Vec<u8>, Vec<u8>>>,

@@ -1,6 +1,6 @@
-//! Enums whose values are words in files, messages and HTTP answers.
+//! Macros for enums whose values appear as fixed strings in files, messages and HTTP responses.
 
-/// Declares an enum each of whose values has a word, and may have a number.
+/// Declares an enum in which each variant has a name, and optionally a number.
 #[macro_export]
 macro_rules! worded_enum {
     ($(#[$meta:meta])* pub enum $name:ident {
@@ -12,17 +12,17 @@ macro_rules! worded_enum {
         }
 
         impl $name {
-            /// All of them, in order.
+            /// All variants, in declaration order.
             pub const ALL: [Self; [$($word),+].len()] = [$(Self::$value),+];
 
-            /// The word.
+            /// Returns the variant's name.
             pub const fn as_str(self) -> &'static str {
                 match self {
                     $(Self::$value => $word,)+
                 }
             }
 
-            /// The one with this word.
+            /// Returns the variant with this name.
             pub fn from_word(word: &str) -> Option<Self> {
                 Self::ALL.into_iter().find(|known| known.as_str() == word)
             }
@@ -30,7 +30,8 @@ macro_rules! worded_enum {
     };
 }
 
-/// Lets serde read and write a type as the text that it is parsed from and printed as: `try_from = "String", into = "String"`.
+/// Implements the `String` conversions that `#[serde(try_from = "String", into =
+/// "String")]` needs, using the type's `FromStr` and `Display`.
 #[macro_export]
 macro_rules! as_text {
     ($kind:ident) => {
@@ -50,7 +51,8 @@ macro_rules! as_text {
     };
 }
 
-/// Declares an enum of codes, each with its word. The word of another release stays as it came.
+/// Declares an enum of codes, each with its string. An unknown string, such as one from another
+/// release, is kept unchanged in `Other`.
 #[macro_export]
 macro_rules! word_codes {
     ($(#[$doc:meta])* $name:ident, $($(#[$code_doc:meta])* $code:ident = $word:literal,)+) => {
@@ -61,12 +63,12 @@ macro_rules! word_codes {
         #[serde(from = "String", into = "String")]
         pub enum $name {
             $(#[doc = concat!("`", $word, "`.")] $(#[$code_doc])* $code,)+
-            /// Any other word, as it came.
+            /// A code that this build does not know, exactly as it was received.
             Other(String),
         }
 
         impl $name {
-            /// The word.
+            /// Returns the code's string.
             pub fn as_str(&self) -> &str {
                 match self {
                     $(Self::$code => $word,)+
