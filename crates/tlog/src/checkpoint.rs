@@ -1,4 +1,4 @@
-//! The text of a checkpoint: which log, how many leaves, which root.
+//! The text of a checkpoint, which states a log's name, size and Merkle root.
 //!
 //! Follows C2SP `tlog-checkpoint`. Parsing is strict: for each checkpoint
 //! without extension lines there is exactly one text.
@@ -10,10 +10,10 @@
 //! <extension line>\n                             of other logs only
 //! ```
 //!
-//! Extension lines are signed and mean nothing here: [`crate::SignedCheckpoint`]
-//! keeps them, a [`Checkpoint`] does not.
+//! Extension lines are signed but have no meaning here. [`crate::SignedCheckpoint`] keeps them, and
+//! [`Checkpoint`] does not.
 //!
-//! Not here: signatures ([`crate::signed`]). An unsigned text proves nothing.
+//! An unsigned checkpoint proves nothing. Signatures are in [`crate::signed`].
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use serde::{Deserialize, Serialize};
@@ -22,18 +22,18 @@ use thiserror::Error;
 use crate::hash::{HASH_BYTES, Hash, empty_root};
 use crate::log::MAX_TREE_SIZE;
 
-/// Most bytes of an origin.
+/// The maximum length of an origin in bytes.
 pub const MAX_ORIGIN_BYTES: usize = 255;
 
-/// Most bytes of a checkpoint's text: origin, 19 digits of [`MAX_TREE_SIZE`],
-/// 44 characters of base64 and three newlines.
+/// The maximum length of a checkpoint's text in bytes: the origin, the 19 digits of
+/// [`MAX_TREE_SIZE`], 44 characters of base64 and three newlines.
 pub const MAX_CHECKPOINT_BYTES: usize = MAX_ORIGIN_BYTES + 19 + 44 + 3;
 
-/// Most bytes of all extension lines with their newlines. The specification
-/// sets no limit and advises against such lines.
+/// The maximum total length of the extension lines in bytes, including newlines. The specification
+/// sets no limit, and advises against such lines.
 pub const MAX_EXTENSION_BYTES: usize = 4 << 10;
 
-/// A log's state: all that its signers sign.
+/// A log's state, which its signers sign.
 #[derive(Debug, Clone, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Checkpoint {
     /// Name of the log, unique in the world; at most [`MAX_ORIGIN_BYTES`],
@@ -45,8 +45,7 @@ pub struct Checkpoint {
     pub root: Hash,
 }
 
-/// Why a text is no checkpoint, or a value has no text. The author of the
-/// text is at fault.
+/// The reason that a checkpoint is invalid or its text does not parse.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Error)]
 pub enum CheckpointError {
     /// The origin is empty, too long, or has control characters.
@@ -61,7 +60,7 @@ pub enum CheckpointError {
     /// The size is 0 and the root not that of the empty tree.
     #[error("size is 0, but the root is not the empty tree's")]
     EmptyTreeRoot,
-    /// The text has not exactly three lines, each ended by a newline.
+    /// The text does not have exactly three lines that each end in a newline.
     #[error("text must be exactly three lines, each ending in a newline")]
     Lines,
     /// An extension line is empty or has control characters, or all together
@@ -73,7 +72,7 @@ pub enum CheckpointError {
 }
 
 impl Checkpoint {
-    /// A checkpoint that has a text.
+    /// Creates a checkpoint and validates it.
     ///
     /// # Errors
     /// See [`Self::validate`].
@@ -87,7 +86,7 @@ impl Checkpoint {
         Ok(checkpoint)
     }
 
-    /// Checks what the text could not say, or could say in two ways.
+    /// Checks that the checkpoint can be written as text without ambiguity.
     ///
     /// # Errors
     /// The origin or size breaks its limits, or the empty tree has a wrong
@@ -109,18 +108,18 @@ impl Checkpoint {
         Ok(())
     }
 
-    /// The text that is signed; at most [`MAX_CHECKPOINT_BYTES`].
+    /// Returns the text that is signed, which has at most [`MAX_CHECKPOINT_BYTES`].
     ///
     /// # Errors
-    /// See [`Self::validate`]: the fields are public, and a newline in the
-    /// origin would make the text say something else.
+    /// See [`Self::validate`]. The fields are public, so they are checked again: a newline in the
+    /// origin would change the text's meaning.
     pub fn body(&self) -> Result<String, CheckpointError> {
         self.validate()?;
         let root = BASE64_STANDARD.encode(self.root);
         Ok(format!("{}\n{}\n{root}\n", self.origin, self.size))
     }
 
-    /// Reads the text back.
+    /// Parses a checkpoint's text.
     ///
     /// # Errors
     /// Any text that [`Self::body`] does not produce is refused.
@@ -139,10 +138,10 @@ impl Checkpoint {
         Self::new(origin, size, root)
     }
 
-    /// Reads a text that may have extension lines, and passes them over.
+    /// Parses a checkpoint's text, checking and skipping any extension lines.
     ///
     /// # Errors
-    /// The first three lines are no checkpoint, or what follows is malformed.
+    /// The first three lines are not a checkpoint, or the extension lines are malformed.
     pub(crate) fn parse_extended(text: &str) -> Result<Self, CheckpointError> {
         let third = text.match_indices('\n').nth(2);
         let (known, extension) = text.split_at(third.map_or(text.len(), |(at, _)| at + 1));
@@ -160,13 +159,13 @@ impl Checkpoint {
     }
 }
 
-/// A decimal number without sign, leading zero or anything around it.
+/// Parses a decimal number that has no sign, leading zero or surrounding characters.
 pub(crate) fn parse_decimal(text: &str) -> Option<u64> {
     let number: u64 = text.parse().ok()?;
     (number.to_string() == text).then_some(number)
 }
 
-/// A hash in canonical base64.
+/// Parses a hash in canonical base64.
 pub(crate) fn parse_hash(text: &str) -> Option<Hash> {
     BASE64_STANDARD.decode(text).ok()?.try_into().ok()
 }

@@ -1,4 +1,5 @@
-//! Cosignatures: a witness's word that a checkpoint extends all it saw before.
+//! Cosignatures, by which a witness states that a checkpoint extends every checkpoint that it has
+//! seen before.
 //!
 //! Follows C2SP `tlog-cosignature`, Ed25519 `cosignature/v1` (type 0x04).
 //!
@@ -7,9 +8,9 @@
 //! signature = seconds, 8 bytes big endian || Ed25519 signature, 64 bytes
 //! ```
 //!
-//! The time is the witness's own clock in seconds since 1970 (POSIX). Making
-//! a cosignature is not tied here to [`crate::WitnessState`]: call
-//! [`crate::WitnessState::add`] and store its result durably first.
+//! The time is the witness's own clock in seconds since 1970 (POSIX). These functions do not
+//! consult [`crate::WitnessState`]. Before cosigning, call [`crate::WitnessState::add`] and store
+//! its result durably.
 
 use ed25519_dalek::{SIGNATURE_LENGTH, Signer as _, SigningKey};
 
@@ -27,8 +28,7 @@ pub const MAX_TIME_SECONDS: u64 = i64::MAX as u64;
 /// Cosigns a checkpoint under `name` at `time_seconds` since 1970.
 ///
 /// # Errors
-/// The checkpoint has no text, the name is malformed, or the time is after
-/// [`MAX_TIME_SECONDS`].
+/// The checkpoint is invalid, the name is malformed, or the time is after [`MAX_TIME_SECONDS`].
 pub fn cosign(
     name: &str,
     key: &SigningKey,
@@ -38,8 +38,7 @@ pub fn cosign(
     cosign_body(name, key, &checkpoint.body()?, time_seconds)
 }
 
-/// Cosigns the checkpoint of a note with the extension lines that the log has
-/// put into it, as a witness of other logs must.
+/// Cosigns a note's checkpoint including its extension lines, as a witness of other logs must.
 ///
 /// # Errors
 /// The name is malformed, or the time is after [`MAX_TIME_SECONDS`].
@@ -68,21 +67,21 @@ fn cosign_body(
     Ok(NoteSignature::new(name, key_id, signature)?)
 }
 
-/// The time that a line claims to cosign at, in seconds since 1970; `None` for a line of another kind.
-/// Nothing is verified.
+/// Returns the time that a cosignature line claims, in seconds since 1970, without verifying it.
+/// Returns `None` if the line does not have the length of a cosignature.
 #[must_use]
 pub fn claimed_time(signature: &NoteSignature) -> Option<u64> {
     let (time, rest) = signature.signature().split_first_chunk::<TIME_BYTES>()?;
     (rest.len() == SIGNATURE_LENGTH).then(|| u64::from_be_bytes(*time))
 }
 
-/// Checks that the key cosigned this checkpoint, and returns when, in seconds
-/// since 1970 by the witness's clock. Whether that is recent enough is for
-/// the caller to say. If the key cosigned more than once, the first line counts.
+/// Verifies that the key cosigned this checkpoint, and returns the time of the cosignature in
+/// seconds since 1970 by the witness's clock. The caller decides whether that is recent enough. If
+/// the key cosigned more than once, the first line's time is returned.
 ///
 /// # Errors
-/// The key is no cosigner's, its line is missing, or one is malformed or does
-/// not verify.
+/// The key is not a cosigner key, it has no line, or one of its lines is malformed or does not
+/// verify.
 pub fn verify_cosignature(
     verifier: &NoteVerifier,
     note: &SignedCheckpoint,
@@ -94,7 +93,7 @@ pub fn verify_cosignature(
     note.verify_lines(verifier, |line| verify_line(verifier, note.body(), line))
 }
 
-/// The time of one cosignature, if it is by the key over this text.
+/// Verifies one cosignature over `body`, and returns its time.
 fn verify_line(verifier: &NoteVerifier, body: &str, bytes: &[u8]) -> Result<u64, NoteVerifyError> {
     let key_id = verifier.key_id();
     let (time, signature) =

@@ -1,38 +1,39 @@
-//! Where two trees that should be the same log differ, and what was done to one of them.
+//! Finds the leaves at which two copies of a log differ, and classifies the changes.
 //!
-//! Nothing is read but what differs: both trees are compared from their largest subtrees down, so that
-//! one edited leaf among ten million is found by some fifty hashes.
+//! The trees are compared from their largest subtrees down, and only differing subtrees are read.
+//! Finding one edited leaf among ten million takes about fifty hashes.
 
 use std::fmt;
 
 use crate::hash::Hash;
 use crate::log::{NodeReader, ProofError, read};
 
-/// A leaf that is not what it should be.
+/// A leaf whose hash differs from the expected one.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Difference {
-    /// Its index.
+    /// The leaf's index.
     pub index: u64,
-    /// Its hash as it should be.
+    /// The expected hash.
     pub expected: Hash,
-    /// Its hash as it was found.
+    /// The actual hash.
     pub found: Hash,
 }
 
-/// What two trees of one log have in common, and what not.
+/// The result of comparing two trees of one log.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Comparison {
-    /// The first leaves that differ among those that both have, in order.
+    /// The first differing leaves at indices that both trees have, in order.
     pub differences: Vec<Difference>,
-    /// Whether so many were found that there may be more.
+    /// Whether the limit was reached, so that there may be more differences.
     pub more: bool,
-    /// The leaf that only the expected log has after the last common one, and the one that only the other has.
+    /// The first leaf beyond the shorter tree's end, in the expected tree and in the actual tree.
+    /// Only the longer tree has one.
     pub next: (Option<Hash>, Option<Hash>),
 }
 
 impl Comparison {
-    /// Compares a log as it should be with one as it was found, each a reader and its size, until `limit`
-    /// leaves differ.
+    /// Compares the expected log with the actual one, and stops after `limit` differences. Each log
+    /// is given as a reader and its size.
     ///
     /// # Errors
     /// A store fails, or lacks a node of a log of its size.
@@ -76,7 +77,7 @@ impl Comparison {
         })
     }
 
-    /// Compares leaf hashes that stand in both logs from `begin` on.
+    /// Compares two lists of leaf hashes that both start at index `begin`.
     #[must_use]
     pub fn of_leaves(begin: u64, expected: &[Hash], found: &[Hash]) -> Self {
         let differences = (begin..)
@@ -97,7 +98,8 @@ impl Comparison {
         }
     }
 
-    /// What the differences say was done, in order; nothing where there are none.
+    /// Explains the differences as a list of changes, in order. The list is empty if there are no
+    /// differences.
     #[must_use]
     pub fn changes(&self) -> Vec<Change> {
         let differences = &self.differences;
@@ -124,7 +126,7 @@ impl Comparison {
     }
 }
 
-/// Complete subtrees of the first `size` leaves as level and index, the leftmost last.
+/// Returns the complete subtrees of the first `size` leaves as level and index, the leftmost last.
 fn complete_subtrees(size: u64) -> Vec<(u8, u64)> {
     let mut subtrees = Vec::new();
     let mut begin = 0;
@@ -138,7 +140,7 @@ fn complete_subtrees(size: u64) -> Vec<(u8, u64)> {
     subtrees
 }
 
-/// Leaves that were replaced, or exchanged with one another.
+/// Classifies differences as exchanges of two leaves or edits of one.
 fn edits(differences: &[Difference]) -> Vec<Change> {
     let mut left = differences.to_vec();
     let mut changes = Vec::new();
@@ -158,34 +160,34 @@ fn edits(differences: &[Difference]) -> Vec<Change> {
     changes
 }
 
-/// What was done to a log, as far as its leaves show.
+/// A change to a log, inferred from its leaves.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Change {
     /// One leaf was replaced.
     Edited {
-        /// Which.
+        /// The leaf's index.
         index: u64,
     },
-    /// Two leaves stand in each other's place.
+    /// Two leaves were swapped.
     Exchanged {
-        /// The first.
+        /// The lower index.
         first: u64,
-        /// The second.
+        /// The higher index.
         second: u64,
     },
-    /// A leaf was taken out: those after it have moved up.
+    /// A leaf was removed, which shifted the later leaves.
     Removed {
-        /// Which.
+        /// The index that the leaf had.
         index: u64,
     },
-    /// A leaf was put in: those after it have moved down.
+    /// A leaf was inserted, which shifted the later leaves.
     Inserted {
-        /// Where it is now.
+        /// The new leaf's index.
         index: u64,
     },
-    /// Leaves from here on are others.
+    /// Many leaves differ, starting at one index.
     Rewritten {
-        /// The first.
+        /// The index of the first differing leaf.
         from: u64,
     },
 }

@@ -1,13 +1,14 @@
-//! Two checkpoints of one log that exclude each other, and what shows it to whoever doubts.
+//! Proof that two checkpoints of one log contradict each other.
 //!
-//! Of one size with two roots they need nothing more. Of two sizes the larger tree has, at the smaller
-//! one's size, another root than the smaller checkpoint says: that root comes with a consistency proof.
+//! Checkpoints with the same size and different roots need no further proof. If the sizes differ,
+//! the proof gives the larger tree's root at the smaller size, with a consistency proof for it.
+//! That root differs from the smaller checkpoint's root.
 //!
 //! ```text
 //! <root of the larger tree at the smaller size, base64>\n
 //! <hash of the proof, base64>\n        0 to 64 lines
 //! ```
-//! Not here: whether the log signed them, which is for a policy to say.
+//! The proof does not show that the log signed the checkpoints. Check that with a trust policy.
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 
@@ -22,12 +23,13 @@ use crate::verify::verify_consistency;
 pub struct ForkProof {
     /// The root that the larger tree has at the smaller one's size.
     pub prefix: Hash,
-    /// The proof from there to the larger tree.
+    /// The consistency proof from `prefix` to the larger tree.
     pub proof: Vec<Hash>,
 }
 
 impl ForkProof {
-    /// Whether it shows that both checkpoints, in any order, cannot be of one log.
+    /// Returns whether this proves that the two checkpoints, given in either order, cannot belong
+    /// to one history.
     #[must_use]
     pub fn holds(&self, one: &SignedCheckpoint, other: &SignedCheckpoint) -> bool {
         let (one, other) = (one.checkpoint(), other.checkpoint());
@@ -45,7 +47,7 @@ impl ForkProof {
         one.origin == other.origin && small.size > 0 && self.prefix != small.root && leads.is_ok()
     }
 
-    /// The proof as lines.
+    /// Formats the proof as lines of base64.
     #[must_use]
     pub fn to_text(&self) -> String {
         std::iter::once(&self.prefix)
@@ -54,7 +56,7 @@ impl ForkProof {
             .collect()
     }
 
-    /// Reads the lines back; `None` for anything else.
+    /// Parses the text of a proof. Returns `None` if it is malformed.
     #[must_use]
     pub fn parse(text: &str) -> Option<Self> {
         let mut hashes = text

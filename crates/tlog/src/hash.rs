@@ -17,8 +17,8 @@ const LEAF_PREFIX: u8 = 0x00;
 /// RFC 6962 section 2.1: the first byte hashed for an inner node.
 const NODE_PREFIX: u8 = 0x01;
 
-/// SHA-256 of a message in one piece. This library has it written for processors without instructions for SHA as well, on
-/// which it takes half of what the plain one does.
+/// Computes the SHA-256 of a message. The library used here has optimised code even for processors
+/// without SHA instructions, where it takes half the time of a plain implementation.
 #[must_use]
 pub fn sha256(message: &[u8]) -> Hash {
     digest(&SHA256, message)
@@ -27,13 +27,13 @@ pub fn sha256(message: &[u8]) -> Hash {
         .expect("SHA-256 has 32 bytes")
 }
 
-/// Hash of one leaf: `SHA-256(0x00 || data)`.
+/// Computes the hash of one leaf: `SHA-256(0x00 || data)`.
 #[must_use]
 pub fn leaf_hash(data: &[u8]) -> Hash {
     sha256(&[&[LEAF_PREFIX], data].concat())
 }
 
-/// Hash of an inner node: `SHA-256(0x01 || left || right)`.
+/// Computes the hash of an inner node: `SHA-256(0x01 || left || right)`.
 #[must_use]
 pub fn node_hash(left: &Hash, right: &Hash) -> Hash {
     let mut block = [NODE_PREFIX; 1 + 2 * HASH_BYTES];
@@ -42,7 +42,7 @@ pub fn node_hash(left: &Hash, right: &Hash) -> Hash {
     sha256(&block)
 }
 
-/// Root of the tree without leaves: `SHA-256()`.
+/// Returns the root of the empty tree: `SHA-256()`.
 #[must_use]
 pub fn empty_root() -> Hash {
     sha256(&[])

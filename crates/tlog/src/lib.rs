@@ -11,10 +11,10 @@
 //! | [`tiles`] | C2SP `tlog-tiles` |
 //! | [`policy`] | C2SP `tlog-policy` |
 //!
-//! This crate is pure: it reads no clock, file, socket or random source, and
-//! it stores nothing. Whoever keeps the log stores the subtree hashes that
-//! [`append`] returns and lends them back through [`NodeReader`]. What a leaf
-//! means, who may append one and which signers are enough is decided elsewhere.
+//! This crate is pure: it reads no clock, file, socket or random source, and it stores nothing. The
+//! caller stores the subtree hashes that [`append`] returns, and provides them again through
+//! [`NodeReader`]. The caller also decides what a leaf means, who may append one, and which signers
+//! are enough.
 
 pub mod checkpoint;
 pub mod cosignature;

@@ -1,21 +1,20 @@
-//! A log whose subtree hashes are stored elsewhere: appending, root, proofs.
+//! Appends to a log, and computes its root and proofs, from subtree hashes that the caller stores.
 //!
-//! Stored are the hashes of complete subtrees only; these never change once
-//! written, so the store is append-only like the log. Node `(level, index)`
-//! covers the leaves `index << level` to `(index + 1) << level`, exclusive.
-//! Follows RFC 6962 sections 2.1 to 2.1.2. Not here: verification, which
-//! needs no store (see [`crate::verify`]).
+//! Only the hashes of complete subtrees are stored. They never change once written, so the store is
+//! append-only like the log. Node `(level, index)` covers the leaves from `index << level` up to
+//! but excluding `(index + 1) << level`. This follows RFC 6962 sections 2.1 to 2.1.2. Verification
+//! needs no store, and is in [`crate::verify`].
 
 use thiserror::Error;
 
 use crate::hash::{Hash, empty_root, node_hash};
 
-/// Most leaves of a log: the largest value of a signed 64-bit number, so that
-/// every size also fits the stores and languages that know no other.
+/// The maximum number of leaves in a log. It is the largest signed 64-bit number, so that every
+/// size fits in stores and languages that have no unsigned type.
 pub const MAX_TREE_SIZE: u64 = i64::MAX as u64;
 
-/// Most hashes of a proof that can be valid. An inclusion proof has one for
-/// each level, 63 at most; a consistency proof has one more.
+/// The maximum number of hashes in a valid proof. An inclusion proof has one for each level, so at
+/// most 63. A consistency proof has one more.
 pub const MAX_PROOF_HASHES: usize = 64;
 
 /// A subtree hash to store: level, index within the level, hash.
@@ -23,17 +22,17 @@ pub type StoredNode = (u8, u64, Hash);
 
 /// Reads stored hashes of complete subtrees; level 0 holds the leaf hashes.
 pub trait NodeReader {
-    /// What can go wrong in the store itself.
+    /// The store's error type.
     type Error;
 
-    /// The hash of node `index` of `level`, or `None` if it was never stored.
+    /// Returns the hash of node `index` of `level`, or `None` if it was never stored.
     ///
     /// # Errors
     /// The store could not be read.
     fn node(&self, level: u8, index: u64) -> Result<Option<Hash>, Self::Error>;
 }
 
-/// Why a log could not be extended, or a root or proof not be made.
+/// The reason that a leaf could not be appended, or that a root or proof could not be computed.
 #[derive(Debug, Clone, PartialEq, Eq, Error)]
 pub enum ProofError<E> {
     /// The store failed.
@@ -71,8 +70,8 @@ pub enum ProofError<E> {
     },
 }
 
-/// Nodes to store when the leaf with the 0-based index `size` is appended:
-/// every subtree that becomes complete, the leaf itself first.
+/// Returns the nodes to store when `leaf` is appended to a log of `size` leaves. These are the leaf
+/// itself, followed by every subtree that it completes.
 ///
 /// # Errors
 /// The store fails or lacks a node of a log of `size` leaves, or the log is
@@ -98,7 +97,7 @@ pub fn append<R: NodeReader + ?Sized>(
     Ok(stored)
 }
 
-/// Root of the first `size` leaves.
+/// Computes the root of the first `size` leaves.
 ///
 /// # Errors
 /// The store fails or lacks a node, or `size` is above [`MAX_TREE_SIZE`].
@@ -110,8 +109,8 @@ pub fn root<R: NodeReader + ?Sized>(reader: &R, size: u64) -> Result<Hash, Proof
     range_root(reader, 0, size)
 }
 
-/// Inclusion proof of leaf `index` in the tree of the first `size` leaves,
-/// the leaf's sibling first.
+/// Builds the inclusion proof of leaf `index` in the tree of the first `size` leaves. The leaf's
+/// sibling comes first.
 ///
 /// RFC 6962 section 2.1.1: "for m < k: PATH(m, D\[0:k\]) : MTH(D\[k:n\]); for
 /// m >= k: PATH(m - k, D\[k:n\]) : MTH(D\[0:k\])".
@@ -145,8 +144,8 @@ pub fn prove_inclusion<R: NodeReader + ?Sized>(
     Ok(proof)
 }
 
-/// Proof that the tree of the first `new_size` leaves extends that of the
-/// first `old_size`. It is empty if the sizes are equal or the old one is 0.
+/// Builds the proof that the tree of the first `new_size` leaves extends that of the first
+/// `old_size`. The proof is empty if the sizes are equal or `old_size` is 0.
 ///
 /// RFC 6962 section 2.1.2: "SUBPROOF(m, D\[m\], true) = {}; for m <= k:
 /// SUBPROOF(m, D\[0:k\], b) : MTH(D\[k:n\]); for m > k:
@@ -168,8 +167,7 @@ pub fn prove_consistency<R: NodeReader + ?Sized>(
         return Ok(Vec::new());
     }
     let (mut begin, mut width) = (0, new_size);
-    // Whether the subtree at hand is the whole old tree, whose root the
-    // verifier knows without being told.
+    // Whether the current subtree is the whole old tree, whose root the verifier already has.
     let mut known = true;
     let mut proof = Vec::new();
     while old_size - begin != width {
@@ -191,14 +189,14 @@ pub fn prove_consistency<R: NodeReader + ?Sized>(
     Ok(proof)
 }
 
-/// Largest power of two below `width`, which must be at least 2.
+/// Returns the largest power of two below `width`, which must be at least 2.
 pub(crate) fn split(width: u64) -> u64 {
     1 << (width - 1).ilog2()
 }
 
-/// Root over the `width` leaves from `begin`, where `width` is at least 1 and
-/// `begin` comes from splitting a tree as RFC 6962 does, so that each complete
-/// subtree inside starts at a multiple of its own size.
+/// Computes the root over the `width` leaves from `begin`. `width` must be at least 1, and `begin`
+/// must come from splitting a tree as RFC 6962 does, so that each complete subtree in the range
+/// starts at a multiple of its own size.
 fn range_root<R: NodeReader + ?Sized>(
     reader: &R,
     mut begin: u64,

@@ -11,8 +11,8 @@
 //! type     = 0x01 Ed25519, 0x04 Ed25519 for cosignature/v1
 //! ```
 //!
-//! Not here: what is signed ([`crate::signed`], [`crate::cosignature`]), and
-//! private keys, which the caller keeps.
+//! The signed content is in [`crate::signed`] and [`crate::cosignature`]. The caller keeps the
+//! private keys.
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use ed25519_dalek::{PUBLIC_KEY_LENGTH, VerifyingKey};
@@ -21,12 +21,11 @@ use thiserror::Error;
 
 use crate::hash::sha256;
 
-/// Most bytes of a key name.
+/// The maximum length of a key name in bytes.
 pub const MAX_NAME_BYTES: usize = 255;
 
-/// Most bytes of a signature without its key id. Lines of kinds unknown here
-/// are kept, as the specification asks, and "post-quantum signatures can be up
-/// to nearly 5kB in size".
+/// The maximum length of a signature in bytes, without its key id. Lines of unknown kinds are kept,
+/// as the specification asks, and "post-quantum signatures can be up to nearly 5kB in size".
 pub const MAX_SIGNATURE_BYTES: usize = 5 << 10;
 
 /// Bytes of a key id.
@@ -35,7 +34,8 @@ const KEY_ID_BYTES: usize = 4;
 /// Before each signature line: em dash and space.
 const LINE_PREFIX: &str = "\u{2014} ";
 
-/// Implements the conversions of a type that is a text in files and messages: `parse` reads it, and this method writes it.
+/// Implements `Display`, `FromStr` and the `String` conversions for a type, using its `parse`
+/// function and the named method that formats it.
 macro_rules! text_form {
     ($kind:ident, $error:ident, $to_text:ident) => {
         impl std::fmt::Display for $kind {
@@ -80,7 +80,7 @@ pub enum KeyType {
 }
 
 impl KeyType {
-    /// The type's byte on the wire.
+    /// Returns the type's byte on the wire.
     #[must_use]
     pub fn byte(self) -> u8 {
         match self {
@@ -106,8 +106,7 @@ pub struct NoteVerifier {
     public_key: VerifyingKey,
 }
 
-/// Why a key is unusable or its text malformed. Whoever configured or sent
-/// the key is at fault.
+/// The reason that a verifier key is unusable or its text is malformed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Error)]
 pub enum NoteVerifierError {
     /// The name is empty, too long, or has spaces, `+` or control characters.
@@ -122,13 +121,13 @@ pub enum NoteVerifierError {
     /// The type byte is unknown.
     #[error("key type {0:#04x} is not supported: only 0x01 and 0x04 (Ed25519) are")]
     KeyType(u8),
-    /// The bytes are no Ed25519 public key, or one of small order.
+    /// The bytes are not an Ed25519 public key, or the key has small order.
     #[error("public key is not a usable Ed25519 key")]
     PublicKey,
 }
 
 impl NoteVerifier {
-    /// A verifier of the given kind.
+    /// Creates a verifier of the given kind.
     ///
     /// # Errors
     /// The name is malformed, or the key is of small order, for which
@@ -153,7 +152,7 @@ impl NoteVerifier {
         })
     }
 
-    /// A verifier of plain note signatures (type 0x01).
+    /// Creates a verifier of plain note signatures (type 0x01).
     ///
     /// # Errors
     /// See [`Self::new`].
@@ -161,7 +160,7 @@ impl NoteVerifier {
         Self::new(name, KeyType::Ed25519, public_key)
     }
 
-    /// A verifier of cosignatures (type 0x04).
+    /// Creates a verifier of cosignatures (type 0x04).
     ///
     /// # Errors
     /// See [`Self::new`].
@@ -169,7 +168,7 @@ impl NoteVerifier {
         Self::new(name, KeyType::CosignatureV1, public_key)
     }
 
-    /// Reads a vkey text.
+    /// Parses a vkey text.
     ///
     /// # Errors
     /// Any text that [`Self::to_vkey`] does not produce is refused.
@@ -194,7 +193,7 @@ impl NoteVerifier {
         }
     }
 
-    /// The vkey text: `name+id+base64`.
+    /// Formats the key as a vkey text: `name+id+base64`.
     #[must_use]
     pub fn to_vkey(&self) -> String {
         let mut key = vec![self.key_type.byte()];
@@ -207,25 +206,26 @@ impl NoteVerifier {
         )
     }
 
-    /// Name of the signer.
+    /// Returns the signer's name.
     #[must_use]
     pub fn name(&self) -> &str {
         &self.name
     }
 
-    /// Kind of signature this key makes.
+    /// Returns the kind of signature that this key makes.
     #[must_use]
     pub fn key_type(&self) -> KeyType {
         self.key_type
     }
 
-    /// Id bound to name, kind and key. Four bytes: an index, not a proof.
+    /// Returns the key id, which is derived from the name, kind and key. It has only four bytes, so
+    /// it helps to find a key but does not authenticate it.
     #[must_use]
     pub fn key_id(&self) -> u32 {
         self.key_id
     }
 
-    /// The Ed25519 public key.
+    /// Returns the Ed25519 public key.
     #[must_use]
     pub fn public_key(&self) -> &VerifyingKey {
         &self.public_key
@@ -243,7 +243,7 @@ pub struct NoteSignature {
     signature: Vec<u8>,
 }
 
-/// Why a line is no signature line. Whoever wrote the line is at fault.
+/// The reason that a signature line is malformed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Error)]
 pub enum NoteSignatureError {
     /// The name is empty, too long, or has spaces, `+` or control characters.
@@ -258,7 +258,7 @@ pub enum NoteSignatureError {
 }
 
 impl NoteSignature {
-    /// A signature line from its parts; `signature` is without the key id.
+    /// Creates a signature line from its parts. `signature` does not include the key id.
     ///
     /// # Errors
     /// The name is malformed or the signature empty or too long.
@@ -276,7 +276,7 @@ impl NoteSignature {
         })
     }
 
-    /// Reads one line, without its newline.
+    /// Parses one line, without its newline.
     ///
     /// # Errors
     /// Any line that [`Self::to_line`] does not produce is refused.
@@ -298,7 +298,7 @@ impl NoteSignature {
         Self::new(name, u32::from_be_bytes(*key_id), signature.to_vec())
     }
 
-    /// The line, without a newline.
+    /// Formats the line, without a newline.
     #[must_use]
     pub fn to_line(&self) -> String {
         let mut bytes = self.key_id.to_be_bytes().to_vec();
@@ -310,25 +310,25 @@ impl NoteSignature {
         )
     }
 
-    /// Name the signer claims.
+    /// Returns the name that the signer claims.
     #[must_use]
     pub fn name(&self) -> &str {
         &self.name
     }
 
-    /// Key id the signer claims.
+    /// Returns the key id that the signer claims.
     #[must_use]
     pub fn key_id(&self) -> u32 {
         self.key_id
     }
 
-    /// The signature bytes, without the key id.
+    /// Returns the signature bytes, without the key id.
     #[must_use]
     pub fn signature(&self) -> &[u8] {
         &self.signature
     }
 
-    /// Whether the line claims to be by this key. It proves nothing yet.
+    /// Returns whether the line claims to be from this key. The signature is not verified.
     #[must_use]
     pub fn claims(&self, verifier: &NoteVerifier) -> bool {
         self.name == verifier.name && self.key_id == verifier.key_id
@@ -337,8 +337,8 @@ impl NoteSignature {
 
 text_form!(NoteSignature, NoteSignatureError, to_line);
 
-/// Most bytes of a signature line with its newline, for a signature of at
-/// most `signature_bytes` without key id.
+/// Returns the maximum length of a signature line with its newline, for a signature of at most
+/// `signature_bytes` without the key id.
 pub(crate) const fn line_bytes(signature_bytes: usize) -> usize {
     LINE_PREFIX.len() + MAX_NAME_BYTES + 1 + encoded_bytes(signature_bytes) + 1
 }
@@ -354,9 +354,9 @@ pub(crate) fn key_id(name: &str, key_type: KeyType, public_key: &VerifyingKey) -
     u32::from_be_bytes([a, b, c, d])
 }
 
-/// Whether a key can have this name. C2SP `signed-note`: "non-empty and MUST NOT
-/// contain any Unicode spaces or plus (U+002B) characters"; a note as a whole
-/// has no control characters but newlines.
+/// Returns whether `name` is a valid key name. C2SP `signed-note` says that it must be "non-empty
+/// and MUST NOT contain any Unicode spaces or plus (U+002B) characters". A note may also contain no
+/// control characters except newlines.
 #[must_use]
 pub fn is_name_valid(name: &str) -> bool {
     !name.is_empty()

@@ -1,4 +1,5 @@
-//! Whose word about a log counts: a trust policy in the form of C2SP `tlog-policy`.
+//! Trust policies in the format of C2SP `tlog-policy`. A policy says whose signatures a checkpoint
+//! needs.
 //!
 //! ```text
 //! log <vkey> [<url>]                          any key of a log signs; it is named as the log's origin
@@ -6,11 +7,16 @@
 //! group <name> all|any|<k> <member>..         witnesses or groups named before, each in one group only
 //! quorum <name>|none
 //! ```
-//! A policy may list several logs: a checkpoint's origin says which of them it is of, and only that one's keys count. Here
-//! there is at least one. Keys of kinds that are not supported, such as ML-DSA-44, are passed over: their witnesses never
-//! count, and a quorum that cannot do without them is refused. Addresses are passed over, too: nobody is asked here.
-//! A log's key may be one that cosigns: C2SP `tlog-checkpoint` lets logs use "any note signature algorithm".
-//! Which cosignatures are fresh is for the caller: [`LogPolicy::verify`] says when the quorum held.
+//! A policy must list at least one log, and may list several. A checkpoint's origin selects the
+//! log, and only that log's keys count. A log's key may be a cosigner key, because C2SP
+//! `tlog-checkpoint` lets logs use "any note signature algorithm".
+//!
+//! Keys of unsupported kinds, such as ML-DSA-44, are skipped. Their witnesses never count, and a
+//! policy whose quorum depends on them is rejected. URLs are ignored, because this crate makes no
+//! network calls.
+//!
+//! The caller decides whether cosignatures are fresh enough, using the time that
+//! [`LogPolicy::verify`] returns.
 
 use std::collections::BTreeSet;
 
@@ -21,7 +27,8 @@ use crate::cosignature::{MAX_TIME_SECONDS, verify_cosignature};
 use crate::note::{KeyType, NoteVerifier, NoteVerifierError};
 use crate::signed::SignedCheckpoint;
 
-/// Most logs, witnesses and groups, each. The specification asks for 32 at least.
+/// The maximum number of lines of each kind: logs, witnesses and groups. The specification requires
+/// support for at least 32.
 pub const MAX_POLICY_LINES: usize = 64;
 
 /// Cosignatures dated later than this many seconds ahead of the caller's clock do not count.
@@ -30,9 +37,9 @@ pub const FUTURE_SECONDS: u64 = 60;
 /// A witness.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PolicyWitness {
-    /// Its name within the policy.
+    /// The witness's name within the policy.
     pub name: String,
-    /// Its cosigner key.
+    /// The witness's cosigner key.
     pub verifier: NoteVerifier,
 }
 
@@ -51,7 +58,7 @@ struct Group {
     members: Vec<Member>,
 }
 
-/// A trust policy. Only [`LogPolicy::parse`] makes one.
+/// A trust policy. Only [`LogPolicy::parse`] creates this type.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct LogPolicy {
     logs: Vec<NoteVerifier>,
@@ -61,38 +68,39 @@ pub struct LogPolicy {
     quorum: Option<Member>,
 }
 
-/// Why a text is no policy: its author's fault.
+/// An error in the text of a policy.
 #[derive(Debug, Clone, PartialEq, Eq, Error)]
 #[error("line {line}: {reason}")]
 pub struct PolicyError {
     /// Number of the line, from 1; 0 for the whole text.
     pub line: usize,
-    /// What is wrong with it.
+    /// The problem with that line.
     pub reason: PolicyFault,
 }
 
-/// What can be wrong with a line.
+/// A problem with a line of a policy.
 #[derive(Debug, Clone, PartialEq, Eq, Error)]
 pub enum PolicyFault {
-    /// The first word is none of the four, or words are missing or too many.
+    /// The line starts with an unknown keyword, or has the wrong number of words.
     #[error("expected a log, witness, group or quorum line")]
     Form,
-    /// A control character.
+    /// The line has a control character.
     #[error("the line has a control character")]
     Character,
     /// A key does not parse.
     #[error("invalid key: {0}")]
     Key(#[from] NoteVerifierError),
-    /// A witness's key that does not cosign.
+    /// A witness's key is not a cosigner key.
     #[error("the key is of the wrong kind")]
     KeyType,
-    /// A public key stands twice among the logs or among the witnesses, whatever its name.
+    /// A public key appears twice among the logs or among the witnesses, even if under different
+    /// names.
     #[error("duplicate key")]
     DuplicateKey,
-    /// A name stands twice, or is `none`.
+    /// A name appears twice, or is `none`.
     #[error("duplicate name")]
     Name,
-    /// A member that is not defined before, or is in a group already.
+    /// A group's member has not been defined yet, or is already in a group.
     #[error("{0:?} is not defined yet, or already in a group")]
     Member(String),
     /// `k` is not 1 to the number of members.
@@ -104,12 +112,12 @@ pub enum PolicyFault {
     /// No `log` line, or not exactly one `quorum` line.
     #[error("a policy needs a log and exactly one quorum")]
     Missing,
-    /// What is needed has keys of kinds that are not supported.
+    /// The log or the quorum depends on keys of an unsupported kind.
     #[error("{0} cannot be verified: the keys are of a kind that is not supported")]
     Unsupported(&'static str),
 }
 
-/// Why a checkpoint is not believed under a policy.
+/// The reason that a checkpoint does not satisfy a policy.
 #[derive(Debug, Clone, PartialEq, Eq, Error)]
 pub enum NotTrusted {
     /// The checkpoint is of a log that the policy does not list.
@@ -120,13 +128,15 @@ pub enum NotTrusted {
     OtherOrigin {
         /// The policy's logs.
         expected: Vec<String>,
-        /// The checkpoint's.
+        /// The checkpoint's origin.
         offered: String,
     },
-    /// None of the policy's keys is on it: the policy is old or another log's, or somebody else signed.
+    /// The checkpoint has no signature from any of the policy's keys. The policy is outdated or
+    /// belongs to another log, or another party signed the checkpoint.
     #[error("none of the policy's keys has signed the checkpoint")]
     OtherKeys,
-    /// Witnesses of the policy are on it, and none of the log's keys signed it.
+    /// The checkpoint has signature lines for some of the policy's keys, but no valid signature
+    /// from the log.
     #[error("none of the log's keys has signed the checkpoint")]
     NotSigned,
     /// The quorum has not cosigned it.
@@ -159,7 +169,7 @@ fn lacking(missing: &[String], ahead: &[String]) -> String {
 }
 
 impl LogPolicy {
-    /// Reads a policy.
+    /// Parses a policy.
     ///
     /// # Errors
     /// [`PolicyError`] names the line.
@@ -201,21 +211,21 @@ impl LogPolicy {
         }
     }
 
-    /// The log that it is about; of several the first.
+    /// Returns the origin of the policy's log, or of its first log if it has several.
     #[must_use]
     pub fn origin(&self) -> &str {
         self.logs.first().map_or("", NoteVerifier::name)
     }
 
-    /// The logs that it is about, by name.
+    /// Returns the distinct origins of the policy's logs, sorted.
     #[must_use]
     pub fn origins(&self) -> Vec<String> {
         let names: BTreeSet<&str> = self.logs.iter().map(NoteVerifier::name).collect();
         names.into_iter().map(str::to_owned).collect()
     }
 
-    /// What it says about one of its logs. If it does not list that log it stays as it is, and believes none of its
-    /// checkpoints.
+    /// Returns the policy restricted to the log `origin`. If the policy does not list that log, it
+    /// is returned unchanged and accepts none of that log's checkpoints.
     #[must_use]
     pub fn of_log(&self, origin: &str) -> Self {
         let mut policy = self.clone();
@@ -226,13 +236,13 @@ impl LogPolicy {
         }
     }
 
-    /// The keys of all logs, each named as its origin.
+    /// Returns the keys of all logs. Each key's name is its log's origin.
     #[must_use]
     pub fn logs(&self) -> &[NoteVerifier] {
         &self.logs
     }
 
-    /// Whether a key of the log that a checkpoint names has signed it.
+    /// Returns whether the checkpoint has a valid signature from a key of the log that it names.
     #[must_use]
     pub fn is_signed(&self, note: &SignedCheckpoint) -> bool {
         self.logs
@@ -240,20 +250,21 @@ impl LogPolicy {
             .any(|key| key.name() == note.checkpoint().origin && note.verify_by(key).is_ok())
     }
 
-    /// All witnesses, whether the quorum needs them or not.
+    /// Returns all witnesses, whether or not the quorum needs them.
     #[must_use]
     pub fn witnesses(&self) -> &[PolicyWitness] {
         &self.witnesses
     }
 
-    /// Witnesses whose keys are of a kind that is not supported, by name: they never count.
+    /// Returns the names of witnesses whose keys are of an unsupported kind. They never count.
     #[must_use]
     pub fn unsupported(&self) -> &[String] {
         &self.unsupported
     }
 
-    /// The keys of the log and of witnesses in whose name a checkpoint has a signature that does not verify. C2SP
-    /// `signed-note`: "clients SHOULD reject the whole note", also where enough others have signed.
+    /// Iterates over the policy's keys that are named by an invalid signature on the checkpoint.
+    /// C2SP `signed-note` says that "clients SHOULD reject the whole note" in that case, even if
+    /// enough other signatures are valid.
     pub fn falsely_signed<'a>(
         &'a self,
         note: &'a SignedCheckpoint,
@@ -262,14 +273,15 @@ impl LogPolicy {
             .filter(|key| note.signature_of(key).is_ok() && note.verify_by(key).is_err())
     }
 
-    /// The keys of all logs, then those of all witnesses.
+    /// Iterates over the keys of all logs, then those of all witnesses.
     pub fn keys(&self) -> impl Iterator<Item = &NoteVerifier> {
         let witnesses = self.witnesses.iter().map(|witness| &witness.verifier);
         self.logs.iter().chain(witnesses)
     }
 
-    /// Checks that the log signed a checkpoint and that the quorum cosigned it. Returns the latest
-    /// instant, in seconds since 1970, since which a whole quorum has cosigned; `None` when none is asked for.
+    /// Verifies that the log signed a checkpoint and that the quorum cosigned it. Returns the
+    /// latest time, in seconds since 1970, at or after which a full quorum cosigned. Returns `None`
+    /// if the policy requires no quorum.
     ///
     /// # Errors
     /// [`NotTrusted`].
@@ -308,7 +320,8 @@ impl LogPolicy {
         }
     }
 
-    /// Witnesses that have not cosigned a checkpoint, also where the quorum holds without them.
+    /// Returns the witnesses without a valid cosignature on a checkpoint, even if the quorum is met
+    /// without them.
     #[must_use]
     pub fn missing(&self, note: &SignedCheckpoint, now_seconds: u64) -> Vec<String> {
         let times = self.times(note, now_seconds);
@@ -330,7 +343,8 @@ impl LogPolicy {
         self.witnesses.iter().map(time).collect()
     }
 
-    /// Since when a member has witnessed: of a group, the k-th latest of its members' times.
+    /// Returns the time at which a witness cosigned. For a group that needs k members, this is the
+    /// k-th latest of its members' times.
     fn witnessed(&self, member: Member, times: &[Option<u64>]) -> Option<u64> {
         match member {
             Member::Unsupported => None,
@@ -355,9 +369,9 @@ struct Parser {
     witnesses: Vec<PolicyWitness>,
     unsupported: Vec<String>,
     groups: Vec<Group>,
-    /// Whether the line was there, and whom it names.
+    /// `None` until the `quorum` line has been read, and `Some(None)` for `quorum none`.
     quorum: Option<Option<Member>>,
-    /// Whether there was a log's line, also with a key of a kind that is not supported.
+    /// Whether a `log` line has been read, even one with an unsupported key.
     has_log: bool,
     /// The public keys of logs, and those of witnesses.
     log_keys: BTreeSet<Vec<u8>>,
@@ -443,7 +457,8 @@ impl Parser {
     }
 }
 
-/// A key that is not among the `known` ones yet; `None` for one of a kind that is not supported.
+/// Parses a key and adds it to `known`, rejecting duplicates. Returns `None` for a key of an
+/// unsupported kind.
 fn read_key(
     vkey: &str,
     known: &mut BTreeSet<Vec<u8>>,

@@ -1,16 +1,17 @@
-//! Proofs for leaves that follow each other: the hashes of the subtrees beside them, from left to right.
+//! Proofs for a range of consecutive leaves. A proof lists the hashes of the subtrees outside the
+//! range, from left to right.
 //!
-//! With the leaves themselves they lead to the tree's root as RFC 6962 section 2.1 defines it, so that who
-//! has one part of a log can check all of it at once, against a checkpoint alone.
+//! Together with the leaves, these hashes give the tree's root as defined in RFC 6962 section 2.1.
+//! A reader who has one part of a log can therefore verify all of it at once against a checkpoint.
 
 use crate::hash::{Hash, node_hash};
 use crate::log::{MAX_PROOF_HASHES, MAX_TREE_SIZE, split};
 use crate::tiles::subtree_root;
 use crate::verify::VerifyError;
 
-/// The proof for `count` leaves from `first` on, in a tree whose leaf hashes are all at hand.
+/// Builds the proof for `count` leaves from index `first`, given all of the tree's leaf hashes.
 ///
-/// Empty when there are no such leaves.
+/// Returns an empty proof if the range is empty or out of bounds.
 #[must_use]
 pub fn prove_range(leaves: &[Hash], first: usize, count: usize) -> Vec<Hash> {
     let mut proof = Vec::new();
@@ -32,10 +33,12 @@ fn beside(leaves: &[Hash], at: usize, first: usize, end: usize, proof: &mut Vec<
     }
 }
 
-/// The root of the tree of `size` leaves in which `leaves` stand from `first` on, by their proof.
+/// Computes the root of a tree of `size` leaves from the range `leaves`, which starts at index
+/// `first`, and its proof.
 ///
 /// # Errors
-/// [`VerifyError`] when there are no such leaves, or the proof has another length than they call for.
+/// Returns [`VerifyError`] if the range is empty or out of bounds, or if the proof has the wrong
+/// length.
 pub fn range_root(
     size: u64,
     first: u64,
@@ -75,7 +78,8 @@ struct Walk<'a> {
 }
 
 impl Walk<'_> {
-    /// The subtree of `size` leaves from `at` on; `None` when the proof is too short.
+    /// Computes the hash of the subtree of `size` leaves from index `at`. Returns `None` if the
+    /// proof is too short.
     fn node(&mut self, at: u64, size: u64) -> Option<Hash> {
         if self.end <= at || at + size <= self.first {
             return self.proof.next().copied();

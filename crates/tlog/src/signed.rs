@@ -22,29 +22,29 @@ use crate::note::{
     line_bytes, text_form,
 };
 
-/// Most signatures of a note: a directory's and two roles' voters and outside
-/// witnesses, several times over.
+/// The maximum number of signatures on a note. This is several times the number of voters, members
+/// of both roles and outside witnesses.
 pub const MAX_SIGNATURES: usize = 64;
 
-/// Most bytes of a signed checkpoint: text, blank line and
+/// The maximum length of a signed checkpoint in bytes: the text, a blank line and
 /// [`MAX_SIGNATURES`] lines of the longest kind (about 460 kB).
 pub const MAX_NOTE_BYTES: usize = MAX_CHECKPOINT_BYTES
     + MAX_EXTENSION_BYTES
     + 1
     + MAX_SIGNATURES * line_bytes(MAX_SIGNATURE_BYTES);
 
-/// A checkpoint and at least one signature line, each line once. What is
-/// signed here has one line of each key; notes of others may have more.
+/// A checkpoint with at least one signature line and no repeated line. Notes built here have one
+/// line per key, but notes parsed from other sources may have more.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub struct SignedCheckpoint {
     checkpoint: Checkpoint,
-    /// The text of `checkpoint` with its extension lines: what is signed.
+    /// The signed text: `checkpoint` and its extension lines.
     body: String,
     signatures: Vec<NoteSignature>,
 }
 
-/// Why a text is no signed checkpoint. The author of the text is at fault.
+/// The reason that the text of a signed checkpoint does not parse.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Error)]
 pub enum NoteError {
     /// The text is longer than [`MAX_NOTE_BYTES`].
@@ -56,18 +56,18 @@ pub enum NoteError {
     /// There is no blank line between text and signatures.
     #[error("note has no blank line between text and signatures")]
     NoBlankLine,
-    /// The text before the blank line is no checkpoint.
+    /// The text before the blank line is not a checkpoint.
     #[error("note's text is not a checkpoint")]
     Checkpoint(#[from] CheckpointError),
     /// There is no signature line, or the last does not end in a newline.
     #[error("note has no signature line that ends in a newline")]
     NoSignature,
-    /// A line is no signature line.
+    /// A signature line is malformed.
     #[error("signature line {line} is malformed")]
     Signature {
         /// Number of the line, from 0 for the first signature.
         line: usize,
-        /// What is wrong with it.
+        /// The problem with the line.
         source: NoteSignatureError,
     },
     /// A line cannot be added to those before it.
@@ -75,27 +75,26 @@ pub enum NoteError {
     Add {
         /// Number of the line, from 0 for the first signature.
         line: usize,
-        /// Why not.
+        /// The reason that it cannot be added.
         source: AddSignatureError,
     },
 }
 
-/// Why a signature was not added. The caller is at fault, or whoever sent the
-/// signature.
+/// The reason that a signature could not be added to a note.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Error)]
 pub enum AddSignatureError {
     /// There are [`MAX_SIGNATURES`] already.
     #[error("note already has {MAX_SIGNATURES} signatures, the maximum")]
     TooMany,
-    /// Another signature of the same name and key id is there.
+    /// The note already has a different signature with the same name and key id.
     #[error("note already has a signature of key {key_id:08x} with this name")]
     Duplicate {
-        /// Key id of both.
+        /// The key id of both signatures.
         key_id: u32,
     },
 }
 
-/// Why a signed checkpoint is not proven to be signed by a key.
+/// The reason that a checkpoint's signature does not verify with a key.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Error)]
 pub enum NoteVerifyError {
     /// No line claims to be by the key.
@@ -110,8 +109,8 @@ pub enum NoteVerifyError {
         /// Id of the caller's key.
         key_id: u32,
     },
-    /// The signature has not the length of its kind. The signer, or someone
-    /// in its name, is at fault.
+    /// The signature has the wrong length for its kind. The signer is faulty, or the line is
+    /// forged.
     #[error("signature of key {key_id:08x} has a wrong length of {bytes} bytes")]
     Length {
         /// Id of the key.
@@ -128,8 +127,7 @@ pub enum NoteVerifyError {
         /// Seconds since 1970.
         time_seconds: u64,
     },
-    /// The signature is not by the key over this text. The signer, or someone
-    /// in its name, is at fault.
+    /// The key did not sign this text. The signer is faulty, or the line is forged.
     #[error("signature of key {key_id:08x} does not verify")]
     BadSignature {
         /// Id of the key.
@@ -137,10 +135,10 @@ pub enum NoteVerifyError {
     },
 }
 
-/// Why nothing was signed. The caller is at fault.
+/// The reason that signing failed. It is always caused by an invalid argument.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Error)]
 pub enum SignError {
-    /// The checkpoint has no text.
+    /// The checkpoint is invalid.
     #[error("checkpoint to sign is malformed")]
     Checkpoint(#[from] CheckpointError),
     /// The signer's name is malformed.
@@ -154,10 +152,10 @@ pub enum SignError {
     },
 }
 
-/// Signs a checkpoint as a plain note signature (type 0x01) under `name`.
+/// Signs a checkpoint with a plain note signature (type 0x01) under `name`.
 ///
 /// # Errors
-/// The checkpoint has no text, or the name is malformed.
+/// The checkpoint is invalid, or the name is malformed.
 pub fn sign_checkpoint(
     name: &str,
     key: &SigningKey,
@@ -173,10 +171,10 @@ pub fn sign_checkpoint(
 }
 
 impl SignedCheckpoint {
-    /// A checkpoint with its first signature, which is not verified here.
+    /// Creates a note from a checkpoint and its first signature, without verifying the signature.
     ///
     /// # Errors
-    /// The checkpoint has no text.
+    /// The checkpoint is invalid.
     pub fn new(checkpoint: Checkpoint, first: NoteSignature) -> Result<Self, CheckpointError> {
         let body = checkpoint.body()?;
         Ok(Self {
@@ -186,7 +184,7 @@ impl SignedCheckpoint {
         })
     }
 
-    /// Reads a note. No signature is verified.
+    /// Parses a note, without verifying any signature.
     ///
     /// # Errors
     /// Any text that [`Self::to_text`] does not produce is refused.
@@ -213,7 +211,7 @@ impl SignedCheckpoint {
         Ok(note)
     }
 
-    /// The note's text; at most [`MAX_NOTE_BYTES`].
+    /// Formats the note as text of at most [`MAX_NOTE_BYTES`].
     #[must_use]
     pub fn to_text(&self) -> String {
         let mut text = format!("{}\n", self.body);
@@ -224,12 +222,11 @@ impl SignedCheckpoint {
         text
     }
 
-    /// Adds a signature, which is not verified here. Adding the very same
-    /// once more changes nothing.
+    /// Adds a signature without verifying it. Adding an identical signature again has no effect.
     ///
     /// # Errors
-    /// The note is full, or has another signature of the same key. Which of
-    /// two to keep is for the caller to say; verify before adding.
+    /// The note is full, or has a different signature from the same key. The caller must decide
+    /// which of the two to keep, and should verify a signature before adding it.
     pub fn add_signature(&mut self, signature: NoteSignature) -> Result<(), AddSignatureError> {
         let (name, key_id) = (signature.name(), signature.key_id());
         let is_by_same_key =
@@ -240,9 +237,9 @@ impl SignedCheckpoint {
         self.push(signature)
     }
 
-    /// Adds a line, whoever has signed already. C2SP `signed-note`: "Verifiers
-    /// MUST ignore signatures from unknown keys", also several of one key; and
-    /// which keys are known is not said here.
+    /// Adds a line even if its key has already signed. C2SP `signed-note` says "Verifiers MUST
+    /// ignore signatures from unknown keys", which includes repeated ones, and the parser cannot
+    /// tell which keys are known.
     fn push(&mut self, signature: NoteSignature) -> Result<(), AddSignatureError> {
         if self.signatures.contains(&signature) {
             return Ok(());
@@ -254,8 +251,7 @@ impl SignedCheckpoint {
         Ok(())
     }
 
-    /// The note with only those of its signatures that are by these keys and
-    /// verify; `None` when there is none.
+    /// Returns the note with only the valid signatures from `keys`, or `None` if there are none.
     #[must_use]
     pub fn signed_by(&self, keys: &[NoteVerifier]) -> Option<Self> {
         let signatures: Vec<_> = keys
@@ -286,9 +282,9 @@ impl SignedCheckpoint {
         }
     }
 
-    /// Verifies each line that claims to be by the key, and returns what the
-    /// first one says. C2SP `signed-note`: "If the key name and ID match a known
-    /// key, verifiers MUST verify the signature."
+    /// Verifies each line that claims to be from the key, and returns the result for the first.
+    /// C2SP `signed-note`: "If the key name and ID match a known key, verifiers MUST verify the
+    /// signature."
     pub(crate) fn verify_lines<T>(
         &self,
         verifier: &NoteVerifier,
@@ -306,7 +302,7 @@ impl SignedCheckpoint {
             })
     }
 
-    /// The first line that claims to be by the key; not yet verified.
+    /// Returns the first line that claims to be from the key, without verifying it.
     ///
     /// # Errors
     /// There is none.
@@ -319,19 +315,19 @@ impl SignedCheckpoint {
             })
     }
 
-    /// What is signed, as values.
+    /// Returns the parsed checkpoint.
     #[must_use]
     pub fn checkpoint(&self) -> &Checkpoint {
         &self.checkpoint
     }
 
-    /// What is signed, as text, with extension lines where the log has some.
+    /// Returns the signed text, including any extension lines.
     #[must_use]
     pub fn body(&self) -> &str {
         &self.body
     }
 
-    /// All signature lines in the order of the note, none verified.
+    /// Returns all signature lines in order, without verifying them.
     #[must_use]
     pub fn signatures(&self) -> &[NoteSignature] {
         &self.signatures
@@ -340,7 +336,8 @@ impl SignedCheckpoint {
 
 text_form!(SignedCheckpoint, NoteError, to_text);
 
-/// Strict Ed25519 verification: no small-order parts, one encoding only.
+/// Verifies an Ed25519 signature strictly, rejecting small-order points and non-canonical
+/// encodings.
 pub(crate) fn verify_bytes(
     verifier: &NoteVerifier,
     message: &[u8],

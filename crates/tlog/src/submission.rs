@@ -1,5 +1,6 @@
-//! What a log sends a witness, and how the witness judges it: `add-checkpoint` of C2SP `tlog-witness`. It cosigns only what is
-//! consistent with what it cosigned before, and never a smaller tree.
+//! The `add-checkpoint` request of C2SP `tlog-witness`, which a log sends to a witness, and the
+//! witness's checks. A witness cosigns only a checkpoint that is consistent with the last one it
+//! cosigned, and never a smaller tree.
 //!
 //! ```text
 //! old <size>\n
@@ -7,7 +8,7 @@
 //! \n
 //! <signed checkpoint>
 //! ```
-//! Not here: HTTP, and storing what [`WitnessState::add`] returns before anything is cosigned.
+//! The caller handles HTTP, and must store the result of [`WitnessState::add`] before it cosigns.
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use thiserror::Error;
@@ -19,11 +20,11 @@ use crate::signed::{MAX_NOTE_BYTES, NoteError, NoteVerifyError, SignedCheckpoint
 use crate::verify::verify_consistency;
 use crate::witness::WitnessState;
 
-/// Most hashes of the proof. C2SP `tlog-witness`: "The client MUST NOT send more than 63 consistency
-/// proof lines."
+/// The maximum number of hashes in the proof. C2SP `tlog-witness`: "The client MUST NOT send more
+/// than 63 consistency proof lines."
 pub const MAX_SUBMITTED_HASHES: usize = 63;
 
-/// Most bytes of a submission: the old size, the proof and the note.
+/// The maximum length of a submission in bytes: the old size, the proof and the note.
 pub const MAX_SUBMISSION_BYTES: usize = 4 + 19 + 1 + MAX_SUBMITTED_HASHES * 45 + 1 + MAX_NOTE_BYTES;
 
 /// A checkpoint with the proof that it extends an earlier one.
@@ -31,28 +32,29 @@ pub const MAX_SUBMISSION_BYTES: usize = 4 + 19 + 1 + MAX_SUBMITTED_HASHES * 45 +
 pub struct Submission {
     /// Leaves of the earlier checkpoint; 0 for none.
     pub old_size: u64,
-    /// The consistency proof from there.
+    /// The consistency proof from the earlier checkpoint.
     pub proof: Vec<Hash>,
     /// The checkpoint.
     pub checkpoint: SignedCheckpoint,
 }
 
-/// Why a text is no submission: its sender's fault.
+/// The reason that the text of a submission does not parse.
 #[derive(Debug, Clone, PartialEq, Eq, Error)]
 pub enum SubmissionError {
     /// The first line is not `old <size>`.
     #[error("the first line is not `old` and a canonical size")]
     OldSize,
-    /// A line of the proof is no hash, or there are too many, or no blank line ends them.
+    /// The proof has a line that is not a hash, has too many lines, or does not end with a blank
+    /// line.
     #[error("the proof is not at most {MAX_SUBMITTED_HASHES} hashes and a blank line")]
     Proof,
-    /// What follows is no signed checkpoint.
+    /// The text after the proof is not a signed checkpoint.
     #[error("no signed checkpoint follows the proof")]
     Note(#[from] NoteError),
 }
 
 impl SubmissionError {
-    /// The HTTP status.
+    /// Returns the HTTP status for this error.
     #[must_use]
     pub fn status(&self) -> u16 {
         match self {
@@ -66,7 +68,7 @@ impl SubmissionError {
 }
 
 impl Submission {
-    /// The text that is sent.
+    /// Formats the submission as the body of a request.
     #[must_use]
     pub fn to_text(&self) -> String {
         let mut text = format!("old {}\n", self.old_size);
@@ -79,7 +81,7 @@ impl Submission {
         text
     }
 
-    /// Reads the text back.
+    /// Parses the body of a request.
     ///
     /// # Errors
     /// [`SubmissionError`].
@@ -107,37 +109,40 @@ impl Submission {
     }
 }
 
-/// Why a witness does not cosign, with the status that the specification gives it.
+/// The reason that a witness refuses to cosign. The specification assigns an HTTP status to each.
 #[derive(Debug, Clone, PartialEq, Eq, Error)]
 pub enum NotAdded {
     /// None of the log's keys signed it.
     #[error("none of the log's keys has signed the checkpoint")]
     NotSigned,
-    /// A signature in the name of one of the log's keys does not verify: the note is malformed, whoever else signed it.
+    /// A signature names one of the log's keys but does not verify. That invalidates the note even
+    /// if other signatures are valid.
     #[error("a signature in the name of one of the log's keys does not verify")]
     BadSignature,
     /// The old size is above the checkpoint's.
     #[error("the old size is above the checkpoint's")]
     OldSize,
-    /// The witness has cosigned another size last; a log begins again from there.
+    /// The old size is not the size that the witness cosigned last. The log should retry from that
+    /// size.
     #[error("the last cosigned checkpoint has {size} leaves")]
     OtherSize {
-        /// The size that it has cosigned.
+        /// The size that the witness cosigned last.
         size: u64,
     },
-    /// Another tree of the size that was cosigned: a fork. Both checkpoints are evidence.
+    /// The checkpoint has the size that was cosigned but a different root. This is a fork, and both
+    /// checkpoints are evidence.
     #[error("the log is forked: a different tree of {size} leaves was cosigned before")]
     Forked {
-        /// Leaves of both.
+        /// The size of both trees.
         size: u64,
     },
-    /// The proof does not lead from one to the other.
+    /// The consistency proof does not verify.
     #[error("the proof does not show that the checkpoint extends the last one cosigned")]
     Proof,
 }
 
 impl NotAdded {
-    /// The HTTP status.
+    /// Returns the HTTP status for this refusal.
     #[must_use]
     pub fn status(&self) -> u16 {
         match self {
@@ -150,8 +155,8 @@ impl NotAdded {
 }
 
 impl WitnessState {
-    /// Judges a submission for this log, whose keys are `keys`, in the order that the specification gives.
-    /// Only the state that is returned permits a cosignature, once it is stored.
+    /// Checks a submission for this log, whose keys are `keys`, in the order that the specification
+    /// gives. Returns the new state, which the caller must store before it cosigns.
     ///
     /// # Errors
     /// [`NotAdded`].

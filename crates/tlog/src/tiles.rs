@@ -1,4 +1,5 @@
-//! A log as files: tiles of hashes and bundles of entries, for whoever serves, caches or mirrors one.
+//! The file layout of a log, for serving, caching and mirroring it: tiles of hashes and bundles of
+//! entries.
 //!
 //! Follows C2SP `tlog-tiles`:
 //!
@@ -6,9 +7,9 @@
 //! tile/<level>/<index>[.p/<width>]    up to 256 hashes of 32 bytes, each over 256^level leaves
 //! tile/entries/<index>[.p/<width>]    up to 256 entries, each after its length (u16, big endian)
 //! ```
-//! An index stands in groups of three digits, all but the last after an `x`: 1234067 is `x001/x234/067`.
-//! `.p/<width>` is there for the last, partial tile of a level only. Not here: the checkpoint, and where
-//! the files come from.
+//! An index is written in groups of three digits, with an `x` before all but the last group:
+//! 1234067 is `x001/x234/067`. Only the last, partial tile of a level has the suffix `.p/<width>`.
+//! This module does no I/O, and does not cover the checkpoint file.
 
 use std::convert::Infallible;
 use std::fmt;
@@ -29,10 +30,10 @@ const TILE_HEIGHT: u8 = 8;
 /// The highest level of a tile: a tree of 2^63 leaves has 64 levels of nodes.
 pub const MAX_TILE_LEVEL: u8 = 7;
 
-/// Most bytes of an entry: its length is a u16.
+/// The maximum length of an entry in bytes, because its length is stored as a u16.
 pub const MAX_ENTRY_BYTES: usize = u16::MAX as usize;
 
-/// What a tile holds.
+/// The kind of content in a tile.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum TileKind {
     /// Hashes, each over 256^level leaves; level 0 is the leaf hashes.
@@ -53,7 +54,7 @@ impl TileKind {
     }
 }
 
-/// Names one tile. Its text is the path under a log's prefix.
+/// Identifies one tile. It displays as the tile's path under a log's prefix.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Tile {
     kind: TileKind,
@@ -61,16 +62,16 @@ pub struct Tile {
     width: u16,
 }
 
-/// A path that no tile has: the asker's fault.
+/// The path or position does not name a possible tile.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Error)]
 #[error("no tile has this path")]
 pub struct NoSuchTile;
 
 impl Tile {
-    /// The tile `index` of its level, with `width` hashes or entries.
+    /// Creates the tile at `index` in its level, with `width` hashes or entries.
     ///
     /// # Errors
-    /// No tree has it: a level, width or place out of range.
+    /// The level, width or index is out of range for any tree.
     pub fn new(kind: TileKind, index: u64, width: u64) -> Result<Self, NoSuchTile> {
         let level = kind.level();
         if level > MAX_TILE_LEVEL || !(1..=TILE_WIDTH).contains(&width) {
@@ -87,7 +88,8 @@ impl Tile {
         })
     }
 
-    /// The tile `index` of a tree of `size` leaves, as wide as it is there; `None` where the tree has none.
+    /// Returns the tile at `index` in a tree of `size` leaves, with the width that it has in that
+    /// tree. Returns `None` if the tree has no such tile.
     #[must_use]
     pub fn of_tree(kind: TileKind, index: u64, size: u64) -> Option<Self> {
         let hashes = size.checked_shr(u32::from(TILE_HEIGHT * kind.level()))?;
@@ -96,37 +98,38 @@ impl Tile {
         Self::new(kind, index, width).ok()
     }
 
-    /// What it holds.
+    /// Returns the kind of content in the tile.
     #[must_use]
     pub fn kind(self) -> TileKind {
         self.kind
     }
 
-    /// Its place within its level.
+    /// Returns the tile's index within its level.
     #[must_use]
     pub fn index(self) -> u64 {
         self.index
     }
 
-    /// Hashes or entries that it holds, 1 to [`TILE_WIDTH`].
+    /// Returns the number of hashes or entries in the tile, from 1 to [`TILE_WIDTH`].
     #[must_use]
     pub fn width(self) -> u64 {
         u64::from(self.width)
     }
 
-    /// Whether it has all that a tile can have, so that it never changes.
+    /// Returns whether the tile is full. A full tile never changes.
     #[must_use]
     pub fn is_full(self) -> bool {
         self.width() == TILE_WIDTH
     }
 
-    /// The first leaf that it covers.
+    /// Returns the index of the first leaf that the tile covers.
     #[must_use]
     pub fn begin(self) -> u64 {
         (self.index * TILE_WIDTH) << (TILE_HEIGHT * self.kind.level())
     }
 
-    /// The leaf after the last one that it covers: a tree of at least so many leaves has this tile.
+    /// Returns the index after the last leaf that the tile covers. Any tree with at least this many
+    /// leaves has the tile's content.
     #[must_use]
     pub fn end(self) -> u64 {
         (self.index * TILE_WIDTH + self.width()) << (TILE_HEIGHT * self.kind.level())
@@ -159,7 +162,7 @@ impl fmt::Display for Tile {
 impl FromStr for Tile {
     type Err = NoSuchTile;
 
-    /// Reads a path back; any other spelling than [`Tile`]'s own is refused.
+    /// Parses a tile's path. Only the exact spelling that [`Tile`] displays is accepted.
     fn from_str(path: &str) -> Result<Self, NoSuchTile> {
         let (kind, rest) = path
             .strip_prefix("tile/")
@@ -197,7 +200,7 @@ impl FromStr for Tile {
     }
 }
 
-/// The hashes of a tile, from a log that has it.
+/// Reads a tile's hashes from a log's stored nodes.
 ///
 /// # Errors
 /// The store fails or lacks a node.
@@ -211,25 +214,25 @@ pub fn tile_hashes<R: NodeReader + ?Sized>(
     hashes.map(|index| read(reader, level, index)).collect()
 }
 
-/// The root over the hashes of a subtree.
+/// Computes the Merkle root over a subtree's hashes.
 #[must_use]
 pub fn subtree_root(hashes: &[Hash]) -> Hash {
     MerkleTree::from_leaves(hashes.to_vec()).root()
 }
 
-/// Where a node of the tree is found among tiles.
+/// The location of a tree node within the tiles.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NodePlace {
     /// The tile's level.
     pub level: u8,
     /// The tile's index within the level.
     pub index: u64,
-    /// The hashes of the tile that the node is over.
+    /// The range of the tile's hashes from which the node is computed.
     pub hashes: std::ops::Range<usize>,
 }
 
 impl NodePlace {
-    /// The place of node `index` of `level`.
+    /// Locates node `index` of `level`.
     #[must_use]
     pub fn of(level: u8, index: u64) -> Self {
         let height = level % TILE_HEIGHT;
@@ -246,14 +249,14 @@ impl NodePlace {
 /// A tile that has just become full.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct FullTile {
-    /// Which.
+    /// The tile.
     pub tile: Tile,
-    /// Its hashes.
+    /// The tile's hashes.
     pub hashes: Vec<Hash>,
 }
 
-/// The right edge of a growing tree: the hashes of its partial tiles, 255 a level at most. All that is
-/// needed to go on appending, and to know the root.
+/// The right edge of a growing tree: the hashes of its partial tiles, at most 255 per level. This
+/// is enough to append more leaves and to compute the root.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct TreeEdge {
     size: u64,
@@ -261,10 +264,10 @@ pub struct TreeEdge {
 }
 
 impl TreeEdge {
-    /// The edge of a tree of `size` leaves, from its partial tiles.
+    /// Loads the edge of a tree of `size` leaves, calling `read` for each partial tile.
     ///
     /// # Errors
-    /// The reader's.
+    /// Returns the first error from `read`.
     pub fn load<E>(
         size: u64,
         mut read: impl FnMut(Tile) -> Result<Vec<Hash>, E>,
@@ -287,13 +290,13 @@ impl TreeEdge {
         Ok(Self { size, levels })
     }
 
-    /// Leaves of the tree.
+    /// Returns the number of leaves in the tree.
     #[must_use]
     pub fn size(&self) -> u64 {
         self.size
     }
 
-    /// Appends a leaf hash and returns the tiles that became full by it, the lowest first.
+    /// Appends a leaf hash, and returns the tiles that it filled, lowest level first.
     pub fn push(&mut self, leaf: Hash) -> Vec<FullTile> {
         let mut full = Vec::new();
         let (mut level, mut hash) = (0_u8, leaf);
@@ -309,7 +312,7 @@ impl TreeEdge {
             let hashes = std::mem::take(hashes);
             hash = subtree_root(&hashes);
             let index = (self.size >> (TILE_HEIGHT * level)) / TILE_WIDTH;
-            // A tree that has become so large has this tile.
+            // This cannot fail, because the tree has just filled this tile.
             if let Ok(tile) = Tile::new(TileKind::Hashes { level }, index, TILE_WIDTH) {
                 full.push(FullTile { tile, hashes });
             }
@@ -319,13 +322,13 @@ impl TreeEdge {
         full
     }
 
-    /// The root over all leaves.
+    /// Computes the root over all leaves.
     #[must_use]
     pub fn root(&self) -> Hash {
         root(self, self.size).expect("the subtrees that make up the root lie in partial tiles")
     }
 
-    /// The partial tiles with their hashes.
+    /// Iterates over the partial tiles with their hashes.
     pub fn partial(&self) -> impl Iterator<Item = (Tile, &[Hash])> {
         (0..=MAX_TILE_LEVEL)
             .zip(&self.levels)
@@ -352,20 +355,20 @@ impl NodeReader for TreeEdge {
     }
 }
 
-/// The bytes of a tile of hashes.
+/// Encodes a tile of hashes.
 #[must_use]
 pub fn hashes_to_bytes(hashes: &[Hash]) -> Vec<u8> {
     hashes.concat()
 }
 
-/// The hashes of a tile's bytes; `None` when they are not so many.
+/// Decodes a tile of hashes. Returns `None` if the length does not match the tile's width.
 #[must_use]
 pub fn hashes_from_bytes(tile: Tile, bytes: &[u8]) -> Option<Vec<Hash>> {
     let (hashes, rest) = bytes.as_chunks::<HASH_BYTES>();
     (rest.is_empty() && hashes.len() as u64 == tile.width()).then(|| hashes.to_vec())
 }
 
-/// Why entries are no bundle, or bytes none of a tile. Whoever made them is at fault.
+/// The reason that a bundle of entries cannot be encoded or decoded.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Error)]
 pub enum BundleError {
     /// An entry is longer than [`MAX_ENTRY_BYTES`].
@@ -381,7 +384,7 @@ pub enum BundleError {
     },
 }
 
-/// Entries as a bundle.
+/// Encodes entries as a bundle.
 ///
 /// # Errors
 /// An entry is too long.
@@ -397,10 +400,10 @@ pub fn bundle_to_bytes<'a>(
     Ok(bytes)
 }
 
-/// The entries of a bundle, exactly as many as the tile has.
+/// Decodes a bundle, which must have exactly as many entries as the tile's width.
 ///
 /// # Errors
-/// There are more or fewer.
+/// The bundle has too many or too few entries, or ends within an entry.
 pub fn bundle_entries(tile: Tile, bytes: &[u8]) -> Result<Vec<&[u8]>, BundleError> {
     let needed = tile.width();
     let entries: Vec<&[u8]> = whole_entries(bytes).collect();
@@ -412,7 +415,7 @@ pub fn bundle_entries(tile: Tile, bytes: &[u8]) -> Result<Vec<&[u8]>, BundleErro
     }
 }
 
-/// The entries with which some bytes begin, as many as are whole.
+/// Iterates over the complete entries at the start of `bytes`.
 pub fn whole_entries(mut bytes: &[u8]) -> impl Iterator<Item = &[u8]> {
     std::iter::from_fn(move || {
         let (length, after) = bytes.split_first_chunk::<2>()?;
@@ -422,7 +425,7 @@ pub fn whole_entries(mut bytes: &[u8]) -> impl Iterator<Item = &[u8]> {
     })
 }
 
-/// The leaf hashes of a bundle's entries.
+/// Computes the leaf hashes of a bundle's entries.
 ///
 /// # Errors
 /// See [`bundle_entries`].

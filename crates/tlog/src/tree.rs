@@ -38,25 +38,25 @@ impl MerkleTree {
         tree
     }
 
-    /// Root hash; that of the empty tree if there are no leaves.
+    /// Returns the root hash, which is that of the empty tree if there are no leaves.
     #[must_use]
     pub fn root(&self) -> Hash {
         self.root
     }
 
-    /// Number of leaves.
+    /// Returns the number of leaves.
     #[must_use]
     pub fn len(&self) -> u64 {
         self.levels[0].len() as u64
     }
 
-    /// Whether there are no leaves.
+    /// Returns whether there are no leaves.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.levels[0].is_empty()
     }
 
-    /// Inclusion proof of leaf `index`, the leaf's sibling first.
+    /// Builds the inclusion proof of leaf `index`. The leaf's sibling comes first.
     ///
     /// # Errors
     /// [`ProofError::IndexOutOfRange`] if there is no such leaf.

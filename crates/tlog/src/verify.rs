@@ -11,8 +11,8 @@ use thiserror::Error;
 use crate::hash::{Hash, empty_root, node_hash};
 use crate::log::{MAX_PROOF_HASHES, MAX_TREE_SIZE};
 
-/// Why a proof proves nothing. The prover is at fault, or the caller that
-/// named the wrong leaf or tree.
+/// The reason that a proof does not verify. Either the proof is wrong, or the caller named the
+/// wrong leaf or tree.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Error)]
 pub enum VerifyError {
     /// The claimed leaf lies outside the claimed tree.
@@ -151,7 +151,7 @@ pub fn verify_consistency(
     }
 }
 
-/// The two cases in which there is nothing to prove by hashes.
+/// Handles the two cases that need no hashes: an empty old tree, and trees of equal size.
 fn verify_without_proof(
     old_size: u64,
     old_root: &Hash,
@@ -185,22 +185,22 @@ fn check_bounds(size: u64, proof: &[Hash]) -> Result<(), VerifyError> {
     Ok(())
 }
 
-/// On which side of the node at hand its sibling stands.
+/// The side on which a node's sibling lies.
 enum Side {
     Left,
     Right,
 }
 
-/// Where a walk to the root stands: `fn` and `sn` of RFC 9162, the node's
-/// index in its level and that level's last index.
+/// A position on the path to the root: the node's index in its level, and that level's last index.
+/// These are `fn` and `sn` in RFC 9162.
 struct Position {
     node: u64,
     last: u64,
 }
 
 impl Position {
-    /// Goes to the next level at which the node has a sibling, joins it, and
-    /// says where it stood; `None` at the root.
+    /// Moves up past the node's next sibling, and returns the side that the sibling was on. Returns
+    /// `None` at the root.
     ///
     /// RFC 9162: "If LSB(fn) is set, or if fn is equal to sn [...] if LSB(fn)
     /// is not set, then right-shift both fn and sn equally until either

@@ -1,5 +1,5 @@
-//! What a witness remembers of a log. How it judges the next checkpoint is in
-//! [`crate::submission`].
+//! The state that a witness keeps for each log. [`crate::submission`] checks new checkpoints
+//! against it.
 
 use serde::{Deserialize, Serialize};
 
@@ -17,8 +17,8 @@ pub struct WitnessState {
 }
 
 impl WitnessState {
-    /// The state before anything was cosigned: the first checkpoint of this
-    /// origin is taken as it comes.
+    /// Creates the state for a log that has never been cosigned. The log's first signed checkpoint
+    /// is accepted without a proof.
     #[must_use]
     pub fn unseen(origin: &str) -> Self {
         Self {
