@@ -5,8 +5,9 @@
 //! E(..)  := field field ..            integers are fields of 1, 2, 4 or 8 big-endian bytes;
 //! list   := a field that holds E(item, item, ..);  an optional value is a list of none or one
 //! ```
-//! The encoding is injective: there is one byte string for a sequence of fields and the decoder
-//! rejects every other. It is what we sign and hash; no serde format is.
+//! The encoding is injective. Each sequence of fields has exactly one byte string, and the decoder
+//! rejects all others. Signatures and hashes are always computed over this encoding, never over a
+//! serde format.
 
 use bailiwick_types::Digest;
 
@@ -17,22 +18,22 @@ pub struct Encoder {
 }
 
 impl Encoder {
-    /// An encoder with no fields.
+    /// Creates an empty encoder.
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// An encoder with room for `capacity` bytes.
+    /// Creates an empty encoder with room for `capacity` bytes.
     pub fn with_capacity(capacity: usize) -> Self {
         Self {
             buffer: Vec::with_capacity(capacity),
         }
     }
 
-    /// A field of bytes.
+    /// Appends a field of bytes.
     ///
     /// # Panics
-    /// When the field is 4 GiB or longer, which no limit of ours allows.
+    /// Panics if the field is 4 GiB or longer. Bailiwick's size limits rule this out.
     pub fn bytes(&mut self, bytes: &[u8]) -> &mut Self {
         let length = u32::try_from(bytes.len()).expect("limits keep every field under 4 GiB");
         self.buffer.extend_from_slice(&length.to_be_bytes());
@@ -40,12 +41,12 @@ impl Encoder {
         self
     }
 
-    /// A field of UTF-8 text.
+    /// Appends a field of UTF-8 text.
     pub fn text(&mut self, text: &str) -> &mut Self {
         self.bytes(text.as_bytes())
     }
 
-    /// A field of text given in pieces, so that nothing is allocated to join them.
+    /// Appends the concatenation of `pieces` as one text field, without allocating to join them.
     pub(crate) fn pieces<const N: usize>(&mut self, pieces: [&str; N]) -> &mut Self {
         let length: usize = pieces.iter().map(|piece| piece.len()).sum();
         let length = u32::try_from(length).expect("tags are short");
@@ -56,32 +57,32 @@ impl Encoder {
         self
     }
 
-    /// A digest as a 32-byte field.
+    /// Appends a digest as a 32-byte field.
     pub fn digest(&mut self, digest: &Digest) -> &mut Self {
         self.bytes(&digest.0)
     }
 
-    /// A 1-byte integer.
+    /// Appends a 1-byte integer.
     pub fn u8(&mut self, value: u8) -> &mut Self {
         self.bytes(&[value])
     }
 
-    /// A 2-byte integer.
+    /// Appends a 2-byte integer.
     pub fn u16(&mut self, value: u16) -> &mut Self {
         self.bytes(&value.to_be_bytes())
     }
 
-    /// A 4-byte integer.
+    /// Appends a 4-byte integer.
     pub fn u32(&mut self, value: u32) -> &mut Self {
         self.bytes(&value.to_be_bytes())
     }
 
-    /// An 8-byte integer.
+    /// Appends an 8-byte integer.
     pub fn u64(&mut self, value: u64) -> &mut Self {
         self.bytes(&value.to_be_bytes())
     }
 
-    /// A nested encoding, as one field.
+    /// Appends one field that contains the fields written by `fill`.
     pub fn list(&mut self, fill: impl FnOnce(&mut Encoder)) -> &mut Self {
         let start = self.buffer.len();
         self.buffer.extend_from_slice(&[0; 4]);
@@ -92,7 +93,7 @@ impl Encoder {
         self
     }
 
-    /// Each item's encoding as a field of one list.
+    /// Appends a list with one field for each item's encoding.
     pub fn items<T: Canonical>(&mut self, items: &[T]) -> &mut Self {
         self.list(|list| {
             for item in items {
@@ -101,7 +102,7 @@ impl Encoder {
         })
     }
 
-    /// A value that may be missing: a list of none or one.
+    /// Appends an optional value as a list of zero or one items.
     pub fn optional<T: Canonical>(&mut self, value: Option<&T>) -> &mut Self {
         self.list(|list| {
             if let Some(value) = value {
@@ -110,42 +111,42 @@ impl Encoder {
         })
     }
 
-    /// The encoding so far.
+    /// Returns the bytes encoded so far.
     pub fn as_bytes(&self) -> &[u8] {
         &self.buffer
     }
 
-    /// The finished encoding.
+    /// Consumes the encoder and returns the encoding.
     pub fn finish(self) -> Vec<u8> {
         self.buffer
     }
 }
 
-/// Why bytes are no canonical encoding of a type; `field` names the field.
+/// The reason that some bytes are not the canonical encoding of a type.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum DecodeError {
     /// The input ends inside a field.
     #[error("{field}: the input ends inside the field")]
     Truncated {
-        /// The field.
+        /// The field's name.
         field: &'static str,
     },
-    /// The field has another length than its type.
+    /// The field has the wrong length for its type.
     #[error("{field}: expected {expected} bytes, got {got}")]
     Length {
-        /// The field.
+        /// The field's name.
         field: &'static str,
-        /// Bytes the type needs.
+        /// The length that the type requires, in bytes.
         expected: usize,
-        /// Bytes that were there.
+        /// The actual length, in bytes.
         got: usize,
     },
-    /// The field's value is not one of its type.
+    /// The field's value is invalid for its type.
     #[error("{field}: {reason}")]
     Value {
-        /// The field.
+        /// The field's name.
         field: &'static str,
-        /// What is wrong with it.
+        /// The reason that the value is invalid.
         reason: &'static str,
     },
     /// Bytes are left after the last field.
@@ -154,30 +155,30 @@ pub enum DecodeError {
 }
 
 impl DecodeError {
-    /// A [`DecodeError::Value`].
+    /// Creates a [`DecodeError::Value`].
     pub fn value(field: &'static str, reason: &'static str) -> Self {
         Self::Value { field, reason }
     }
 }
 
-/// Reads fields off an encoding.
+/// Reads the fields of an encoding in order. Each method takes the field's name for use in errors.
 #[derive(Debug, Clone)]
 pub struct Decoder<'a> {
     rest: &'a [u8],
 }
 
 impl<'a> Decoder<'a> {
-    /// A decoder over the whole input.
+    /// Creates a decoder over `bytes`.
     pub fn new(bytes: &'a [u8]) -> Self {
         Self { rest: bytes }
     }
 
-    /// Whether all fields were read.
+    /// Returns whether all fields have been read.
     pub fn is_empty(&self) -> bool {
         self.rest.is_empty()
     }
 
-    /// The next field's bytes.
+    /// Reads the next field's bytes.
     ///
     /// # Errors
     /// [`DecodeError::Truncated`].
@@ -196,7 +197,7 @@ impl<'a> Decoder<'a> {
         Ok(bytes)
     }
 
-    /// The next field as exactly `N` bytes.
+    /// Reads the next field, which must have exactly `N` bytes.
     ///
     /// # Errors
     /// [`DecodeError::Truncated`], [`DecodeError::Length`].
@@ -209,10 +210,10 @@ impl<'a> Decoder<'a> {
         })
     }
 
-    /// The next field as text of at most `limit` bytes.
+    /// Reads the next field as text of at most `limit` bytes.
     ///
     /// # Errors
-    /// [`DecodeError`] when it is longer or no UTF-8.
+    /// Returns [`DecodeError`] if the text is too long or is not UTF-8.
     pub fn text(&mut self, field: &'static str, limit: usize) -> Result<String, DecodeError> {
         let bytes = self.bytes(field)?;
         if bytes.len() > limit {
@@ -223,17 +224,17 @@ impl<'a> Decoder<'a> {
             .map_err(|_| DecodeError::value(field, "text is no UTF-8"))
     }
 
-    /// The next field as text that parses.
+    /// Reads the next field as text and parses it.
     ///
     /// # Errors
-    /// [`DecodeError`] when it is over 256 bytes, no UTF-8, or does not parse.
+    /// Returns [`DecodeError`] if the text is over 256 bytes, is not UTF-8, or does not parse.
     pub fn parse<T: std::str::FromStr>(&mut self, field: &'static str) -> Result<T, DecodeError> {
         let text = self.text(field, 256)?;
         text.parse()
             .map_err(|_| DecodeError::value(field, "text is not of its type"))
     }
 
-    /// The next field as a digest.
+    /// Reads the next field as a digest.
     ///
     /// # Errors
     /// As [`Decoder::array`].
@@ -241,7 +242,7 @@ impl<'a> Decoder<'a> {
         self.array(field).map(Digest)
     }
 
-    /// The next field as a 1-byte integer.
+    /// Reads the next field as a 1-byte integer.
     ///
     /// # Errors
     /// As [`Decoder::array`].
@@ -249,7 +250,7 @@ impl<'a> Decoder<'a> {
         self.array(field).map(u8::from_be_bytes)
     }
 
-    /// The next field as a 2-byte integer.
+    /// Reads the next field as a 2-byte integer.
     ///
     /// # Errors
     /// As [`Decoder::array`].
@@ -257,7 +258,7 @@ impl<'a> Decoder<'a> {
         self.array(field).map(u16::from_be_bytes)
     }
 
-    /// The next field as a 4-byte integer.
+    /// Reads the next field as a 4-byte integer.
     ///
     /// # Errors
     /// As [`Decoder::array`].
@@ -265,7 +266,7 @@ impl<'a> Decoder<'a> {
         self.array(field).map(u32::from_be_bytes)
     }
 
-    /// The next field as an 8-byte integer.
+    /// Reads the next field as an 8-byte integer.
     ///
     /// # Errors
     /// As [`Decoder::array`].
@@ -273,7 +274,7 @@ impl<'a> Decoder<'a> {
         self.array(field).map(u64::from_be_bytes)
     }
 
-    /// A decoder over the next field, which is a nested encoding.
+    /// Reads the next field as a nested encoding, and returns a decoder over it.
     ///
     /// # Errors
     /// [`DecodeError::Truncated`].
@@ -281,10 +282,10 @@ impl<'a> Decoder<'a> {
         self.bytes(field).map(Decoder::new)
     }
 
-    /// A list of at most `limit` items.
+    /// Reads a list of at most `limit` items.
     ///
     /// # Errors
-    /// [`DecodeError`] of an item, or when there are more.
+    /// Returns [`DecodeError`] if an item is invalid or there are too many.
     pub fn items<T: Canonical>(
         &mut self,
         field: &'static str,
@@ -301,10 +302,10 @@ impl<'a> Decoder<'a> {
         Ok(items)
     }
 
-    /// A list of any length, each item of which is read by a function.
+    /// Reads a list of any length, calling `item` to read each entry.
     ///
     /// # Errors
-    /// [`DecodeError`] of an item.
+    /// Returns [`DecodeError`] if an item is invalid.
     pub fn each<T>(
         &mut self,
         field: &'static str,
@@ -318,10 +319,10 @@ impl<'a> Decoder<'a> {
         Ok(items)
     }
 
-    /// A value that may be missing.
+    /// Reads an optional value.
     ///
     /// # Errors
-    /// [`DecodeError`] of the value, or when there is more than one.
+    /// Returns [`DecodeError`] if the value is invalid or there is more than one.
     pub fn optional<T: Canonical>(
         &mut self,
         field: &'static str,
@@ -329,7 +330,7 @@ impl<'a> Decoder<'a> {
         self.items(field, 1).map(|mut items| items.pop())
     }
 
-    /// Checks that nothing is left.
+    /// Checks that no bytes remain.
     ///
     /// # Errors
     /// [`DecodeError::Trailing`].
@@ -346,23 +347,23 @@ pub trait Canonical: Sized {
     /// Appends this value's fields.
     fn encode(&self, encoder: &mut Encoder);
 
-    /// Reads this value's fields and leaves what follows.
+    /// Reads this value's fields, and leaves any later fields in the decoder.
     ///
     /// # Errors
     /// [`DecodeError`] names the first field that is wrong.
     fn decode(decoder: &mut Decoder<'_>) -> Result<Self, DecodeError>;
 
-    /// The whole encoding.
+    /// Returns this value's encoding.
     fn to_bytes(&self) -> Vec<u8> {
         let mut encoder = Encoder::new();
         self.encode(&mut encoder);
         encoder.finish()
     }
 
-    /// The value of exactly these bytes.
+    /// Decodes a value that takes up all of `bytes`.
     ///
     /// # Errors
-    /// [`DecodeError`] for anything but the one encoding of a value.
+    /// Returns [`DecodeError`] unless `bytes` is exactly the canonical encoding of a value.
     fn from_bytes(bytes: &[u8]) -> Result<Self, DecodeError> {
         let mut decoder = Decoder::new(bytes);
         let value = Self::decode(&mut decoder)?;
@@ -371,13 +372,15 @@ pub trait Canonical: Sized {
     }
 }
 
-/// What a value must fulfil: the field at fault, the reason, and whether it does.
+/// A validity rule for a decoded value: the field to blame, the error message, and a predicate that
+/// must be true.
 pub type Condition<T> = (&'static str, &'static str, fn(&T) -> bool);
 
-/// Passes a value that fulfils all conditions, for [`canonical_fields!`](crate::canonical_fields).
+/// Returns `value` if it meets all `conditions`. Used by
+/// [`canonical_fields!`](crate::canonical_fields).
 ///
 /// # Errors
-/// [`DecodeError::Value`] names the first that it does not.
+/// Returns [`DecodeError::Value`] for the first condition that fails.
 pub fn checked<T>(value: T, conditions: &[Condition<T>]) -> Result<T, DecodeError> {
     match conditions.iter().find(|(.., holds)| !holds(&value)) {
         Some(&(field, reason, _)) => Err(DecodeError::value(field, reason)),
@@ -385,7 +388,7 @@ pub fn checked<T>(value: T, conditions: &[Condition<T>]) -> Result<T, DecodeErro
     }
 }
 
-/// Lets a canonical type travel inside serde messages as its canonical bytes.
+/// Implements serde's traits for canonical types, which are serialised as their canonical bytes.
 #[macro_export]
 macro_rules! canonical_serde {
     ($($name:ty),+ $(,)?) => {$(
@@ -404,10 +407,10 @@ macro_rules! canonical_serde {
     )+};
 }
 
-/// Reads a serde byte string, for [`canonical_serde!`].
+/// Reads a serde byte string. Used by [`canonical_serde!`].
 ///
 /// # Errors
-/// The deserializer's.
+/// Returns the deserializer's error.
 pub fn bytes_of<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<Vec<u8>, D::Error> {
     struct Visitor;
     impl<'de> serde::de::Visitor<'de> for Visitor {

@@ -1,4 +1,5 @@
-//! Values that are one field wherever they stand, and structs that are nothing but such fields in a row.
+//! The `Field` trait for values that encode as a single field, and macros that derive the canonical
+//! encoding of a struct from a list of its fields.
 
 use std::collections::BTreeSet;
 use std::net::IpAddr;
@@ -23,25 +24,26 @@ use crate::second_look::LookAction;
 use crate::tally::AskedCategory;
 use crate::ticket::TicketPriority;
 
-/// A value that is one field of an encoding.
+/// A value that encodes as a single field.
 pub trait Field: Sized {
     /// Appends the field.
     fn put(&self, encoder: &mut Encoder);
 
-    /// Reads the field, which errors call `name`.
+    /// Reads the field. `name` identifies it in errors.
     ///
     /// # Errors
-    /// [`DecodeError`] when it holds no value of this type.
+    /// Returns [`DecodeError`] if the field does not hold a valid value of this type.
     fn take(decoder: &mut Decoder<'_>, name: &'static str) -> Result<Self, DecodeError>;
 }
 
-/// Implements [`Canonical`] for a struct whose encoding is these fields, in this order. Within another struct it is one field.
+/// Implements [`Canonical`] for a struct by encoding the listed fields in order. Also implements
+/// `Field`, so that the struct can be nested in another as a single field.
 ///
 /// ```text
-/// lines[9]                                a list of at most 9 items
-/// shard as fields                         the shard's own fields, in place of one that holds them
-/// role, slot | signature                  `signed` encodes what stands before the bar: what is signed
-/// ; "to", "not after from": |line| ..     what must hold of a value; else the field at fault, and the reason
+/// lines[9]                              a list of at most 9 items
+/// shard as fields                       the shard's fields inline, without nesting
+/// role, slot | signature                adds a method `signed`, which encodes the fields before `|`
+/// ; "to", "not after from": |line| ..   a validity rule: field to blame, message and predicate
 /// ```
 #[macro_export]
 macro_rules! canonical_fields {
@@ -91,7 +93,7 @@ macro_rules! canonical_fields {
         $(; $wrong:literal, $reason:literal: $holds:expr)*
     ) => {
         impl $kind {
-            /// Appends what is signed.
+            /// Appends the fields that the signature covers.
             fn signed(&self, encoder: &mut $crate::Encoder) {
                 $($crate::canonical_fields!(@put encoder, &self.$signed $(, [$signed_limit])? $(, $signed_fields)?);)+
             }
@@ -103,7 +105,7 @@ macro_rules! canonical_fields {
     };
 }
 
-/// Makes encodings one field of another.
+/// Implements `Field` for canonical types, by nesting the whole encoding in one field.
 #[macro_export]
 macro_rules! nested_field {
     ($($kind:ty),+ $(,)?) => {$(
@@ -122,7 +124,7 @@ macro_rules! nested_field {
     )+};
 }
 
-/// Numbers, big-endian.
+/// Implements `Field` for integers, which are big-endian.
 macro_rules! numbers {
     ($($kind:ty),+) => {$(
         impl Field for $kind {
@@ -138,7 +140,7 @@ macro_rules! numbers {
 }
 numbers!(u8, u16, u32, u64);
 
-/// Types around one value, which is the field.
+/// Implements `Field` for newtypes, which encode as the value that they wrap.
 macro_rules! wrappers {
     ($($kind:ty),+ $(,)?) => {$(
         impl Field for $kind {
@@ -170,7 +172,7 @@ wrappers!(
     Timestamp,
 );
 
-/// Texts with a syntax of their own.
+/// Implements `Field` for types that encode as text and are parsed when decoded.
 macro_rules! words {
     ($($kind:ty),+) => {$(
         impl Field for $kind {
@@ -186,7 +188,7 @@ macro_rules! words {
 }
 words!(Jurisdiction, Name);
 
-/// Enumerations with a number for each value, from 1 on. Where a value may be missing, 0 says that it is.
+/// Implements `Field` for enums whose codes start at 1, and for their `Option`s, where 0 is `None`.
 macro_rules! codes {
     ($($kind:ty: $unknown:literal;)+) => {$(
         impl Field for $kind {
@@ -228,7 +230,7 @@ codes! {
     TicketPriority: "unknown";
 }
 
-/// Enumerations of which these are all values.
+/// Implements `Field` for enums from an explicit list of all their variants.
 macro_rules! choices {
     ($($kind:ident [$($value:ident),+]: $unknown:literal;)+) => {$(
         impl Field for $kind {
@@ -263,7 +265,7 @@ impl<const N: usize> Field for [u8; N] {
     }
 }
 
-/// Values that may be missing: a list of none or one.
+/// Implements `Field` for optional values, which encode as a list of zero or one items.
 macro_rules! optional {
     ($($kind:ty),+) => {$(
         impl Field for Option<$kind> {
@@ -283,7 +285,7 @@ macro_rules! optional {
 }
 optional!(Digest, RequestId, Timestamp, u16);
 
-/// Lists without a limit of their own, each item a field.
+/// Implements `Field` for lists of any length, with one field for each item.
 macro_rules! lists {
     ($($kind:ty),+) => {$(
         impl Field for Vec<$kind> {
@@ -299,7 +301,7 @@ macro_rules! lists {
 }
 lists!(Digest, String);
 
-/// Sets have one encoding: ascending, each item once.
+/// A set encodes in ascending order without duplicates, so that it has only one encoding.
 impl<T: Field + Ord> Field for BTreeSet<T> {
     fn put(&self, encoder: &mut Encoder) {
         encoder.list(|list| self.iter().for_each(|item| item.put(list)));
@@ -319,7 +321,7 @@ impl<T: Field + Ord> Field for BTreeSet<T> {
     }
 }
 
-/// A name that may be missing: an empty text.
+/// A missing name encodes as empty text.
 impl Field for Option<Name> {
     fn put(&self, encoder: &mut Encoder) {
         encoder.text(self.as_ref().map_or("", Name::as_str));
@@ -334,7 +336,7 @@ impl Field for Option<Name> {
     }
 }
 
-/// Kinds of records: the byte of each, one after the other.
+/// A list of record categories encodes as one byte for each category.
 impl Field for Vec<Category> {
     fn put(&self, encoder: &mut Encoder) {
         let codes: Vec<u8> = self.iter().map(|category| category.code()).collect();
@@ -351,7 +353,7 @@ impl Field for Vec<Category> {
     }
 }
 
-/// Bytes without a limit of their own: the message that they come in has one.
+/// A byte string has no length limit here, because the enclosing message has one.
 impl Field for Vec<u8> {
     fn put(&self, encoder: &mut Encoder) {
         encoder.bytes(self);
@@ -362,7 +364,7 @@ impl Field for Vec<u8> {
     }
 }
 
-/// A text of at most [`TEXT_BYTES`].
+/// A string may have at most [`TEXT_BYTES`] bytes.
 impl Field for String {
     fn put(&self, encoder: &mut Encoder) {
         encoder.text(self);
@@ -387,7 +389,7 @@ impl Field for bool {
     }
 }
 
-/// An answer that may be missing: 0 where it is, else 1 for no and 2 for yes.
+/// An optional boolean encodes as 0 for `None`, 1 for false and 2 for true.
 impl Field for Option<bool> {
     fn put(&self, encoder: &mut Encoder) {
         encoder.u8(self.map_or(0, |yes| 1 + u8::from(yes)));
@@ -402,7 +404,7 @@ impl Field for Option<bool> {
     }
 }
 
-/// The address's 4 or 16 bytes.
+/// An IP address encodes as its 4 or 16 bytes.
 impl Field for IpAddr {
     fn put(&self, encoder: &mut Encoder) {
         match self {
@@ -462,7 +464,7 @@ impl Field for DecisionSignature {
 
     fn take(decoder: &mut Decoder<'_>, name: &'static str) -> Result<Self, DecodeError> {
         let bytes = decoder.bytes(name)?;
-        // An assertion has a signature in it, and more.
+        // An assertion contains a signature and other data, so it is always longer than 64 bytes.
         Ok(match bytes.try_into() {
             Ok(signature) => Self::Key(Signature(signature)),
             Err(_) => Self::Passkey(Box::new(Canonical::from_bytes(bytes)?)),

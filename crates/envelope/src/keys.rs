@@ -1,4 +1,5 @@
-//! Public keys and signatures as they stand in signed objects. Ed25519 with strict verification.
+//! Public keys and signatures as they appear in signed objects. Signatures are Ed25519 with strict
+//! verification.
 
 use std::fmt;
 use std::str::FromStr;
@@ -19,15 +20,17 @@ use crate::tags::{HashTag, SignatureTag, hash, signature_hash};
 pub struct IdentityKey(pub [u8; 32]);
 
 impl IdentityKey {
-    /// The public key of a private one.
+    /// Returns the public key of a signing key.
     pub fn of(key: &SigningKey) -> Self {
         Self(key.verifying_key().to_bytes())
     }
 
-    /// Verifies `Sig(sk, tag, ..)` strictly (no small-order keys, canonical scalars only).
+    /// Verifies `Sig(sk, tag, ..)` over the fields that `fill` writes. Verification is strict: it
+    /// rejects small-order keys and non-canonical scalars.
     ///
     /// # Errors
-    /// [`SignatureError`] when the key is no point or the signature is not by it over these fields.
+    /// Returns [`SignatureError`] if the key is not a valid curve point or did not sign these
+    /// fields.
     pub fn verify(
         &self,
         tag: SignatureTag,
@@ -44,16 +47,17 @@ impl IdentityKey {
     }
 }
 
-/// `Sig(sk, T, ..)`: Ed25519 over `H("sig/" + T, ..)`.
+/// Signs the fields that `fill` writes. This is `Sig(sk, T, ..)`: Ed25519 over `H("sig/" + T, ..)`.
 pub fn sign(key: &SigningKey, tag: SignatureTag, fill: impl FnOnce(&mut Encoder)) -> Signature {
     Signature(key.sign(&signature_hash(tag, fill).0).to_bytes())
 }
 
-/// The signature is not by the named key over these fields: the signer's fault or a forgery.
+/// A signature does not verify with the given key and fields, because of a faulty signer or a
+/// forgery.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error("the {} signature does not verify", tag.as_str())]
 pub struct SignatureError {
-    /// What the signature was for.
+    /// The kind of signature that failed.
     pub tag: SignatureTag,
 }
 
@@ -90,7 +94,7 @@ impl Canonical for IdentityKey {
 pub struct Signature(pub [u8; 64]);
 
 impl Signature {
-    /// Stands where somebody has yet to sign.
+    /// A placeholder in an object that has not been signed yet.
     pub const MISSING: Self = Self([0; 64]);
 }
 
@@ -114,10 +118,10 @@ impl EncapsulationKey {
     /// Length in bytes.
     pub const LENGTH: usize = 1216;
 
-    /// The key of these bytes.
+    /// Creates a key from its bytes.
     ///
     /// # Errors
-    /// [`DecodeError::Length`] unless there are 1,216.
+    /// Returns [`DecodeError::Length`] unless there are exactly 1,216 bytes.
     pub fn new(bytes: &[u8]) -> Result<Self, DecodeError> {
         if bytes.len() == Self::LENGTH {
             return Ok(Self(bytes.to_vec()));
@@ -130,12 +134,13 @@ impl EncapsulationKey {
         })
     }
 
-    /// The 1,216 bytes.
+    /// Returns the key's 1,216 bytes.
     pub fn as_bytes(&self) -> &[u8] {
         &self.0
     }
 
-    /// `H("recipient", key)`: how leaves and certificates name a recipient's key.
+    /// Computes `H("recipient", key)`, which identifies a recipient's key in leaves and
+    /// certificates.
     pub fn recipient_hash(&self) -> Digest {
         hash(HashTag::RecipientKey, |e| {
             e.bytes(&self.0);

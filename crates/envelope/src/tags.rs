@@ -1,5 +1,5 @@
-//! All domain tags, in one place, as types. A hash, a signature, a MAC and an HPKE context each take
-//! a tag of their own type, so that none can stand in for another (docs/cryptography.md section 3).
+//! All domain separation tags (docs/cryptography.md section 3). Hashes, signatures, MACs and HPKE
+//! contexts each have their own tag type, so a tag of one kind cannot be used for another.
 
 use bailiwick_types::Digest;
 use hmac::{Hmac, KeyInit, Mac};
@@ -19,7 +19,7 @@ macro_rules! tags {
             /// All tags.
             pub const ALL: &'static [Self] = &[$(Self::$variant,)+];
 
-            /// The tag's text.
+            /// Returns the tag's text.
             pub const fn as_str(self) -> &'static str {
                 match self {
                     $(Self::$variant => $text,)+
@@ -30,7 +30,8 @@ macro_rules! tags {
 }
 
 tags! {
-    /// What a hash is over: `H(T, ..) = SHA-256(E("bailiwick/v1/" + T, ..))`.
+    /// The tag `T` that says which kind of object is hashed: `H(T, ..) =
+    /// SHA-256(E("bailiwick/v1/" + T, ..))`.
     HashTag {
         /// A key certificate's body.
         Certificate = "cert",
@@ -44,7 +45,7 @@ tags! {
         SessionId = "sid",
         /// An edge's id and key.
         EdgeCertificate = "edgecert",
-        /// A label and its plaintext, for rho.
+        /// A label and its plaintext, from which `rho` is derived.
         LabelPlaintext = "lp",
         /// The commitment to a plaintext.
         Alpha = "alpha",
@@ -52,7 +53,7 @@ tags! {
         RecordInput = "x",
         /// A batch manifest's leaf.
         Leaf = "leaf",
-        /// A batch manifest, as the next one's predecessor.
+        /// A batch manifest. The next manifest includes this hash, which chains the blocks.
         Manifest = "man",
         /// A disclosure request.
         Request = "req",
@@ -62,7 +63,7 @@ tags! {
         RecipientKey = "recipient",
         /// A salted commitment in a log leaf.
         Commitment = "commit",
-        /// A leaf's salt, from a command's.
+        /// The input that derives a leaf's salt from its command's salt.
         Salt = "salt",
         /// A reviewer's checklist.
         Checklist = "checklist",
@@ -74,47 +75,51 @@ tags! {
         HoldOrder = "holdorder",
         /// A roster update.
         RosterUpdate = "update",
-        /// A command's key, from what it does.
+        /// A command's content, from which its idempotency key is derived.
         CommandKey = "command",
         /// A document of an order.
         Document = "document",
         /// An order, as its authority wrote it.
         Order = "order",
-        /// The key to which the files of an order are sealed.
+        /// The input that derives the key to which an order's files are sealed.
         Files = "files",
-        /// What every rule found.
+        /// The findings of all policy rules for a request.
         Findings = "findings",
-        /// A subject's pseudonym, for its partition.
+        /// A subject's pseudonym, hashed to choose its partition.
         Partition = "partition",
         /// An authority's entry in a register.
         Authority = "authority",
-        /// Where a call-back rings.
+        /// The phone number or address used to call an authority back.
         Contact = "contact",
         /// The receipt of an erasure that a subject asked for.
         Receipt = "receipt",
-        /// A subject among those that one forum asks about, for its tag in the quarterly report.
+        /// A forum and a subject that it asks about, hashed for the subject's tag in the quarterly
+        /// report.
         User = "user",
-        /// The blocks that a group has stored, one after the other.
+        /// The running digest of the blocks that a group has stored.
         Stored = "stored",
         /// A record that was erased from the index of a key period.
         Tombstone = "tombstone",
-        /// A record's content, for its id.
+        /// A record's content, from which its id is derived.
         Record = "record",
-        /// The identifier of a record, for its id.
+        /// A record's phone number or IP address, which contributes to its id.
         Identifier = "identifier",
-        /// A passkey, in the place of a public key.
+        /// A passkey's credential. The hash is used in place of a public key.
         Credential = "credential",
-        /// What a passkey is asked to sign.
+        /// The challenge that a passkey signs.
         Challenge = "challenge",
-        /// The PRF input by which a phone number or an IP address is looked for.
+        /// The PRF input of a search for a phone number or an IP address.
         Search = "search",
         /// A record's search token.
         SearchToken = "token",
     }
 }
 
-/// What a hash in the index of a key period is over, as its first byte. There is one for each record, and with a longer tag
-/// it would take SHA-256 two blocks, and twice as long. RFC 6962 has the bytes 0 and 1, and every `E(..)` begins with 0.
+/// The one-byte tag of a hash in a key period's index.
+///
+/// An index has a hash for every record. A longer tag would make SHA-256 process two blocks and
+/// take twice as long. These values cannot collide with other hashes: RFC 6962 uses the bytes 0 and
+/// 1, and every `E(..)` begins with 0.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(u8)]
 pub enum IndexTag {
@@ -127,7 +132,8 @@ pub enum IndexTag {
 }
 
 impl IndexTag {
-    /// `SHA-256(T | field | ..)`, for fields of fixed sizes that fit one block.
+    /// Computes `SHA-256(T | field | ..)`. The fields must have fixed sizes and fit in one SHA-256
+    /// block.
     pub(crate) fn hash<const N: usize>(self, fields: [&[u8]; N]) -> Digest {
         let mut message = [self as u8; 55];
         let mut length = 1;
@@ -140,7 +146,8 @@ impl IndexTag {
 }
 
 tags! {
-    /// What a signature is for: `Sig(sk, T, ..)` is Ed25519 over `H("sig/" + T, ..)`.
+    /// The tag `T` that says what a signature is for: `Sig(sk, T, ..)` is Ed25519 over
+    /// `H("sig/" + T, ..)`.
     SignatureTag {
         /// A member signs a key certificate.
         Certificate = "cert",
@@ -152,7 +159,7 @@ tags! {
         Manifest = "man",
         /// A member acknowledges a session.
         Acknowledge = "ok",
-        /// A member complains of a session.
+        /// A member complains that its part of a session is invalid.
         Complain = "complaint",
         /// A reviewer decides.
         Approve = "approve",
@@ -182,19 +189,19 @@ tags! {
         Assess = "assess",
         /// A person of the rights panel decides.
         Panel = "panel",
-        /// A member agrees that a log goes on under a new origin.
+        /// A member agrees that a log continues under a new origin.
         Continue = "continue",
         /// A person proposes or confirms a change of the register or of a policy.
         Change = "change",
-        /// A member enters the parts that leave it in its ledger.
+        /// A member signs an entry in its ledger of released values.
         Issued = "issued",
-        /// A reviewer looks again at a decision that a passkey signed.
+        /// A reviewer confirms or takes back a decision that was signed with a passkey.
         SecondLook = "second",
     }
 }
 
 tags! {
-    /// What a MAC derives. The tag is padded with zero bytes to 8.
+    /// The tag that says which value a MAC derives. It is padded to 8 bytes with zeros.
     MacTag {
         /// The commitment to a session key.
         Commitment = "com",
@@ -220,7 +227,7 @@ tags! {
 }
 
 tags! {
-    /// What an HPKE message is.
+    /// The tag that says which kind of message HPKE encrypts.
     HpkeTag {
         /// A session's part for a member.
         Part = "part",
@@ -234,7 +241,7 @@ tags! {
 }
 
 impl MacTag {
-    /// The 8 bytes that precede the input.
+    /// Returns the padded 8-byte tag that precedes the MAC's input.
     pub const fn bytes(self) -> [u8; 8] {
         let text = self.as_str().as_bytes();
         let mut bytes = [0; 8];
@@ -248,7 +255,7 @@ impl MacTag {
 }
 
 impl HpkeTag {
-    /// The context `info = E(tag, ..)`.
+    /// Builds the HPKE context `info = E(tag, ..)` from the fields that `fill` writes.
     pub fn info(self, fill: impl FnOnce(&mut Encoder)) -> Vec<u8> {
         let mut encoder = Encoder::new();
         encoder.text(self.as_str());
@@ -270,17 +277,17 @@ fn message(text: &str, group: &str, fill: impl FnOnce(&mut Encoder)) -> Encoder 
     encoder
 }
 
-/// What `H(T, ..)` is the SHA-256 of.
+/// Returns the bytes that `H(T, ..)` passes to SHA-256.
 pub(crate) fn hashed(tag: HashTag, fill: impl FnOnce(&mut Encoder)) -> Vec<u8> {
     message(tag.as_str(), "", fill).finish()
 }
 
-/// `H(T, ..) = SHA-256(E("bailiwick/v1/" + T, ..))`.
+/// Computes `H(T, ..) = SHA-256(E("bailiwick/v1/" + T, ..))` over the fields that `fill` writes.
 pub fn hash(tag: HashTag, fill: impl FnOnce(&mut Encoder)) -> Digest {
     tagged(tag.as_str(), "", fill)
 }
 
-/// `H("sig/" + T, ..)`: what a signature of that kind is over.
+/// Computes `H("sig/" + T, ..)`, the digest that a signature with this tag covers.
 pub fn signature_hash(tag: SignatureTag, fill: impl FnOnce(&mut Encoder)) -> Digest {
     tagged(tag.as_str(), "sig/", fill)
 }
@@ -298,12 +305,13 @@ pub const SHA256_INITIAL: [u32; 8] = [
     0x5be0_cd19,
 ];
 
-/// Plain SHA-256, for ciphertexts and files.
+/// Computes plain SHA-256, without a tag. Used for ciphertexts and files.
 pub fn sha256(bytes: &[u8]) -> Digest {
     Digest(bailiwick_tlog::sha256(bytes))
 }
 
-/// `mac(k, t, x) = HMAC-SHA256(k, t || x)` with a 32-byte key, an 8-byte tag and a 32-byte input.
+/// Computes `mac(k, t, x) = HMAC-SHA256(k, t || x)` with a 32-byte key, an 8-byte tag and a 32-byte
+/// input.
 pub fn mac(key: &[u8; 32], tag: MacTag, input: &[u8; 32]) -> [u8; 32] {
     let mut mac =
         <Hmac<Sha256> as KeyInit>::new_from_slice(key).expect("HMAC takes a key of any length");

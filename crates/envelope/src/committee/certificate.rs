@@ -1,12 +1,14 @@
-//! The key certificate (docs/cryptography.md section 4): which keys a jurisdiction's records are
-//! sealed to, period by period, signed by every member of both committees.
+//! The key certificate (docs/cryptography.md section 4). It lists the public keys that a
+//! jurisdiction's records are sealed to in each key period, and every member of both committees
+//! signs it.
 //!
 //! ```text
 //! body   = E(suite, jurisdiction, not_before, not_after, [period], workflow, legal-review)
 //! certid = H("cert", body)      kid = H("period", certid, d)
 //! ```
-//! The signatures lie outside the hash. Checks that need more than the certificate (the leaf under a
-//! cosigned checkpoint, the period that covers now) are made where those things are known.
+//! The certificate's id does not cover the signatures. Callers must make the checks that need more
+//! than the certificate: that its leaf is under a cosigned checkpoint, and that one of its periods
+//! covers the current time.
 
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -25,15 +27,17 @@ pub use crate::committee::trusted::{
     TrustRoster, TrustedCommittee, TrustedMember, TrustedReviewer,
 };
 
-/// Most reviewers of one slot.
+/// The maximum number of reviewers for one slot.
 const REVIEWERS: usize = 64;
 
-/// One key period: a day or a week. The fields keep this order: a shard's log stores plans in it.
+/// A key period: the day or week during which one set of members' keys seals records.
+///
+/// Do not reorder the fields. A shard's Raft log stores planned periods in this order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Period {
-    /// First instant at which the period's keys may seal, inclusive.
+    /// The start of the time in which the period's keys may seal records, inclusive.
     pub not_before: Timestamp,
-    /// First instant at which they may not any more.
+    /// The end of that time, exclusive.
     pub not_after: Timestamp,
     /// The instant at which the period's private keys are destroyed.
     pub erase_by: Timestamp,
@@ -42,7 +46,8 @@ pub struct Period {
 canonical_fields!(Period as "period": not_before, not_after, erase_by);
 
 impl Period {
-    /// Whether these are as many as a certificate may have, one after the other and within its validity.
+    /// Returns whether `periods` is a valid list for a certificate: it has an allowed length, and
+    /// its periods are well formed, in order, free of overlaps and within `validity`.
     pub fn are_consecutive(periods: &[Self], validity: Range<Timestamp>) -> bool {
         let is_within = |period: &Self| {
             period.not_before < period.not_after
@@ -61,13 +66,13 @@ impl Period {
 /// A member of a committee.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Member {
-    /// Its slot, 1 to `n`.
+    /// The member's slot, from 1 to `n`.
     pub slot: Slot,
-    /// The organisation that runs it; none stands in both committees.
+    /// The organisation that runs the member. No organisation may be on both committees.
     pub organisation: Name,
-    /// Its identity's id, as in its certificate name.
+    /// The member's id, as it appears in the name of its identity certificate.
     pub name: Name,
-    /// Its identity key.
+    /// The key that verifies the member's signatures.
     pub identity: IdentityKey,
     /// The keys of the reviewers who decide for this slot.
     pub reviewers: Vec<IdentityKey>,
@@ -87,14 +92,14 @@ nested_field!(Committee);
 /// One role's members and threshold.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Committee {
-    /// How many of how many.
+    /// The committee's size `n`, and the number `t` of members that must act.
     pub threshold: Threshold,
     /// The members, slots 1 to `n` in order.
     pub members: Vec<Member>,
 }
 
 impl Committee {
-    /// The member at a slot.
+    /// Returns the member in `slot`.
     pub fn member(&self, slot: Slot) -> Option<&Member> {
         self.members.iter().find(|member| member.slot == slot)
     }
@@ -118,12 +123,12 @@ impl Canonical for Committee {
     }
 }
 
-/// What all members sign.
+/// The content of a key certificate, which all members sign.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CertificateBody {
-    /// The construction; 1.
+    /// The cipher suite. Only suite 1 exists.
     pub suite: u8,
-    /// The custody jurisdiction whose records are sealed to it.
+    /// The custody jurisdiction whose records are sealed to these keys.
     pub jurisdiction: Jurisdiction,
     /// First instant of validity, inclusive.
     pub not_before: Timestamp,
@@ -138,7 +143,7 @@ pub struct CertificateBody {
 }
 
 impl CertificateBody {
-    /// A role's committee.
+    /// Returns the committee of `role`.
     pub fn committee(&self, role: Role) -> &Committee {
         match role {
             Role::Workflow => &self.workflow,
@@ -146,7 +151,7 @@ impl CertificateBody {
         }
     }
 
-    /// `certid = H("cert", body)`.
+    /// Computes the certificate's id, `certid = H("cert", body)`.
     pub fn id(&self) -> CertificateId {
         CertificateId(hash(HashTag::Certificate, |e| self.encode(e)).0)
     }
@@ -159,7 +164,7 @@ impl CertificateBody {
         })
     }
 
-    /// All members with their roles, in canonical order (role, then slot).
+    /// Iterates over all members with their roles, in canonical order (role, then slot).
     pub fn members(&self) -> impl Iterator<Item = (Role, &Member)> {
         Role::ALL.into_iter().flat_map(|role| {
             self.committee(role)
@@ -169,8 +174,8 @@ impl CertificateBody {
         })
     }
 
-    /// Checks everything that the body alone can show: suite, bounds, slots, distinct keys,
-    /// separate organisations.
+    /// Checks the body's internal consistency: the suite is known, periods and slots are valid,
+    /// keys are distinct, and no organisation is on both committees.
     ///
     /// # Errors
     /// [`CertificateError`] names the first check that fails.
@@ -217,8 +222,8 @@ impl CertificateBody {
         }
     }
 
-    /// All identity, reviewer and encapsulation keys are distinct across both roles and all
-    /// periods: one person's key in two slots would be two votes.
+    /// Checks that all names and all identity, reviewer and encapsulation keys are distinct across
+    /// both roles and all periods. A person whose key was in two slots would have two votes.
     fn check_distinct(&self) -> Result<(), CertificateError> {
         let mut signers = BTreeSet::new();
         let mut receivers = BTreeSet::new();
@@ -259,19 +264,19 @@ pub struct MemberSignature {
 
 canonical_fields!(MemberSignature as "signature": role, slot, signature);
 
-/// A body with its members' signatures, in canonical order (role, then slot).
+/// A certificate body with its members' signatures, in canonical order (role, then slot).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct KeyCertificate {
-    /// What is signed.
+    /// The signed content.
     pub body: CertificateBody,
     /// Every member's signature.
     pub signatures: Vec<MemberSignature>,
 }
 
 impl KeyCertificate {
-    /// Checks the body and that every member it names has signed it. This says that the
-    /// certificate is whole, not that its members are the right ones: see
-    /// [`KeyCertificate::verify`].
+    /// Checks the body, and that every member it names has signed it. This proves only that the
+    /// certificate is consistent. Use [`KeyCertificate::verify`] to check that its members are
+    /// trusted.
     ///
     /// # Errors
     /// [`CertificateError`] names the first check that fails.
@@ -305,21 +310,23 @@ impl KeyCertificate {
         Ok(id)
     }
 
-    /// Checks everything of [`KeyCertificate::check_signed_by_its_members`], and that the members
-    /// are exactly those of the verifier's own trust file with at least its thresholds.
+    /// Makes the checks of [`KeyCertificate::check_signed_by_its_members`], then checks that the
+    /// members are exactly those in the verifier's trust file and that the thresholds are at least
+    /// as high as it requires.
     ///
     /// # Errors
     /// [`CertificateError`] names the first check that fails.
     ///
     /// # Security
-    /// Nobody takes a key on the directory's word: who could hand out a certificate of its own
-    /// would read all that is written from then on.
+    /// Never use a certificate just because the directory served it. An attacker who could
+    /// substitute a certificate would be able to read every record sealed under it.
     pub fn verify(self, trust: &TrustRoster) -> Result<VerifiedCertificate, CertificateError> {
         let id = self.check_signed_by_its_members()?;
         self.believed(id, trust)
     }
 
-    /// Compares the members with a trust file. Their signatures must have been checked.
+    /// Checks the members against a trust file. The caller must already have checked their
+    /// signatures.
     fn believed(
         self,
         id: CertificateId,
@@ -333,11 +340,13 @@ impl KeyCertificate {
         Ok(VerifiedCertificate::new(self, id, Vec::new(), true))
     }
 
-    /// As [`KeyCertificate::verify`], for what was sealed before: members may have left their slots since,
-    /// or committees have grown. See [`VerifiedCertificate::is_current`].
+    /// Verifies a certificate under which records were sealed earlier. Unlike
+    /// [`KeyCertificate::verify`], this accepts members that have since left their slots, and
+    /// committees that have since grown. See [`VerifiedCertificate::is_current`].
     ///
     /// # Errors
-    /// [`CertificateError`]: a member is neither trusted nor remembered by the trust file.
+    /// Returns [`CertificateError`] if the certificate is inconsistent, or if the trust file lists
+    /// one of its members neither as current nor as former.
     pub fn verify_past(
         self,
         trust: &TrustRoster,
@@ -347,7 +356,7 @@ impl KeyCertificate {
         self.believed_past(id, trust, former)
     }
 
-    /// As [`Self::believed`], for what was sealed before.
+    /// Checks the members like [`Self::believed`], but also accepts former members.
     fn believed_past(
         self,
         id: CertificateId,
@@ -370,7 +379,8 @@ impl KeyCertificate {
                 .filter(|identity| *identity != member.identity);
             successors.extend(successor.map(|identity| (role, slot, identity)));
         }
-        // A reviewer who has left decides nothing; the members that hold the keys are the same.
+        // A reviewer's departure leaves the certificate current, because the same members still
+        // hold the keys.
         let is_whole = |role| {
             let committee = self.body.committee(role);
             trust.committee(role).check_size(role, committee).is_ok()
@@ -382,7 +392,7 @@ impl KeyCertificate {
 
 canonical_fields!(KeyCertificate as "certificate": body, signatures[2 * usize::from(Slot::LIMIT)]);
 
-/// `kid = H("period", certid, d)` of the period with index `d` from 0.
+/// Computes the key id `kid = H("period", certid, d)` of the period with zero-based index `d`.
 pub fn kid(certificate: &CertificateId, period: u16) -> KeyId {
     let digest = hash(HashTag::Period, |e| {
         e.bytes(&certificate.0).u16(period);
@@ -390,15 +400,15 @@ pub fn kid(certificate: &CertificateId, period: u16) -> KeyId {
     KeyId(digest.0)
 }
 
-/// A certificate whose members are those of the verifier's own trust file. Only
-/// [`KeyCertificate::verify`] makes one.
+/// A certificate whose signatures are valid and whose members the verifier's trust file accepts. It
+/// can only be obtained from [`KeyCertificate::verify`] or `KeyCertificate::verify_past`.
 #[derive(Clone, Debug)]
 pub struct VerifiedCertificate {
     certificate: KeyCertificate,
-    /// The roster's number, and the body with its successors in their slots; none while no update is in
-    /// force.
+    /// The roster's number, and the body with the successors in their slots. `None` if no roster
+    /// update is in force.
     in_force: Option<(u32, CertificateBody)>,
-    /// Whom the verifier's own trust file has in slots that the certificate's members have left.
+    /// The members that the verifier's trust file lists in slots whose original members have left.
     successors: Vec<(Role, Slot, IdentityKey)>,
     is_current: bool,
     id: CertificateId,
@@ -424,11 +434,13 @@ impl VerifiedCertificate {
         }
     }
 
-    /// The same certificate by another trust file, as [`KeyCertificate::verify_past`] has it. Its members have signed
-    /// it, whoever believes them: that is not checked again.
+    /// Checks this certificate against another trust file, by the rules of
+    /// [`KeyCertificate::verify_past`]. The signatures do not depend on the trust file, so they are
+    /// not checked again.
     ///
     /// # Errors
-    /// [`CertificateError`]: a member is neither trusted nor remembered by the trust file.
+    /// Returns [`CertificateError`] if the trust file lists a member neither as current nor as
+    /// former.
     pub fn verify_by(
         &self,
         trust: &TrustRoster,
@@ -439,12 +451,13 @@ impl VerifiedCertificate {
             .believed_past(self.id, trust, former)
     }
 
-    /// The certificate's id.
+    /// Returns the certificate's id.
     pub fn id(&self) -> CertificateId {
         self.id
     }
 
-    /// What is certified; of [`crate::roster::Roster::seated_at`], with the successors in their slots.
+    /// Returns the certificate's body. If this value came from
+    /// [`crate::roster::Roster::seated_at`], the body has the successors in their slots.
     pub fn body(&self) -> &CertificateBody {
         self.in_force
             .as_ref()
@@ -452,12 +465,13 @@ impl VerifiedCertificate {
             .unwrap_or(&self.certificate.body)
     }
 
-    /// The number of the roster that [`VerifiedCertificate::body`] shows: 0 is the certificate's own.
+    /// Returns the number of the roster that [`VerifiedCertificate::body`] shows. Roster 0 is the
+    /// certificate's original membership.
     pub fn roster(&self) -> u32 {
         self.in_force.as_ref().map_or(0, |(number, _)| *number)
     }
 
-    /// The same certificate, periods and ids with another committee. Only a roster may say which.
+    /// Returns a copy with the same periods and ids but other members. Only `Roster` may call this.
     pub(crate) fn with_roster(&self, number: u32, body: CertificateBody) -> Self {
         Self {
             in_force: Some((number, body)),
@@ -465,8 +479,8 @@ impl VerifiedCertificate {
         }
     }
 
-    /// Whose signature may stand under what a slot answers: its member's, and that of who has taken its
-    /// place since by the verifier's own trust file.
+    /// Iterates over the keys that may sign a slot's answers: the key of the certificate's member,
+    /// and the key of its successor if the verifier's trust file names one.
     pub fn speakers(&self, role: Role, slot: Slot) -> impl Iterator<Item = IdentityKey> {
         let member = self.body().committee(role).member(slot);
         let successors = self
@@ -480,41 +494,42 @@ impl VerifiedCertificate {
             .chain(successors)
     }
 
-    /// Whether its members are exactly those of the trust file now, whoever decides for them. Nothing is
-    /// sealed, and no session is answered, under one whose members are not.
+    /// Returns whether the members are exactly the trust file's current members, ignoring changes
+    /// of reviewers. If they are not, edges seal nothing under this certificate and approvers
+    /// acknowledge no session under it.
     pub fn is_current(&self) -> bool {
         self.is_current
     }
 
-    /// The certificate as it was verified.
+    /// Returns the original certificate, without roster updates.
     pub fn certificate(&self) -> &KeyCertificate {
         &self.certificate
     }
 
-    /// The key id of a period by its index.
+    /// Returns the key id of the period with this index.
     pub fn kid(&self, period: usize) -> Option<KeyId> {
         self.kids.get(period).copied()
     }
 
-    /// The index of the period with this key id.
+    /// Returns the index of the period with this key id.
     pub fn period_of(&self, kid: &KeyId) -> Option<usize> {
         self.kids.iter().position(|candidate| candidate == kid)
     }
 
-    /// The index of the period whose keys seal at `now`, if one covers it.
+    /// Returns the index of the period that covers `now`, if there is one.
     pub fn period_at(&self, now: Timestamp) -> Option<usize> {
         let covers = |period: &Period| period.not_before <= now && now < period.not_after;
         self.certificate.body.periods.iter().position(covers)
     }
 }
 
-/// Why a certificate is refused.
+/// The reason that a key certificate is invalid or not trusted.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum CertificateError {
-    /// Another construction.
+    /// The certificate uses an unknown cipher suite.
     #[error("suite {0} is unknown")]
     Suite(u8),
-    /// No periods, too many, out of order, or outside the validity.
+    /// The periods are missing, too many, out of order, or outside the certificate's validity.
     #[error("periods are missing, too many, out of order or outside the validity")]
     Periods,
     /// The members' slots are not 1 to n in order.
@@ -523,7 +538,7 @@ pub enum CertificateError {
         /// The role.
         role: Role,
     },
-    /// A member has not one key per period.
+    /// A member does not have exactly one key per period.
     #[error("{role} slot {slot} has not exactly one key per period")]
     PeriodKeys {
         /// The role.
@@ -531,12 +546,12 @@ pub enum CertificateError {
         /// The slot.
         slot: Slot,
     },
-    /// A key or name of this member stands elsewhere in the certificate too.
+    /// A member's name or one of its keys appears twice in the certificate.
     #[error("a key or the name of {role} slot {slot} appears twice in the certificate")]
     DuplicateKey {
         /// The role.
         role: Role,
-        /// The second slot with it.
+        /// The slot in which it appears for the second time.
         slot: Slot,
     },
     /// An organisation runs members of both roles.
@@ -561,12 +576,12 @@ pub enum CertificateError {
         /// The role.
         role: Role,
     },
-    /// A member is not the one of the verifier's trust file.
+    /// The members differ from those in the verifier's trust file.
     #[error("the {role} members are not those of the trust file")]
     NotTrusted {
         /// The role.
         role: Role,
-        /// The slot that differs; none when the count does.
+        /// The slot that differs, or `None` if the number of members differs.
         slot: Option<Slot>,
     },
 }

@@ -1,23 +1,24 @@
-//! What changes of people and machines leave of a certificate's thresholds.
+//! The thresholds that still protect a certificate's records after members have left.
 
 use bailiwick_types::{Role, SlotMask, Threshold};
 
-/// What changes leave of one role's threshold.
+/// One role's threshold, adjusted for members that have left.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct EffectiveThreshold {
     /// The role.
     pub role: Role,
     /// The certificate's threshold.
     pub threshold: Threshold,
-    /// Slots ever stolen or removed for cause.
+    /// The slots in which a member was ever stolen or removed for cause.
     pub against: SlotMask,
-    /// Slots that nobody sits in.
+    /// The slots that have no member.
     pub vacant: SlotMask,
-    /// t minus the slots in `against`: how many more must be corrupted to open old sessions.
+    /// `t` minus the number of slots in `against`. An attacker must corrupt this many more members
+    /// to open old sessions.
     pub effective: u8,
 }
 
-/// What changes leave of both thresholds: what the console shows.
+/// The effective thresholds of both roles, as the console shows them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct EffectiveThresholds {
     /// Workflow, then legal review.
@@ -25,14 +26,15 @@ pub struct EffectiveThresholds {
 }
 
 impl EffectiveThresholds {
-    /// "At 1 or less new sessions stop until a new certificate"; with a vacant slot they cannot be
-    /// dealt.
+    /// Returns whether new sessions need a new certificate. They do if an effective threshold is 1
+    /// or less, or if a slot is vacant and so cannot receive its session keys.
     pub fn new_sessions_must_stop(&self) -> bool {
         let stops = |role: &EffectiveThreshold| role.effective <= 1 || role.vacant.count() > 0;
         self.roles.iter().any(stops)
     }
 
-    /// "Early destruction is proposed" where one member more, or none, opens a role's part.
+    /// Returns whether to suggest destroying the keys early. This is the case when corrupting at
+    /// most one more member would reveal all of a role's session keys.
     pub fn early_destruction_is_proposed(&self) -> bool {
         self.roles.iter().any(|role| role.effective <= 1)
     }

@@ -1,5 +1,6 @@
-//! How a certificate, or a change of its roster, comes about without a meeting: who is planned to sit in a committee, each
-//! member's offer of fresh public keys, and the update of a roster on its way into the log.
+//! Messages that create a certificate or change its roster without a key ceremony: the operator's
+//! plan of a committee, each member's offer of new public keys, and a roster update that is
+//! collecting signatures.
 
 use bailiwick_types::{Digest, Name, Role, Slot, Threshold, Timestamp};
 use serde::{Deserialize, Serialize};
@@ -13,7 +14,7 @@ use crate::{canonical_fields, canonical_serde};
 /// A committee as an operator plans it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CommitteePlan {
-    /// How many of how many.
+    /// The committee's size `n`, and the number `t` of members that must act.
     pub threshold: Threshold,
     /// The members, slots 1 to n in order.
     pub members: Vec<PlannedMember>,
@@ -22,17 +23,18 @@ pub struct CommitteePlan {
 /// A member as an operator plans it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PlannedMember {
-    /// Its slot.
+    /// The member's slot.
     pub slot: Slot,
-    /// Its organisation.
+    /// The organisation that runs the member.
     pub organisation: Name,
-    /// Its id.
+    /// The member's id.
     pub name: Name,
-    /// Its identity key.
+    /// The member's identity key.
     pub identity: IdentityKey,
 }
 
-/// A member's entry for a draft, signed by its identity: `Sig(m, "offer", draft, R, member)`.
+/// A member's public keys for a draft certificate, signed with its identity key:
+/// `Sig(m, "offer", draft, R, member)`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct KeyOffer {
     /// The draft that the keys are for.
@@ -71,18 +73,19 @@ canonical_fields!(KeyOffer as "offer": draft, role, member | signature);
 
 canonical_serde!(KeyOffer);
 
-/// An update of a roster on its way from who proposes it through those who sign to who hands it in. It carries the
-/// successor's own signature of the keys that it names, so that nobody who signs need believe who proposed.
+/// A roster update that passes from its proposer to the members who sign it, and then to the vault.
+/// It carries the successor's own signature over the new keys, so the signers do not have to trust
+/// the proposer.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ProposedUpdate {
     /// The update with its signatures so far.
     pub signed: SignedRosterUpdate,
-    /// That of the successor's [`KeyOffer`] for the certificate.
+    /// The signature from the successor's [`KeyOffer`] for this certificate.
     pub offered: Signature,
 }
 
 impl ProposedUpdate {
-    /// An update that nobody has signed yet, and the offer that its successor is from.
+    /// Creates a proposal with no member signatures yet. `offer` is the successor's offer.
     pub fn new(update: RosterUpdate, offer: &KeyOffer) -> Self {
         let signatures = Vec::new();
         Self {
@@ -91,7 +94,8 @@ impl ProposedUpdate {
         }
     }
 
-    /// Whether the successor has offered the keys that the update names, for this slot and certificate.
+    /// Returns whether the successor really offered the keys in the update, for this slot and
+    /// certificate.
     pub fn is_offered(&self) -> bool {
         let update = &self.signed.update;
         update.successor.as_ref().is_some_and(|successor| {
@@ -108,17 +112,17 @@ impl ProposedUpdate {
 
 canonical_fields!(ProposedUpdate as "proposal": signed, offered);
 
-/// An update of a roster as its leaf has it.
+/// A roster update as it appears in the log.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LoggedUpdate {
     /// The update with its signatures.
     pub signed: SignedRosterUpdate,
-    /// When it was logged.
+    /// The log time of the update's leaf.
     pub logged_at: Timestamp,
 }
 
 impl LoggedUpdate {
-    /// From when on it is in force.
+    /// Returns the time at which the update comes into force.
     pub fn in_force_at(&self) -> Timestamp {
         self.logged_at.plus(ROSTER_DELAY)
     }

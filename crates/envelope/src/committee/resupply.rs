@@ -1,10 +1,11 @@
-//! A holder's keys of an old session for the successor of a slot (docs/cryptography.md section 10).
+//! Re-supply messages, in which a member (the *holder*) passes its keys of an old session to the
+//! successor of another slot (docs/cryptography.md section 10).
 //!
 //! ```text
 //! message = HPKE(new ek; info = E("resupply", sid, H(update), R, m, h); E((A, kap) for all A with m, h))
 //! Sig(h, "resupply", sid, H(update), R, m, h, message)
 //! ```
-//! Not here: making and checking the message (`bailiwick-threshold`).
+//! `bailiwick-threshold` encrypts and decrypts the message, and checks the keys in it.
 
 use bailiwick_types::{Digest, Role, SessionId, Slot};
 
@@ -13,23 +14,23 @@ use crate::keys::{IdentityKey, Signature, SignatureError, SigningKey, sign};
 use crate::tags::{HpkeTag, SignatureTag};
 use crate::{canonical_fields, canonical_serde};
 
-/// Where a re-supplied message belongs: what its HPKE context binds.
+/// Identifies a re-supply message. The message's HPKE context binds all of these fields.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct ResupplyPlace {
     /// The session.
     pub sid: SessionId,
-    /// `H` of the roster update that makes it necessary.
+    /// The hash of the roster update that seated the successor.
     pub update: Digest,
     /// The role.
     pub role: Role,
-    /// The slot that is re-supplied.
+    /// The successor's slot.
     pub slot: Slot,
-    /// The slot that re-supplies it.
+    /// The slot of the member that sends the keys.
     pub holder: Slot,
 }
 
 impl ResupplyPlace {
-    /// `info = E("resupply", sid, H(update), R, m, h)`.
+    /// Returns the HPKE context, `info = E("resupply", sid, H(update), R, m, h)`.
     pub fn info(&self) -> Vec<u8> {
         HpkeTag::Resupply.info(|e| self.encode(e))
     }
@@ -37,10 +38,10 @@ impl ResupplyPlace {
 
 canonical_fields!(ResupplyPlace as "resupply": sid, update, role, slot, holder);
 
-/// A holder's signed message.
+/// A re-supply message, signed by the holder that sends it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Resupply {
-    /// Where it belongs.
+    /// The session, update and slots that the message is for.
     pub place: ResupplyPlace,
     /// Encapsulated key and ciphertext.
     pub sealed: Vec<u8>,

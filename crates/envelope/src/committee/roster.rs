@@ -1,14 +1,16 @@
-//! Who sits in a certificate's slots after people and machines have changed (docs/cryptography.md
-//! section 10).
+//! Rosters, which track the members of a certificate's slots as people and machines are replaced
+//! (docs/cryptography.md section 10).
 //!
 //! ```text
 //! update = E(certid, number, previous update's H, R, m, departure, [successor])
 //! H      = H("update", update)         signed by t slots of EACH role besides the changed one
 //! ```
-//! "Logged at least 24 h before use": a roster is a certificate with its updates and the log times of
-//! their leaves; what is in force follows from the time it is asked for. Periods, key ids and
-//! thresholds stay the certificate's. There is no proactive refresh: who left still holds its keys of
-//! the sessions that were dealt to it, and [`EffectiveThresholds`] says what that leaves of the threshold.
+//! A roster is a certificate together with its updates and the log times of their leaves. An update
+//! comes into force 24 hours after it is logged, so the membership depends on the time that the
+//! caller asks about. Updates never change periods, key ids or thresholds.
+//!
+//! Keys are not refreshed when a member leaves, so it still holds the keys of every session that
+//! was dealt to it. [`EffectiveThresholds`] shows how much this weakens the threshold.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -26,67 +28,69 @@ use crate::{canonical_fields, canonical_serde};
 
 pub use crate::committee::effective_threshold::{EffectiveThreshold, EffectiveThresholds};
 #[doc(hidden)]
-// Their names in earlier releases.
+// Earlier releases used these names.
 pub use crate::committee::effective_threshold::{
     EffectiveThreshold as RoleStanding, EffectiveThresholds as Standing,
 };
 pub use crate::committee::roster_error::{NotInForce, RosterError};
 
-/// From an update's leaf to its coming into force: time for the others to see it and to freeze.
+/// The delay between logging an update and its coming into force. It gives other members time to
+/// notice the update and freeze the jurisdiction.
 pub const ROSTER_DELAY: Duration = Duration::from_secs(24 * 60 * 60);
-/// Most updates of one certificate: twice each slot, and slack.
+/// The maximum number of updates to one certificate: two for each slot, plus a few spare.
 pub const ROSTER_UPDATES: usize = 32;
 
 worded_enum! {
-    /// Why a member leaves its slot.
+    /// The reason that a member leaves its slot.
     #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
     #[serde(rename_all = "kebab-case")]
     #[repr(u8)]
     pub enum Departure {
-        /// Its machine and keys are gone.
+        /// The member's machine and keys are gone.
         Lost = 1 => "lost",
-        /// It leaves, and is believed.
+        /// The member leaves in good standing and is still trusted.
         Retired = 2 => "retired",
-        /// It is no longer believed.
+        /// The member is no longer trusted.
         RemovedForCause = 3 => "removed for cause",
-        /// Its keys are in other hands.
+        /// An attacker has the member's keys.
         Stolen = 4 => "stolen",
     }
 }
 
 impl Departure {
-    /// Whether the slot's old keys must be counted on the other side from now on.
+    /// Returns whether the slot's old keys must be treated as compromised from now on.
     pub fn lowers_the_threshold(self) -> bool {
         matches!(self, Self::RemovedForCause | Self::Stolen)
     }
 }
 
-/// A change of one slot.
+/// A replacement or removal of the member in one slot.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RosterUpdate {
     /// The certificate whose roster changes.
     pub certificate: CertificateId,
-    /// The roster's number after it: 1 for the first update.
+    /// The roster's number after this update. The first update has number 1.
     pub number: u32,
-    /// `H` of the update before it; zeros for the first.
+    /// The hash of the previous update, or zeros for the first update.
     pub previous: Digest,
     /// The changed slot's role.
     pub role: Role,
     /// The changed slot.
     pub slot: Slot,
-    /// Why its member leaves.
+    /// The reason that the current member leaves.
     pub departure: Departure,
-    /// Who takes the slot, with a new key for every period; none leaves it vacant.
+    /// The member that takes the slot, with a new key for every period. `None` leaves the slot
+    /// vacant.
     pub successor: Option<Member>,
 }
 
 impl RosterUpdate {
-    /// `H("update", update)`.
+    /// Computes the update's id, `H("update", update)`.
     pub fn id(&self) -> Digest {
         hash(HashTag::RosterUpdate, |e| self.encode(e))
     }
 
-    /// A member's signature of this update.
+    /// Signs this update as the member in `role` and `slot`.
     pub fn sign(&self, role: Role, slot: Slot, key: &SigningKey) -> MemberSignature {
         let id = self.id();
         MemberSignature {
@@ -107,9 +111,9 @@ canonical_fields!(
 /// An update with its signatures, in canonical order (role, then slot).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SignedRosterUpdate {
-    /// What is signed.
+    /// The signed update.
     pub update: RosterUpdate,
-    /// Who signed.
+    /// The members' signatures.
     pub signatures: Vec<MemberSignature>,
 }
 
@@ -117,7 +121,7 @@ canonical_fields!(SignedRosterUpdate as "update": update, signatures[2 * usize::
 
 canonical_serde!(RosterUpdate, SignedRosterUpdate);
 
-/// An update that a roster took, and when its leaf was logged.
+/// An update that the roster has accepted, with the log time of its leaf.
 #[derive(Clone, Debug)]
 struct Admitted {
     update: RosterUpdate,
@@ -139,7 +143,7 @@ pub struct Roster {
 }
 
 impl Roster {
-    /// The roster of a certificate without updates, number 0.
+    /// Creates roster 0, which is the certificate without any update.
     pub fn new(certificate: VerifiedCertificate) -> Self {
         let updates = Vec::new();
         Self {
@@ -148,12 +152,13 @@ impl Roster {
         }
     }
 
-    /// The certificate as its first members signed it.
+    /// Returns the certificate as its original members signed it.
     pub fn certificate(&self) -> &VerifiedCertificate {
         &self.certificate
     }
 
-    /// The next update, checked for everything but signatures and time: what is to be signed.
+    /// Builds the next update for the members to sign. This makes every check except those of
+    /// signatures and time.
     ///
     /// # Errors
     /// [`RosterError`] names the first check that fails.
@@ -178,8 +183,10 @@ impl Roster {
         Ok(update)
     }
 
-    /// What an update would leave of the thresholds, and the periods that its departing member could still
-    /// help to open, were it logged at `logged_at`. It is not signed for: nothing else may come of it.
+    /// Previews an update as if it were logged at `logged_at`. Returns the resulting effective
+    /// thresholds, and the periods that the departing member could still help to open.
+    ///
+    /// The update is not verified, so use the result for information only.
     pub fn foresee(
         &self,
         update: &RosterUpdate,
@@ -194,14 +201,14 @@ impl Roster {
         (then.standing(), then.exposed_periods(&id))
     }
 
-    /// Takes an update that was logged at `logged_at` by log time.
+    /// Verifies an update that was logged at log time `logged_at`, adds it, and returns its id.
     ///
     /// # Errors
     /// [`RosterError`] names the first check that fails; the roster stays as it was.
     ///
     /// # Security
-    /// "Signed by at least t slots of EACH role besides the changed one": the slot that is thrown
-    /// out has no vote, nor has one whose own change is pending.
+    /// At least `t` slots of each role must sign. The slot that is being changed has no vote, and
+    /// neither has a slot whose own change is pending.
     pub fn admit(
         &mut self,
         signed: SignedRosterUpdate,
@@ -253,7 +260,7 @@ impl Roster {
         }
         self.check_unused(update, successor)?;
         let mut body = self.certificate.body().clone();
-        // Whoever left a vacant slot stands in the check still: its keys are nobody else's.
+        // The last member of a vacant slot stays in the check, so that its keys cannot be reused.
         let seated = self
             .updates
             .iter()
@@ -266,8 +273,8 @@ impl Roster {
         Ok(body.check()?)
     }
 
-    /// No key of anybody who ever sat in a slot comes back. The persons who decide for a slot may
-    /// stay when its machine goes, unless it was stolen or removed for cause.
+    /// Checks that the successor reuses no key of any present or past member. A slot may keep its
+    /// reviewers when its machine is replaced, unless the member was stolen or removed for cause.
     fn check_unused(&self, update: &RosterUpdate, successor: &Member) -> Result<(), RosterError> {
         let mut signers: BTreeSet<IdentityKey> = BTreeSet::new();
         let mut receivers: BTreeSet<&EncapsulationKey> = BTreeSet::new();
@@ -341,7 +348,8 @@ impl Roster {
         Ok(())
     }
 
-    /// Who may sign for a slot: its occupant, while no change of the slot is under way.
+    /// Returns the key that may sign for a slot at time `at`, or `None` if the slot is vacant or a
+    /// change to it is pending.
     fn voter(&self, role: Role, slot: Slot, at: Timestamp) -> Option<IdentityKey> {
         let last = self.updates_of(role, slot).last();
         match last {
@@ -373,8 +381,8 @@ impl Roster {
         self.certificate.body().members().chain(successors)
     }
 
-    /// Everybody who ever sat in a slot, in order, first the certificate's member. Each of them may
-    /// hold keys of the slot.
+    /// Iterates over every member that has ever occupied a slot, starting with the certificate's
+    /// original member. Any of them may still hold keys of the slot.
     pub fn occupants(&self, role: Role, slot: Slot) -> impl Iterator<Item = &Member> {
         self.first(role, slot).into_iter().chain(
             self.updates_of(role, slot)
@@ -382,7 +390,7 @@ impl Roster {
         )
     }
 
-    /// The number of the roster in force: how many updates are.
+    /// Returns the roster's number at `now`, which is the number of updates in force.
     pub fn number_at(&self, now: Timestamp) -> u32 {
         self.updates
             .iter()
@@ -390,8 +398,8 @@ impl Roster {
             .count() as u32
     }
 
-    /// The certificate with whoever sits in its slots at `now`; a vacant slot has no member. Who has left
-    /// counts for nothing there, and thresholds stay what they were.
+    /// Returns the certificate with the members that occupy its slots at `now`. A vacant slot has
+    /// no member. Members that have left are omitted, and the thresholds are unchanged.
     pub fn seated_at(&self, now: Timestamp) -> VerifiedCertificate {
         let number = self.number_at(now);
         if number == 0 {
@@ -404,11 +412,11 @@ impl Roster {
         self.certificate.with_roster(number, body)
     }
 
-    /// The proof that an update may be used: what re-supply takes.
+    /// Returns proof that an update is in force at `now`. Re-supply requires this proof.
     ///
     /// # Errors
-    /// [`NotInForce`] for an update that the roster does not have, is too young, leaves the slot
-    /// vacant, or is superseded.
+    /// Returns [`NotInForce`] if the update is unknown, is not yet in force, leaves the slot
+    /// vacant, or has been superseded.
     pub fn in_force(&self, id: &Digest, now: Timestamp) -> Result<UpdateInForce<'_>, NotInForce> {
         let admitted = self
             .updates
@@ -434,15 +442,15 @@ impl Roster {
         })
     }
 
-    /// Every successor in force at `now`, each the proof that it may be re-supplied.
+    /// Iterates over the updates whose successors are seated at `now` and may be re-supplied.
     pub fn successors_at(&self, now: Timestamp) -> impl Iterator<Item = UpdateInForce<'_>> {
         self.updates
             .iter()
             .filter_map(move |admitted| self.in_force(&admitted.id, now).ok())
     }
 
-    /// What the changes leave of the thresholds. A removal counts from its leaf on, not after the
-    /// delay: whoever holds the keys does not wait.
+    /// Computes the effective thresholds. A removal counts as soon as it is logged, without the
+    /// usual delay, because an attacker who holds the keys can use them at once.
     pub fn standing(&self) -> EffectiveThresholds {
         let of = |role: Role| {
             let slots = || self.threshold(role).slots();
@@ -470,8 +478,8 @@ impl Roster {
         }
     }
 
-    /// The periods whose sessions an update's departing member can still help to open: those that
-    /// had begun when the update came, or comes, into force.
+    /// Returns the periods whose sessions an update's departing member can still help to open.
+    /// These are the periods that begin before the update comes into force.
     pub fn exposed_periods(&self, id: &Digest) -> Vec<KeyId> {
         let Some(since) = self
             .updates
@@ -505,7 +513,7 @@ fn seat(body: &mut CertificateBody, update: &RosterUpdate) {
     committee.members.sort_by_key(|member| member.slot);
 }
 
-/// An update whose delay has passed. Only [`Roster::in_force`] makes one.
+/// A roster update whose delay has passed. Only [`Roster::in_force`] creates this type.
 #[derive(Clone, Copy, Debug)]
 pub struct UpdateInForce<'a> {
     roster: &'a Roster,
@@ -516,39 +524,39 @@ pub struct UpdateInForce<'a> {
 }
 
 impl UpdateInForce<'_> {
-    /// `H` of the update.
+    /// Returns the update's hash.
     pub fn id(&self) -> Digest {
         self.id
     }
 
-    /// The certificate whose roster it changes.
+    /// Returns the certificate whose roster the update changes.
     pub fn certificate(&self) -> &VerifiedCertificate {
         self.roster.certificate()
     }
 
-    /// Whether this is the successor's identity.
+    /// Returns whether `identity` is the successor's identity key.
     pub fn is_for(&self, identity: &IdentityKey) -> bool {
         self.successor.identity == *identity
     }
 
-    /// The changed slot's role.
+    /// Returns the role of the changed slot.
     pub fn role(&self) -> Role {
         self.role
     }
 
-    /// The changed slot.
+    /// Returns the changed slot.
     pub fn slot(&self) -> Slot {
         self.successor.slot
     }
 
-    /// The successor's key of a period.
+    /// Returns the successor's public key for a period.
     pub fn period_key(&self, kid: &KeyId) -> Option<&EncapsulationKey> {
         let period = self.roster.certificate.period_of(kid)?;
         self.successor.periods.get(period)
     }
 
-    /// The identity of the slot of the same role that is in force now; of no slot whose own change
-    /// is under way.
+    /// Returns the identity key of the current member of `slot` in the same role, or `None` if that
+    /// slot is vacant or a change to it is pending.
     pub fn holder(&self, slot: Slot) -> Option<IdentityKey> {
         self.roster.voter(self.role, slot, self.now)
     }

@@ -1,4 +1,4 @@
-//! Why a roster refuses an update, and why an update cannot be used.
+//! Errors from adding an update to a roster and from using one.
 
 use bailiwick_types::{Digest, Role, Slot, Timestamp};
 
@@ -6,27 +6,27 @@ use crate::certificate::CertificateError;
 use crate::keys::SignatureError;
 use crate::roster::ROSTER_UPDATES;
 
-/// Why an update is refused.
+/// The reason that a roster rejects an update.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum RosterError {
-    /// The update is of another certificate.
+    /// The update belongs to another certificate.
     #[error("the update is of another certificate")]
     OtherCertificate,
-    /// It does not follow the last update.
+    /// The update does not follow the roster's last update.
     #[error("update {got} does not follow update {last}")]
     OutOfOrder {
         /// The last admitted update's number.
         last: u32,
-        /// The number offered.
+        /// The number of the rejected update.
         got: u32,
     },
-    /// Too many updates of one certificate.
+    /// The certificate already has the maximum number of updates.
     #[error(
         "this certificate has reached its limit of {ROSTER_UPDATES} member changes: existing \
          records keep their current members; make a new certificate for new records"
     )]
     TooMany,
-    /// Its leaf is logged before its predecessor's.
+    /// The update's log time is earlier than that of the previous update.
     #[error("the update is logged before the one it follows")]
     TimeRunsBack,
     /// The certificate has no such slot.
@@ -37,19 +37,20 @@ pub enum RosterError {
         /// The slot.
         slot: Slot,
     },
-    /// The successor is certified for another slot.
+    /// The successor's entry names a different slot than the update does.
     #[error("the successor is named for slot {0}")]
     OtherSlot(Slot),
-    /// With the successor the certificate would not be one.
+    /// The certificate would be invalid with this successor.
     #[error("the certificate is refused with this successor")]
     Successor(#[from] CertificateError),
-    /// The successor has a key of somebody who sat in a slot before.
+    /// The successor reuses a key or name of a present or past member.
     #[error("the successor has a key or name that stood in a slot before")]
     UsedKey,
     /// The signatures are not in canonical order, or one slot signed twice.
     #[error("the signatures are repeated or out of order")]
     Order,
-    /// A slot signed that may not: the changed one, a vacant one, or one whose own change is pending.
+    /// A signature comes from a slot that has no vote: the changed slot, a vacant slot, or a slot
+    /// whose own change is pending.
     #[error("{role} slot {slot} may not sign this update")]
     MayNotSign {
         /// The role.
@@ -72,29 +73,29 @@ pub enum RosterError {
     TooFew {
         /// The role.
         role: Role,
-        /// How many signed.
+        /// The number of slots that signed.
         signed: usize,
-        /// How many must.
+        /// The number of slots that must sign.
         needed: usize,
     },
 }
 
-/// Why an update cannot be used.
+/// The reason that a roster update cannot be used.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum NotInForce {
     /// The roster has no such update.
     #[error("the roster has no update {0}")]
     Unknown(Digest),
-    /// It was logged less than 24 h ago.
+    /// The update was logged less than 24 hours ago.
     #[error("the update comes into force at {since:?}")]
     TooEarly {
-        /// When it comes into force.
+        /// The time at which the update comes into force.
         since: Timestamp,
     },
-    /// It names no successor.
+    /// The update names no successor.
     #[error("the update leaves the slot vacant")]
     Vacant,
-    /// The slot was changed again since, and that change is in force.
+    /// A later update of the same slot is in force.
     #[error("a later update of the slot is in force")]
     Superseded,
 }

@@ -1,5 +1,5 @@
-//! What a log says about the order behind a request, and about changes to register, policies,
-//! preservations and single subjects. None of it names a subject.
+//! Leaf contents that record the order behind a request, changes to the register of authorities, to
+//! policies and to preservations, and erasures that users asked for. None of them names a subject.
 
 use bailiwick_types::{Digest, HoldId, Jurisdiction, Name, RequestId, Timestamp, worded_enum};
 use serde::{Deserialize, Serialize};
@@ -7,13 +7,13 @@ use serde::{Deserialize, Serialize};
 use crate::ticket::OrderTicket;
 use crate::{canonical_fields, canonical_serde};
 
-/// The order behind a request: logged with it, so that every verifier counts the same orders of an
-/// authority and of an officer.
+/// A summary of the order behind a request. It is logged with the request, so that every verifier
+/// gets the same count of orders for each authority and officer.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LoggedOrder {
     /// The request.
     pub request: RequestId,
-    /// How many distinct subjects it asks about, 1 to 256.
+    /// The number of distinct subjects that the request asks about, from 1 to 256.
     pub subjects: u16,
     /// The order's ticket.
     pub ticket: OrderTicket,
@@ -21,34 +21,34 @@ pub struct LoggedOrder {
 
 canonical_fields!(LoggedOrder as "order": request, subjects, ticket);
 
-/// The register of authorities changed.
+/// A change to one entry in the register of authorities.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AuthorityChange {
     /// The authority.
     pub authority: Name,
-    /// Digest of its entry from now on.
+    /// The digest of the authority's new entry.
     pub digest: Digest,
 }
 
 canonical_fields!(AuthorityChange as "authority": authority, digest);
 
-/// A policy was confirmed by a second person.
+/// A new policy that a second person has confirmed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PolicyChange {
-    /// Whose policy.
+    /// The jurisdiction that the policy belongs to.
     pub jurisdiction: Jurisdiction,
-    /// Its version.
+    /// The policy's version.
     pub version: u32,
     /// `H("policy", file)`.
     pub digest: Digest,
-    /// When its cool-down is over.
+    /// The time at which the cool-down ends and the policy comes into force.
     pub in_force: Timestamp,
 }
 
 canonical_fields!(PolicyChange as "policy": jurisdiction, version, digest, in_force);
 
 worded_enum! {
-    /// How far a preservation has come.
+    /// The stage that a preservation has reached.
     #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
     #[serde(rename_all = "kebab-case")]
     #[repr(u8)]
@@ -67,50 +67,51 @@ worded_enum! {
 }
 
 impl PreservationPhase {
-    /// Whether records are kept in this phase.
+    /// Returns whether records are protected from deletion in this phase.
     pub fn holds(self) -> bool {
         matches!(self, Self::Active | Self::Extended | Self::Linked)
     }
 }
 
-/// A preservation came to another phase. It enables no decryption.
+/// A preservation's move to another phase. It never allows a record to be decrypted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct PreservationChange {
-    /// The preservation: `H("holdorder", order)` of what asks for it.
+    /// The preservation's id, `H("holdorder", order)`.
     pub preservation: HoldId,
-    /// Its phase from now on.
+    /// The new phase.
     pub phase: PreservationPhase,
-    /// First instant at which nothing is kept for it.
+    /// The time at which the preservation stops protecting records.
     pub until: Timestamp,
-    /// The request that it is linked to, if it is.
+    /// The request that the preservation is linked to, if any.
     pub request: Option<RequestId>,
 }
 
 canonical_fields!(PreservationChange as "preservation": preservation, phase, until, request);
 
-/// A user asked that what is kept about them be erased, and was answered. The receipt's salt keeps
-/// the digest from saying who.
+/// The outcome of a user's request to erase their records. The receipt is salted, so its digest
+/// does not identify the user.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct SubjectErasure {
     /// Digest of the receipt.
     pub receipt: Digest,
     /// How many records were deleted.
     pub records: u32,
-    /// Whether a hold or a duty stood against it, so that not everything was deleted.
+    /// Whether a hold or a retention duty prevented some records from being deleted.
     pub refused: bool,
 }
 
 canonical_fields!(SubjectErasure as "erasure": receipt, records, refused);
 
-/// A service entered a request or a hold in the name of a person whom it had authenticated. Its own word for
-/// it: neither of the two decides on what was entered.
+/// A service's statement that it entered a request or a hold for a person whom it had
+/// authenticated. Only the service vouches for this. Neither the service nor the person may decide
+/// on the entry.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct EnteredFor {
     /// The request's or the hold's id.
     pub entry: Digest,
-    /// Who entered it.
+    /// The person who entered it.
     pub person: Name,
-    /// The service that handed it in.
+    /// The service that submitted it.
     pub service: Name,
 }
 

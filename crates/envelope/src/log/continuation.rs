@@ -1,12 +1,15 @@
-//! A log that goes on under a new origin, because what came back of the one before is shorter than what was
-//! cosigned (docs/decisions/0013-new-log-origin.md): what was lost, and who has agreed to it.
+//! Continuations, which let a log go on under a new origin after it was restored with fewer leaves
+//! than had been cosigned (docs/decisions/0013-new-log-origin.md). A continuation records how much
+//! was lost and which members agreed to go on.
 //!
 //! ```text
-//! statement = E(jurisdiction, origin, [origin before, cosigned leaves, root, kept leaves, root, reason])
+//! statement = E(jurisdiction, origin, origin before, cosigned leaves, root, kept leaves, root,
+//!               reason)
 //! signature = Sig(m, "continue", statement)
 //! leaf      = E([statement], [[role, slot, signature], ..])
 //! ```
-//! Not here: whether a member may sign, which it decides by the log that it folded itself.
+//! This module does not decide whether a member should sign. Each member decides that from its own
+//! copy of the log.
 
 use std::fmt;
 
@@ -20,41 +23,41 @@ use crate::keys::{IdentityKey, Signature, SignatureError, SigningKey, sign};
 use crate::tags::SignatureTag;
 use crate::{canonical_fields, canonical_serde, nested_field};
 
-/// Most signatures of a continuation: two committees of seven.
+/// The maximum number of signatures on a continuation: two committees of seven.
 const SIGNATURES: usize = 14;
 
-/// A log as it was at a size.
+/// A log's size and its Merkle root at that size.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct TreeHead {
-    /// Its leaves.
+    /// The number of leaves.
     pub leaves: u64,
-    /// The root over them.
+    /// The Merkle root over those leaves.
     pub root: Digest,
 }
 
-/// The log that another one goes on from: a table of a trust file, which people copy there.
+/// The old log that a new log continues. Users copy this table into their trust files.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct LogBefore {
-    /// Its origin line.
+    /// The old log's origin line.
     pub origin: String,
-    /// Why it ended, in a person's words; 1 to 1,024 bytes.
+    /// A person's explanation of why the old log ended, 1 to 1,024 bytes long.
     pub reason: String,
-    /// The last checkpoint of it that is known to be cosigned.
+    /// The old log's last checkpoint that is known to be cosigned.
     pub cosigned: TreeHead,
-    /// What came back of it.
+    /// The part of the old log that was recovered.
     pub kept: TreeHead,
 }
 
-/// What the members of both committees sign.
+/// The statement that a new log continues an old one. Members of both committees sign it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Continuation {
     /// The jurisdiction.
     pub jurisdiction: Jurisdiction,
     /// The origin line of the new log.
     pub origin: String,
-    /// The log before.
+    /// The old log.
     pub before: LogBefore,
 }
 
@@ -64,13 +67,14 @@ pub struct Continuation {
 pub struct ContinuationError {
     /// The committee.
     pub role: Role,
-    /// Valid signatures of different members.
+    /// The number of distinct members with a valid signature.
     pub have: usize,
-    /// Needed ones.
+    /// The number of members that must sign.
     pub needed: usize,
 }
 
-/// The origin of the log that goes on from one of this origin: the next number at its end.
+/// Returns the origin of the log that continues `before`. It increments a final `/N`, or appends
+/// `/2` if there is none.
 pub fn next_origin(before: &str) -> String {
     let numbered = before.rsplit_once('/').and_then(|(name, number)| {
         let number: u32 = number.parse().ok()?;
@@ -83,13 +87,13 @@ pub fn next_origin(before: &str) -> String {
 }
 
 impl Continuation {
-    /// How many cosigned leaves are in neither log.
+    /// Returns the number of cosigned leaves that were not recovered.
     pub fn lost(&self) -> u64 {
         let LogBefore { cosigned, kept, .. } = &self.before;
         cosigned.leaves.saturating_sub(kept.leaves)
     }
 
-    /// `Sig(m, "continue", statement)`.
+    /// Signs the statement as a member: `Sig(m, "continue", statement)`.
     pub fn sign(&self, role: Role, slot: Slot, key: &SigningKey) -> MemberSignature {
         let signature = sign(key, SignatureTag::Continue, |e| self.encode(e));
         MemberSignature {
@@ -131,20 +135,20 @@ impl fmt::Display for Continuation {
     }
 }
 
-/// A continuation with its members' signatures: the second leaf of a new log.
+/// A continuation with its members' signatures. It is the second leaf of the new log.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SignedContinuation {
-    /// What is signed.
+    /// The signed statement.
     pub continuation: Continuation,
     /// The signatures, by role and slot.
     pub signatures: Vec<MemberSignature>,
 }
 
 impl SignedContinuation {
-    /// Verifies that enough members of each committee of the own trust file have signed.
+    /// Verifies that a quorum of each committee in the verifier's trust file has signed.
     ///
     /// # Errors
-    /// [`ContinuationError`] names the committee.
+    /// Returns [`ContinuationError`] for the first committee with too few signatures.
     pub fn verify(&self, roster: &TrustRoster) -> Result<(), ContinuationError> {
         for role in Role::ALL {
             let committee = roster.committee(role);

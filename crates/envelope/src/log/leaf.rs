@@ -1,5 +1,6 @@
-//! The transparency log's leaves. A public leaf is two salted commitments; what is behind them opens
-//! to its roles at once, to the public when the gag ends (docs/cryptography.md section 13).
+//! The leaves of the transparency log (docs/cryptography.md section 13). In public, a leaf is only
+//! two salted commitments. The private commitment is opened at once to the roles that take part.
+//! The report commitment is for the quarterly report.
 //!
 //! ```text
 //! leaf       = E(report commitment, private commitment)
@@ -36,8 +37,8 @@ use crate::tally::{CarriedCases, Tally};
 use crate::total::QuarterTotal;
 use crate::{Field, canonical_fields, canonical_serde, nested_field};
 
-/// Declares the kinds of leaves, each with its number and word, and what a leaf of it holds. All of it is encoded in the order
-/// in which it stands here.
+/// Declares the kinds of leaves, each with its code, name and fields. Fields are encoded in the
+/// order in which they are declared.
 macro_rules! leaves {
     ($(
         $(#[$doc:meta])*
@@ -45,7 +46,7 @@ macro_rules! leaves {
             $({ $($(#[$field_doc:meta])* $field:ident: $type:ty,)+ })?
             $(($content:ident: $held:ty))?,
     )+) => {
-        /// What happened: the private content of a leaf.
+        /// The event that a leaf records. This is the content behind its private commitment.
         #[derive(Clone, Debug, PartialEq, Eq)]
         pub enum LeafContent {
             $($(#[$doc])* $kind $({ $($(#[$field_doc])* $field: $type,)+ })? $(($held))?,)+
@@ -64,7 +65,7 @@ macro_rules! leaves {
         }
 
         impl LeafKind {
-            /// The kind's word.
+            /// Returns the kind's name, such as `erase-intent`.
             pub fn as_str(self) -> &'static str {
                 match self {
                     $(Self::$kind => $word,)+
@@ -73,7 +74,7 @@ macro_rules! leaves {
         }
 
         impl LeafContent {
-            /// The content's kind, as one word.
+            /// Returns the kind of this content.
             pub fn kind(&self) -> LeafKind {
                 match self {
                     $(Self::$kind { .. } => LeafKind::$kind,)+
@@ -112,14 +113,14 @@ macro_rules! leaves {
 }
 
 leaves! {
-    /// The log begins: names its origin.
+    /// The first leaf of a log, which names its origin.
     Genesis = 1 "genesis" {
         /// The log's origin line.
         origin: String,
     },
     /// An identity was enrolled in, or removed from, the jurisdiction.
     Enrolment = 2 "enrolment" {
-        /// `H` of the enrolment's canonical form.
+        /// The hash of the enrolment's canonical form.
         digest: Digest,
     },
     /// A key certificate became valid.
@@ -142,16 +143,16 @@ leaves! {
     Refusal = 8 "refusal" {
         /// The request.
         request: RequestId,
-        /// Why.
+        /// The reason for the refusal.
         code: RefusalCode,
     },
-    /// The request was recalled or withdrawn: nothing more is released for it.
+    /// The request was recalled or withdrawn, so members release nothing more for it.
     Recall = 9 "recall" {
         /// The request.
         request: RequestId,
-        /// Why, in a person's words.
+        /// The reason, as free text.
         reason: String,
-        /// Who.
+        /// The identity that recalled the request.
         by: Name,
     },
     /// The recipient acknowledged what it received.
@@ -161,39 +162,39 @@ leaves! {
         /// How many records it opened.
         count: u32,
     },
-    /// Nothing is released in this jurisdiction until it is unfrozen.
+    /// The jurisdiction was frozen. Members release nothing until it is unfrozen.
     Freeze = 11 "freeze" {
-        /// Why.
+        /// The reason, as free text.
         reason: String,
-        /// Who.
+        /// The identity that froze the jurisdiction.
         by: Name,
     },
     /// The freeze is over.
     Unfreeze = 12 "unfreeze" {
-        /// Who.
+        /// The identity that lifted the freeze.
         by: Name,
     },
-    /// The jurisdiction's subjects are spread over so many groups.
+    /// The jurisdiction's subjects are spread over several partitions.
     Partitions = 32 "partitions" {
-        /// How many, 2 to 64.
+        /// The number of partitions, from 2 to 64.
         count: u16,
     },
-    /// How far the log of a further partition has come. Only in the home log.
+    /// The size and root of another partition's log. Appears only in the home group's log.
     PartitionRoot = 33 "partition-root" (root: PartitionRoot),
-    /// A block is stored. Only in the log of a further partition.
+    /// A block was stored. Appears only in the logs of partitions other than the home group.
     Block = 34 "block" {
         /// The hash of its manifest, which names session and block.
         manifest: Digest,
     },
-    /// A partition froze its part of a request's selection; in the log of that partition.
+    /// A partition froze its part of a request's selection. Appears in that partition's log.
     Part = 35 "part" (part: Selection),
-    /// A certificate's roster changes, a day from now.
+    /// A roster update, which comes into force 24 hours after this leaf.
     Roster = 21 "roster" (roster: Box<SignedRosterUpdate>),
     /// A member is about to destroy a period's keys.
     EraseIntent = 22 "erase-intent" (intent: EraseIntent),
     /// A member has destroyed a period's keys.
     Erased = 23 "erased" (erased: ErasureAttestation),
-    /// Records are to be kept from deletion, once enough reviewers have decided so.
+    /// A hold was entered. It protects records from deletion once enough reviewers approve it.
     Hold = 24 "hold" (hold: Box<HoldOrder>),
     /// A reviewer decided about a hold.
     HoldDecision = 25 "hold-decision" (hold_decision: HoldDecision),
@@ -207,31 +208,34 @@ leaves! {
     AuthorityChange = 29 "authority-change" (authority_change: AuthorityChange),
     /// A policy comes into force.
     PolicyChange = 30 "policy-change" (policy_change: PolicyChange),
-    /// A preservation came to another phase.
+    /// A preservation moved to another phase.
     Preservation = 31 "preservation" (preservation: PreservationChange),
-    /// The order behind a request. Only next to the request's own leaf.
+    /// The order behind a request. Appears only next to the request's own leaf.
     Order = 45 "order" (order: Box<LoggedOrder>),
     /// A user's request for erasure was answered.
     SubjectErasure = 46 "subject-erasure" (subject_erasure: SubjectErasure),
-    /// The log goes on from another one, of which less came back than was cosigned. Only the second leaf.
+    /// This log continues an older log that lost cosigned leaves. Appears only as the second leaf.
     Continuation = 47 "continuation" (continuation: Box<SignedContinuation>),
-    /// Another service handed in what a person entered. Only after that entry's own leaf.
+    /// A service submitted a request or hold for a person. Appears only after that entry's own
+    /// leaf.
     EnteredFor = 60 "entered-for" (entered_for: Box<EnteredFor>),
     /// A quarter of the public report begins, and the one before is closed.
     ReportPeriod = 48 "report-period" (quarter: Quarter),
     /// Cases that were open when the quarter began.
     Carried = 49 "carried" (carried: CarriedCases),
-    /// The same as [`Self::CaseStep`], in quarters that began before commands of version 8.
+    /// The predecessor of [`Self::CaseStep`], used in quarters that began before command version 8.
     Tally = 50 "tally" (tally: Box<Tally>),
-    /// Something happened to a case that the quarterly report counts.
+    /// A case had an event that the quarterly report counts.
     CaseStep = 70 "case-step" (step: Box<CaseStep>),
-    /// What a quarter that is over adds up to. Only before the leaf that begins the next one.
+    /// A total for a quarter that has ended. Appears only before the leaf that begins the next
+    /// quarter.
     QuarterTotal = 71 "quarter-total" (total: Box<QuarterTotal>),
-    /// A key period's keys are due, and which live holds have records in it.
+    /// A key period's keys are due for erasure. The leaf lists the live holds that have records in
+    /// the period.
     PeriodClosed = 56 "period-closed" (closed: PeriodClosed),
-    /// A member does not release an approved request.
+    /// A member refused to release an approved request.
     MemberRefusal = 51 "member-refusal" (member_refusal: Box<SignedRefusal>),
-    /// A key period's records were dropped: nobody can open them any more.
+    /// A key period's records were dropped, because they can no longer be opened.
     Shredded = 52 "shredded" {
         /// The period.
         kid: KeyId,
@@ -240,34 +244,35 @@ leaves! {
     },
     /// A member keeps capsules of a hold's records of a closed period.
     Capsules = 57 "capsules" (capsules: CapsuleStatement),
-    /// A sweep deleted what was due of a key period's records.
+    /// A sweep deleted those of a key period's records that were past their retention.
     Swept = 53 "swept" {
         /// The period.
         kid: KeyId,
         /// How many records.
         records: u64,
     },
-    /// Which blocks of records the home group has stored so far.
+    /// A running count and digest of the blocks that the home group has stored.
     Stored = 62 "stored" {
-        /// How many, since they are counted.
+        /// The number of blocks stored since counting began.
         count: u64,
-        /// `H("stored", digest of those before, H("man", manifest))`; zeros before the first.
+        /// `H("stored", previous digest, H("man", manifest))`, or zeros before the first block.
         digest: Digest,
     },
-    /// Which records of a kind the home group had of each subject, when nothing more could be sealed in a key period.
+    /// A commitment to each subject's records of one category in the home group. It is logged once
+    /// no more records can be sealed in the key period.
     PeriodIndex = 63 "period-index" (index: PeriodIndex),
-    /// Records that such indexes have were erased, since their subject asked for it.
+    /// Records listed in a period index were erased at their subject's request.
     Tombstones = 64 "tombstones" (tombstones: Tombstones),
-    /// Nothing happened: it hides how much did, from those who see the log's size.
+    /// A filler leaf. It hides the amount of real activity from observers of the log's size.
     Padding = 72 "padding",
     /// A service looked up when a person was active.
     Lookup = 73 "lookup" {
         /// The service.
         by: Name,
-        /// For which case, in its own words; empty where it did not say.
+        /// The service's own reference for the case, or empty if it gave none.
         case: String,
     },
-    /// A recipient made the answer to the authority, or made it again.
+    /// A recipient produced the answer for the authority, or produced it again.
     Answer = 74 "answer" {
         /// The request.
         request: RequestId,
@@ -276,14 +281,14 @@ leaves! {
         /// SHA-256 of the answer's manifest, which lists its files and has a secret salt.
         manifest: Digest,
     },
-    /// A reviewer looked again at a decision that a passkey signed.
+    /// A reviewer confirmed or took back a decision that was signed with a passkey.
     SecondLook = 75 "second-look" (second_look: Box<SecondLook>),
 }
 
 nested_field!(Assessment, LeafContent, QuarterTotal);
 
 impl LeafContent {
-    /// The request that the leaf is about, if it is about one.
+    /// Returns the request that the leaf is about, if any.
     pub fn request(&self) -> Option<RequestId> {
         match self {
             Self::Request { request }
@@ -337,12 +342,12 @@ impl LeafContent {
     }
 }
 
-/// A leaf with what is behind its commitments.
+/// A leaf together with the content and salts that open its commitments.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct OpenedLeaf {
     /// When the shard logged it, by log time.
     pub logged_at: Timestamp,
-    /// What happened.
+    /// The event that the leaf records.
     pub content: LeafContent,
     /// The salt of the report commitment.
     pub report_salt: Digest,
@@ -351,7 +356,8 @@ pub struct OpenedLeaf {
 }
 
 impl OpenedLeaf {
-    /// A leaf with salts derived from its command's salt and its number within the command.
+    /// Creates a leaf, deriving its salts from the command's salt and the leaf's number within the
+    /// command.
     pub fn new(
         logged_at: Timestamp,
         content: LeafContent,
@@ -371,7 +377,9 @@ impl OpenedLeaf {
         }
     }
 
-    /// The kind of an encoded leaf whose content this build cannot read, as a newer one may have written it.
+    /// Returns the kind code of an encoded leaf if this build cannot decode its content, which a
+    /// newer build may have written. Returns `None` if the content decodes or the kind cannot be
+    /// read.
     pub fn unreadable_kind(leaf: &[u8]) -> Option<u8> {
         let mut leaf = Decoder::new(leaf);
         leaf.u64("leaf.logged_at").ok()?;
@@ -380,12 +388,12 @@ impl OpenedLeaf {
         LeafContent::from_bytes(content).is_err().then_some(kind)
     }
 
-    /// The leaf's data as it enters the log: `E(report commitment, private commitment)`.
+    /// Returns the bytes that are appended to the log: `E(report commitment, private commitment)`.
     pub fn data(&self) -> Vec<u8> {
         self.commitments().data()
     }
 
-    /// The commitments of which the data consists.
+    /// Computes the leaf's two commitments.
     pub fn commitments(&self) -> LeafCommitments {
         LeafCommitments {
             report: self.report_tuple().commitment(&self.report_salt),
@@ -397,7 +405,8 @@ impl OpenedLeaf {
         }
     }
 
-    /// What the quarterly report may count: the kind, the day, a refusal's code, and what a leaf adds to it.
+    /// Returns the part of the leaf that the quarterly report may use: its kind, its day, a
+    /// refusal's code, and any counts.
     pub fn report_tuple(&self) -> ReportTuple {
         let code = match &self.content {
             LeafContent::Refusal { code, .. } => *code as u8,

@@ -1,4 +1,4 @@
-//! What stands in the transparency log: its leaves, and what they say to the quarterly report.
+//! The leaves of the transparency log, and the data that they contribute to the quarterly report.
 
 pub mod change;
 pub mod continuation;

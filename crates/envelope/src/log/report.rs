@@ -1,5 +1,5 @@
-//! What a leaf says to the quarterly report, and how it is opened: the public half of a leaf
-//! (docs/cryptography.md section 13).
+//! The public half of a leaf: the data that the quarterly report counts, and the commitment to that
+//! data (docs/cryptography.md section 13).
 //!
 //! ```text
 //! leaf       = E(report commitment, private commitment)
@@ -17,17 +17,18 @@ use crate::tags::{HashTag, hash};
 use crate::tally::{CarriedCases, Tally};
 use crate::total::QuarterTotal;
 
-/// What enters the log of a leaf.
+/// The two commitments that make up a leaf in the log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LeafCommitments {
-    /// To the report tuple; opened to everybody when the quarter is over.
+    /// The commitment to the report tuple. The quarterly report can open it publicly.
     pub report: Digest,
-    /// To the rest; opened to its roles at once.
+    /// The commitment to the log time and content. It is opened at once to the roles that take
+    /// part.
     pub private: Digest,
 }
 
 impl LeafCommitments {
-    /// The leaf's data: `E(report commitment, private commitment)`.
+    /// Returns the leaf's bytes in the log: `E(report commitment, private commitment)`.
     pub fn data(&self) -> Vec<u8> {
         let mut encoder = Encoder::new();
         encoder.digest(&self.report).digest(&self.private);
@@ -35,38 +36,38 @@ impl LeafCommitments {
     }
 }
 
-/// What of a leaf the quarterly report may count.
+/// The part of a leaf that the quarterly report may use.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ReportTuple {
     /// The number of the leaf's kind.
     pub kind: u8,
     /// The day of log time, since 1970-01-01.
     pub day: u32,
-    /// Why a request was refused, in a refusal's leaf; else 0.
+    /// The refusal code in a refusal's leaf, and 0 in all other leaves.
     pub code: u8,
-    /// What is counted.
+    /// The leaf's contribution to the report's counts.
     pub counted: Counted,
 }
 
-/// What a leaf adds to the report.
+/// A leaf's contribution to the quarterly report.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Counted {
-    /// Nothing: the leaf is of another kind.
+    /// Leaves of this kind contribute nothing.
     Nothing,
     /// A quarter begins, and the one before is closed.
     Period(Quarter),
-    /// Cases that were open when it began.
+    /// The cases that were open when the quarter began.
     Carried(CarriedCases),
-    /// Something happened to a case, which is named with its users.
+    /// An event of a case in the older format, which identifies the case and tags its users.
     Tally(Box<Tally>),
-    /// Something happened to a case.
+    /// An event of a case, without identifying the case or its users.
     Step(Box<CountedStep>),
-    /// What a quarter that is over adds up to.
+    /// A total for a quarter that has ended.
     Total(Box<QuarterTotal>),
 }
 
 impl ReportTuple {
-    /// The commitment to it under a salt.
+    /// Computes the salted commitment to this tuple.
     pub fn commitment(&self, salt: &Digest) -> Digest {
         hash(HashTag::Commitment, |e| {
             e.digest(salt).list(|e| self.encode(e));

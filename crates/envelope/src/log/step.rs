@@ -1,10 +1,11 @@
-//! What happened to a case, as the log says it since a quarter's report names no case (docs/cryptography.md
-//! section 13). Everybody may learn the counted half, and of a quarter that is over not even when it was
-//! logged: its [`crate::total`]s say the same of all cases together.
+//! Steps, which record a case's events without identifying the case in the quarterly report
+//! (docs/cryptography.md section 13). Only the counted half of a step can become public. Once a
+//! quarter has ended, the report uses its [`crate::total`]s instead, which add up all cases and do
+//! not reveal when each step was logged.
 //!
 //! ```text
 //! step    = E(case, [counted], records, users)
-//! counted = E([class], events, refusal code, tenths of an hour from receipt until it was believed or decided)
+//! counted = E([class], events, refusal code, tenths of an hour from receipt to the event)
 //! ```
 
 use bailiwick_types::limits::SCOPE_LINES;
@@ -13,24 +14,25 @@ use crate::approval::RefusalCode;
 use crate::canonical_fields;
 use crate::tally::{CaseClass, CaseEvent, CaseEvents};
 
-/// Minutes in a tenth of an hour, the finest time that the report shows.
+/// The number of minutes in a tenth of an hour, which is the report's finest unit of time.
 const TENTH: u32 = 6;
 
-/// What the report counts of a step: nothing in it is of one case alone.
+/// The part of a step that the report counts. None of its fields identifies a case.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CountedStep {
     /// The case's row of the report.
     pub class: CaseClass,
-    /// What happened, for the first time.
+    /// The events that happened to the case for the first time in this step.
     pub events: CaseEvents,
-    /// Why it was refused, if it was just now.
+    /// The refusal code, if the case was refused in this step.
     pub refusal: Option<RefusalCode>,
-    /// Tenths of an hour since its receipt, rounded down, when it was believed, approved or refused; else 0.
+    /// The time since the case was received, in tenths of an hour rounded down. It is 0 unless the
+    /// case was authenticated, approved or refused in this step.
     pub tenths: u32,
 }
 
 impl CountedStep {
-    /// The step of a case that was received so many minutes ago.
+    /// Creates a step for a case that was received `minutes` ago.
     pub fn new(
         class: CaseClass,
         events: CaseEvents,
@@ -49,13 +51,13 @@ impl CountedStep {
         }
     }
 
-    /// The time since the case's receipt, as far as it is said.
+    /// Returns the minutes since the case was received, rounded down to a tenth of an hour.
     pub fn minutes(&self) -> u32 {
         self.tenths.saturating_mul(TENTH)
     }
 }
 
-/// Whether the report says how long such events took.
+/// Returns whether the report shows the time taken for any of these events.
 fn is_timed(events: CaseEvents) -> bool {
     let timed = [
         CaseEvent::Authenticated,
@@ -71,16 +73,16 @@ canonical_fields!(
     "tenths", "of no timed event": |step| step.tenths == 0 || is_timed(step.events)
 );
 
-/// Something countable happened to a case: what auditors read.
+/// A step in full, as auditors see it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CaseStep {
     /// The case: the index of its first leaf.
     pub case: u64,
-    /// What the report counts of it.
+    /// The part that the report counts.
     pub counted: CountedStep,
-    /// How many records were disclosed just now.
+    /// The number of records disclosed in this step.
     pub records: u32,
-    /// Of how many users.
+    /// The number of users that those records belong to.
     pub users: u32,
 }
 

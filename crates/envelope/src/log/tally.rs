@@ -1,6 +1,8 @@
-//! What the quarterly report counts (docs/cryptography.md section 13): what can happen to a case, in which row of
-//! the report; and the tally, which said it to everybody in quarters that began before commands of version 8. It
-//! names case and users, so that whoever knows one case of a user finds the others: [`crate::step`] does not.
+//! The events and case classes that the quarterly report counts (docs/cryptography.md section 13).
+//!
+//! This module also defines the tally, the public record of an event in quarters that began before
+//! command version 8. A tally identifies the case and tags its users, so a reader who knows one of
+//! a user's cases can find the others. [`crate::step`] replaces it and does not leak this.
 //!
 //! ```text
 //! tally   = E(case, class, events, refusal code, records, minutes since receipt, tags)
@@ -20,34 +22,36 @@ use crate::ticket::{DRILL, TicketPriority};
 use crate::{Field, canonical_fields, canonical_serde};
 
 worded_enum! {
-    /// What an order asks for, as the report divides it. The same everywhere, whatever a policy calls it.
+    /// The category of data that an order asks for. The report uses these categories in every
+    /// jurisdiction, regardless of the names in its policy.
     #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
     #[repr(u8)]
     pub enum AskedCategory {
         /// Phone numbers alone.
         Subscriber = 1 => "subscriber",
-        /// Who used an address at one time.
+        /// The user of an address at one point in time.
         Identification = 2 => "identification",
         /// A history of addresses.
         Traffic = 3 => "traffic",
     }
 }
 
-/// The row of the report that a case belongs to. What nobody stated is absent.
+/// The row of the report that a case belongs to. A field is `None` if the case does not state it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct CaseClass {
-    /// The state that asks.
+    /// The state that issued the order.
     pub forum: Jurisdiction,
     /// The policy's name of the instrument, from the order's ticket.
     pub instrument: Option<Name>,
-    /// What is asked for; a preservation asks for nothing.
+    /// The category of data requested. `None` for a preservation, which requests no data.
     pub category: Option<AskedCategory>,
-    /// How urgent the sender says that it is, from the order's ticket.
+    /// The urgency that the sender claims in the order's ticket.
     pub priority: Option<TicketPriority>,
 }
 
 impl CaseClass {
-    /// Whether its cases are drills about invented accounts, which affect nobody.
+    /// Returns whether the cases in this class are drills, which use invented accounts and affect
+    /// no real user.
     pub fn is_drill(&self) -> bool {
         self.instrument
             .as_ref()
@@ -58,7 +62,9 @@ impl CaseClass {
 canonical_fields!(CaseClass as "class": forum, instrument, category, priority);
 
 worded_enum! {
-    /// What can happen to a case, each once. Appended at the end only: the number is the bit.
+    /// An event that can happen to a case at most once.
+    ///
+    /// Add new variants only at the end, because each number is a bit position in the encoding.
     #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
     #[repr(u8)]
     pub enum CaseEvent {
@@ -66,39 +72,39 @@ worded_enum! {
         Received = 0 => "received",
         /// Enough members found that authority, officer and order are what they claim.
         Authenticated = 1 => "authenticated",
-        /// It went back to the authority: something is missing.
+        /// The request was returned to the authority because something is missing.
         ReturnedIncomplete = 2 => "returned incomplete",
         /// The rights panel was called.
         Escalated = 3 => "escalated",
         /// Both committees approved.
         Approved = 4 => "approved",
-        /// The same, for less than was asked at first.
+        /// The approval was for a narrower scope than first requested.
         ApprovedNarrowed = 5 => "narrowed before",
         /// A quorum of each committee released.
         Disclosed = 6 => "disclosed",
-        /// The same, for less than was asked at first.
+        /// The disclosure was for a narrower scope than first requested.
         DisclosedPartial = 7 => "in part",
-        /// There was nothing in its scope.
+        /// No records were in the request's scope.
         NoData = 8 => "no data",
-        /// It was refused.
+        /// The request was refused.
         Refused = 9 => "refused",
-        /// The same, after the rights panel was called.
+        /// The refusal came after the rights panel was called.
         EscalatedRefused = 10 => "after escalation",
-        /// It was taken back before anything was disclosed.
+        /// The request was withdrawn before anything was disclosed.
         Withdrawn = 11 => "withdrawn",
-        /// Its time was over before anything was disclosed.
+        /// The request expired before anything was disclosed.
         Lapsed = 12 => "lapsed",
-        /// It was annulled after it was disclosed.
+        /// The request was annulled after disclosure.
         Recalled = 13 => "recalled",
         /// Notice to the users is settled.
         NoticeSent = 14 => "notice settled",
-        /// It was decided, or lapsed, later than the policy allows.
+        /// The request was decided, or lapsed, later than the policy allows.
         DeadlineMissed = 15 => "late",
-        /// A preservation was handed in.
+        /// A preservation was submitted.
         PreservationReceived = 16 => "preservation received",
-        /// It keeps records.
+        /// The preservation began to protect records.
         PreservationActive = 17 => "preserved",
-        /// It keeps them no more.
+        /// The preservation stopped protecting records.
         PreservationEnded = 18 => "preserved no more",
     }
 }
@@ -108,7 +114,7 @@ worded_enum! {
 pub struct CaseEvents(u32);
 
 impl CaseEvents {
-    /// The set of these events.
+    /// Creates a set from a list of events.
     pub fn of(events: &[CaseEvent]) -> Self {
         Self(
             events
@@ -118,29 +124,29 @@ impl CaseEvents {
         )
     }
 
-    /// Whether the event is among them.
+    /// Returns whether the set contains `event`.
     pub fn contains(self, event: CaseEvent) -> bool {
         self.0 & (1 << event as u8) != 0
     }
 
-    /// Whether there are none.
+    /// Returns whether the set is empty.
     pub fn is_empty(self) -> bool {
         self.0 == 0
     }
 
-    /// These and those.
+    /// Returns the union of this set and `others`.
     #[must_use]
     pub fn and(self, others: Self) -> Self {
         Self(self.0 | others.0)
     }
 
-    /// These without those.
+    /// Returns this set without the events in `others`.
     #[must_use]
     pub fn without(self, others: Self) -> Self {
         Self(self.0 & !others.0)
     }
 
-    /// The events, in order.
+    /// Iterates over the events in the order of their numbers.
     pub fn iter(self) -> impl Iterator<Item = CaseEvent> {
         CaseEvent::ALL
             .into_iter()
@@ -148,7 +154,7 @@ impl CaseEvents {
     }
 }
 
-/// A number with a bit for each event.
+/// The set encodes as an integer with one bit for each event.
 impl Field for CaseEvents {
     fn put(&self, encoder: &mut Encoder) {
         encoder.u32(self.0);
@@ -164,19 +170,19 @@ impl Field for CaseEvents {
     }
 }
 
-/// How many cases of one class are open: what one quarter hands on to the next.
+/// The numbers of open cases in one class, which carry over from one quarter to the next.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OpenCases {
-    /// Requests that wait for an end.
+    /// Requests that have no outcome yet.
     pub pending: u32,
-    /// Disclosures of which the users have not been told.
+    /// Disclosures whose users have not been notified.
     pub untold: u32,
     /// Preservations that keep records.
     pub preserved: u32,
 }
 
 impl OpenCases {
-    /// These, after the events of one case.
+    /// Returns the counts after applying one case's `events`.
     #[must_use]
     pub fn after(self, events: CaseEvents) -> Self {
         use CaseEvent as Event;
@@ -208,7 +214,7 @@ impl OpenCases {
 pub struct CarriedCases {
     /// The class.
     pub class: CaseClass,
-    /// How many.
+    /// The numbers of open cases.
     pub open: OpenCases,
 }
 
@@ -216,12 +222,13 @@ canonical_fields!(OpenCases as "carried": pending, untold, preserved);
 
 canonical_fields!(CarriedCases as "carried": class, open as fields);
 
-/// A subject as one quarter's report knows it: equal for the same subject and forum, and nothing else.
+/// A subject's tag in one quarter's report. Two tags are equal only for the same subject, forum and
+/// quarter.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct UserTag(pub [u8; 16]);
 
 impl UserTag {
-    /// The tag of a subject that a forum asks about, under the quarter's key.
+    /// Derives the tag of a subject that `forum` asks about, using the quarter's key.
     pub fn of(key: &[u8; 32], forum: Jurisdiction, subject: &SubjectPseudonym) -> Self {
         let input = hash(HashTag::User, |e| {
             e.text(forum.as_str()).bytes(&subject.0);
@@ -233,26 +240,26 @@ impl UserTag {
     }
 }
 
-/// Something countable happened to a case.
+/// The events of one case, in the format used before command version 8.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Tally {
     /// The case: the index of its first leaf.
     pub case: u64,
-    /// Its row of the report.
+    /// The case's row of the report.
     pub class: CaseClass,
-    /// What happened, for the first time.
+    /// The events that happened to the case for the first time.
     pub events: CaseEvents,
-    /// Why it was refused, if it was just now.
+    /// The refusal code, if these events include a refusal.
     pub refusal: Option<RefusalCode>,
-    /// How many records were disclosed just now.
+    /// The number of records disclosed by these events.
     pub records: u32,
-    /// Minutes since its receipt.
+    /// The minutes since the case was received.
     pub minutes: u32,
-    /// Whose records were disclosed just now; ascending and distinct.
+    /// The users whose records these events disclosed, ascending and distinct.
     pub users: Vec<UserTag>,
 }
 
-/// One after the other in one field.
+/// The tags are concatenated in one field.
 impl Field for Vec<UserTag> {
     fn put(&self, encoder: &mut Encoder) {
         let tags: Vec<u8> = self.iter().flat_map(|tag| tag.0).collect();

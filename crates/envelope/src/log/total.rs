@@ -1,5 +1,5 @@
-//! What a quarter was, in numbers that name no case: logged when it ends, in an order that says nothing of
-//! when things happened (docs/decisions/0015-users-in-the-report.md).
+//! A quarter's totals, which identify no case. They are logged when the quarter ends, in an order
+//! that does not reveal when anything happened (docs/decisions/0015-users-in-the-report.md).
 //!
 //! ```text
 //! total = E(1, leaves that follow) | E(2, [step], how often) | E(3, [class], pending, untold, preserved, [disclosed])
@@ -16,22 +16,22 @@ use crate::encoding::{Canonical, DecodeError, Decoder, Encoder};
 use crate::step::CountedStep;
 use crate::tally::{CaseClass, CaseEvent, OpenCases};
 
-/// What fewer disclosures or people add up to is not said of them: whoever knows one of few cases knows the others
-/// by subtraction.
+/// The smallest number of disclosures or people for which the report publishes a sum. With fewer, a
+/// reader who knows one case could work out the others by subtraction.
 pub const CROWD: u32 = 10;
 
-/// How much was disclosed in [`CROWD`] disclosures or more.
+/// The amount disclosed, summed over at least [`CROWD`] disclosures.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Disclosed {
-    /// Users of whom records were disclosed; who was concerned twice counts twice.
+    /// The number of users whose records were disclosed. A user in two disclosures counts twice.
     pub users: u64,
-    /// The records.
+    /// The number of records disclosed.
     pub records: u64,
 }
 
 canonical_fields!(Disclosed as "disclosed": users, records);
 
-/// One number of a quarter that is over, or several of one row of its report.
+/// One entry in the totals of a quarter that has ended.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum QuarterTotal {
     /// The totals begin here.
@@ -39,33 +39,36 @@ pub enum QuarterTotal {
         /// How many leaves with totals follow.
         leaves: u32,
     },
-    /// What happened to cases.
+    /// The number of cases that took one step.
     Steps {
-        /// What.
+        /// The step.
         step: CountedStep,
-        /// To how many, at least one.
+        /// The number of cases, at least one.
         times: u32,
     },
-    /// How a row of the report stands at the end.
+    /// The state of one row of the report at the end of the quarter.
     Class {
         /// The row.
         class: CaseClass,
-        /// Its open cases.
+        /// The row's open cases.
         open: OpenCases,
-        /// What was disclosed; not said of fewer than [`CROWD`] disclosures.
+        /// The amount disclosed, or `None` if there were fewer than [`CROWD`] disclosures.
         disclosed: Option<Disclosed>,
     },
-    /// Of whom a country got records.
+    /// The number of users whose records a country received.
     Country {
         /// The country.
         forum: Jurisdiction,
-        /// How many different users; where they are fewer than [`CROWD`], in each case anew.
+        /// The number of distinct users. If there are fewer than [`CROWD`], each user counts once
+        /// per case instead.
         users: u32,
     },
 }
 
 impl QuarterTotal {
-    /// How many users are said of a country: `different` ones, who are `sum` when each case counts anew.
+    /// Chooses the number of users to publish for a country. This is `different`, the number of
+    /// distinct users, unless that is below `CROWD`. Then it is `sum`, which counts each user once
+    /// per case.
     pub fn users_said(different: u32, sum: u32) -> u32 {
         match different < CROWD {
             true => sum,

@@ -1,4 +1,5 @@
-//! A passkey's answer to a challenge, and when it counts (Web Authentication Level 3, section 7.2).
+//! Assertions, which are a passkey's responses to challenges, and their verification (Web
+//! Authentication Level 3, section 7.2).
 
 use bailiwick_types::Digest;
 
@@ -8,11 +9,13 @@ use crate::canonical_fields;
 use crate::keys::Signature;
 use crate::tags::sha256;
 
-/// Longest `clientDataJSON`: four fields with the longest origin take 430 bytes, and browsers add some.
+/// The maximum length of `clientDataJSON`. The four standard fields take 430 bytes with the longest
+/// origin, and browsers add more.
 const CLIENT_DATA_BYTES: usize = 1024;
 /// `authenticatorData` without extensions: SHA-256 of the relying party's id, flags, and a counter of 4 bytes.
 const PLAIN_BYTES: usize = 37;
-/// Longest with extensions. We ask for none, and some authenticators add one all the same.
+/// The maximum length of `authenticatorData`. We request no extensions, but some authenticators add
+/// one anyway.
 const AUTHENTICATOR_DATA_BYTES: usize = 256;
 
 /// Flags of `authenticatorData`.
@@ -23,7 +26,7 @@ const BACKED_UP: u8 = 0x10;
 const NEW_CREDENTIAL: u8 = 0x40;
 const EXTENSIONS: u8 = 0x80;
 
-/// What a browser and an authenticator made of a challenge, byte for byte.
+/// The exact bytes that a browser and an authenticator produced in response to a challenge.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Assertion {
     credential: Credential,
@@ -32,37 +35,37 @@ pub struct Assertion {
     signature: Signature,
 }
 
-/// Why an assertion does not count.
+/// The reason that an assertion is invalid.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum AssertionError {
-    /// A part is longer or shorter than any browser's.
+    /// A part of the assertion has a length that no browser produces.
     #[error("a part has an impossible length")]
     Length,
-    /// The signature is not one of its algorithm.
+    /// The signature's format does not match the key's algorithm.
     #[error("the signature has another form than its algorithm")]
     SignatureForm,
-    /// `clientDataJSON` cannot be read, or in two ways.
+    /// `clientDataJSON` is malformed or ambiguous.
     #[error("clientDataJSON is not one JSON object with distinct fields")]
     ClientData,
-    /// A passkey was made, or paid by.
+    /// The response is not of type `webauthn.get`. It may be from a registration or a payment.
     #[error("it answers another kind of question")]
     Type,
-    /// Something else was signed.
+    /// The assertion signs a different challenge.
     #[error("it answers another challenge")]
     Challenge,
-    /// The page was another one's.
+    /// The assertion was made on a page with a different origin.
     #[error("it was made on a page of another origin")]
     Origin,
-    /// The page was shown within another one.
+    /// The page was embedded in another page.
     #[error("it was made in a frame of another page")]
     CrossOrigin,
-    /// The passkey is for another name.
+    /// The assertion is for a different relying party.
     #[error("it was made for another relying party")]
     RelyingParty,
-    /// Nobody touched the authenticator.
+    /// The authenticator did not detect a user's presence.
     #[error("nobody was present")]
     NotPresent,
-    /// Nobody entered a PIN, or showed a finger or face.
+    /// The authenticator did not verify the user by PIN, fingerprint or face.
     #[error("the authenticator did not verify who used it: set a PIN or a fingerprint for it")]
     NotVerified,
     /// The authenticator's data contradict themselves.
@@ -74,7 +77,8 @@ pub enum AssertionError {
 }
 
 impl Assertion {
-    /// An assertion of these parts; [`Assertion::verify`] says whether it counts.
+    /// Creates an assertion from its parts without verifying it. Call [`Assertion::verify`] for
+    /// that.
     ///
     /// # Errors
     /// [`AssertionError::Length`].
@@ -101,7 +105,7 @@ impl Assertion {
             && self.client_data.len() <= CLIENT_DATA_BYTES
     }
 
-    /// The same from what a browser hands over: it gives ES256 signatures in DER.
+    /// Creates an assertion from a browser's response, in which ES256 signatures are DER-encoded.
     ///
     /// # Errors
     /// [`AssertionError::Length`], [`AssertionError::SignatureForm`].
@@ -119,13 +123,14 @@ impl Assertion {
         Self::new(credential, authenticator_data, client_data, signature)
     }
 
-    /// The passkey that it names.
+    /// Returns the passkey that the assertion claims to be from.
     pub fn credential(&self) -> &Credential {
         &self.credential
     }
 
-    /// Verifies that the passkey which it names answered this challenge, on a page of its own origin, by the hand of a
-    /// person whom the authenticator had verified. Whose passkey that is, certificates and trust files say.
+    /// Verifies that the assertion's passkey signed `challenge` on a page of its own origin, and
+    /// that the authenticator verified the user. The caller must look up the passkey's owner in a
+    /// certificate or trust file.
     ///
     /// # Errors
     /// [`AssertionError`] names the first check that fails.
@@ -168,7 +173,7 @@ canonical_fields!(
     "data", "a part has an impossible length": |assertion| assertion.has_possible_lengths()
 );
 
-/// `r || s` of an ECDSA signature that stands there in DER.
+/// Converts a DER-encoded ECDSA signature to the fixed-size form `r || s`.
 fn fixed_size(der: &[u8]) -> Option<[u8; 64]> {
     let (numbers, after) = element(der, 0x30)?;
     let (r, rest) = element(numbers, 0x02)?;
@@ -178,7 +183,7 @@ fn fixed_size(der: &[u8]) -> Option<[u8; 64]> {
     }
     let mut fixed = [0; 64];
     for (half, number) in fixed.chunks_exact_mut(32).zip([r, s]) {
-        // A zero before a high bit only says that the number is positive.
+        // DER adds a leading zero before a high bit to mark the number as positive.
         let number = number.strip_prefix(&[0]).unwrap_or(number);
         let start = half.len().checked_sub(number.len())?;
         half[start..].copy_from_slice(number);
@@ -186,7 +191,8 @@ fn fixed_size(der: &[u8]) -> Option<[u8; 64]> {
     Some(fixed)
 }
 
-/// An element with this tag and less than 128 bytes, and what follows it.
+/// Reads a DER element with this tag and under 128 bytes. Returns its content and the remaining
+/// input.
 fn element(der: &[u8], tag: u8) -> Option<(&[u8], &[u8])> {
     match der {
         [found, length @ 0..0x80, rest @ ..] if *found == tag => {

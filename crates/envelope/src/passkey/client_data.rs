@@ -1,11 +1,12 @@
-//! `clientDataJSON`: what the browser states of the page and the challenge.
+//! Parses and checks `clientDataJSON`, in which the browser reports the page's origin and the
+//! challenge.
 //!
-//! Browsers order its fields as they like, and add others. So it is read as JSON, and by this file alone: a library that
-//! comes to accept more, or less, would part replicas of two builds. Numbers and words are taken as they are, since no field
-//! that counts has one, but for `false`.
+//! Browsers order the fields freely and add their own, so the text must be parsed as JSON. This
+//! file has its own parser, because replicas on two builds would diverge if a library changed what
+//! it accepts. Numbers and literals are not validated, since `false` is the only one that matters.
 //!
-//! Which texts are accepted, and how long and nested they may be, is part of a replicated verdict: a change needs a new
-//! version of commands (docs/decisions/0011-versions-of-commands.md).
+//! The accepted syntax, length and nesting depth all affect the replicated state. Changing them
+//! needs a new command version (docs/decisions/0011-versions-of-commands.md).
 use std::collections::BTreeMap;
 
 use bailiwick_types::Digest;
@@ -13,10 +14,11 @@ use base64::prelude::{BASE64_URL_SAFE_NO_PAD, Engine as _};
 
 use super::assertion::AssertionError;
 
-/// Most objects and lists within each other. Browsers have written two at most.
+/// The maximum nesting depth of objects and lists. Browsers are known to use at most two levels.
 const DEPTH: u8 = 4;
 
-/// Checks that a page of this origin, and no frame within another page, had this challenge signed.
+/// Checks that a page of `origin` asked for `challenge` to be signed, and that it was not framed by
+/// another origin.
 pub(super) fn check(
     client_data: &[u8],
     challenge: &Digest,
@@ -40,7 +42,7 @@ pub(super) fn check(
     }
 }
 
-/// A value, as far as anything depends on it.
+/// A JSON value, reduced to the cases that the checks distinguish.
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Value {
     Text(String),
@@ -48,7 +50,8 @@ enum Value {
     Other,
 }
 
-/// The fields of one object; `None` for anything else, and if a field stands twice.
+/// Parses a JSON object into its fields. Returns `None` for any other input, or if a field is
+/// repeated.
 fn read(text: &[u8]) -> Option<BTreeMap<String, Value>> {
     std::str::from_utf8(text).ok()?;
     let mut reader = Reader { rest: text };
@@ -61,7 +64,7 @@ struct Reader<'a> {
 }
 
 impl Reader<'_> {
-    /// Takes the sign that comes next, if it is this one.
+    /// Consumes the next non-whitespace byte if it is `sign`, and returns whether it did.
     fn takes(&mut self, sign: u8) -> bool {
         let rest = self.rest.trim_ascii_start().strip_prefix(&[sign]);
         self.rest = rest.unwrap_or(self.rest);
@@ -121,7 +124,7 @@ impl Reader<'_> {
         }
     }
 
-    /// A number, or a word such as `true`.
+    /// Reads a number or a literal such as `true`.
     fn word(&mut self) -> Option<Value> {
         let rest = self.rest.trim_ascii_start();
         let is_part = |byte: &&u8| byte.is_ascii_alphanumeric() || b"+-.".contains(*byte);
@@ -147,14 +150,15 @@ impl Reader<'_> {
                     let character = self.escaped()?;
                     text.extend_from_slice(character.encode_utf8(&mut buffer).as_bytes());
                 }
-                // A control character stands behind a backslash, or not at all.
+                // JSON allows control characters only as escapes.
                 0..0x20 => return None,
                 byte => text.push(byte),
             }
         }
     }
 
-    /// What a backslash stands before. Halves of a character (`\ud83d`) are refused: none of our names has one.
+    /// Reads the escape after a backslash. Surrogates such as `\ud83d` are rejected, because none
+    /// of our names needs one.
     fn escaped(&mut self) -> Option<char> {
         match self.byte()? {
             sign @ (b'"' | b'\\' | b'/') => Some(char::from(sign)),

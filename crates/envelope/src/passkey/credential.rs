@@ -1,4 +1,4 @@
-//! A passkey as everybody knows it: for which name and page it signs, and its public key.
+//! The public description of a passkey: its relying party, its origin and its public key.
 
 use aws_lc_rs::signature::{ECDSA_P256_SHA256_FIXED, ParsedPublicKey, UnparsedPublicKey};
 use ed25519_dalek::VerifyingKey;
@@ -13,33 +13,34 @@ use crate::tags::{HashTag, hash};
 const NAME_BYTES: usize = 253;
 /// Longest origin: scheme, host name and port.
 const ORIGIN_BYTES: usize = "https://".len() + NAME_BYTES + ":65535".len();
-/// What stands before the point of a P-256 key, and before an Ed25519 key, as browsers give them (RFC 5480, RFC 8410).
+/// The `SubjectPublicKeyInfo` prefixes that browsers put before a P-256 point and before an Ed25519
+/// key (RFC 5480, RFC 8410).
 const SPKI_ES256: &[u8] =
     b"\x30\x59\x30\x13\x06\x07\x2a\x86\x48\xce\x3d\x02\x01\x06\x08\x2a\x86\x48\xce\x3d\x03\x01\x07\x03\x42\x00";
 const SPKI_EDDSA: &[u8] = b"\x30\x2a\x30\x05\x06\x03\x2b\x65\x70\x03\x21\x00";
 
-/// The public key of a passkey, with the one algorithm that it signs by.
+/// A passkey's public key, with its signature algorithm.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum PasskeyKey {
-    /// ECDSA on P-256 with SHA-256: the point as 4, x, y.
+    /// ECDSA on P-256 with SHA-256. The point is uncompressed: the byte 4, then x and y.
     Es256([u8; 65]),
     /// Ed25519.
     EdDsa([u8; 32]),
 }
 
-/// Why nobody could sign by a passkey: whoever enrols it made a mistake.
+/// The reason that a passkey's description is unusable. It indicates a mistake in enrolment.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum CredentialError {
-    /// The relying party's id is no host name.
+    /// The relying party's id is not a host name.
     #[error("rp_id: write the console's host name in lower case, such as decide.example.org")]
     RelyingParty,
-    /// Browsers never state this origin for the relying party.
+    /// No browser would report this origin for the relying party.
     #[error(
         "origin: write the console's address as browsers state it, such as https://decide.example.org, with nothing after \
          the name or port"
     )]
     Origin,
-    /// The algorithm is not one of ours.
+    /// The algorithm is not supported.
     #[error("algorithm: choose ES256 or EdDSA")]
     Algorithm,
     /// The key does not fit the algorithm.
@@ -48,10 +49,10 @@ pub enum CredentialError {
 }
 
 impl PasskeyKey {
-    /// The key that a browser gives (`getPublicKey()`): DER of a `SubjectPublicKeyInfo`.
+    /// Parses the DER `SubjectPublicKeyInfo` that a browser returns from `getPublicKey()`.
     ///
     /// # Errors
-    /// [`CredentialError::Key`] for every other key.
+    /// Returns [`CredentialError::Key`] unless it is a valid P-256 or Ed25519 key.
     pub fn from_spki(der: &[u8]) -> Result<Self, CredentialError> {
         let es256 = der.strip_prefix(SPKI_ES256).map(|key| ("ES256", key));
         let eddsa = || der.strip_prefix(SPKI_EDDSA).map(|key| ("EdDSA", key));
@@ -59,7 +60,7 @@ impl PasskeyKey {
         Self::new(algorithm, key)
     }
 
-    /// A key in use: one by which something can be signed.
+    /// Creates a key, and checks that it is a valid point that can verify signatures.
     fn new(algorithm: &str, bytes: &[u8]) -> Result<Self, CredentialError> {
         let key = match algorithm {
             "ES256" => bytes.try_into().ok().map(Self::Es256),
@@ -78,7 +79,7 @@ impl PasskeyKey {
         }
     }
 
-    /// The algorithm's name in the registry of COSE.
+    /// Returns the algorithm's name in the COSE registry.
     pub fn algorithm(&self) -> &'static str {
         match self {
             Self::Es256(_) => "ES256",
@@ -86,7 +87,7 @@ impl PasskeyKey {
         }
     }
 
-    /// The bytes that are signed and hashed.
+    /// Returns the key's bytes as they are signed and hashed.
     pub fn as_bytes(&self) -> &[u8] {
         match self {
             Self::Es256(point) => point,
@@ -94,7 +95,8 @@ impl PasskeyKey {
         }
     }
 
-    /// Whether the key signed a message. Of a point there is one spelling only: libraries read others, too.
+    /// Returns whether this key signed `message`. Only uncompressed P-256 points are accepted,
+    /// although libraries also read other forms.
     pub(super) fn has_signed(&self, message: &[u8], signature: &Signature) -> bool {
         match self {
             Self::Es256(point) => {
@@ -109,7 +111,7 @@ impl PasskeyKey {
     }
 }
 
-/// A passkey: its public key, and the only place where browsers let it sign.
+/// A passkey's public key, with the relying party and origin for which browsers let it sign.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(try_from = "CredentialForm", into = "CredentialForm")]
 pub struct Credential {
@@ -119,10 +121,11 @@ pub struct Credential {
 }
 
 impl Credential {
-    /// A passkey that signs for the relying party `rp_id`, on pages of `origin`.
+    /// Creates the credential of a passkey that signs for the relying party `rp_id` on pages of
+    /// `origin`.
     ///
     /// # Errors
-    /// [`CredentialError`] when no browser would have it sign there.
+    /// Returns [`CredentialError`] if no browser would allow that combination.
     pub fn new(rp_id: &str, origin: &str, key: PasskeyKey) -> Result<Self, CredentialError> {
         if !is_host_name(rp_id) {
             return Err(CredentialError::RelyingParty);
@@ -137,42 +140,44 @@ impl Credential {
         })
     }
 
-    /// The relying party's id: a host name.
+    /// Returns the relying party's id, which is a host name.
     pub fn rp_id(&self) -> &str {
         &self.rp_id
     }
 
-    /// The origin of the pages on which it signs.
+    /// Returns the origin of the pages on which the passkey signs.
     pub fn origin(&self) -> &str {
         &self.origin
     }
 
-    /// The public key.
+    /// Returns the public key.
     pub fn key(&self) -> &PasskeyKey {
         &self.key
     }
 
-    /// `H("credential", credential)`: it stands for a public key in certificates and trust files, and fixes name and
-    /// origin along with the key.
+    /// Computes `H("credential", credential)`. Certificates and trust files use this in place of a
+    /// public key, which pins the relying party and origin as well as the key.
     pub fn identity(&self) -> IdentityKey {
         IdentityKey(hash(HashTag::Credential, |e| self.encode(e)).0)
     }
 
-    /// The digits that two people read to each other to compare a passkey: enough of its identity that nobody finds another
-    /// one with the same (80 bits).
+    /// Returns a fingerprint that two people can read to each other to compare a passkey. It has
+    /// the first 80 bits of the identity, enough to make finding another passkey that matches
+    /// infeasible.
     pub fn digits_to_compare(&self) -> String {
         let identity = self.identity().to_string();
         [0, 4, 8, 12, 16].map(|at| &identity[at..at + 4]).join(" ")
     }
 
-    /// Whether it counts in a log with this origin line. Pages without TLS are for development clusters.
+    /// Returns whether the passkey is accepted in the log with origin line `log`. Only development
+    /// clusters accept pages without TLS.
     pub fn counts_in(&self, log: &str) -> bool {
         self.origin.starts_with("https://") || is_for_development(log)
     }
 }
 
-/// Whether the origin line of a log is for development clusters: its name lies under `.example`, where nobody can own one
-/// (RFC 2606).
+/// Returns whether a log's origin line belongs to a development cluster, which means that its host
+/// is under the reserved domain `.example` (RFC 2606).
 pub fn is_for_development(log: &str) -> bool {
     let host = log.split('/').next().unwrap_or_default();
     host.ends_with(".example")
@@ -191,7 +196,8 @@ impl Canonical for Credential {
             .bytes(self.key.as_bytes());
     }
 
-    /// Takes names and keys as they are: whoever trusts its hash has looked at them.
+    /// Decodes the names and key without validating them. They were checked when their hash was put
+    /// into a trust file.
     fn decode(decoder: &mut Decoder<'_>) -> Result<Self, DecodeError> {
         Ok(Self {
             rp_id: decoder.text("credential.rp_id", NAME_BYTES)?,
@@ -239,7 +245,8 @@ impl From<Credential> for CredentialForm {
     }
 }
 
-/// A name in lower case. Browsers take no IP address, whose last part is a number.
+/// Returns whether `text` is a lower-case host name. Browsers reject IP addresses here, so the last
+/// label must not be a number.
 fn is_host_name(text: &str) -> bool {
     let is_label = |label: &str| {
         let is_part = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-';
@@ -251,8 +258,8 @@ fn is_host_name(text: &str) -> bool {
         && !last.bytes().all(|byte| byte.is_ascii_digit())
 }
 
-/// Whether browsers let pages of an origin use the passkeys of a relying party: its own name or one below it, with TLS or on
-/// the same machine.
+/// Returns whether browsers let pages of `origin` use the passkeys of `rp_id`. The host must be
+/// `rp_id` or a subdomain of it, and must use TLS unless it is `localhost`.
 fn is_origin(origin: &str, rp_id: &str) -> bool {
     let (rest, usual_port) = match origin.split_once("://") {
         Some(("https", rest)) => (rest, 443),
@@ -266,7 +273,7 @@ fn is_origin(origin: &str, rp_id: &str) -> bool {
     let is_below = host
         .strip_suffix(rp_id)
         .is_some_and(|below| below.is_empty() || below.ends_with('.'));
-    // The usual port is never stated.
+    // Browsers omit the default port.
     let is_stated = |port: &str| {
         let number: Result<u16, _> = port.parse();
         number.is_ok_and(|number| number != usual_port && number.to_string() == port)

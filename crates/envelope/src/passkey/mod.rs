@@ -1,4 +1,5 @@
-//! What a person signs with a passkey or security key (Web Authentication Level 3; docs/cryptography.md section 7).
+//! Signatures that people make with a passkey or security key (Web Authentication Level 3;
+//! docs/cryptography.md section 7).
 //!
 //! ```text
 //! challenge  = H("challenge", H("sig/" + T, ..))      T and the fields: those that a key file would sign
@@ -6,15 +7,19 @@
 //! identity   = H("credential", credential)            stands wherever a reviewer's public key may stand
 //! assertion  = [credential], authenticatorData, clientDataJSON, signature
 //! ```
-//! The verdict on an assertion is part of a replicated state: it depends on its bytes alone, and on nothing that a library
-//! may come to read otherwise.
+//! Whether an assertion is valid is part of the replicated state. The result must therefore depend
+//! only on the assertion's bytes, and not on a parsing library whose behaviour could change.
 //!
-//! A random challenge would stop nothing: a replay is the same decision once more, and the request's salt prevents signatures in
-//! advance. The authenticator's counter is ignored: many leave it at 0, and each verifier sees decisions in another order.
-//! Rejected: a server's key for the decision of whoever signs in, since whoever has the server would decide; the public key
-//! alone in trust files, since any page could have it sign.
+//! The challenge is not random, because randomness would prevent nothing: a replay only repeats the
+//! same decision, and the request's salt rules out signing in advance. The authenticator's counter
+//! is ignored, because many authenticators leave it at 0 and each verifier sees decisions in a
+//! different order.
 //!
-//! Not here: pages and browsers, and who may decide.
+//! Two other designs were rejected. If a server signed for the logged-in user, an attacker who
+//! controlled the server could decide. If trust files held only the public key, any web page could
+//! ask it to sign.
+//!
+//! This module does not deal with pages and browsers, or with which people may decide.
 
 mod assertion;
 mod client_data;
@@ -28,7 +33,7 @@ use bailiwick_types::Digest;
 use crate::encoding::Encoder;
 use crate::tags::{HashTag, SignatureTag, hash, signature_hash};
 
-/// What a passkey is asked to sign in the place of `Sig(sk, T, ..)`.
+/// Computes the challenge that a passkey signs where a key file would make `Sig(sk, T, ..)`.
 pub fn challenge(tag: SignatureTag, fill: impl FnOnce(&mut Encoder)) -> Digest {
     let signed = signature_hash(tag, fill);
     hash(HashTag::Challenge, |e| {

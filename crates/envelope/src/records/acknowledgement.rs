@@ -1,5 +1,5 @@
-//! A member's answer to a session header: `ok`, or a complaint without secrets
-//! (docs/cryptography.md section 5).
+//! A member's answer to a session header (docs/cryptography.md section 5). It is either `ok` or a
+//! complaint, and reveals no secrets.
 
 use bailiwick_types::{Role, SessionId, Slot};
 
@@ -7,13 +7,14 @@ use crate::keys::{IdentityKey, Signature, SignatureError, SigningKey, sign};
 use crate::tags::SignatureTag;
 use crate::{canonical_fields, canonical_serde};
 
-/// What a member says of its part.
+/// A member's verdict on its part of a session.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(u8)]
 pub enum Verdict {
-    /// The part opens and every commitment holds.
+    /// The part decrypts, and every key in it matches its commitment.
     Ok = 1,
-    /// It does not. Which check failed is not said: part errors are indistinguishable.
+    /// The part is invalid. The member deliberately does not say which check failed, so that
+    /// failures are indistinguishable.
     Complaint = 2,
 }
 
@@ -26,7 +27,7 @@ pub struct SessionAcknowledgement {
     pub role: Role,
     /// The member's slot.
     pub slot: Slot,
-    /// Its verdict.
+    /// The member's verdict.
     pub verdict: Verdict,
     /// `Sig(m, "ok" or "complaint", sid, R, m)`.
     pub signature: Signature,

@@ -11,8 +11,8 @@
 //!          | ciphertext 80 (phone) or 96 (ip)
 //!            with 128 added to the category: | search token 16
 //! ```
-//! The wire form holds once what all records share; labels are rebuilt from it and the session. It
-//! is neither signed nor hashed: the manifest is.
+//! The wire form stores the fields that all records share only once. Labels are rebuilt from it and
+//! from the session. Signatures and hashes cover the manifest, not the wire form.
 
 use bailiwick_tlog::{Hash, MerkleTree, VerifyError, verify_inclusion};
 use bailiwick_types::limits::BLOCK_RECORDS;
@@ -33,7 +33,7 @@ pub const SEAL_OVERHEAD: usize = 32 + 16;
 const ROW_HEAD: usize = 1 + 16 + 16 + 4 + 32;
 /// Added to the category of a row that ends with a search token.
 const HAS_TOKEN: u8 = 0x80;
-/// Why a row whose first byte is unknown is invalid.
+/// The error for a row whose first byte is not a known category.
 const UNKNOWN_CATEGORY: DecodeError = DecodeError::Value {
     field: "row.category",
     reason: "neither phone nor ip",
@@ -42,7 +42,7 @@ const UNKNOWN_CATEGORY: DecodeError = DecodeError::Value {
 /// Bytes of a block before its rows.
 const BLOCK_HEAD: usize = 32 + 2 + 2 + 32 + 32 + 8 + 64 + 2;
 
-/// A sealed record as it is stored: what differs from its neighbours.
+/// A sealed record as it is stored, without the label fields that its whole block shares.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SealedRecord {
     /// The record's id.
@@ -55,28 +55,29 @@ pub struct SealedRecord {
     pub minute: Minute,
     /// The commitment to the plaintext.
     pub alpha: Digest,
-    /// AES-256-GCM of rho and the padded plaintext; behind it the search token, if the record has one.
+    /// The AES-256-GCM encryption of rho and the padded plaintext, followed by the search token if
+    /// the record has one.
     pub ciphertext: Vec<u8>,
 }
 
 impl SealedRecord {
-    /// Bytes of a ciphertext of a category, without a search token.
+    /// Returns the length in bytes of a ciphertext of `category`, without a search token.
     pub fn ciphertext_length(category: Category) -> usize {
         category.padded_length() + SEAL_OVERHEAD
     }
 
-    /// The ciphertext without a search token: what a recipient opens.
+    /// Returns the ciphertext without its search token. This is the part that a recipient decrypts.
     pub fn sealed(&self) -> &[u8] {
         let length = Self::ciphertext_length(self.category);
         self.ciphertext.get(..length).unwrap_or(&self.ciphertext)
     }
 
-    /// By what the record's identifier is found, where that is allowed.
+    /// Returns the token by which a search finds this record, if it has one.
     pub fn search_token(&self) -> Option<SearchToken> {
         SearchToken::behind(self.category, &self.ciphertext)
     }
 
-    /// Appends the row.
+    /// Appends the record to `bytes` as a row of the wire form.
     pub fn write_row(&self, bytes: &mut Vec<u8>) {
         let flag = match self.search_token() {
             Some(_) => HAS_TOKEN,
@@ -90,7 +91,7 @@ impl SealedRecord {
         bytes.extend_from_slice(&self.ciphertext);
     }
 
-    /// Reads a row and leaves what follows.
+    /// Reads one row from the start of `rest`, and advances `rest` past it.
     ///
     /// # Errors
     /// [`DecodeError`] for an unknown category or too few bytes.
@@ -119,7 +120,8 @@ impl SealedRecord {
         })
     }
 
-    /// The same where search tokens are unknown: a row with one is of no known category.
+    /// Reads a row as builds without search tokens do, which reject a row with a token as an
+    /// unknown category.
     fn read_plain_row(rest: &mut &[u8]) -> Result<Self, DecodeError> {
         match rest.first() {
             Some(code) if code & HAS_TOKEN != 0 => Err(UNKNOWN_CATEGORY),
@@ -127,10 +129,10 @@ impl SealedRecord {
         }
     }
 
-    /// The record of exactly one row.
+    /// Decodes a record from exactly one row.
     ///
     /// # Errors
-    /// [`DecodeError`] for anything else.
+    /// Returns [`DecodeError`] if the row is invalid or has trailing bytes.
     pub fn from_row(mut row: &[u8]) -> Result<Self, DecodeError> {
         let record = Self::read_row(&mut row)?;
         if row.is_empty() {
@@ -140,7 +142,7 @@ impl SealedRecord {
         }
     }
 
-    /// The record's whole label.
+    /// Builds the record's label from its block's shared fields and its index in the block.
     pub fn label(&self, place: &BlockPlace, index: u16) -> Label {
         Label {
             sid: place.sid,
@@ -163,7 +165,7 @@ fn fixed<const N: usize>(bytes: &[u8], at: usize) -> [u8; N] {
     array
 }
 
-/// What all labels of a block share.
+/// The label fields that all records in a block share.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct BlockPlace {
     /// The session.
@@ -178,14 +180,14 @@ pub struct BlockPlace {
     pub pseudonym_version: u16,
 }
 
-/// What an edge signs of a block.
+/// The summary of a block that its edge signs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct BatchManifest {
     /// The session.
     pub sid: SessionId,
     /// The block's number, from 0, without gaps.
     pub block: u16,
-    /// How many records; 1 to 4,096.
+    /// The number of records, from 1 to 4,096.
     pub count: u16,
     /// Merkle root over the records' leaves.
     pub root: Digest,
@@ -196,7 +198,7 @@ pub struct BatchManifest {
 }
 
 impl BatchManifest {
-    /// Verifies that the block has a record with this leaf at an index.
+    /// Verifies a Merkle proof that the block's record at `index` has this leaf.
     ///
     /// # Errors
     /// [`VerifyError`] when the proof does not lead from the leaf to the manifest's root.
@@ -206,7 +208,7 @@ impl BatchManifest {
         verify_inclusion(&leaf.0, at, of, &self.root.0, &proof)
     }
 
-    /// `H("man", manifest)`.
+    /// Computes `H("man", manifest)`.
     pub fn hash(&self) -> Digest {
         hash(HashTag::Manifest, |e| self.encode(e))
     }
@@ -243,7 +245,7 @@ pub struct SealedBlock {
 }
 
 impl SealedBlock {
-    /// The block's wire form.
+    /// Encodes the block in its wire form.
     pub fn to_wire(&self) -> Vec<u8> {
         let mut bytes = Vec::with_capacity(BLOCK_HEAD + self.records.len() * (ROW_HEAD + 96));
         bytes.extend_from_slice(&self.manifest.sid.0);
@@ -260,7 +262,7 @@ impl SealedBlock {
         bytes
     }
 
-    /// The block of exactly these bytes.
+    /// Decodes a block from its wire form, which must take up all of `bytes`.
     ///
     /// # Errors
     /// [`DecodeError`] names what is wrong.
@@ -268,7 +270,8 @@ impl SealedBlock {
         Self::read(bytes, SealedRecord::read_row)
     }
 
-    /// The same of a block without search tokens. One that has any is refused in the words of builds that know none.
+    /// Decodes a block that must have no search tokens. A block with tokens gets the same error as
+    /// it does from builds that do not support them.
     ///
     /// # Errors
     /// [`DecodeError`] names what is wrong.
@@ -311,7 +314,8 @@ impl SealedBlock {
         })
     }
 
-    /// How many records a wire form says it has, without reading them; for counters only.
+    /// Returns the record count that a wire form claims, without validating it. Use it only for
+    /// counters.
     pub fn count_of(wire: &[u8]) -> u16 {
         wire.get(34..36)
             .and_then(|bytes| bytes.try_into().ok())
@@ -345,7 +349,8 @@ impl SealedBlock {
         Ok(VerifiedBlock { block: self, place })
     }
 
-    /// What the labels of this block share, given what its session says.
+    /// Returns the fields that this block's labels share, given the session's jurisdiction and
+    /// edge.
     pub fn place(&self, jurisdiction: Jurisdiction, edge: &Name) -> BlockPlace {
         BlockPlace {
             sid: self.manifest.sid,
@@ -357,7 +362,7 @@ impl SealedBlock {
     }
 }
 
-/// The records' leaves, in order.
+/// Computes the records' Merkle leaves, in order.
 pub fn block_leaves(place: &BlockPlace, records: &[SealedRecord]) -> Vec<[u8; 32]> {
     let leaf = |(index, record): (usize, &SealedRecord)| {
         let label = record.label(place, index as u16);
@@ -366,12 +371,12 @@ pub fn block_leaves(place: &BlockPlace, records: &[SealedRecord]) -> Vec<[u8; 32
     records.iter().enumerate().map(leaf).collect()
 }
 
-/// The Merkle root over the records' leaves.
+/// Computes the Merkle root over the records' leaves.
 pub fn block_root(place: &BlockPlace, records: &[SealedRecord]) -> Digest {
     Digest(MerkleTree::from_leaves(block_leaves(place, records)).root())
 }
 
-/// What a session's state says about the block that may come next.
+/// The state of a session that its next block is verified against.
 #[derive(Clone, Copy, Debug)]
 pub struct BlockContext<'a> {
     /// The session.
@@ -390,7 +395,8 @@ pub struct BlockContext<'a> {
     pub edge_key: &'a IdentityKey,
 }
 
-/// A block that is its session's next. Only [`SealedBlock::verify`] makes one.
+/// A block that has been verified as the next one in its session. Only [`SealedBlock::verify`]
+/// creates this type.
 #[derive(Clone, Debug)]
 pub struct VerifiedBlock {
     block: SealedBlock,
@@ -398,38 +404,38 @@ pub struct VerifiedBlock {
 }
 
 impl VerifiedBlock {
-    /// The block.
+    /// Returns the block.
     pub fn block(&self) -> &SealedBlock {
         &self.block
     }
 
-    /// What its labels share.
+    /// Returns the fields that the block's labels share.
     pub fn place(&self) -> &BlockPlace {
         &self.place
     }
 }
 
-/// Why a block is refused: the edge's fault, or a forgery.
+/// The reason that a block is rejected. It indicates a faulty edge or a forgery.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum BlockError {
-    /// Another session's block.
+    /// The block belongs to another session.
     #[error("the block belongs to another session")]
     OtherSession,
-    /// Not the next block.
+    /// The block is not the next one in its session, or exceeds the session's limit.
     #[error("block {got} is not the session's next, {expected}")]
     OutOfOrder {
         /// The next block's number.
         expected: u16,
-        /// The number it has.
+        /// The rejected block's number.
         got: u16,
     },
-    /// Not chained to the block before.
+    /// The manifest does not contain the hash of the previous manifest.
     #[error("the manifest does not follow the session's last one")]
     Chain,
-    /// Another number of records than the manifest says.
+    /// The number of records differs from the manifest's count.
     #[error("the manifest's count is not the number of records")]
     Count,
-    /// Other records than the manifest says.
+    /// The records do not match the manifest's Merkle root.
     #[error("the manifest's root is not the records'")]
     Root,
     /// The signature does not verify.

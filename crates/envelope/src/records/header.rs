@@ -1,5 +1,5 @@
-//! The session header (docs/cryptography.md section 5): what an edge commits to a shard before it
-//! seals, and what each approver opens its part from.
+//! The session header (docs/cryptography.md section 5). An edge commits the header to a shard
+//! before it seals any record, and each approver decrypts its part of the session keys from it.
 //!
 //! ```text
 //! hb  = E(suite, kid, shard, edge id, edge certificate hash, nonce, opened_at, expires_at,
@@ -19,7 +19,7 @@ use crate::keys::{IdentityKey, Signature, SignatureError, SigningKey, sign};
 use crate::tags::{HashTag, SignatureTag, hash};
 use crate::{SUITE, canonical_fields, canonical_serde};
 
-/// `H("edgecert", id, key)`: how a header names the edge's enrolment.
+/// Computes `H("edgecert", id, key)`, which identifies the edge's enrolment in a header.
 pub fn edge_certificate_hash(edge: &Name, key: &IdentityKey) -> Digest {
     hash(HashTag::EdgeCertificate, |e| {
         e.text(edge.as_str()).bytes(&key.0);
@@ -39,10 +39,10 @@ pub struct Commitment {
 
 canonical_fields!(Commitment as "commitment": role, holders, value);
 
-/// What a session is, without its sealed parts.
+/// A session's parameters and key commitments, without the sealed parts.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct HeaderBody {
-    /// The construction; 1.
+    /// The cipher suite. Only suite 1 exists.
     pub suite: u8,
     /// The key period that the parts are sealed to.
     pub kid: KeyId,
@@ -52,20 +52,20 @@ pub struct HeaderBody {
     pub edge: Name,
     /// [`edge_certificate_hash`] of the edge's enrolment.
     pub edge_certificate: Digest,
-    /// Drawn by the edge; never seen before from it.
+    /// A random value that the edge has not used before.
     pub nonce: SessionNonce,
-    /// When the edge opened it, by its clock.
+    /// The time at which the session opened, by the edge's clock.
     pub opened_at: Timestamp,
-    /// When it ends.
+    /// The time at which the session ends.
     pub expires_at: Timestamp,
     /// Block numbers are below this.
     pub max_block: u16,
-    /// One per session key, in canonical order.
+    /// One commitment per session key, in canonical order.
     pub commitments: Vec<Commitment>,
 }
 
 impl HeaderBody {
-    /// `H("hb", hb)`.
+    /// Computes `H("hb", hb)`.
     pub fn hash(&self) -> Digest {
         hash(HashTag::HeaderBody, |e| self.encode(e))
     }
@@ -78,7 +78,7 @@ canonical_fields!(
     suite, kid, shard as fields, edge, edge_certificate, nonce, opened_at, expires_at, max_block, commitments[70]
 );
 
-/// A member's sealed part: an HPKE message.
+/// A member's session keys, encrypted to that member with HPKE.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SealedPart {
     /// The member's role.
@@ -94,7 +94,7 @@ canonical_fields!(SealedPart as "part": role, slot, sealed);
 /// A session's header.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SessionHeader {
-    /// The session.
+    /// The session's parameters and key commitments.
     pub body: HeaderBody,
     /// One part per member, in canonical order.
     pub parts: Vec<SealedPart>,
@@ -116,20 +116,21 @@ impl SessionHeader {
         }
     }
 
-    /// `sid = H("sid", hb, all parts in order)`.
+    /// Computes the session's id, `sid = H("sid", hb, all parts in order)`.
     pub fn id(&self) -> SessionId {
         session_id(&self.body, &self.parts)
     }
 
-    /// The part of one member.
+    /// Returns the part sealed to one member.
     pub fn part(&self, role: Role, slot: Slot) -> Option<&SealedPart> {
         self.parts
             .iter()
             .find(|part| part.role == role && part.slot == slot)
     }
 
-    /// Checks form, bounds and signature for an edge's enrolled key and the thresholds of the
-    /// certificate. The shard checks whether the period, the time and the enrolment fit.
+    /// Checks the header's structure, limits and signature, given the edge's enrolled key and the
+    /// certificate's thresholds. The shard separately checks the period, the time and the
+    /// enrolment.
     ///
     /// # Errors
     /// [`HeaderError`] names the first check that fails.
@@ -166,7 +167,7 @@ impl SessionHeader {
         Ok(VerifiedHeader { header: self, sid })
     }
 
-    /// [`SessionHeader::verify`] with the thresholds of a certificate.
+    /// Calls [`SessionHeader::verify`] with the thresholds of `certificate`.
     ///
     /// # Errors
     /// [`HeaderError`] names the first check that fails.
@@ -179,7 +180,8 @@ impl SessionHeader {
         self.verify(edge_key, workflow, legal_review)
     }
 
-    /// Verifies the signature alone, by which the edge has opened this session, and returns the session's id.
+    /// Verifies only the edge's signature, which shows that the edge opened this session, and
+    /// returns the session's id.
     ///
     /// # Errors
     /// [`SignatureError`] when the key did not sign it.
@@ -229,7 +231,8 @@ fn session_id(body: &HeaderBody, parts: &[SealedPart]) -> SessionId {
 
 canonical_fields!(SessionHeader as "header": body, parts[2 * usize::from(Slot::LIMIT)], signature);
 
-/// A header whose form and signature hold. Only [`SessionHeader::verify`] makes one.
+/// A header whose structure and signature have been verified. Only [`SessionHeader::verify`]
+/// creates this type.
 #[derive(Clone, Debug)]
 pub struct VerifiedHeader {
     header: SessionHeader,
@@ -237,44 +240,44 @@ pub struct VerifiedHeader {
 }
 
 impl VerifiedHeader {
-    /// The session's id.
+    /// Returns the session's id.
     pub fn sid(&self) -> SessionId {
         self.sid
     }
 
-    /// The header.
+    /// Returns the header.
     pub fn header(&self) -> &SessionHeader {
         &self.header
     }
 
-    /// The header's body.
+    /// Returns the header's body.
     pub fn body(&self) -> &HeaderBody {
         &self.header.body
     }
 }
 
-/// Why a header is refused: the edge's fault, or a forgery.
+/// The reason that a header is rejected. It indicates a faulty edge or a forgery.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum HeaderError {
-    /// Another construction.
+    /// The header uses an unknown cipher suite.
     #[error("suite {0} is unknown")]
     Suite(u8),
-    /// Longer than any header can be.
+    /// The header exceeds the size limit.
     #[error("the header has {0} bytes, more than any header can have")]
     Oversize(usize),
-    /// No or too long a lifetime.
+    /// The session's lifetime is not positive, or is over an hour.
     #[error("the session ends before it opens, or lives longer than an hour")]
     Lifetime,
-    /// No or too many blocks.
+    /// `max_block` is outside 1 to 4,096.
     #[error("max_block {0} is outside 1 to 4096")]
     Blocks(u16),
-    /// Not one commitment per session key in order.
+    /// The commitments are not exactly one per session key, in order.
     #[error("the commitments are not one per holder set, in order")]
     Commitments,
-    /// Not one part per member in order.
+    /// The parts are not exactly one per member, in order.
     #[error("the parts are not one per member, in order")]
     Parts,
-    /// Not the enrolled edge's id and key.
+    /// The header does not match the enrolled edge's id and key.
     #[error("the header names another edge certificate")]
     EdgeCertificate,
     /// The signature does not verify.

@@ -16,7 +16,8 @@ use crate::selection::RecordPosition;
 use crate::tags::{HashTag, hash, sha256};
 use crate::{canonical_fields, canonical_serde};
 
-/// What a record is, without its plaintext. Every byte of it is bound into the record's key.
+/// A record's metadata, which is everything except its plaintext. The record's key is bound to
+/// every byte of the label.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Label {
     /// The session.
@@ -42,21 +43,21 @@ pub struct Label {
 }
 
 impl Label {
-    /// `rho`'s input: `H("lp", l, pt')`.
+    /// Computes `H("lp", l, pt')`, the input from which `rho` is derived.
     pub fn plaintext_hash(&self, padded: &[u8]) -> Digest {
         hash(HashTag::LabelPlaintext, |e| {
             e.list(|e| self.encode(e)).bytes(padded);
         })
     }
 
-    /// `alpha = H("alpha", l, rho, pt')`.
+    /// Computes the commitment to the plaintext, `alpha = H("alpha", l, rho, pt')`.
     pub fn alpha(&self, rho: &[u8; 32], padded: &[u8]) -> Digest {
         hash(HashTag::Alpha, |e| {
             e.list(|e| self.encode(e)).bytes(rho).bytes(padded);
         })
     }
 
-    /// Where the record stands, if its session is a partition's.
+    /// Returns the record's position, given the partition that its session writes to.
     pub fn position(&self, partition: u16) -> RecordPosition {
         RecordPosition {
             partition,
@@ -66,14 +67,15 @@ impl Label {
         }
     }
 
-    /// `x = H("x", l, alpha)`: the input under which the committees' values are computed.
+    /// Computes `x = H("x", l, alpha)`, the PRF input from which members compute their values for
+    /// this record.
     pub fn record_input(&self, alpha: &Digest) -> Digest {
         hash(HashTag::RecordInput, |e| {
             e.list(|e| self.encode(e)).digest(alpha);
         })
     }
 
-    /// `H("leaf", i, l, alpha, SHA-256(ct))`: the record's leaf in its batch manifest.
+    /// Computes `H("leaf", i, l, alpha, SHA-256(ct))`, the record's leaf in its batch manifest.
     pub fn manifest_leaf(&self, alpha: &Digest, ciphertext_hash: &Digest) -> Digest {
         hash(HashTag::Leaf, |e| {
             e.u16(self.index)
@@ -83,7 +85,7 @@ impl Label {
         })
     }
 
-    /// [`Label::manifest_leaf`] for a whole ciphertext.
+    /// Hashes `ciphertext` and calls [`Label::manifest_leaf`].
     pub fn manifest_leaf_of(&self, alpha: &Digest, ciphertext: &[u8]) -> Digest {
         self.manifest_leaf(alpha, &sha256(ciphertext))
     }

@@ -1,5 +1,6 @@
-//! Partitions of a jurisdiction (docs/decisions/0008-partitions.md): where a subject lives, and how
-//! far a further partition's log has come, as the home log says.
+//! Partitions of a jurisdiction (docs/decisions/0008-partitions.md). This module maps subjects to
+//! partitions, and defines the leaf in which the home group records the state of another
+//! partition's log.
 //!
 //! ```text
 //! partition = floor(h * N / 2^64), h = the first 8 bytes, big-endian, of H("partition", pseudonym)
@@ -15,12 +16,14 @@ use crate::request::ScopeLine;
 use crate::tags::{HashTag, hash};
 use crate::{canonical_fields, canonical_serde};
 
-/// Most partitions of a jurisdiction, the home group among them.
+/// The maximum number of partitions in a jurisdiction, including the home group.
 pub const PARTITIONS: u16 = 64;
-/// Most hashes of a consistency proof: one per level of a tree of 2^64 leaves, and one.
+/// The maximum length of a consistency proof: one hash per level of a tree of 2^64 leaves, plus
+/// one.
 const PROOF_HASHES: usize = 65;
 
-/// The partition of a subject in a jurisdiction of so many; 0 when there is one.
+/// Returns the partition that stores a subject's records, in a jurisdiction with `count`
+/// partitions.
 pub fn partition_of(subject: &SubjectPseudonym, count: u16) -> u16 {
     if count <= 1 {
         return 0;
@@ -33,46 +36,49 @@ pub fn partition_of(subject: &SubjectPseudonym, count: u16) -> u16 {
     ((u128::from(u64::from_be_bytes(*head)) * u128::from(count)) >> 64) as u16
 }
 
-/// What a further partition takes over from its home group: who may act, and whether the jurisdiction is frozen.
+/// The state that other partitions copy from their home group: the enrolled services, and whether
+/// the jurisdiction is frozen.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct HomeState {
-    /// Size of the home log when the state was this.
+    /// The size of the home group's log when this state was read.
     pub leaves: u64,
     /// The enrolled edges with their keys.
     pub edges: Vec<(Name, IdentityKey)>,
     /// The enrolled intake services.
     pub intakes: Vec<Name>,
-    /// Why and by whom the jurisdiction is frozen, if it is.
+    /// The reason for the freeze and the identity that ordered it, if the jurisdiction is frozen.
     pub frozen: Option<(String, Name)>,
 }
 
-/// What a hold or a request asks about, and so keeps from deletion.
+/// The scope of a hold or a request, whose records must not be deleted.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct KeptScope {
     /// The hold's or the request's id.
     pub id: Digest,
-    /// What it asks about.
+    /// The subjects, categories and time windows that it covers.
     pub scope: Vec<ScopeLine>,
 }
 
-/// The root of a further partition's log at a size, with the proof that it extends the one before.
+/// The size and root of a partition's log, with a proof that the log extends its previously
+/// recorded root.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PartitionRoot {
     /// The partition, from 1.
     pub partition: u16,
-    /// Leaves of its log.
+    /// The number of leaves in the partition's log.
     pub size: u64,
-    /// The root over them.
+    /// The Merkle root over those leaves.
     pub root: Digest,
     /// RFC 6962 consistency proof from the size of the last root; empty for the first.
     pub proof: Vec<Digest>,
 }
 
 impl PartitionRoot {
-    /// Verifies that this tree extends the one before: its size and root, or none.
+    /// Verifies that this tree extends the tree with the size and root in `before`. Pass `None` for
+    /// a partition's first root.
     ///
     /// # Errors
-    /// [`VerifyError`] when it does not, or is no larger.
+    /// Returns [`VerifyError`] if the proof fails or the tree has not grown.
     pub fn follows(&self, before: Option<(u64, Digest)>) -> Result<(), VerifyError> {
         let (old_size, old_root) = match before {
             Some((size, root)) => (size, root.0),

@@ -19,8 +19,8 @@ use crate::passkey::{self, Assertion};
 use crate::tags::{HashTag, SignatureTag, hash};
 use crate::{canonical_fields, canonical_serde};
 
-/// A certificate and the version of its roster that a decision is under. Roster 0 is the
-/// certificate's own.
+/// A certificate and the version of its roster under which a decision is made. Roster 0 is the
+/// certificate's original membership.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct RosterReference {
     /// The certificate.
@@ -32,7 +32,7 @@ pub struct RosterReference {
 canonical_fields!(RosterReference as "roster": certificate, roster);
 
 worded_enum! {
-    /// Why a request is refused: the codes of docs/legal-process.md.
+    /// The reason that a request is refused. docs/legal-process.md explains each code.
     #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
     #[serde(rename_all = "snake_case")]
     #[repr(u8)]
@@ -66,23 +66,23 @@ worded_enum! {
 }
 
 impl RefusalCode {
-    /// The code with this number.
+    /// Returns the refusal code with this number.
     pub fn from_code(code: u8) -> Option<Self> {
         Self::ALL.into_iter().find(|known| *known as u8 == code)
     }
 }
 
-/// What a reviewer decides.
+/// A reviewer's decision on a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Decision {
     /// Disclose exactly this selection for exactly this request.
     Approve,
-    /// Do not.
+    /// Refuse the request for this reason.
     Refuse(RefusalCode),
 }
 
 impl Decision {
-    /// `approve`, or the word of a refusal's code.
+    /// Returns `approve`, or the name of the refusal code.
     pub fn as_str(self) -> &'static str {
         match self {
             Self::Approve => "approve",
@@ -90,7 +90,7 @@ impl Decision {
         }
     }
 
-    /// The decision with this word.
+    /// Parses `approve` or the name of a refusal code.
     pub fn from_word(word: &str) -> Option<Self> {
         match word {
             "approve" => Some(Self::Approve),
@@ -118,7 +118,7 @@ impl Canonical for Decision {
     }
 }
 
-/// What a reviewer signs.
+/// The statement that a reviewer signs to approve or refuse a request.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ApprovalStatement {
     /// The request.
@@ -135,7 +135,7 @@ pub struct ApprovalStatement {
     pub decision: Decision,
     /// Digest of the reviewer's checklist.
     pub checklist: Digest,
-    /// When, by the reviewer's clock.
+    /// The time of the decision, by the reviewer's clock.
     pub decided_at: Timestamp,
 }
 
@@ -145,7 +145,7 @@ canonical_fields!(
     "rosters", "repeated or out of order": |statement| statement.rosters.is_sorted_by(|a, b| a < b)
 );
 
-/// `H("checklist", text)`: what a decision says of the reviewer's answers.
+/// Computes `H("checklist", text)`, which commits a decision to the reviewer's answers.
 pub fn checklist_digest(checklist: &str) -> Digest {
     hash(HashTag::Checklist, |e| {
         e.text(checklist);
@@ -153,7 +153,7 @@ pub fn checklist_digest(checklist: &str) -> Digest {
 }
 
 impl ApprovalStatement {
-    /// What a passkey is asked to sign, so that it is this statement.
+    /// Computes the challenge that a passkey must sign to make this statement.
     pub fn challenge(&self) -> Digest {
         passkey::challenge(SignatureTag::Approve, |e| self.encode(e))
     }
@@ -162,7 +162,7 @@ impl ApprovalStatement {
 /// A signed decision.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Approval {
-    /// What was signed.
+    /// The signed statement.
     pub statement: ApprovalStatement,
     /// The reviewer's key, or the identity of the passkey.
     pub reviewer: IdentityKey,
@@ -181,7 +181,7 @@ impl Approval {
         }
     }
 
-    /// A decision that a passkey signed: its answer to [`ApprovalStatement::challenge`].
+    /// Creates a decision from a passkey's response to [`ApprovalStatement::challenge`].
     pub fn by_passkey(statement: ApprovalStatement, assertion: Assertion) -> Self {
         Self {
             statement,
@@ -190,7 +190,8 @@ impl Approval {
         }
     }
 
-    /// Whether a passkey signed it. Builds of command version 8 cannot read it then.
+    /// Returns whether a passkey signed the decision. Builds at command version 8 cannot read such
+    /// decisions.
     pub fn is_by_passkey(&self) -> bool {
         self.signature.is_by_passkey()
     }
@@ -206,7 +207,8 @@ impl Approval {
             .verify(&self.reviewer, SignatureTag::Approve, fill)
     }
 
-    /// The same, in a log with this origin line: outside of development a passkey counts only on pages with TLS.
+    /// Verifies the signature for use in the log with origin line `log`. Outside development
+    /// clusters, this also rejects passkeys used on pages without TLS.
     ///
     /// # Errors
     /// As [`Approval::verify`].

@@ -1,29 +1,30 @@
-//! How people sign decisions and statements: with a key file, or with a passkey.
+//! Signatures on decisions and statements, which people make with a key file or a passkey.
 
 use crate::encoding::Encoder;
 use crate::keys::{IdentityKey, Signature, SignatureError};
 use crate::passkey::{self, Assertion};
 use crate::tags::SignatureTag;
 
-/// How a person signed a decision or a statement.
+/// A person's signature on a decision or a statement.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum DecisionSignature {
-    /// With a key file on their own device.
+    /// A signature made with a key file on the person's own device.
     Key(Signature),
-    /// With a passkey or security key, in a browser.
+    /// An assertion made with a passkey or security key in a browser.
     Passkey(Box<Assertion>),
 }
 
 impl DecisionSignature {
-    /// Stands where a person has yet to sign.
+    /// A placeholder in an object that has not been signed yet.
     pub const MISSING: Self = Self::Key(Signature::MISSING);
 
-    /// Whether a passkey signed.
+    /// Returns whether a passkey made the signature.
     pub fn is_by_passkey(&self) -> bool {
         matches!(self, Self::Passkey(_))
     }
 
-    /// Whether `signer` signed these fields: a public key, or the identity of a passkey.
+    /// Verifies that `signer` signed the fields that `fill` writes. `signer` is a public key or the
+    /// identity of a passkey.
     ///
     /// # Errors
     /// [`SignatureError`] when it did not.
@@ -45,7 +46,8 @@ impl DecisionSignature {
         }
     }
 
-    /// The same, in a log with this origin line: outside of development a passkey counts only on pages with TLS.
+    /// Verifies the signature for use in the log with origin line `log`. Outside development
+    /// clusters, this also rejects passkeys used on pages without TLS.
     ///
     /// # Errors
     /// As [`DecisionSignature::verify`].

@@ -1,12 +1,13 @@
-//! The end of a disclosure request, proven without its beginning: under which policies it stands, and how far
-//! it may go, but not whom it is about (docs/cryptography.md section 13).
+//! Excerpts, which prove the last fields of a disclosure request while hiding the first ones. An
+//! excerpt shows the request's policies and limits, but not its subjects (docs/cryptography.md
+//! section 13).
 //!
 //! ```text
 //! rd = SHA-256(hidden blocks || rest)      excerpt = state after the hidden blocks, their length, rest
 //! ```
-//! SHA-256 works block by block: whoever has its state after the first blocks computes the digest with what
-//! follows, and learns nothing of them. To find another state and rest that lead to the same digest is to find
-//! a preimage of the compression function.
+//! SHA-256 processes its input block by block. Given its state after the first blocks, a verifier
+//! can finish the digest from the remaining bytes without seeing those blocks. Forging another
+//! state and rest with the same digest would require a preimage of the compression function.
 
 use bailiwick_types::{Digest, RequestId, Timestamp};
 use serde::{Deserialize, Serialize};
@@ -19,40 +20,40 @@ use crate::tags::{HashTag, SHA256_INITIAL, hashed};
 const BLOCK: usize = 64;
 /// Bytes of the last fields: cap, not_after, both policies' digests, generation and salt, with their lengths.
 const TAIL: usize = 8 + 12 + 36 + 36 + 8 + 36;
-/// Longest rest: a recipient with its key, and the fields around it.
+/// The maximum length of the visible bytes: a recipient with its key, and the fields around it.
 const REST: usize = 4096;
 
-/// The end of a request, with what leads from it to the request's id.
+/// The last bytes of a request, with the hash state needed to recompute the request's id.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct RequestExcerpt {
     /// SHA-256's state after the hidden blocks: a digest of scope, purpose, authority and case.
     pub scope: Digest,
-    /// How many bytes are hidden; whole blocks.
+    /// The number of hidden bytes, which is a whole number of SHA-256 blocks.
     pub hidden: u64,
     /// The bytes after them, in hexadecimal.
     pub rest: String,
 }
 
-/// What an excerpt shows.
+/// The fields of a request that an excerpt proves.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ShownRequest {
-    /// The request's id, to which the excerpt leads.
+    /// The request's id, recomputed from the excerpt.
     pub id: RequestId,
-    /// Most records that it may disclose.
+    /// The maximum number of records that the request may disclose.
     pub cap: u32,
-    /// When it lapses.
+    /// The time at which the request lapses.
     pub not_after: Timestamp,
     /// Digest of the forum's policy.
     pub forum_policy: Digest,
     /// Digest of the custody jurisdiction's policy.
     pub custody_policy: Digest,
-    /// Its generation.
+    /// The request's generation, which increases each time its scope is narrowed or corrected.
     pub generation: u32,
 }
 
 impl RequestExcerpt {
-    /// The excerpt of a request that hides everything up to who entered it.
+    /// Creates an excerpt that hides the request's fields up to and including `entered_by`.
     pub fn of(request: &DisclosureRequest) -> Self {
         let whole = hashed(HashTag::Request, |e| request.encode(e));
         let particulars = hashed(HashTag::Request, |e| request.encode_particulars(e));
@@ -67,9 +68,10 @@ impl RequestExcerpt {
         }
     }
 
-    /// What it shows. Whether there is such a request, the log says.
+    /// Decodes the visible fields and recomputes the request's id. The caller must check that the
+    /// log contains a request with that id.
     ///
-    /// `None` when it is no end of a request.
+    /// Returns `None` if the excerpt is malformed.
     pub fn show(&self) -> Option<ShownRequest> {
         let rest = hex::decode(&self.rest).ok()?;
         let whole_blocks = self.hidden > 0 && self.hidden.is_multiple_of(BLOCK as u64);
@@ -90,7 +92,7 @@ impl RequestExcerpt {
         decoder.finish().ok().map(|()| shown)
     }
 
-    /// Goes on from the state with the rest and SHA-256's padding.
+    /// Finishes the SHA-256 computation from the saved state, with `rest` and the padding.
     fn finish(&self, rest: &[u8]) -> Option<Digest> {
         let mut state = [0; 8];
         for (word, bytes) in state.iter_mut().zip(self.scope.0.as_chunks::<4>().0) {

@@ -1,4 +1,4 @@
-//! How many members had to act on a request, read from its approvals.
+//! Works out from a request's approvals how many members had to release it.
 
 use std::collections::BTreeSet;
 
@@ -6,13 +6,13 @@ use bailiwick_types::CertificateId;
 
 use crate::approval::{ApprovalStatement, Decision};
 
-/// The certificates that a request's approvals name: for whoever reads a log, and has to know how many members had to
-/// act.
+/// The sets of certificates that a request's approvals name. Readers of a log use them to find out
+/// how many members had to release the request.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct InvolvedCertificates(BTreeSet<Vec<CertificateId>>);
 
 impl InvolvedCertificates {
-    /// Takes an approval; a refusal names nothing.
+    /// Records the certificates that an approval names. Refusals are ignored.
     pub fn take(&mut self, statement: &ApprovalStatement) {
         if statement.decision == Decision::Approve {
             let certificates = statement.rosters.iter().map(|one| one.certificate);
@@ -20,12 +20,16 @@ impl InvolvedCertificates {
         }
     }
 
-    /// How many members of a role had to release: as many as every certificate involved needs, by `of`. Members
-    /// release only what enough approvals name alike. Who leads the log alone can add some, but not raise the number
-    /// with them, since the least counts. `None` without approvals.
+    /// Returns how many members of a role had to release, or `None` if there are no approvals. `of`
+    /// gives the role's threshold in a certificate.
+    ///
+    /// Each approval needs the highest threshold among its certificates, and the result is the
+    /// lowest of those. Members release only when a quorum of approvals names the same
+    /// certificates. A dishonest leader can add approvals to the log, but cannot raise the result
+    /// with them.
     ///
     /// # Errors
-    /// The first certificate that `of` does not know.
+    /// Returns the id of the first certificate that `of` does not know.
     pub fn needed(
         &self,
         of: impl Fn(CertificateId) -> Option<u8>,

@@ -1,4 +1,4 @@
-//! A disclosure, from the order and its ticket through review to the release.
+//! The objects that make up a disclosure, from the order and its ticket through review to release.
 
 pub mod approval;
 pub mod assessment;

@@ -1,10 +1,11 @@
-//! A decision of the rights panel, the third quorum (docs/cryptography.md section 7). It has a tag of
-//! its own: a reviewer's decision can never stand in for it, nor it for a reviewer's.
+//! Decisions of the rights panel, which is the third quorum (docs/cryptography.md section 7). They
+//! have their own signature tag, so a panel decision and a reviewer's decision can never be
+//! substituted for each other.
 //!
 //! ```text
 //! decision = Sig(person, "panel", rd, selection, seat, decision, code, checklist, time)
 //! ```
-//! Signed in either of the forms of an approval.
+//! Like an approval, a panel decision is signed with a key file or a passkey.
 
 use bailiwick_types::{Digest, RequestId, SelectionId, Slot, Timestamp};
 
@@ -14,7 +15,7 @@ use crate::passkey::{self, Assertion};
 use crate::tags::SignatureTag;
 use crate::{canonical_fields, canonical_serde};
 
-/// A panel person's signed decision: to let the reviewers decide, or to refuse.
+/// A panel member's signed decision, which either lets the reviewers decide or refuses the request.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PanelDecision {
     /// The request.
@@ -27,7 +28,7 @@ pub struct PanelDecision {
     pub decision: Decision,
     /// Digest of the person's checklist.
     pub checklist: Digest,
-    /// When, by the person's clock.
+    /// The time of the decision, by the person's clock.
     pub at: Timestamp,
     /// The person's key, or the identity of a passkey. A trust file says whether it has that seat.
     pub key: IdentityKey,
@@ -36,7 +37,7 @@ pub struct PanelDecision {
 }
 
 impl PanelDecision {
-    /// Signs a decision on the person's own device: the fields of `unsigned` but key and signature.
+    /// Signs `unsigned` with a key file, overwriting its `key` and `signature`.
     pub fn sign(mut unsigned: Self, key: &SigningKey) -> Self {
         unsigned.key = IdentityKey::of(key);
         let signature = sign(key, SignatureTag::Panel, |e| unsigned.signed(e));
@@ -44,19 +45,21 @@ impl PanelDecision {
         unsigned
     }
 
-    /// What a passkey is asked to sign, so that it is this decision. Key and signature are not in it.
+    /// Computes the challenge that a passkey must sign to make this decision. It does not cover
+    /// `key` and `signature`.
     pub fn challenge(&self) -> Digest {
         passkey::challenge(SignatureTag::Panel, |e| self.signed(e))
     }
 
-    /// A decision that a passkey signed: its answer to [`PanelDecision::challenge`].
+    /// Completes `unsigned` with a passkey's response to [`PanelDecision::challenge`].
     pub fn by_passkey(mut unsigned: Self, assertion: Assertion) -> Self {
         unsigned.key = assertion.credential().identity();
         unsigned.signature = DecisionSignature::Passkey(Box::new(assertion));
         unsigned
     }
 
-    /// Whether a passkey signed it. Builds of command version 9 cannot read it then.
+    /// Returns whether a passkey signed the decision. Builds at command version 9 cannot read such
+    /// decisions.
     pub fn is_by_passkey(&self) -> bool {
         self.signature.is_by_passkey()
     }
@@ -70,7 +73,8 @@ impl PanelDecision {
             .verify(&self.key, SignatureTag::Panel, |e| self.signed(e))
     }
 
-    /// The same, in a log with this origin line: outside of development a passkey counts only on pages with TLS.
+    /// Verifies the signature for use in the log with origin line `log`. Outside development
+    /// clusters, this also rejects passkeys used on pages without TLS.
     ///
     /// # Errors
     /// As [`PanelDecision::verify`].

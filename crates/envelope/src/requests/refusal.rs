@@ -1,5 +1,5 @@
-//! A member's refusal to release an approved request: which check failed, signed so that it stands on its
-//! own. A refusal is not an error of the system; it is its purpose.
+//! A member's refusal to release an approved request. It names the check that failed, and is signed
+//! so that it can be verified on its own. A refusal is an intended outcome, not a system error.
 //!
 //! ```text
 //! refusal = E(rd, R, m, check, reason, time)      Sig(m, "refuse", refusal)
@@ -23,16 +23,17 @@ pub struct SignedRefusal {
     pub slot: Slot,
     /// Which check failed, as one word.
     pub check: String,
-    /// How, for a person; without any identifier. At most 1,024 bytes.
+    /// A human-readable explanation of at most 1,024 bytes. It contains no phone number, address or
+    /// other identifier.
     pub reason: String,
-    /// When, by the member's clock.
+    /// The time of the refusal, by the member's clock.
     pub refused_at: Timestamp,
     /// `Sig(m, "refuse", ..)` over the fields above.
     pub signature: Signature,
 }
 
 impl SignedRefusal {
-    /// Signs a refusal, whatever its signature was. A reason that is too long is cut.
+    /// Signs the refusal, replacing any existing signature. A reason that is too long is truncated.
     #[must_use]
     pub fn sign(mut self, key: &SigningKey) -> Self {
         while self.reason.len() > TEXT_BYTES {

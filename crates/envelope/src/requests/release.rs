@@ -1,12 +1,13 @@
-//! What a member releases (docs/cryptography.md section 8): the leaf that must come first, the
-//! *partial* with its values, and the signed refusal.
+//! The objects that a member produces when it releases (docs/cryptography.md section 8): the intent
+//! that it must log first, and the *partial* that carries its values to the recipient.
 //!
 //! ```text
-//! body    = E(rd, selection, leaf index, kid, roster, R, m, chunk, [(index, v for all A with m)])
+//! place   = E(rd, leaf index, kid, R, m, chunk)
+//! body    = E([place], selection, roster, [(index, v for all A with m)])
 //! message = HPKE(recipient; info = E("rel", rd, leaf index, kid, R, m, chunk);
-//!                plaintext = E(body, Sig(m, "rel", body)))
+//!                plaintext = E(body, Sig(m, "rel", "partial", body)))
 //! ```
-//! Nothing here computes a value: `bailiwick-disclosure` alone lets one be made.
+//! This module computes no values. Only `bailiwick-disclosure` can have them computed.
 
 use bailiwick_types::limits::PARTIAL_CHUNK_RECORDS;
 use bailiwick_types::{Digest, KeyId, RequestId, Role, SelectionId, Slot, SlotMask};
@@ -17,7 +18,7 @@ use crate::keys::{IdentityKey, Signature, SignatureError, SigningKey, sign};
 use crate::tags::{HpkeTag, SignatureTag};
 use crate::{canonical_fields, canonical_serde};
 
-/// What a member logs before it computes anything.
+/// A member's signed intent to release, which it logs before it computes any value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ReleaseIntent {
     /// The request.
@@ -32,7 +33,7 @@ pub struct ReleaseIntent {
     pub count: u32,
     /// `H("recipient", key)`.
     pub recipient: Digest,
-    /// `Sig(m, "rel", ..)` over the fields above: nobody else can log a member's release.
+    /// `Sig(m, "rel", ..)` over the fields above, so that only the member can log its release.
     pub signature: Signature,
 }
 
@@ -59,7 +60,8 @@ impl ReleaseIntent {
 
 canonical_fields!(ReleaseIntent as "release": request, selection, role, slot, count, recipient | signature);
 
-/// One record's values of one member: one per holder set that contains its slot, ascending.
+/// One member's values for one record. There is a value for each holder set that contains the
+/// member's slot, in ascending order.
 #[derive(Clone, PartialEq, Eq)]
 pub struct RecordValues {
     /// The record's place in the selection, from 0.
@@ -98,7 +100,7 @@ impl Canonical for RecordValues {
     }
 }
 
-/// Where a partial belongs: what its HPKE context binds.
+/// Identifies a partial. The partial's HPKE context binds all of these fields.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct PartialPlace {
     /// The request.
@@ -111,12 +113,12 @@ pub struct PartialPlace {
     pub role: Role,
     /// The member's slot.
     pub slot: Slot,
-    /// The chunk's number within (kid), from 0.
+    /// The chunk's number within the key period, from 0.
     pub chunk: u32,
 }
 
 impl PartialPlace {
-    /// `info = E("rel", rd, leaf index, kid, R, m, chunk)`.
+    /// Returns the HPKE context, `info = E("rel", rd, leaf index, kid, R, m, chunk)`.
     pub fn info(&self) -> Vec<u8> {
         HpkeTag::Release.info(|e| self.encode(e))
     }
@@ -127,7 +129,7 @@ canonical_fields!(PartialPlace as "partial": request, leaf_index, kid, role, slo
 /// A partial: a member's values for up to 1,024 records of one request.
 #[derive(Clone, PartialEq, Eq)]
 pub struct PartialBody {
-    /// Where it belongs.
+    /// The request, member and chunk that this partial is for.
     pub place: PartialPlace,
     /// The selection.
     pub selection: SelectionId,
@@ -138,7 +140,7 @@ pub struct PartialBody {
 }
 
 impl PartialBody {
-    /// `Sig(m, "rel", body)`.
+    /// Signs the body as a member: `Sig(m, "rel", "partial", body)`.
     pub fn sign(&self, key: &SigningKey) -> Signature {
         sign(key, SignatureTag::Release, |e| self.fields(e))
     }
@@ -165,7 +167,7 @@ canonical_fields!(
 /// A partial sealed to the recipient.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SealedPartial {
-    /// Where it belongs.
+    /// The request, member and chunk that this partial is for.
     pub place: PartialPlace,
     /// Encapsulated key and ciphertext.
     pub sealed: Vec<u8>,

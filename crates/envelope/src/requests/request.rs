@@ -1,5 +1,5 @@
-//! The disclosure request (docs/cryptography.md section 7): which records of which subjects, for
-//! whom, on what legal basis, until when, under which policies.
+//! The disclosure request (docs/cryptography.md section 7). It specifies the subjects and records,
+//! the recipient, the legal basis, the expiry time and the policies that apply.
 //!
 //! ```text
 //! rd = H("req", req)
@@ -17,7 +17,7 @@ use crate::label::Label;
 use crate::tags::{HashTag, hash};
 use crate::{canonical_fields, canonical_serde};
 
-/// What a request is for; policy derives the law's category from it.
+/// The purpose of a request. The policy derives the legal category of the data from it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 #[repr(u8)]
@@ -26,12 +26,13 @@ pub enum Purpose {
     Identify = 1,
     /// A history: traffic data.
     History = 2,
-    /// Only to find whose a phone number or an IP address is. Nothing is opened: [`ScopeLine::subject`] stands for the
-    /// number or address, and what is selected are the sessions in which it may have been sealed.
+    /// Only to find the user of a phone number or an IP address. No record is opened.
+    /// [`ScopeLine::subject`] stands for the number or address, and the selection consists of the
+    /// sessions in which it may have been sealed.
     Search = 3,
 }
 
-/// One subject, what kinds, and a window of whole minutes.
+/// One line of a scope: a subject, the categories of records, and a window of whole minutes.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct ScopeLine {
     /// The subject.
@@ -45,7 +46,7 @@ pub struct ScopeLine {
 }
 
 impl ScopeLine {
-    /// Whether a record of this subject, kind and minute lies inside.
+    /// Returns whether this line covers a record with the given subject, category and minute.
     pub fn covers(&self, subject: &SubjectPseudonym, category: Category, minute: Minute) -> bool {
         self.subject == *subject
             && self.categories.contains(&category)
@@ -61,7 +62,7 @@ canonical_fields!(
     "to", "the window ends before it starts": |line| line.from < line.to
 );
 
-/// Whom the values are sealed to.
+/// The recipient to which members seal their values.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Recipient {
     /// The recipient's id, as in its certificate name.
@@ -81,9 +82,9 @@ pub struct DisclosureRequest {
     pub jurisdiction: Jurisdiction,
     /// The state that issued the order.
     pub forum: Jurisdiction,
-    /// What is asked; 1 to 256 lines, ascending and distinct.
+    /// The records requested, as 1 to 256 lines, ascending and distinct.
     pub scope: Vec<ScopeLine>,
-    /// What for.
+    /// The purpose of the request.
     pub purpose: Purpose,
     /// The law that the order cites.
     pub legal_basis: String,
@@ -91,13 +92,13 @@ pub struct DisclosureRequest {
     pub authority: Name,
     /// The authority's case reference.
     pub reference: String,
-    /// Who entered it: never one of those who decide.
+    /// The person who entered the request, who may not also decide on it.
     pub entered_by: Name,
     /// Digest of the sealed documents.
     pub documents: Digest,
-    /// Who receives the values.
+    /// The recipient of the values.
     pub recipient: Recipient,
-    /// Most records that may be disclosed.
+    /// The maximum number of records that may be disclosed.
     pub cap: u32,
     /// The request lapses at this instant.
     pub not_after: Timestamp,
@@ -112,18 +113,20 @@ pub struct DisclosureRequest {
 }
 
 impl DisclosureRequest {
-    /// `rd = H("req", req)`.
+    /// Computes the request's id, `rd = H("req", req)`.
     pub fn id(&self) -> RequestId {
         RequestId(hash(HashTag::Request, |e| self.encode(e)).0)
     }
 
-    /// First instant at which it keeps nothing from deletion, whatever became of it. A search selects only sessions whose keys are
-    /// due no earlier: it never delays their erasure.
+    /// Returns the time from which the request no longer protects any record from deletion,
+    /// regardless of its outcome. A search selects only sessions whose keys are due at or after
+    /// this time, so it never delays their erasure.
     pub fn kept_until(&self) -> Timestamp {
         self.not_after.plus(DELIVERY_TIME)
     }
 
-    /// Whether a label lies inside the custody jurisdiction and one line of the scope.
+    /// Returns whether a label is in the request's custody jurisdiction and within a line of its
+    /// scope.
     pub fn covers(&self, label: &Label) -> bool {
         label.jurisdiction == self.jurisdiction
             && self
@@ -132,7 +135,8 @@ impl DisclosureRequest {
                 .any(|line| line.covers(&label.subject, label.category, label.minute))
     }
 
-    /// The first fields: what is asked about whom, by whom, and who entered it. An excerpt hides them.
+    /// Encodes the fields up to `entered_by`, which identify the subjects, the authority and the
+    /// case. An excerpt hides these fields.
     pub(crate) fn encode_particulars(&self, encoder: &mut Encoder) {
         encoder
             .text(self.jurisdiction.as_str())
@@ -153,7 +157,7 @@ canonical_fields!(
     "scope", "empty, repeated or out of order": |request| is_scope(&request.scope)
 );
 
-/// Whether these are one line or more, ascending and distinct.
+/// Returns whether `lines` is a valid scope: not empty, ascending and distinct.
 pub(crate) fn is_scope(lines: &[ScopeLine]) -> bool {
     !lines.is_empty() && lines.is_sorted_by(|a, b| a < b)
 }

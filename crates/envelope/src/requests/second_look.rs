@@ -1,15 +1,18 @@
-//! A second look at a decision that a passkey signed (docs/cryptography.md section 7). The page that asked for the signature
-//! may have shown words for another decision. So members wait for a while, in which the person looks again, on another
-//! device: to take the decision back, or to confirm it, which spares the wait.
+//! The second look at a decision that was signed with a passkey (docs/cryptography.md section 7).
+//!
+//! The page that asked for the signature may have displayed a different decision from the one
+//! signed. Members therefore wait before they count it. During the wait, the reviewer can check the
+//! decision on another device and either take it back or confirm it. Confirming ends the wait.
 //!
 //! ```text
 //! second = Sig(person, "second", rd, R, m, challenge, 1 to confirm | 2 to take back, time)
 //! look   = [second's fields], reviewer, signature                         signed in either of the forms of an approval
 //! ```
-//! The challenge is that of the decision, whose signature anybody can write in a second form. A decision by a key file was
-//! read where it was signed, and takes no second look.
+//! A second look identifies the decision by its challenge, because an ECDSA signature can be
+//! rewritten into a second valid form without the key. A decision signed with a key file takes no
+//! second look, because it was displayed on the device that signed it.
 //!
-//! Not here: how long a member waits, and whether both keys are one person's. Its trust file says so.
+//! Each member's trust file says how long it waits, and whether two keys belong to the same person.
 
 use std::time::Duration;
 
@@ -23,36 +26,37 @@ use crate::passkey::{self, Assertion};
 use crate::tags::SignatureTag;
 use crate::{canonical_fields, canonical_serde};
 
-/// What a second look comes to.
+/// The outcome of a second look.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(u8)]
 pub enum LookAction {
-    /// The approval is what the person wanted: nobody has to wait.
+    /// The approval is what the reviewer intended, so members need not wait.
     Confirm = 1,
-    /// It is not. Nor is anything that a page has had the same person sign to the same effect, sent or not.
+    /// The decision is not what the reviewer intended. This also cancels every other decision with
+    /// the same effect that the reviewer signed by passkey, even one not yet submitted.
     TakeBack = 2,
 }
 
-/// What is signed.
+/// The statement that a reviewer signs for a second look.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct SecondLookStatement {
     /// The request.
     pub request: RequestId,
-    /// The committee that was decided for.
+    /// The committee that the decision was made for.
     pub role: Role,
-    /// The slot that was decided for.
+    /// The slot that the decision was made for.
     pub slot: Slot,
-    /// The challenge of the decision ([`crate::approval::ApprovalStatement::challenge`]). Not a hash of its signed bytes:
-    /// of one signature others can be made.
+    /// The challenge of the decision ([`crate::approval::ApprovalStatement::challenge`]). A hash of
+    /// the signed bytes would not do, because signatures are malleable.
     pub decision: Digest,
-    /// What the look comes to.
+    /// Whether the reviewer confirms the decision or takes it back.
     pub action: LookAction,
-    /// When, by the person's clock.
+    /// The time of the second look, by the reviewer's clock.
     pub at: Timestamp,
 }
 
 impl SecondLookStatement {
-    /// About a decision as it was logged.
+    /// Creates a statement about a logged decision.
     pub fn about(decision: &Approval, action: LookAction, at: Timestamp) -> Self {
         let decided = &decision.statement;
         Self {
@@ -65,7 +69,7 @@ impl SecondLookStatement {
         }
     }
 
-    /// What a passkey is asked to sign, so that it is this statement.
+    /// Computes the challenge that a passkey must sign to make this statement.
     pub fn challenge(&self) -> Digest {
         passkey::challenge(SignatureTag::SecondLook, |e| self.encode(e))
     }
@@ -76,7 +80,7 @@ canonical_fields!(SecondLookStatement as "look": request, role, slot, decision, 
 /// A signed second look.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SecondLook {
-    /// What was signed.
+    /// The signed statement.
     pub statement: SecondLookStatement,
     /// The person's key, or the identity of a passkey.
     pub reviewer: IdentityKey,
@@ -85,7 +89,7 @@ pub struct SecondLook {
 }
 
 impl SecondLook {
-    /// Signs it with a key file.
+    /// Signs a statement with a key file.
     pub fn sign(statement: SecondLookStatement, key: &SigningKey) -> Self {
         let signature = sign(key, SignatureTag::SecondLook, |e| statement.encode(e));
         Self {
@@ -95,7 +99,7 @@ impl SecondLook {
         }
     }
 
-    /// One that a passkey signed: its answer to [`SecondLookStatement::challenge`].
+    /// Creates a second look from a passkey's response to [`SecondLookStatement::challenge`].
     pub fn by_passkey(statement: SecondLookStatement, assertion: Assertion) -> Self {
         Self {
             statement,
@@ -115,13 +119,13 @@ impl SecondLook {
             .verify_in(log, &self.reviewer, SignatureTag::SecondLook, fill)
     }
 
-    /// Whether it takes a decision back, and does not confirm one.
+    /// Returns whether this takes a decision back rather than confirming it.
     pub fn takes_back(&self) -> bool {
         self.statement.action == LookAction::TakeBack
     }
 
-    /// Whether it is about this decision, which a passkey signed. Who decides by a key file has read what they sign where
-    /// they sign it.
+    /// Returns whether this second look refers to `decision`. It is always false for a decision
+    /// signed with a key file, which takes no second look.
     pub fn is_about(&self, decision: &Approval) -> bool {
         let (looked, decided) = (&self.statement, &decision.statement);
         let is_same_seat = (looked.request, looked.role, looked.slot)
@@ -129,15 +133,18 @@ impl SecondLook {
         decision.is_by_passkey() && is_same_seat && looked.decision == decided.challenge()
     }
 
-    /// Whether a decision that it is about can be looked at like this. Only an approval is confirmed, and by a key file
-    /// alone: the page that had the approval signed could have the confirmation signed as well.
+    /// Returns whether this action is allowed for `decision`, to which the second look must refer.
+    ///
+    /// Taking back is always allowed. Only an approval can be confirmed, and only with a key file,
+    /// because a page that obtained the approval by deceit could obtain a passkey's confirmation
+    /// too.
     pub fn is_allowed_for(&self, decision: &Approval) -> bool {
         if self.takes_back() {
             return true;
         }
         match (&self.signature, &decision.signature) {
             (DecisionSignature::Key(_), DecisionSignature::Passkey(assertion)) => {
-                // Somebody may keep the key of a passkey in a file, too.
+                // The passkey's own key might also be stored in a file, so require a different key.
                 let is_other = assertion.credential().key().as_bytes() != self.reviewer.0;
                 is_other && decision.statement.decision == Decision::Approve
             }
@@ -157,7 +164,7 @@ pub struct SecondLookWait {
     minutes: u16,
 }
 
-/// The same as it is written.
+/// The form of `second_look` in a trust file.
 #[derive(Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 struct WaitForm {
@@ -165,20 +172,20 @@ struct WaitForm {
 }
 
 impl SecondLookWait {
-    /// Longest wait: a day. Whoever needs longer would forget to look.
+    /// The longest allowed wait, one day. A reviewer who needed longer would forget to look.
     const LONGEST: u16 = 24 * 60;
 
-    /// The members of a development cluster do not wait.
+    /// No wait. Members of development clusters use this.
     pub const NONE: Self = Self { minutes: 0 };
 
-    /// As a duration.
+    /// Returns the wait as a `Duration`.
     pub fn duration(self) -> Duration {
         Duration::from_secs(60 * u64::from(self.minutes))
     }
 }
 
 impl Default for SecondLookWait {
-    /// Long enough to fetch another device.
+    /// Returns ten minutes, which is long enough to fetch another device.
     fn default() -> Self {
         Self { minutes: 10 }
     }

@@ -1,10 +1,12 @@
-//! A person's signed word for a change of the register of authorities or of a policy: it is proposed by one
-//! and confirmed by another, and whoever hands their words on can change none of them.
+//! A person's signed consent to a change of the register of authorities or of a policy. One person
+//! proposes the change and another confirms it. The signatures stop a service that forwards them
+//! from altering either step.
 //!
 //! ```text
 //! consent = Sig(person, "change", jurisdiction, change, step, time)
 //! ```
-//! Not here: the change itself, which its id names ([`crate::proposal::Change::id`]), and whose key it is.
+//! A consent names the change only by its id ([`crate::proposal::Change::id`]). The shard checks
+//! whose key signed it.
 
 use bailiwick_types::{Digest, Jurisdiction, Timestamp};
 
@@ -12,26 +14,26 @@ use crate::keys::{IdentityKey, Signature, SignatureError, SigningKey, sign};
 use crate::tags::SignatureTag;
 use crate::{canonical_fields, canonical_serde};
 
-/// What a person does with a change.
+/// A person's step in making a change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(u8)]
 pub enum ChangeStep {
-    /// Proposes it.
+    /// Proposes the change.
     Propose = 1,
-    /// Confirms what another person proposed.
+    /// Confirms a change that another person proposed.
     Confirm = 2,
 }
 
-/// A person's signed word for one step of a change.
+/// A person's signed consent to one step of a change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ChangeConsent {
-    /// Whose register or policy.
+    /// The jurisdiction whose register or policy changes.
     pub jurisdiction: Jurisdiction,
     /// The change's id.
     pub change: Digest,
     /// The step.
     pub step: ChangeStep,
-    /// When, by the person's clock.
+    /// The time of signing, by the person's clock.
     pub at: Timestamp,
     /// The person's key. The shard's enrolments say to whom it belongs.
     pub key: IdentityKey,
@@ -40,7 +42,7 @@ pub struct ChangeConsent {
 }
 
 impl ChangeConsent {
-    /// Signs on the person's own device.
+    /// Signs a consent with a key file on the person's own device.
     pub fn sign(
         jurisdiction: Jurisdiction,
         change: Digest,

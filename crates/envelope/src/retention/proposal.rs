@@ -1,10 +1,12 @@
-//! A change that takes two persons: what one proposes, and another confirms by its id. The register of
-//! authorities and a jurisdiction's policy change in no other way once keys are certified.
+//! Changes that need two people. One proposes the change, and another confirms it by its id. Once
+//! keys are certified, this is the only way to change the register of authorities or a
+//! jurisdiction's policy.
 //!
 //! ```text
 //! change id = H("command", "change", change)
 //! ```
-//! Not here: who may propose, how long a proposal waits, and when it takes effect (`bailiwick-shard`).
+//! `bailiwick-shard` decides who may propose a change, how long a proposal waits, and when it takes
+//! effect.
 
 use bailiwick_types::{Category, Digest, Minute, Name, Timestamp};
 
@@ -16,12 +18,13 @@ use crate::{canonical_fields, canonical_serde};
 
 /// Longest retention in days: a century, so that no sum of days and minutes overflows.
 const DAYS: u32 = 36_525;
-/// Most persons that a preservation may ask for: all slots of both committees.
+/// The largest quorum that a preservation may require: all slots of both committees.
 const PERSONS: u8 = 14;
-/// Longest entry of an authority in bytes: 256 officers of 200 bytes, and slack.
+/// The maximum length of an authority's entry in bytes: 256 officers of 200 bytes, with room to
+/// spare.
 const ENTRY_BYTES: usize = 64 * 1024;
 
-/// Days for which one kind of record is kept.
+/// The minimum and maximum retention for one kind of record, in days.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct KeptDays {
     /// Days for which a duty forbids erasure; zero where there is no such duty.
@@ -45,7 +48,7 @@ pub struct RetentionTerms {
 }
 
 impl RetentionTerms {
-    /// What holds for a kind.
+    /// Returns the retention for a category of records.
     pub fn of(&self, category: Category) -> KeptDays {
         match category {
             Category::Ip => self.ip,
@@ -53,7 +56,7 @@ impl RetentionTerms {
         }
     }
 
-    /// When a record that was observed in a minute is due.
+    /// Returns the time at which a record observed in `minute` is due for deletion.
     pub fn due_at(&self, category: Category, minute: Minute) -> Timestamp {
         minute.start().plus(DAY * self.of(category).max)
     }
@@ -61,16 +64,16 @@ impl RetentionTerms {
 
 canonical_fields!(RetentionTerms as "retention": ip as fields, phone as fields);
 
-/// What a preservation needs, and how long it lasts.
+/// A policy's rules for preservations: how long they last, and how many people must approve.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct PreservationTerms {
     /// Longest first period in days.
     pub initial_days: u32,
     /// Longest extension in days.
     pub extension_days: u32,
-    /// How often it may be extended.
+    /// The maximum number of extensions.
     pub extensions: u32,
-    /// Persons who must agree; at least one.
+    /// The number of people who must approve, at least one.
     pub quorum: u8,
 }
 
@@ -80,45 +83,46 @@ canonical_fields!(
     "quorum", "not 1 to 14": |terms| (1..=PERSONS).contains(&terms.quorum)
 );
 
-/// Whether a hold may last so many days.
+/// Returns whether `days` is an allowed duration for a hold.
 fn is_hold(days: u32) -> bool {
     days > 0 && u64::from(days) <= HOLD_LIFETIME.as_secs() / 86_400
 }
 
-/// What of a policy a shard applies by itself. What is absent permits nothing: no hold, no deletion.
+/// The parts of a policy that a shard enforces itself. A missing part permits nothing, so there are
+/// then no holds or no deletions.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct PolicyTerms {
-    /// Preservation.
+    /// The rules for preservations.
     pub preservation: Option<PreservationTerms>,
-    /// Retention.
+    /// The retention periods.
     pub retention: Option<RetentionTerms>,
 }
 
 canonical_fields!(PolicyTerms as "terms": preservation, retention);
 
-/// A policy as two persons put it into force.
+/// A policy in the form that two people put into force.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct PolicyStatement {
     /// `H("policy", file)`.
     pub digest: Digest,
-    /// Its version.
+    /// The policy's version.
     pub version: u32,
-    /// What of it the shard applies by itself.
+    /// The parts of the policy that the shard enforces itself.
     pub terms: PolicyTerms,
 }
 
 canonical_fields!(PolicyStatement as "policy": digest, version, terms as fields);
 
-/// The evidence that an authority is who it says: somebody rang it.
+/// A record of a phone call that verified an authority's identity.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CallBack {
-    /// Who rang.
+    /// The person who made the call.
     pub by: Name,
-    /// When.
+    /// The time of the call.
     pub at: Timestamp,
-    /// Digest of the contact that was rung.
+    /// The digest of the contact that was called.
     pub contact: Digest,
-    /// Who answered, and what they confirmed.
+    /// The caller's notes on who answered and what they confirmed.
     pub finding: String,
 }
 
@@ -127,16 +131,16 @@ canonical_fields!(
     "finding", "empty": |call| !call.finding.trim().is_empty()
 );
 
-/// An authority's entry in the register, as it shall be.
+/// A proposed entry for an authority in the register.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AuthorityStatement {
     /// The authority.
     pub name: Name,
-    /// Canonical bytes of the entry; `bailiwick-policy` says what an entry is.
+    /// The canonical bytes of the entry, whose format `bailiwick-policy` defines.
     pub entry: Vec<u8>,
-    /// Digest of the entry that it replaces; none for a new authority.
+    /// The digest of the entry that this one replaces, or `None` for a new authority.
     pub replaces: Option<Digest>,
-    /// The call-back that vouches for it.
+    /// The call-back that verified the authority.
     pub callback: Option<CallBack>,
 }
 
@@ -148,14 +152,14 @@ canonical_fields!(
 /// A change that takes two persons.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Change {
-    /// Of the register of authorities.
+    /// A change to the register of authorities.
     Authority(AuthorityStatement),
-    /// Of the policy that new requests must pin.
+    /// A change of the policy that new requests must pin.
     Policy(PolicyStatement),
 }
 
 impl Change {
-    /// Names the change to whoever confirms it: another change has another id.
+    /// Computes the id by which the second person confirms exactly this change.
     pub fn id(&self) -> Digest {
         hash(HashTag::CommandKey, |e| {
             e.text("change").list(|e| self.encode(e));
