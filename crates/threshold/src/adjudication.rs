@@ -1,8 +1,9 @@
-//! Adjudication (docs/cryptography.md section 9): who is at fault when a member is contradicted.
+//! Adjudication (docs/cryptography.md section 9), which determines whether a contradicted member or
+//! the edge is at fault.
 //!
-//! "For a logged request with its own QC a holder seals kap_{R,A} to a named auditor, who checks c
-//! and signs a verdict." Here are the holder's reading of the key and the auditor's computation.
-//! Whether there is such a request is for `bailiwick-disclosure` to say.
+//! A holder reveals one session key to an auditor. The auditor checks it against the header's
+//! commitment and recomputes the disputed value. This module has both steps. It does not check that
+//! a logged request authorises revealing the key, which is the caller's duty.
 
 use bailiwick_envelope::MacTag;
 use bailiwick_envelope::certificate::VerifiedCertificate;
@@ -15,19 +16,20 @@ use crate::hpke::DecapsulationKey;
 use crate::keys::{SessionKey, context};
 use crate::member::{PartError, committed_value, open_keys};
 
-/// What an auditor finds of one value.
+/// An auditor's finding about one disputed value.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Finding {
-    /// The key is not the one of the header: the holder who showed it lies.
+    /// The key does not match the header's commitment, so the holder that revealed it lied.
     NotTheCommittedKey,
-    /// The value is the committed key's. Who gave it is cleared; if the record opens with another,
-    /// the edge sealed under a key that it did not commit to.
+    /// The value matches the committed key, which clears the member that gave it. If the record
+    /// opens with another value, the edge sealed under a key that it did not commit to.
     AsCommitted,
-    /// The value is not the committed key's: who gave it lied.
+    /// The value does not match the committed key, so the member that gave it lied.
     NotAsCommitted,
 }
 
-/// Finds whether a value of a record is what the header commits to.
+/// Checks a revealed session key against the header, and a record's disputed `value` against that
+/// key.
 pub fn adjudicate(
     header: &VerifiedHeader,
     role: Role,
@@ -56,14 +58,14 @@ pub fn adjudicate(
     }
 }
 
-/// The session key of one holder set, for a holder to seal to the named auditor.
+/// Extracts the session key of one holder set, for a holder to seal to the named auditor.
 ///
 /// # Errors
 /// [`PartError`] when the part does not open or the slot does not hold the set.
 ///
 /// # Security
-/// The key opens its share of the whole session, not of one record: callers need a logged request
-/// with its own quorum certificate, as for a release.
+/// The key gives its holder set's value for every record of the session, not just one. As for a
+/// release, the caller must have a logged request with its own quorum certificate.
 pub fn session_key(
     header: &VerifiedHeader,
     certificate: &VerifiedCertificate,

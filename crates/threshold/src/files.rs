@@ -1,5 +1,6 @@
-//! The files that came with an order, sealed to whoever can open the order's document (docs/cryptography.md section 10): the
-//! members' people can read what the authority sent, and vaults keep what they cannot.
+//! Seals and opens the files attached to an order (docs/cryptography.md section 10). Their key is
+//! derived from the order's document, so the members' reviewers can read them but the vaults that
+//! store them cannot.
 
 use bailiwick_envelope::found::{FOUND_FILE, FoundAccounts};
 use bailiwick_envelope::order::{OrderDocument, SealedFile};
@@ -8,16 +9,17 @@ use rand_core::CryptoRng;
 
 use crate::hpke::{self, DecapsulationKey, OpenError, SealToError};
 
-/// Why a file is not the one that came with the order. A vault, or whoever entered the order, is at fault.
+/// The reason that an order's file is rejected. A vault or the service that entered the order is at
+/// fault.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum OpenFileError {
-    /// It was sealed for another order or place.
+    /// The file was sealed for another order or under another number.
     #[error(transparent)]
     Sealed(#[from] OpenError),
-    /// It has another hash than the order's document says.
+    /// The file's hash or number is not the one that the order's document gives.
     #[error("the file is not the one that came with the order")]
     Other,
-    /// It shows nobody who was found.
+    /// The file of found accounts does not decode.
     #[error("the file does not say who was found")]
     Malformed(#[from] DecodeError),
 }
@@ -26,10 +28,10 @@ fn key(document: &OrderDocument) -> DecapsulationKey {
     DecapsulationKey::from_bytes(&document.files_seed())
 }
 
-/// Seals the file with this number among the document's attachments.
+/// Seals the attachment with this number in the order's document.
 ///
 /// # Errors
-/// [`SealToError`] when it is longer than a message can be.
+/// [`SealToError`] if the file is too long for one HPKE message.
 pub fn seal_file(
     rng: &mut impl CryptoRng,
     document: &OrderDocument,
@@ -44,7 +46,7 @@ pub fn seal_file(
     })
 }
 
-/// Opens a file, if it is the one that the document names.
+/// Opens an attachment, and checks its hash against the order's document.
 ///
 /// # Errors
 /// [`OpenFileError`].
@@ -57,8 +59,9 @@ pub fn open_file(document: &OrderDocument, file: &SealedFile) -> Result<Vec<u8>,
     }
 }
 
-/// Opens what shows who was found for the numbers and addresses of an order: [`FOUND_FILE`]. The document says nothing of it,
-/// since each proof is checked by itself.
+/// Opens [`FOUND_FILE`], which proves which accounts were found for an order's phone numbers and
+/// addresses. The document has no hash of this file, because each proof in it is verified
+/// separately.
 ///
 /// # Errors
 /// [`OpenFileError`].

@@ -1,11 +1,11 @@
-//! HPKE (RFC 9180) in base mode with X-Wing, HKDF-SHA256 and AES-256-GCM: with the KEM in `crate::xwing`, all that
-//! touches the `hpke` crate.
+//! HPKE (RFC 9180) in base mode with X-Wing, HKDF-SHA256 and AES-256-GCM. Only this module and the
+//! KEM in `crate::xwing` use the `hpke` crate.
 //!
 //! ```text
 //! sealed = encapsulated key 1,120 | ciphertext | tag 16        aad is empty
 //! ```
-//! What a message is for stands in `info`, which [`bailiwick_envelope::HpkeTag`] makes. X-Wing as in
-//! draft-ietf-hpke-pq-03 (KEM id 0x647a).
+//! `info` binds a message to its purpose, and is built with [`bailiwick_envelope::HpkeTag`]. X-Wing
+//! follows draft-ietf-hpke-pq-03 (KEM id 0x647a).
 
 use std::fmt;
 use std::sync::OnceLock;
@@ -27,14 +27,15 @@ pub const OVERHEAD: usize = ENCAPSULATED + 16;
 /// An X-Wing private key as the library parsed it, with its public key.
 type ParsedKey = <XWing as Kem>::PrivateKey;
 
-/// An X-Wing private key: its 32-byte seed, and the key that is parsed of it at its first use.
+/// An X-Wing private key. It is stored as a 32-byte seed, and expanded on first use.
 ///
 /// # Security
-/// Zeroed on drop, also what was parsed; no `Clone`, redacted `Debug`.
+/// The seed and the expanded key are zeroed on drop. The type is not `Clone`, and its `Debug`
+/// output is redacted.
 pub struct DecapsulationKey {
     seed: Zeroizing<[u8; 32]>,
-    /// Parsing generates the whole key pair. Not done before it is needed: most keys of a member's periods are held and
-    /// never used.
+    /// Expanding the seed generates the whole key pair. It is done lazily, because most of a
+    /// member's period keys are held but never used.
     parsed: OnceLock<ParsedKey>,
 }
 
@@ -42,7 +43,7 @@ impl DecapsulationKey {
     /// Length of the seed in bytes.
     pub const LENGTH: usize = 32;
 
-    /// A new key pair.
+    /// Generates a random key pair.
     pub fn generate(rng: &mut impl CryptoRng) -> (Self, EncapsulationKey) {
         let mut seed = Zeroizing::new([0; 32]);
         rng.fill_bytes(seed.as_mut());
@@ -51,17 +52,17 @@ impl DecapsulationKey {
         (key, public)
     }
 
-    /// The key of a 32-byte seed, as [`DecapsulationKey::to_bytes`] gave it.
+    /// Restores a key from the 32-byte seed that [`DecapsulationKey::to_bytes`] returned.
     pub fn from_bytes(seed: &[u8; 32]) -> Self {
         Self::of_seed(Zeroizing::new(*seed))
     }
 
-    /// The 32-byte seed, for wrapping at rest.
+    /// Returns the 32-byte seed, so that it can be wrapped for storage.
     pub fn to_bytes(&self) -> Zeroizing<[u8; 32]> {
         self.seed.clone()
     }
 
-    /// The public key.
+    /// Returns the public key.
     pub fn encapsulation_key(&self) -> EncapsulationKey {
         let bytes = XWing::sk_to_pk(self.parsed()).to_bytes();
         EncapsulationKey::new(&bytes).expect("an X-Wing key has 1,216 bytes")
@@ -85,20 +86,21 @@ impl fmt::Debug for DecapsulationKey {
     }
 }
 
-/// The recipient's key is no X-Wing key: the fault of whoever certified it.
+/// The recipient's key is not a valid X-Wing key, and should not have been certified.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error("the recipient's key is not a valid X-Wing key")]
 pub struct SealToError;
 
-/// The message is not for this key and context. Nothing more is said.
+/// The message was not sealed to this key with this context. The error deliberately gives no
+/// details.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error("cannot open the sealed message")]
 pub struct OpenError;
 
-/// Whether messages can be sealed to a key. Far cheaper than to seal one.
+/// Checks that messages can be sealed to a key. This is much cheaper than sealing one.
 ///
 /// # Errors
-/// [`SealToError`] when they cannot.
+/// [`SealToError`] if the key is not a valid X-Wing key.
 pub fn check_recipient(key: &EncapsulationKey) -> Result<(), SealToError> {
     <XWing as Kem>::PublicKey::from_bytes(key.as_bytes())
         .ok()
@@ -107,20 +109,22 @@ pub fn check_recipient(key: &EncapsulationKey) -> Result<(), SealToError> {
         .ok_or(SealToError)
 }
 
-/// A message that is begun: its key is encapsulated, which is most of the work, and what it says is still to come.
+/// An HPKE message that is ready for its plaintext. The key encapsulation, which is most of the
+/// work, is already done.
 ///
 /// # Security
-/// For one message: it is spent by [`SenderContext::seal`], and there is no `Clone`. The key is zeroed on drop.
+/// A context seals only one message: [`SenderContext::seal`] consumes it, and it is not `Clone`.
+/// Its key is zeroed on drop.
 pub struct SenderContext {
     encapsulated: <XWing as Kem>::EncappedKey,
     context: AeadCtxS<AesGcm256, HkdfSha256, XWing>,
 }
 
 impl SenderContext {
-    /// Begins a message to a key under a context.
+    /// Prepares a message to the key `to` with the context `info`.
     ///
     /// # Errors
-    /// [`SealToError`] when the bytes are no X-Wing key.
+    /// [`SealToError`] if `to` is not a valid X-Wing key.
     pub fn new(
         rng: &mut impl CryptoRng,
         to: &EncapsulationKey,
@@ -137,10 +141,10 @@ impl SenderContext {
         })
     }
 
-    /// Seals what it says.
+    /// Encrypts `plaintext` and returns the complete message.
     ///
     /// # Errors
-    /// [`SealToError`] when that is longer than a message can be.
+    /// [`SealToError`] if the plaintext is too long for one message.
     pub fn seal(mut self, plaintext: &[u8]) -> Result<Vec<u8>, SealToError> {
         let ciphertext = self.context.seal(plaintext, &[]).map_err(|_| SealToError)?;
         let mut sealed = Vec::with_capacity(ENCAPSULATED + ciphertext.len());
@@ -156,10 +160,10 @@ impl fmt::Debug for SenderContext {
     }
 }
 
-/// Seals a message to a key under a context.
+/// Seals a message to the key `to` with the context `info`.
 ///
 /// # Errors
-/// [`SealToError`] when the bytes are no X-Wing key.
+/// [`SealToError`] if `to` is not a valid X-Wing key.
 pub fn seal(
     rng: &mut impl CryptoRng,
     to: &EncapsulationKey,

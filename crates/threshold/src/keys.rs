@@ -1,4 +1,5 @@
-//! A session key's life (docs/cryptography.md sections 5 and 6): commitment, chain, block key.
+//! The values derived from a session key: its commitment, its ratchet chain, the block keys and the
+//! search key (docs/cryptography.md sections 5 and 6).
 //!
 //! ```text
 //! z   = H("ctx", kid, nonce, R, A)            R and A are 0 for kap_rho
@@ -18,38 +19,38 @@ use crate::prf::Prf;
 pub(crate) struct SessionKey(pub(crate) Zeroizing<[u8; 32]>);
 
 impl SessionKey {
-    /// The key of these bytes.
+    /// Creates a key from its bytes.
     pub(crate) fn new(key: [u8; 32]) -> Self {
         Self(Zeroizing::new(key))
     }
 
-    /// A new key.
+    /// Generates a random key.
     pub(crate) fn draw(rng: &mut impl CryptoRng) -> Self {
         let mut key = Zeroizing::new([0; 32]);
         rng.fill_bytes(key.as_mut());
         Self(key)
     }
 
-    /// `c = mac(kap, com, z)`.
+    /// Computes the commitment `c = mac(kap, com, z)`.
     pub(crate) fn commitment(&self, context: &Digest) -> [u8; 32] {
         Prf::new(&self.0).mac(MacTag::Commitment, &context.0)
     }
 
-    /// The chain from `ch(0) = mac(kap, root, z)`.
+    /// Starts the ratchet chain at `ch(0) = mac(kap, root, z)`.
     pub(crate) fn chain(&self, context: &Digest) -> Chain {
         let root = Prf::new(&self.0).mac(MacTag::Root, &context.0);
         Chain(Zeroizing::new(root))
     }
 
-    /// `f = mac(kap, search, z)`, as the function under it: for search tokens (section 14). Neither the chain nor a block's
-    /// key follows from it.
+    /// Returns the PRF keyed with `f = mac(kap, search, z)`, which derives search tokens (section
+    /// 14). Neither the chain nor a block key can be derived from it.
     pub(crate) fn search_key(&self, context: &Digest) -> Prf {
         let key = Zeroizing::new(Prf::new(&self.0).mac(MacTag::Search, &context.0));
         Prf::new(&key)
     }
 }
 
-/// `z` of a session key; `None` is the context of `kap_rho`, which no holder set has.
+/// Computes a session key's context `z`. Pass `None` for `kap_rho`, which belongs to no holder set.
 pub(crate) fn context(kid: &KeyId, nonce: &SessionNonce, key: Option<(Role, SlotMask)>) -> Digest {
     let (role, holders) = key.map_or((0, 0), |(role, holders)| (role.code(), holders.0));
     hash(HashTag::Context, |e| {
@@ -57,18 +58,19 @@ pub(crate) fn context(kid: &KeyId, nonce: &SessionNonce, key: Option<(Role, Slot
     })
 }
 
-/// The holder sets of a slot, ascending.
+/// Returns the holder sets that contain `slot`, in ascending order.
 pub(crate) fn sets_of(threshold: Threshold, slot: Slot) -> Vec<SlotMask> {
     let mut sets = threshold.holder_sets();
     sets.retain(|set| set.contains(slot));
     sets
 }
 
-/// `E((A, k) ..)`: keys or values, each with its holder set.
+/// Encodes keys or values, each with its holder set, as `E((A, k) ..)`.
 pub(crate) fn encode_sets<'a>(
     keys: impl Iterator<Item = (SlotMask, &'a [u8; 32])>,
 ) -> Zeroizing<Vec<u8>> {
-    // A slot is in at most 20 sets. Growing would leave a copy behind.
+    // A slot is in at most 20 sets. Reserve enough, because reallocating would leave a copy of the
+    // keys in memory.
     let mut encoder = Encoder::with_capacity(20 * (5 + 36));
     for (holders, key) in keys {
         encoder.u8(holders.0).bytes(key);
@@ -76,7 +78,7 @@ pub(crate) fn encode_sets<'a>(
     Zeroizing::new(encoder.finish())
 }
 
-/// What [`encode_sets`] encoded, when the sets are exactly these in order.
+/// Decodes the output of [`encode_sets`]. Returns `None` unless it has exactly `sets`, in order.
 pub(crate) fn decode_sets<T>(
     plaintext: &[u8],
     sets: &[SlotMask],
@@ -94,11 +96,11 @@ pub(crate) fn decode_sets<T>(
     Some(keys)
 }
 
-/// `ch(b)`: where a chain stands. Zeroed on drop.
+/// `ch(b)`, the current key of a ratchet chain. Zeroed on drop.
 pub(crate) struct Chain(Zeroizing<[u8; 32]>);
 
 impl Chain {
-    /// `p(b) = mac(ch(b), blk, 0)`, as the function under it.
+    /// Returns the PRF keyed with the block key `p(b) = mac(ch(b), blk, 0)`.
     pub(crate) fn block_key(&self) -> Prf {
         let key = Zeroizing::new(Prf::new(&self.0).mac(MacTag::Block, &[0; 32]));
         Prf::new(&key)
@@ -111,12 +113,13 @@ impl Chain {
         next.zeroize();
     }
 
-    /// Another chain that stands at the same place; only members, who keep the root, need one.
+    /// Copies the chain at its current position. Only members need this, because they keep the
+    /// root.
     pub(crate) fn fork(&self) -> Self {
         Self(self.0.clone())
     }
 
-    /// The key itself, for tests that play a thief of memory.
+    /// Returns the raw key, for tests that simulate an attacker reading memory.
     #[cfg(test)]
     pub(crate) fn bytes(&self) -> [u8; 32] {
         *self.0

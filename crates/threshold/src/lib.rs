@@ -1,9 +1,10 @@
-//! The construction: sessions, ratchet, sealing, a member's values and opening. Follows
-//! docs/cryptography.md sections 3 to 11.
+//! Bailiwick's threshold encryption: sessions, the key ratchet, sealing, a member's values, and
+//! opening. It follows docs/cryptography.md sections 3 to 11. The construction has been neither
+//! proven nor audited.
 //!
-//! Pure: no clock, no sockets, no randomness of its own (`now` and `rng` are arguments). Not here:
-//! the objects themselves and their signatures (`bailiwick-envelope`), and the decision whether a
-//! member may release anything (`bailiwick-disclosure`). Nothing here is proven or audited.
+//! This crate is pure. It uses no clock, socket or source of randomness, and takes `now` and `rng`
+//! as arguments. The signed objects are in `bailiwick-envelope`, and `bailiwick-disclosure` decides
+//! whether a member may release anything.
 
 pub mod adjudication;
 pub mod capsule;
@@ -33,7 +34,7 @@ pub use opening::{
     UnopenedRecord, open_records,
 };
 #[doc(hidden)]
-// Its name in earlier releases.
+// Earlier releases used this name.
 pub use partial::PreparedPartial as BegunPartial;
 pub use partial::{
     OpenPartialError, PreparedPartial, SignedPartial, VerifiedPartial, open_partial, seal_partial,
@@ -46,7 +47,7 @@ pub use session::{
     open_session,
 };
 
-// The world of the tests names this crate as its users do.
+// The shared test fixture refers to this crate by its external name.
 #[cfg(test)]
 extern crate self as bailiwick_threshold;
 #[cfg(test)]

@@ -1,7 +1,9 @@
-//! A member's side (docs/cryptography.md sections 5, 6 and 8): open its part of a session, check it,
-//! answer, and compute the values of single records.
+//! A member's side of the construction (docs/cryptography.md sections 5, 6 and 8): opening and
+//! checking its part of a session, acknowledging the session, and computing its values for
+//! individual records.
 //!
-//! Not here: whether the member may. `bailiwick-disclosure` alone calls [`MemberPart::values`].
+//! This module does not check whether the member is authorised. Only `bailiwick-disclosure` calls
+//! [`MemberPart::values`].
 
 use std::fmt;
 
@@ -19,55 +21,58 @@ use crate::keys::{Chain, SessionKey, context, decode_sets, sets_of};
 use crate::prf::Prf;
 use crate::session::part_info;
 
-/// The part does not open, or a commitment does not hold. Which of them is not said: what a member
-/// answers to a chosen header must not be an oracle.
+/// The part does not decrypt, or a key does not match its commitment. The error does not say which,
+/// so that a member's answers to crafted headers cannot serve as an oracle.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error("unusable session part")]
 pub struct PartError;
 
-/// A member's opened part of a session, every commitment checked. Its keys are zeroed on drop.
+/// A member's decrypted part of a session, with every commitment checked. Its keys are zeroed on
+/// drop.
 pub struct MemberPart {
     sid: SessionId,
     role: Role,
     slot: Slot,
     holders: Vec<SlotMask>,
-    /// `ch(0)` of every set that holds the slot, ascending.
+    /// The chain root `ch(0)` of each holder set that contains the slot, in ascending order.
     roots: Vec<Chain>,
-    /// `f` of the same sets.
+    /// The search key `f` of each of those sets.
     search: Vec<Prf>,
     cursor: Cursor,
 }
 
-/// Where the walk along the ratchet stands: `ch(block)`.
+/// The current position `ch(block)` in the ratchet chains.
 struct Cursor {
     block: u16,
     chains: Vec<Chain>,
 }
 
 impl MemberPart {
-    /// The session.
+    /// Returns the session's id.
     pub fn sid(&self) -> SessionId {
         self.sid
     }
 
-    /// The member's role.
+    /// Returns the member's role.
     pub fn role(&self) -> Role {
         self.role
     }
 
-    /// The member's slot.
+    /// Returns the member's slot.
     pub fn slot(&self) -> Slot {
         self.slot
     }
 
-    /// The values of records of one block: `(index within the selection, x)` each; of [`SEARCH_BLOCK`], the values by which an
-    /// identifier is found in this session.
+    /// Computes this member's values for records of one block. Each input is a record's index in
+    /// the selection and its `x`. For [`SEARCH_BLOCK`], it computes the values that find an
+    /// identifier in this session.
     ///
-    /// The ratchet is advanced from where it stands, so calls with ascending blocks cost one walk
-    /// through the session in all; a lower block starts again from the root.
+    /// The ratchet advances from its current position, so calls in ascending block order walk
+    /// through the session only once. A lower block restarts from the root.
     ///
     /// # Security
-    /// Callers: only `bailiwick-disclosure`'s release order; a test over the sources holds it.
+    /// Only the release procedure in `bailiwick-disclosure` may call this. A test that scans the
+    /// sources enforces that.
     pub fn values(&mut self, block: u16, inputs: &[(u32, Digest)]) -> Vec<RecordValues> {
         let of_block = match block {
             SEARCH_BLOCK => Vec::new(),
@@ -89,8 +94,8 @@ impl MemberPart {
         inputs.iter().map(values_of).collect()
     }
 
-    /// Whether the values that others show for a search input are this member's own, for every set that holds its slot. No
-    /// value is given away.
+    /// Returns whether `shown` has this member's own values for a search input, in every holder set
+    /// that contains its slot. No value is revealed.
     pub fn confirms(&self, input: &Digest, shown: &[(Role, SlotMask, [u8; 32])]) -> bool {
         let mut equal = Choice::from(1);
         for (holders, key) in self.holders.iter().zip(&self.search) {
@@ -136,7 +141,7 @@ impl fmt::Debug for MemberPart {
     }
 }
 
-/// Opens a member's part and checks every commitment against the header.
+/// Decrypts a member's part of a session, and checks every key against the header's commitments.
 ///
 /// # Errors
 /// [`PartError`], the same for every cause.
@@ -151,8 +156,9 @@ pub fn open_part(
     open_sealed_part(header, certificate, part, key)
 }
 
-/// Opens a part that is not the header's own: what a successor was re-supplied and sealed to itself
-/// (docs/cryptography.md section 10). The commitments are those of the header all the same.
+/// Decrypts a part that is stored outside the header, such as one that a successor assembled by
+/// re-supply and sealed to itself (docs/cryptography.md section 10). The keys are still checked
+/// against the header's commitments.
 ///
 /// # Errors
 /// [`PartError`], the same for every cause.
@@ -185,8 +191,8 @@ pub fn open_sealed_part(
     })
 }
 
-/// Whether the values that others show for a search input are this member's own, by its part of the session. No value is
-/// given away.
+/// Opens this member's part of the session, and returns whether `shown` has its own values for a
+/// search input. No value is revealed.
 ///
 /// # Errors
 /// [`PartError`] when the part does not open, the same for every cause.
@@ -243,7 +249,7 @@ pub(crate) fn open_keys_of(
     bool::from(hold).then_some(held).ok_or(PartError)
 }
 
-/// `c` of a role's holder set.
+/// Returns the header's commitment `c` for a role's holder set.
 pub(crate) fn committed_value(
     body: &HeaderBody,
     role: Role,
@@ -255,7 +261,7 @@ pub(crate) fn committed_value(
         .map(|commitment| &commitment.value)
 }
 
-/// A member's signed answer to a header: `ok` when its part opens, else a complaint.
+/// Signs a member's answer to a header: `ok` if its part opens, and otherwise a complaint.
 pub fn acknowledge(
     header: &VerifiedHeader,
     certificate: &VerifiedCertificate,

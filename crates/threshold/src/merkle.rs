@@ -1,10 +1,10 @@
-//! The Merkle root of a block's leaves, for the edge's side of the manifest. Follows RFC 6962
-//! section 2.1; [`bailiwick_envelope::block::block_root`] is what everybody else computes, and a
-//! test holds them equal. It is here because this crate does not stand on `bailiwick-tlog`.
+//! Computes the Merkle root of a block's leaves for the edge's manifest, following RFC 6962 section
+//! 2.1. Verifiers use [`bailiwick_envelope::block::block_root`], and a test checks that both agree.
+//! This copy exists because the crate does not depend directly on `bailiwick-tlog`.
 
 use crate::prf::sha256;
 
-/// The root over leaf hashes, computed in place. Not for the empty list, which no block is.
+/// Computes the root over leaf hashes in place. The list must not be empty, and a block never is.
 pub(crate) fn root(mut level: Vec<[u8; 32]>) -> [u8; 32] {
     while level.len() > 1 {
         let pairs = level.len() / 2;
@@ -14,7 +14,7 @@ pub(crate) fn root(mut level: Vec<[u8; 32]>) -> [u8; 32] {
             message[33..].copy_from_slice(&level[2 * pair + 1]);
             level[pair] = sha256(&message);
         }
-        // An odd last node stands for itself one level up.
+        // An unpaired last node moves up one level unchanged.
         if level.len() % 2 == 1 {
             level[pairs] = level[level.len() - 1];
         }

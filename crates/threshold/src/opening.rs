@@ -1,6 +1,7 @@
-//! Opening records (docs/cryptography.md section 9): the recipient's side.
+//! The recipient's side of the construction, which combines the members' partials to open records
+//! (docs/cryptography.md section 9).
 //!
-//! Not here: fetching partials, and asking more members.
+//! The caller fetches the partials, and asks more members if needed.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -17,12 +18,12 @@ use crate::partial::{SignedPartial, VerifiedPartial};
 use crate::sealing::RHO;
 use crate::subsets::{Found, Search, Side};
 
-/// A record of the selection as a recipient gets it from a shard.
+/// A sealed record of the selection, as a recipient receives it from a shard.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SelectedRecord {
-    /// Its place in the selection, from 0.
+    /// The record's index in the selection, from 0.
     pub index: u32,
-    /// Its label.
+    /// The record's label.
     pub label: Label,
     /// The commitment to its plaintext.
     pub alpha: Digest,
@@ -35,16 +36,17 @@ pub struct SelectedRecord {
 /// An opened record.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct OpenedRecord {
-    /// Its place in the selection, from 0.
+    /// The record's index in the selection, from 0.
     pub index: u32,
-    /// Its label.
+    /// The record's label.
     pub label: Label,
-    /// What the edge sealed.
+    /// The decrypted plaintext.
     pub plaintext: Plaintext,
 }
 
-/// A member whose answer differs from what opened the record. It is contradicted, not guilty: an
-/// edge that dealt inconsistently causes the same. Adjudication decides.
+/// A member whose values differ from those that opened a record. This does not prove that the
+/// member lied, because an edge that dealt inconsistent keys has the same effect. Adjudication
+/// decides which it was.
 #[derive(Clone, Debug)]
 pub struct Contradiction {
     /// The key period.
@@ -59,30 +61,30 @@ pub struct Contradiction {
     pub signed: Arc<SignedPartial>,
 }
 
-/// Why a partial was left aside.
+/// The reason that a partial was not used.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum UnfitReason {
-    /// For another request.
+    /// The partial is for another request.
     #[error("it belongs to another request")]
     OtherRequest,
-    /// For another selection.
+    /// The partial is for another selection.
     #[error("it belongs to another selection")]
     OtherSelection,
     /// No certificate is known for its period.
     #[error("no certificate is known for its key period")]
     UnknownPeriod,
-    /// Its signer is not the certificate's member at that slot.
+    /// The signer is neither the certificate's member in that slot nor its trusted successor.
     #[error("it was not signed by the certified member of that slot")]
     NotTheMember,
-    /// The slot signed two bodies for one chunk.
+    /// The slot signed two different bodies for one chunk.
     #[error("the slot signed two different answers for the same chunk")]
     SecondBody,
 }
 
-/// A partial that was left aside: it may be its member's or its carrier's fault.
+/// A partial that was not used. Either its member or the vault that relayed it may be at fault.
 #[derive(Clone, Debug)]
 pub struct UnfitPartial {
-    /// Why.
+    /// The reason that it was not used.
     pub reason: UnfitReason,
     /// The member's signed body.
     pub signed: Arc<SignedPartial>,
@@ -91,32 +93,32 @@ pub struct UnfitPartial {
 /// A record that did not open while others did.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct UnopenedRecord {
-    /// Its place in the selection.
+    /// The record's index in the selection.
     pub index: u32,
-    /// Why.
+    /// The reason that the record did not open.
     pub error: OpeningError,
 }
 
-/// What a recipient learns.
+/// The result of opening a selection.
 #[derive(Clone, Debug)]
 pub struct Opening {
     /// The records that opened, in order of the selection.
     pub records: Vec<OpenedRecord>,
-    /// The records that did not, in order; empty when all opened. A caller that ignores it takes a
-    /// disclosure for whole that is not.
+    /// The records that did not open, in order. Callers must check that this is empty, or they may
+    /// mistake an incomplete disclosure for a complete one.
     pub unopened: Vec<UnopenedRecord>,
-    /// Every answer that differs from what opened a record.
+    /// Every answer that differs from the values that opened its record.
     pub contradicted: Vec<Contradiction>,
-    /// Every partial that was left aside.
+    /// Every partial that was not used.
     pub unfit: Vec<UnfitPartial>,
-    /// How many pairs of subsets were tried in all; one per record when nobody lies.
+    /// The total number of subset pairs tried. It is one per record if all members are honest.
     pub tried: u64,
 }
 
-/// Why nothing, or one record, does not open.
+/// The reason that a record, or the whole selection, could not be opened.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum OpeningError {
-    /// The records are not the selection's: the shard's fault, or a forgery.
+    /// The records do not match the logged selection, because of a faulty shard or a forgery.
     #[error("the records differ from the logged selection")]
     NotTheSelection,
     /// No certificate is known for a record's period.
@@ -137,13 +139,14 @@ pub enum OpeningError {
         /// The role's threshold.
         need: u8,
     },
-    /// The answers open nothing, and who is wrong cannot be told: more members must be asked.
+    /// The answers so far do not open the record, and the faulty party cannot be identified. Ask
+    /// more members.
     #[error("record {index}: the answers so far cannot open it; ask more members")]
     Unattributed {
         /// The record's place in the selection.
         index: u32,
     },
-    /// All members have answered and nothing opens.
+    /// All members have answered, and no combination opens the record.
     #[error(
         "record {index}: the edge encrypted it wrongly, or too many members of one committee \
          returned wrong values"
@@ -152,12 +155,12 @@ pub enum OpeningError {
         /// The record's place in the selection.
         index: u32,
     },
-    /// The record opens to what is no plaintext: the edge's fault.
+    /// The record decrypts to an invalid plaintext, which is the edge's fault.
     #[error("record {index}: the edge sealed an invalid plaintext")]
     Plaintext {
         /// The record's place in the selection.
         index: u32,
-        /// What is wrong with it.
+        /// The decoding error.
         source: DecodeError,
     },
 }
@@ -165,8 +168,8 @@ pub enum OpeningError {
 /// Opens the records of a request's selection from the members' partials.
 ///
 /// # Errors
-/// [`OpeningError`] when the records are not the selection, or when none of them opens; when some
-/// open, the others stand in [`Opening::unopened`].
+/// Returns [`OpeningError`] if the records do not match the selection, or if none of them opens. If
+/// only some open, the others are listed in [`Opening::unopened`].
 pub fn open_records(
     certificates: &BTreeMap<KeyId, &VerifiedCertificate>,
     request: RequestId,
@@ -223,7 +226,8 @@ pub(crate) type Answer<'a> = (&'a RecordValues, &'a Arc<SignedPartial>);
 /// Every answer by (kid, role, slot), then by the record's index.
 pub(crate) type Answers<'a> = BTreeMap<(KeyId, Role, Slot), BTreeMap<u32, Answer<'a>>>;
 
-/// "Verify signatures, one body per slot": the first body of each (kid, role, slot, chunk).
+/// Indexes the usable partials, keeping the first body for each key period, role, slot and chunk.
+/// The others are added to `unfit`.
 pub(crate) fn collect_answers<'a>(
     certificates: &BTreeMap<KeyId, &VerifiedCertificate>,
     selection: &Selection,
@@ -237,7 +241,7 @@ pub(crate) fn collect_answers<'a>(
         let chunk = (place.kid, place.role, place.slot, place.chunk);
         let mut reason = unfit_reason(certificates, selection.request, id, partial);
         if let (None, Some(first)) = (reason, bodies.get(&chunk)) {
-            // A member that answers again, after a crash, has another leaf and the same values.
+            // A member that answers again after a crash has another leaf but the same values.
             if first.body().records == partial.body().records {
                 continue;
             }
@@ -293,7 +297,7 @@ fn unfit_reason(
 /// The pair of subsets that opened the last record of a key period.
 type LastGood = BTreeMap<KeyId, [SlotMask; 2]>;
 
-/// Who answered for one record, by role.
+/// The members that answered for one record, by role.
 type Responders<'a> = [Vec<(Slot, Answer<'a>)>; 2];
 
 fn open_one(
@@ -361,7 +365,7 @@ fn responders<'a>(
     })
 }
 
-/// "Then compare all other answers: a member that differs is contradicted, not guilty."
+/// Records every member whose answer differs from the values that opened the record.
 fn note_contradictions(
     record: &SelectedRecord,
     responders: &Responders<'_>,

@@ -1,11 +1,11 @@
-//! Partials on their way (docs/cryptography.md section 8): sealed by a member, opened and verified
-//! by the recipient.
+//! Seals and opens partials (docs/cryptography.md section 8). A member signs a partial and seals it
+//! to the recipient, who decrypts and verifies it.
 //!
 //! ```text
 //! message = HPKE(recipient; info = E("rel", rd, leaf index, kid, R, m, chunk);
-//!                plaintext = E(body, Sig(m, "rel", body)))
+//!                plaintext = E(body, Sig(m, "rel", "partial", body)))
 //! ```
-//! Nothing here makes values; see [`crate::MemberPart::values`].
+//! This module computes no values; see [`crate::MemberPart::values`].
 
 use std::fmt;
 use std::sync::Arc;
@@ -19,12 +19,13 @@ use zeroize::Zeroizing;
 
 use crate::hpke::{self, DecapsulationKey, OpenError, SealToError, SenderContext};
 
-/// A partial's body with its member's signature: evidence that stands on its own.
+/// A partial's body with its member's signature. It can be verified on its own, so it serves as
+/// evidence.
 #[derive(Clone, PartialEq, Eq)]
 pub struct SignedPartial {
-    /// What the member signed.
+    /// The signed body.
     pub body: PartialBody,
-    /// `Sig(m, "rel", body)`.
+    /// `Sig(m, "rel", "partial", body)`.
     pub signature: Signature,
 }
 
@@ -70,7 +71,8 @@ impl Canonical for SignedPartial {
     }
 }
 
-/// A partial whose signature, place and form hold. Only [`open_partial`] makes one.
+/// A partial whose signature, place and encoding have been verified. Only [`open_partial`] creates
+/// this type.
 #[derive(Clone, Debug)]
 pub struct VerifiedPartial {
     signed: Arc<SignedPartial>,
@@ -78,28 +80,29 @@ pub struct VerifiedPartial {
 }
 
 impl VerifiedPartial {
-    /// Where it belongs.
+    /// Returns the request, member and chunk that the partial is for.
     pub fn place(&self) -> &PartialPlace {
         &self.signed.body.place
     }
 
-    /// What the member signed.
+    /// Returns the signed body.
     pub fn body(&self) -> &PartialBody {
         &self.signed.body
     }
 
-    /// The body with its signature, to be kept as evidence.
+    /// Returns the body with its signature, to be kept as evidence.
     pub fn signed(&self) -> &Arc<SignedPartial> {
         &self.signed
     }
 
-    /// The key whose signature was verified.
+    /// Returns the key whose signature was verified.
     pub fn member(&self) -> &IdentityKey {
         &self.member
     }
 }
 
-/// A partial that is begun: to whom it goes and where it belongs are settled, and there are no values yet.
+/// A partial whose recipient and place are fixed and whose key is encapsulated, but which has no
+/// values yet.
 #[derive(Debug)]
 pub struct PreparedPartial {
     place: PartialPlace,
@@ -107,10 +110,10 @@ pub struct PreparedPartial {
 }
 
 impl PreparedPartial {
-    /// Begins the partial of a place.
+    /// Prepares a partial for `recipient` at `place`.
     ///
     /// # Errors
-    /// [`SealToError`] when the recipient's bytes are no X-Wing key.
+    /// [`SealToError`] if the recipient's key is not a valid X-Wing key.
     pub fn new(
         rng: &mut impl CryptoRng,
         recipient: &EncapsulationKey,
@@ -120,7 +123,7 @@ impl PreparedPartial {
         Ok(Self { place, message })
     }
 
-    /// Where it belongs.
+    /// Returns the request, member and chunk that the partial is for.
     pub fn place(&self) -> PartialPlace {
         self.place
     }
@@ -128,10 +131,10 @@ impl PreparedPartial {
     /// Signs the body and seals it.
     ///
     /// # Errors
-    /// [`SealToError`] when it is longer than a message can be.
+    /// [`SealToError`] if the body is too long for one HPKE message.
     ///
     /// # Panics
-    /// When the body is of another place: nobody could open it.
+    /// Panics if the body has a different place, because the recipient could not open the result.
     pub fn seal_partial(
         self,
         body: &PartialBody,
@@ -153,7 +156,7 @@ impl PreparedPartial {
 /// Signs a body and seals it to the recipient.
 ///
 /// # Errors
-/// [`SealToError`] when the recipient's bytes are no X-Wing key.
+/// [`SealToError`] if the recipient's key is not a valid X-Wing key.
 pub fn seal_partial(
     rng: &mut impl CryptoRng,
     recipient: &EncapsulationKey,
@@ -163,19 +166,19 @@ pub fn seal_partial(
     PreparedPartial::new(rng, recipient, body.place)?.seal_partial(body, identity)
 }
 
-/// Why a partial is refused.
+/// The reason that a partial is rejected.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum OpenPartialError {
-    /// Not sealed to this key for this place.
+    /// The partial was not sealed to this key for this place.
     #[error("the partial was not encrypted to this key for the place that it claims")]
     Sealed(#[from] OpenError),
-    /// No canonical body: the member's fault.
+    /// The body is not canonically encoded, which is the member's fault.
     #[error("malformed partial")]
     Malformed(#[from] DecodeError),
-    /// The signed body says another place than the message: the member's fault.
+    /// The signed body names a different place than the message, which is the member's fault.
     #[error("the signed content belongs to another place than the message")]
     Place,
-    /// Not signed by the named member.
+    /// The named member did not sign the partial.
     #[error("the named member did not sign this partial")]
     Signature(#[from] bailiwick_envelope::keys::SignatureError),
 }

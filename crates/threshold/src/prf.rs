@@ -1,10 +1,12 @@
-//! HMAC-SHA256 with its two key blocks already absorbed, so that a value costs two compressions and
-//! nothing of the key is kept but what drop zeroes.
+//! HMAC-SHA256 with its two key blocks already absorbed. A value then costs two compressions, and
+//! all state derived from the key is zeroed on drop.
 //!
-//! Small functions carry `#[inline]`, without which they are calls between code generation units.
+//! Small functions are marked `#[inline]`, because they would otherwise be calls across code
+//! generation units.
 //!
-//! [`bailiwick_envelope::mac`] is the definition; a test holds them equal. The `hmac` crate is not
-//! used here because its state cannot be zeroed, and a cached state is as good as the key.
+//! [`bailiwick_envelope::mac`] is the reference implementation, and a test checks that both agree.
+//! This module does not use the `hmac` crate, because that crate's state cannot be zeroed and a
+//! cached state is as sensitive as the key.
 
 use bailiwick_envelope::MacTag;
 use bailiwick_envelope::tags::SHA256_INITIAL as INITIAL;
@@ -21,7 +23,7 @@ pub(crate) struct Prf {
 }
 
 impl Prf {
-    /// The function under a key.
+    /// Creates the PRF for `key`.
     pub(crate) fn new(key: &[u8; 32]) -> Self {
         let absorbed = |pad: u8| {
             let mut block = [pad; BLOCK];
@@ -39,14 +41,14 @@ impl Prf {
         }
     }
 
-    /// What a thief of memory takes.
+    /// Copies the state, for tests that simulate an attacker reading memory.
     #[cfg(test)]
     pub(crate) fn copy(&self) -> Self {
         let (inner, outer) = (self.inner, self.outer);
         Self { inner, outer }
     }
 
-    /// `mac(k, t, x) = HMAC-SHA256(k, t || x)`.
+    /// Computes `mac(k, t, x) = HMAC-SHA256(k, t || x)`.
     #[inline]
     pub(crate) fn mac(&self, tag: MacTag, input: &[u8; 32]) -> [u8; 32] {
         const LENGTH: usize = 8 + 32;
@@ -58,7 +60,7 @@ impl Prf {
         self.close(state)
     }
 
-    /// HMAC-SHA256 of a message, which is padded in its own buffer.
+    /// Computes the HMAC-SHA256 of a message, appending the padding to the message's own buffer.
     fn of(&self, message: &mut Vec<u8>) -> [u8; 32] {
         let mut state = self.inner;
         pad_and_absorb(&mut state, message, 0, BLOCK);
@@ -79,13 +81,14 @@ impl Prf {
 pub(crate) struct RecordKdf(Prf);
 
 impl RecordKdf {
-    /// The function for a session.
+    /// Creates the KDF for a session.
     pub(crate) fn new(sid: &[u8; 32]) -> Self {
         Self(Prf::new(sid))
     }
 
-    /// 32 bytes from the concatenated values under `info`, which is at most 54 bytes long. The
-    /// values' buffer is padded in place: it holds values no more, and its owner zeroes it.
+    /// Derives a 32-byte key from the concatenated values and `info`, which may have at most 54
+    /// bytes. This appends padding to `values`, so the caller must refill the buffer before reusing
+    /// it, and must zero it afterwards.
     #[inline]
     pub(crate) fn key(&self, values: &mut Vec<u8>, info: &[u8]) -> Zeroizing<[u8; 32]> {
         let extracted = Zeroizing::new(self.0.of(values));
@@ -104,7 +107,7 @@ impl RecordKdf {
     }
 }
 
-/// SHA-256 of a public message in one piece.
+/// Computes the SHA-256 of a message that is not secret.
 pub(crate) fn sha256(message: &[u8]) -> [u8; 32] {
     let mut state = INITIAL;
     let (blocks, tail) = message.as_chunks::<BLOCK>();
@@ -115,8 +118,8 @@ pub(crate) fn sha256(message: &[u8]) -> [u8; 32] {
     bytes_of(state)
 }
 
-/// SHA-256 of what stands in a buffer from `start`. The padding is appended, so that no part of the
-/// message is copied; the caller truncates it.
+/// Computes the SHA-256 of a buffer from `start` on. The padding is appended in place so that no
+/// part of the message is copied. The caller truncates it afterwards.
 pub(crate) fn sha256_padding(buffer: &mut Vec<u8>, start: usize) -> [u8; 32] {
     let mut state = INITIAL;
     pad_and_absorb(&mut state, buffer, start, 0);
@@ -134,8 +137,8 @@ fn pad_and_absorb(state: &mut [u32; 8], buffer: &mut Vec<u8>, start: usize, befo
     compress256(state, buffer[start..].as_chunks::<BLOCK>().0);
 }
 
-/// Absorbs the last `filled` bytes of a message of `total` bytes with the padding. What follows
-/// them in the block is zero.
+/// Pads and absorbs the last `filled` bytes of a message of `total` bytes. The rest of `block` must
+/// be zero.
 #[inline]
 fn finish(state: &mut [u32; 8], block: &mut [u8; BLOCK], filled: usize, total: usize) {
     block[filled] = 0x80;

@@ -1,10 +1,11 @@
-//! Re-supply of old sessions to the successor of a slot (docs/cryptography.md section 10): "a holder
-//! h of A re-supplies HPKE(new ek; info = E("resupply", sid, H(update), R, m, h); (A, kap)), signed;
-//! the receiver checks c."
+//! Re-supplies the keys of old sessions to the successor of a slot (docs/cryptography.md section
+//! 10). A holder seals its keys to the successor and signs the message. The successor checks each
+//! key against the header's commitments.
 //!
-//! One message carries all sets that hold both the slot and the holder; the messages of any t others
-//! cover every set of the slot. What the receiver keeps is a part like any other, sealed to its own
-//! key of the session's period, so that it dies with the period.
+//! One message carries the keys of all holder sets that contain both the successor's slot and the
+//! holder. Messages from any t other members cover all of the slot's sets. The successor stores the
+//! result as an ordinary part, sealed to its own key for the session's period, so that it is
+//! destroyed with that period.
 
 use std::collections::BTreeMap;
 
@@ -22,17 +23,17 @@ use crate::keys::{SessionKey, context, decode_sets, encode_sets, sets_of};
 use crate::member::{PartError, committed_value, open_keys_of};
 use crate::session::part_info;
 
-/// Why a holder does not re-supply.
+/// The reason that a holder does not re-supply a session.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum ResupplyError {
-    /// The session is of another certificate than the update.
+    /// The session and the update belong to different certificates.
     #[error("the session and the roster update belong to different certificates")]
     OtherCertificate,
-    /// The holder is no other slot of the same role, or its own change is under way, or the key is
-    /// another's.
+    /// The holder is not another slot of the same role, a change to its slot is pending, or the
+    /// signing key is not its own.
     #[error("slot {0} may not supply this slot's part")]
     NotAHolder(Slot),
-    /// The own part does not open.
+    /// The holder's own part does not open.
     #[error("this member's part of the session is unusable")]
     Part(#[from] PartError),
     /// The successor's certified key is invalid.
@@ -40,16 +41,17 @@ pub enum ResupplyError {
     Successor(#[from] SealToError),
 }
 
-/// A holder's message for the successor of another slot, about one session.
+/// Builds a holder's message that re-supplies one session to the successor of another slot.
 ///
-/// `part` is the holder's own: the header's, or what it was re-supplied itself.
+/// `part` is the holder's own part, either from the header or from its own earlier re-supply.
 ///
 /// # Errors
 /// [`ResupplyError`]; nothing was sealed.
 ///
 /// # Security
-/// The keys open their sets' share of the whole session. They leave only to the key of an update that
-/// is in force: signed by t of each role and logged a day ago, which [`UpdateInForce`] proves.
+/// Each key gives its holder set's value for every record of the session. The keys are therefore
+/// sealed only to the successor of an update that is in force, which means signed by t members of
+/// each role and logged at least a day ago. [`UpdateInForce`] proves this.
 pub fn resupply(
     rng: &mut impl CryptoRng,
     update: &UpdateInForce<'_>,
@@ -83,14 +85,14 @@ pub fn resupply(
     Ok(Resupply::sign(place, sealed, identity))
 }
 
-/// Why the successor does not take a message. From [`ResupplyRefusal::Signature`] on the named
-/// holder is at fault, or somebody who speaks in its name.
+/// The reason that a successor rejects a re-supply message. For [`ResupplyRefusal::Signature`] and
+/// the variants after it, the named holder is at fault or is being impersonated.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum ResupplyRefusal {
     /// The message is about another session, update or slot.
     #[error("the message is about another session, update or slot")]
     OtherPlace,
-    /// The sender is no other slot of the role, or its own change is under way.
+    /// The sender is not another slot of the same role, or a change to its slot is pending.
     #[error("slot {0} may not supply this slot's part")]
     NotAHolder(Slot),
     /// The holder did not sign the message.
@@ -104,10 +106,11 @@ pub enum ResupplyRefusal {
     /// The message is not sealed to the successor's key of the period.
     #[error("cannot open the message of slot {0}")]
     Sealed(Slot),
-    /// The message does not carry exactly the sets that hold both slots.
+    /// The message does not have exactly the holder sets that contain both slots.
     #[error("the message of slot {0} does not contain the sets of both slots")]
     Sets(Slot),
-    /// A key is not the one that the header commits to. The signed message convicts the holder.
+    /// A key does not match the header's commitment. The signed message proves that the holder is
+    /// at fault.
     #[error("slot {holder} sent a key for set {:#b} that is not the session's", holders.0)]
     NotTheCommittedKey {
         /// The holder.
@@ -117,7 +120,7 @@ pub enum ResupplyRefusal {
     },
 }
 
-/// What a successor has been re-supplied of one session so far. Keys are zeroed on drop.
+/// The keys of one session that a successor has received so far. They are zeroed on drop.
 pub struct Resupplied<'a> {
     header: &'a VerifiedHeader,
     update: UpdateInForce<'a>,
@@ -126,8 +129,8 @@ pub struct Resupplied<'a> {
 }
 
 impl<'a> Resupplied<'a> {
-    /// Nothing so far; `None` when the session and the roster update belong to different
-    /// certificates.
+    /// Starts to collect a session's keys. Returns `None` if the session and the roster update
+    /// belong to different certificates.
     pub fn new(header: &'a VerifiedHeader, update: UpdateInForce<'a>) -> Option<Self> {
         update.period_key(&header.body().kid)?;
         let threshold = update
@@ -143,15 +146,16 @@ impl<'a> Resupplied<'a> {
         })
     }
 
-    /// The session.
+    /// Returns the session's id.
     pub fn sid(&self) -> SessionId {
         self.header.sid()
     }
 
-    /// Takes a holder's message.
+    /// Verifies a holder's message and adds its keys.
     ///
     /// # Errors
-    /// [`ResupplyRefusal`] names the holder where it is at fault; what was taken before stays.
+    /// Returns [`ResupplyRefusal`], which names the holder if it is at fault. Keys from earlier
+    /// messages are kept.
     pub fn take(
         &mut self,
         message: &Resupply,
@@ -193,7 +197,7 @@ impl<'a> Resupplied<'a> {
         Ok(())
     }
 
-    /// "The receiver checks c."
+    /// Returns whether `key` matches the header's commitment for this holder set.
     fn is_committed(&self, role: Role, holders: SlotMask, key: &SessionKey) -> bool {
         let body = self.header.body();
         let context = context(&body.kid, &body.nonce, Some((role, holders)));
@@ -201,26 +205,27 @@ impl<'a> Resupplied<'a> {
             .is_some_and(|c| bool::from(key.commitment(&context).ct_eq(c)))
     }
 
-    /// The sets that hold the slot, ascending.
+    /// Returns the holder sets that contain the successor's slot, in ascending order.
     fn sets(&self) -> Vec<SlotMask> {
         sets_of(self.threshold, self.update.slot())
     }
 
-    /// The sets whose key nobody has re-supplied yet.
+    /// Returns the holder sets whose keys have not been received yet.
     pub fn missing(&self) -> Vec<SlotMask> {
         let mut missing = self.sets();
         missing.retain(|set| !self.keys.contains_key(set));
         missing
     }
 
-    /// The part that the slot would have been dealt, sealed to the successor's own key of the
-    /// period: to be kept beside the header, and opened by [`crate::open_sealed_part`].
+    /// Assembles the part that the slot would have been dealt, sealed to the successor's own key
+    /// for the period. Store it beside the header, and open it with [`crate::open_sealed_part`].
     ///
     /// # Errors
-    /// The sets that are missing, if any.
+    /// Returns the holder sets that are still missing, if any.
     ///
     /// # Panics
-    /// Never: the key is the successor's own, by which it took its seat.
+    /// Panics if the successor's own period key is not a valid X-Wing key, which cannot happen for
+    /// a key that it generated.
     pub fn into_part(self, rng: &mut impl CryptoRng) -> Result<SealedPart, Vec<SlotMask>> {
         let missing = self.missing();
         let body = self.header.body();

@@ -1,12 +1,14 @@
-//! Sealing one record under a block's keys (docs/cryptography.md section 6): the hot path.
+//! Seals one record under a block's keys (docs/cryptography.md section 6). This is the hot path of
+//! writing.
 //!
 //! ```text
 //! rho = mac(p_rho, rho, H("lp", l, pt'))     alpha = H("alpha", l, rho, pt')     x = H("x", l, alpha)
 //! v   = mac(p, prf, x) for every (R, A)      k = HKDF-SHA256(sid, all v, E("rec", x))
 //! ct  = AES-256-GCM(k, nonce 0, aad = x, rho || pt')
 //! ```
-//! A label is encoded once a block, by `bailiwick-envelope`; a record patches the fields that differ.
-//! Every hash equals the one of [`bailiwick_envelope::label::Label`], which a test holds.
+//! `bailiwick-envelope` encodes the label once per block, and each record then patches the fields
+//! that differ. A test checks that every hash equals the one from
+//! [`bailiwick_envelope::label::Label`].
 
 use aes_gcm::aead::{AeadInOut, Nonce};
 use aes_gcm::{Aes256Gcm, KeyInit};
@@ -23,7 +25,7 @@ use crate::prf::{Prf, RecordKdf, sha256, sha256_padding};
 pub(crate) const RHO: usize = 32;
 const INFO: usize = 4 + 3 + 4 + 32;
 
-/// `info = E("rec", x)` of a record's key.
+/// Encodes `info = E("rec", x)` for deriving a record's key.
 pub(crate) fn record_info(x: &Digest) -> [u8; INFO] {
     let mut info = [0; INFO];
     info[3] = 3;
@@ -33,33 +35,33 @@ pub(crate) fn record_info(x: &Digest) -> [u8; INFO] {
     info
 }
 
-/// Bytes kept free before the label for what a hash puts there: at most the field of the longest tag
+/// The bytes reserved before the label for a hash's leading fields: the longest tag
 /// (`bailiwick/v1/alpha`, 22), an index (6) and the label's length (4).
 const HEAD: usize = 32;
 
-/// A block's label, encoded once, whose record fields are patched in place; and the hashes over it.
-/// A hash's fields are written around the label, so that the label is never copied. The buffer holds
-/// plaintexts and is zeroed on drop.
+/// Computes the hashes over a block's labels. The label is encoded once and patched in place for
+/// each record. A hash's other fields are written around it, so it is never copied. The buffer
+/// holds plaintexts, and is zeroed on drop.
 pub(crate) struct LabelHashes {
     buffer: Zeroizing<Vec<u8>>,
-    /// Where the label ends.
+    /// The offset at which the label ends.
     end: usize,
 }
 
 impl LabelHashes {
-    /// The buffer of any label of the block.
+    /// Creates the buffer from any label of the block.
     pub(crate) fn new(label: &Label) -> Self {
         let label = label.to_bytes();
         let end = HEAD + label.len();
-        // rho or alpha, a padded plaintext or a hash, and SHA-256's padding: reserved, so that
-        // growing never leaves a copy behind.
+        // Reserve room for rho or alpha, a padded plaintext or a hash, and SHA-256's padding.
+        // Reallocating would leave a copy in memory.
         let mut buffer = Zeroizing::new(Vec::with_capacity(end + 2 * (4 + 48) + 2 * 64));
         buffer.resize(HEAD, 0);
         buffer.extend_from_slice(&label);
         Self { buffer, end }
     }
 
-    /// Makes it the label of one record.
+    /// Patches the label with one record's fields.
     pub(crate) fn set(&mut self, index: u16, fields: &RecordFields) {
         // From the front: sid 4 + 32, block 4 + 2, index 4 + 2. From the back: minute 4 + 4,
         // category 4 + 1, subject 4 + 16, pseudonym version 4 + 2, record 4 + 16.
@@ -75,7 +77,7 @@ impl LabelHashes {
         put(end - 55, &fields.record.0);
     }
 
-    /// `H(tag, [index,] l, first, second)`.
+    /// Computes `H(tag, [index,] l, first, second)`.
     fn hash(&mut self, tag: HashTag, index: Option<u16>, first: &[u8], second: &[u8]) -> [u8; 32] {
         const PREFIX: &[u8] = b"bailiwick/v1/";
         let text = tag.as_str().as_bytes();
@@ -104,7 +106,7 @@ impl LabelHashes {
     }
 }
 
-/// What differs between the labels of a block.
+/// The label fields that differ between the records of a block.
 pub(crate) struct RecordFields {
     pub(crate) record: RecordId,
     pub(crate) subject: SubjectPseudonym,
@@ -127,7 +129,7 @@ pub(crate) struct BlockSealer<'a> {
 }
 
 impl<'a> BlockSealer<'a> {
-    /// A sealer for the block of this label.
+    /// Creates a sealer for the block that `label` belongs to.
     pub(crate) fn new(keys: &'a BlockKeys, label: &Label) -> Self {
         Self {
             keys,
@@ -137,7 +139,8 @@ impl<'a> BlockSealer<'a> {
         }
     }
 
-    /// Seals a record and gives its leaf in the manifest, which covers the search token, too.
+    /// Seals a record, and returns it with its manifest leaf. The leaf also covers the search
+    /// token.
     pub(crate) fn seal(
         &mut self,
         index: u16,
@@ -175,8 +178,9 @@ impl<'a> BlockSealer<'a> {
     }
 }
 
-/// `AES-256-GCM(k, nonce 0, aad = x, rho || pt')`. The nonce is fixed because a key seals one
-/// record: its label and plaintext commitment are in `x`, of which the key is derived.
+/// Computes `AES-256-GCM(k, nonce 0, aad = x, rho || pt')`. The fixed nonce is safe because each
+/// key seals only one record: the key is derived from `x`, which commits to the label and the
+/// plaintext.
 pub(crate) fn encrypt(key: &[u8; 32], x: &Digest, rho: &[u8], padded: &[u8]) -> Vec<u8> {
     let mut sealed = Vec::with_capacity(padded.len() + SEAL_OVERHEAD);
     sealed.extend_from_slice(rho);
@@ -192,7 +196,7 @@ pub(crate) fn encrypt(key: &[u8; 32], x: &Digest, rho: &[u8], padded: &[u8]) -> 
     sealed
 }
 
-/// Opens what [`encrypt`] sealed: rho and the padded plaintext.
+/// Decrypts the output of [`encrypt`], returning rho and the padded plaintext.
 pub(crate) fn decrypt(key: &[u8; 32], x: &Digest, sealed: &[u8]) -> Option<Zeroizing<Vec<u8>>> {
     let (body, tag) = sealed.split_last_chunk::<16>()?;
     let mut opened = Zeroizing::new(body.to_vec());

@@ -1,9 +1,9 @@
-//! The subset search of docs/cryptography.md section 9: which answers open one record.
+//! Searches for the members' answers that open one record (docs/cryptography.md section 9).
 //!
-//! "For subsets of t responders per role (at most 35 x 35; last good pair first) take each v from
-//! the lowest slot in A and the subset, derive k, open, recompute rho and alpha; accept only if alpha
-//! matches." Subsets that give the same values are tried once, so that with honest answers there is
-//! one try; the bound stays.
+//! The search tries pairs of subsets of t responders, one from each role. There are at most 35 x 35
+//! pairs, and the last successful pair is tried first. For each pair it derives the key, decrypts,
+//! and accepts the result only if the recomputed alpha matches. Subsets that give the same values
+//! are tried only once, so honest answers need a single try.
 
 use bailiwick_envelope::release::RecordValues;
 use bailiwick_envelope::search::SearchValue;
@@ -22,7 +22,7 @@ pub(crate) type RoleValues = Zeroizing<Vec<u8>>;
 pub(crate) struct Side<'a> {
     threshold: Threshold,
     sets: Vec<SlotMask>,
-    /// Answers that hold exactly the values a slot must give.
+    /// The answers that have exactly the holder sets of their slot.
     answers: Vec<(Slot, &'a RecordValues)>,
 }
 
@@ -62,7 +62,7 @@ impl<'a> Side<'a> {
         self.answers.len() == usize::from(self.threshold.members())
     }
 
-    /// Whether an answer differs anywhere from the values that opened the record.
+    /// Returns whether an answer differs anywhere from the values that opened the record.
     pub(crate) fn contradicts(&self, answer: &RecordValues, slot: Slot, good: &RoleValues) -> bool {
         let own = self
             .sets
@@ -73,7 +73,8 @@ impl<'a> Side<'a> {
         !own.eq(given)
     }
 
-    /// The distinct values that subsets of `t` responders give, `first`'s ahead of the others.
+    /// Returns the distinct values that subsets of `t` responders give, starting with the subset
+    /// `first`.
     fn candidates(&self, first: Option<SlotMask>) -> Vec<(SlotMask, RoleValues)> {
         let answered: SlotMask = self.answers.iter().map(|(slot, _)| *slot).collect();
         let subset =
@@ -89,7 +90,7 @@ impl<'a> Side<'a> {
         candidates
     }
 
-    /// The distinct values that subsets of `t` responders give, each with its holder set.
+    /// Returns the distinct values that subsets of `t` responders give, each with its holder set.
     pub(crate) fn all_values(&self, role: Role) -> Vec<Vec<SearchValue>> {
         let named = |(_, values): (SlotMask, RoleValues)| {
             let values = values.as_chunks::<32>().0.iter().copied();
@@ -103,7 +104,8 @@ impl<'a> Side<'a> {
         self.candidates(None).into_iter().map(named).collect()
     }
 
-    /// "Take each v from the lowest slot in A and the subset."
+    /// Collects a value for each holder set, from the lowest slot that is in both that set and
+    /// `subset`.
     fn values_of(&self, subset: SlotMask) -> RoleValues {
         let mut values = Zeroizing::new(Vec::with_capacity(32 * self.sets.len()));
         for set in &self.sets {
@@ -120,7 +122,7 @@ impl<'a> Side<'a> {
     }
 }
 
-/// What opened a record.
+/// The subsets and values that opened a record.
 pub(crate) struct Found {
     /// The subsets, workflow first.
     pub(crate) subsets: [SlotMask; 2],
@@ -137,7 +139,7 @@ pub(crate) struct Search<'a> {
 }
 
 impl Search<'_> {
-    /// What opens the record, and how many pairs were tried.
+    /// Returns the combination that opens the record, if any, and the number of pairs tried.
     pub(crate) fn run(
         &self,
         workflow: &Side<'_>,
@@ -148,7 +150,8 @@ impl Search<'_> {
         let lefts = workflow.candidates(first.map(|pair| pair[0]));
         let rights = legal_review.candidates(first.map(|pair| pair[1]));
         let mut tried = 0;
-        // Both roles' values at most, and SHA-256's padding: growing would leave a copy behind.
+        // Reserve room for both roles' values and SHA-256's padding. Reallocating would leave a
+        // copy in memory.
         let mut values = Zeroizing::new(Vec::with_capacity(2 * 35 * 32 + 2 * 64));
         for (left_subset, left) in &lefts {
             for (right_subset, right) in &rights {
@@ -170,7 +173,8 @@ impl Search<'_> {
         (None, tried)
     }
 
-    /// "Open, recompute alpha; accept only if alpha matches": the AEAD alone commits to no key.
+    /// Decrypts with `key`, and accepts the result only if its recomputed alpha matches. The check
+    /// is needed because AES-GCM does not commit to its key.
     pub(crate) fn open_with(&self, key: &[u8; 32]) -> Option<Zeroizing<Vec<u8>>> {
         let opened = decrypt(key, &self.x, &self.record.ciphertext)?;
         let (rho, padded) = opened.split_first_chunk::<RHO>()?;
