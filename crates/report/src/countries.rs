@@ -1,4 +1,5 @@
-//! What people call the states whose codes the report has. Names for readers, not a position on any.
+//! English names for the country codes in the report. The names are for readability and take no
+//! political position.
 
 use bailiwick_types::Jurisdiction;
 
@@ -40,7 +41,7 @@ UY Uruguay;UZ Uzbekistan;VA Vatican City;VC Saint Vincent and the Grenadines;VE 
 VG British Virgin Islands;VI US Virgin Islands;VN Vietnam;VU Vanuatu;WF Wallis and Futuna;WS Samoa;\
 YE Yemen;YT Mayotte;ZA South Africa;ZM Zambia;ZW Zimbabwe";
 
-/// A state's name in English.
+/// Returns a state's name in English.
 pub fn name(code: Jurisdiction) -> &'static str {
     NAMES
         .split(';')

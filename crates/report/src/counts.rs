@@ -1,4 +1,4 @@
-//! What the opened leaves of one quarter and one jurisdiction count, row by row.
+//! Counts the opened leaves of one quarter in one jurisdiction, for each row of the report.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,24 +9,26 @@ use bailiwick_envelope::tally::{CaseClass, CaseEvent, CaseEvents, OpenCases, Tal
 use bailiwick_envelope::total::QuarterTotal;
 use bailiwick_types::{Jurisdiction, Quarter};
 
-/// Days in seconds.
+/// The number of seconds in a day.
 const DAY: u64 = 86_400;
 
-/// What was counted of one class of cases.
+/// The counts for one class of cases.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ClassCounts {
     events: BTreeMap<CaseEvent, u64>,
     /// Refusals by code.
     pub refusals: BTreeMap<RefusalCode, u64>,
-    /// Records disclosed; `None` where nobody says it.
+    /// The number of records disclosed, or `None` if the leaves do not state it.
     pub records: Option<u64>,
-    /// Users of all disclosures; who was concerned twice counts twice. `None` where nobody says it.
+    /// The number of users summed over all disclosures, so a user in two disclosures counts twice.
+    /// `None` if the leaves do not state it.
     pub users_sum: Option<u64>,
-    /// The same, each once: only leaves from before the quarters had totals tell them apart.
+    /// The distinct users. Only the tallies of quarters that had no totals identify them, so this
+    /// is `None` for later disclosures.
     pub users: Option<BTreeSet<UserTag>>,
-    /// Minutes from receipt until enough members believed the order, with how many cases took them.
+    /// A histogram of the minutes from receipt until enough members had authenticated the order.
     pub believed_after: BTreeMap<u32, u64>,
-    /// Minutes from receipt until a case was approved or refused, with how many took them.
+    /// A histogram of the minutes from receipt until the case was approved or refused.
     pub decided_after: BTreeMap<u32, u64>,
     /// Cases that are open at the end.
     pub open: OpenCases,
@@ -48,12 +50,12 @@ impl Default for ClassCounts {
 }
 
 impl ClassCounts {
-    /// How often something happened.
+    /// Returns the number of cases that had this event.
     pub fn of(&self, event: CaseEvent) -> u64 {
         self.events.get(&event).copied().unwrap_or(0)
     }
 
-    /// How many requests were refused with a code.
+    /// Returns the number of requests that were refused with this code.
     pub fn refused_with(&self, code: RefusalCode) -> u64 {
         self.refusals.get(&code).copied().unwrap_or(0)
     }
@@ -70,7 +72,8 @@ impl ClassCounts {
         self.open = self.open.after(tally.events);
     }
 
-    /// Adds a step that so many cases took. What is disclosed by it is left to the quarter's totals.
+    /// Adds a step that `times` cases took. Steps do not say how much was disclosed, so those
+    /// numbers must come from the quarter's totals.
     fn add_step(&mut self, step: &CountedStep, times: u32) {
         self.add((step.events, step.refusal, step.minutes()), times);
         if step.events.contains(CaseEvent::Disclosed) {
@@ -99,7 +102,7 @@ impl ClassCounts {
         }
     }
 
-    /// Whether two ways to count led to the same cases, whatever is said of their users.
+    /// Returns whether two counts agree on the cases, ignoring their users and records.
     fn has_cases_of(&self, other: &Self) -> bool {
         self.events == other.events
             && self.refusals == other.refusals
@@ -109,33 +112,35 @@ impl ClassCounts {
     }
 }
 
-/// Why opened leaves are no quarter: whoever opened them is at fault.
+/// The reason that some opened leaves do not form a valid quarter.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum CountError {
     /// The first leaf does not say that the quarter begins.
     #[error("leaf {0} does not begin the quarter")]
     NoBeginning(u64),
-    /// The quarter was over before the leaf.
+    /// The leaf comes after the end of the quarter.
     #[error("leaf {0} comes after the quarter's end")]
     AfterTheEnd(u64),
-    /// Something was counted on a day of another quarter.
+    /// The leaf counts an event on a day outside the quarter.
     #[error("leaf {0} counts something on a day outside the quarter")]
     OtherDay(u64),
-    /// The quarter's totals are not all there, one after the other, before the next one begins.
+    /// The quarter's totals are incomplete, or are not consecutive leaves directly before the next
+    /// quarter.
     #[error("leaf {0} was found where a total of the quarter must be")]
     NoTotal(u64),
-    /// The totals say something else than the leaves about single cases.
+    /// The totals do not match the leaves about individual cases.
     #[error("the quarter's totals before leaf {0} do not match the sum of its cases")]
     OtherTotals(u64),
-    /// The leaves end before the quarter does, or say otherwise than their heading.
+    /// The leaves and their heading disagree about whether the quarter is over.
     #[error("the leaves and their heading disagree about whether the quarter is over")]
     Ending,
 }
 
-/// What was counted in one jurisdiction in one quarter.
+/// The counts of one jurisdiction for one quarter.
 ///
-/// Once a quarter is over its totals say everything, and the leaves about single cases stay closed. Who has those
-/// open as well finds here whether both agree.
+/// Once a quarter is over, its totals have all the numbers, and the leaves about individual cases
+/// stay closed. If a reader has those leaves opened too, counting checks that they agree with the
+/// totals.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Counts {
     /// The custody jurisdiction.
@@ -144,27 +149,27 @@ pub struct Counts {
     pub period: Quarter,
     /// Whether the log says that the quarter is over.
     pub closed: bool,
-    /// Closed leaves behind which something may be counted.
+    /// The number of closed leaves that might hide counts.
     pub withheld: u64,
-    /// The classes of cases that anything is known of.
+    /// The counts for each class of cases that appears in the leaves.
     pub classes: BTreeMap<CaseClass, ClassCounts>,
-    /// Users of whom countries got records, as the totals say.
+    /// For each country, the number of users whose records it received, according to the totals.
     users: BTreeMap<Jurisdiction, u64>,
     begun: bool,
     totals: Option<Totals>,
 }
 
-/// Where the totals of a quarter stand.
+/// The progress of reading a quarter's totals.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Totals {
-    /// Leaves of them that are still to come.
+    /// The number of leaves with totals still to come.
     left: u32,
-    /// What was counted case by case; `None` when some of that was closed.
+    /// The counts from individual cases, or `None` if some of their leaves were closed.
     cases: Option<BTreeMap<CaseClass, ClassCounts>>,
 }
 
 impl Counts {
-    /// Nothing counted yet.
+    /// Creates empty counts.
     pub fn new(jurisdiction: Jurisdiction, period: Quarter) -> Self {
         Self {
             jurisdiction,
@@ -178,10 +183,10 @@ impl Counts {
         }
     }
 
-    /// Takes the next leaf; `None` for one that is withheld.
+    /// Processes the next leaf. `tuple` is `None` if the leaf is withheld.
     ///
     /// # Errors
-    /// [`CountError`] names the leaf that cannot stand there.
+    /// Returns [`CountError`] if the leaf is not valid at this position.
     pub fn take(&mut self, leaf: u64, tuple: Option<&ReportTuple>) -> Result<(), CountError> {
         if self.closed {
             return Err(CountError::AfterTheEnd(leaf));
@@ -230,7 +235,7 @@ impl Counts {
     }
 
     fn add_total(&mut self, leaf: u64, total: &QuarterTotal) -> Result<(), CountError> {
-        // They begin once, before anything else is summed up.
+        // `Begin` must appear exactly once, before all other totals.
         if matches!(total, QuarterTotal::Begin { .. }) != self.totals.is_none() {
             return Err(CountError::NoTotal(leaf));
         }
@@ -274,7 +279,7 @@ impl Counts {
             };
             cases.len() == self.classes.len() && self.classes.iter().all(is_same)
         };
-        // Behind closed totals there may be what is missing.
+        // Withheld totals might account for a difference, so compare only if there are none.
         if self.withheld == 0 && !cases.is_none_or(agrees) {
             return Err(CountError::OtherTotals(leaf));
         }
@@ -282,7 +287,8 @@ impl Counts {
         Ok(())
     }
 
-    /// Of how many users a country got records, without drills; `None` where nobody says it.
+    /// Returns the number of users whose records a country received, excluding drills. Returns
+    /// `None` if the leaves do not state it.
     pub fn users_of(&self, forum: Jurisdiction) -> Option<u64> {
         if let Some(users) = self.users.get(&forum) {
             return Some(*users);

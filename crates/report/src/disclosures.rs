@@ -1,16 +1,19 @@
-//! Whether a log counts what it shows. Where both committees have released a request, the tally of its disclosure
-//! follows at once: one command logs both. Who leads a log alone could leave tallies out, or lower them; whoever
-//! reads the log itself finds that here.
+//! Checks that a log counts every disclosure that it shows. The command that completes both
+//! committees' releases also logs the disclosure's tally, so the tally must follow at once. A
+//! dishonest leader could omit or lower tallies, and this check lets a reader of the full log
+//! detect that.
 //!
 //! ```text
 //! release, .., release (the quorum's last) -> [a quarter ends and the next begins] -> tally or step: disclosed
 //! ```
-//! How many releases are a quorum is said by the certificates that the request's records are sealed under, and which
-//! those are, by its approvals. The reader's trust file has only the least that it accepts. Once a reviewer has taken a
-//! decision back, members release anew, and what they had released before counts for nothing.
+//! A request's approvals name the certificates that its records are sealed under, and those
+//! certificates say how many releases form a quorum. The reader's trust file has only a minimum.
+//! After a reviewer takes a decision back, members release again and their earlier releases do not
+//! count.
 //!
-//! Not here: how many users there were, since the log names no subject; and a quorum that a reviewer helps the leader to part,
-//! by taking a decision back in its midst.
+//! This module cannot check the number of users, because the log names no subject. It also cannot
+//! detect a reviewer who helps the leader to split a quorum by taking a decision back in the middle
+//! of it.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -22,22 +25,23 @@ use bailiwick_envelope::second_look::{SecondLook, SecondLookStatement};
 use bailiwick_envelope::tally::CaseEvent;
 use bailiwick_types::{CertificateId, RequestId, Role};
 
-/// Why a log is not believed to count its disclosures.
+/// The reason that a log's count of its disclosures is rejected.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum DisclosuresError {
-    /// A disclosure that the log shows and does not count as it was: whoever led the log then is at fault.
+    /// The log shows a disclosure but does not count it correctly. The leader at the time is at
+    /// fault.
     #[error(
         "{records} records were released for {request} by leaf {leaf}, but no tally counts them"
     )]
     Uncounted {
         /// The request.
         request: RequestId,
-        /// The release with which both committees had released.
+        /// The index of the release leaf that completed both quorums.
         leaf: u64,
-        /// How many records it is for.
+        /// The number of records released.
         records: u32,
     },
-    /// Nobody can tell whether enough members have released: whoever shows the certificates is at fault.
+    /// A certificate was not provided, so the quorum for this request is unknown.
     #[error("{request} was approved under certificate {certificate}, which is not shown")]
     UnknownCertificate {
         /// The request.
@@ -47,27 +51,28 @@ pub enum DisclosuresError {
     },
 }
 
-/// What the log shows of a request.
+/// The leaves that the log has about one request.
 #[derive(Default)]
 struct LoggedSteps<'a> {
     /// The certificates involved, as approvals name them.
     involved: InvolvedCertificates,
     /// The members' releases, in order.
     releases: Vec<Released<'a>>,
-    /// How reviewers took decisions back. The same word logged again is no other one.
+    /// The second looks that took a decision back. A statement that is logged twice counts once.
     taken_back: Vec<&'a SecondLookStatement>,
 }
 
 /// A member's release.
 struct Released<'a> {
     leaf: u64,
-    /// How many decisions had been taken back before it.
+    /// The number of decisions that had been taken back before this release.
     round: usize,
     intent: &'a ReleaseIntent,
 }
 
 impl LoggedSteps<'_> {
-    /// The release with which so many members of each role had released, since a decision was taken back last.
+    /// Returns the release that first completed a quorum of each role. Releases count together only
+    /// if no decision was taken back between them.
     fn last_needed(&self, needed: &[(Role, u8)]) -> Option<&Released<'_>> {
         let mut slots = BTreeSet::new();
         self.releases.iter().find(|release| {
@@ -85,7 +90,7 @@ impl LoggedSteps<'_> {
     }
 }
 
-/// As [`check_all_disclosures`], for a log without second looks and searches.
+/// Works like [`check_all_disclosures`], for a log without second looks and searches.
 ///
 /// # Errors
 /// [`DisclosuresError`], as there.
@@ -98,11 +103,15 @@ pub fn check_disclosures(
     check_all_disclosures(log, quarter, needed, is_signed, |_| false, |_| false)
 }
 
-/// Checks that every disclosure of a quarter, given by its leaves' indices, is counted in a log that was read from
-/// its first leaf. `needed`: how many members of a role a certificate needs; `None` for one that is not known. `is_signed`:
-/// whether a release is by who sat in its slot; `is_reviewers`: whether a second look is by who decides for its slot. Anybody
-/// who leads the log can write others. `is_search`: whether a request only finds whose a number or an address is, which is no
-/// disclosure; the log alone does not prove that.
+/// Checks that every disclosure in a quarter is counted. `log` must start at the log's first leaf,
+/// and `quarter` is the range of the quarter's leaf indices.
+///
+/// - `needed` returns a role's threshold in a certificate, or `None` for an unknown certificate.
+/// - `is_signed` says whether a release is signed by a member of its slot, and `is_reviewers`
+///   whether a second look is signed by a reviewer of its slot. A leader can log leaves that are
+///   not.
+/// - `is_search` says whether a request is only a search, which is not a disclosure. The log alone
+///   does not prove this.
 ///
 /// # Errors
 /// [`DisclosuresError`] names the first disclosure that is not counted, or a certificate that is missing.
@@ -151,7 +160,8 @@ pub fn check_all_disclosures(
     }
 }
 
-/// The requests that are counted. Cases from before counting began are in no report.
+/// Collects the leaves of each request. Requests from before counting began are in no report, and
+/// are skipped.
 fn requests(
     log: &[OpenedLeaf],
     is_reviewers: impl Fn(&SecondLook) -> bool,
@@ -192,7 +202,8 @@ fn requests(
     requests
 }
 
-/// Whether the leaves after a release begin with the tally, or the step, of a disclosure of so many records.
+/// Returns whether the leaves after a release start with the tally or step of a disclosure of
+/// `records` records. A change of quarter may come in between.
 fn is_counted(after: &[OpenedLeaf], records: u32) -> bool {
     let begins_quarter = |leaf: &&OpenedLeaf| {
         matches!(

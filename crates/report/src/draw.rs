@@ -1,28 +1,29 @@
-//! Charts without a script, a font or anything from elsewhere. Labels and numbers are the page's own text beside the bars, so
-//! that a narrow window breaks their lines and cuts none off. All lengths are whole numbers: the same figures give the same
-//! bytes.
+//! Draws the report's charts without scripts, fonts or external resources. Labels and numbers are
+//! ordinary page text beside the bars, so a narrow window wraps them instead of cutting them off.
+//! All lengths are integers, so the same figures always produce the same bytes.
 
 use std::fmt::Write as _;
 
-/// Units of a bar that takes all the room there is.
+/// The length of a full-width bar, in SVG units.
 const LENGTH: u64 = 1000;
-/// The shortest that is still seen.
+/// The length of the shortest bar that is still visible.
 const SHORTEST: u64 = 8;
-/// What every bar's drawing says of itself. The numbers beside it say the same to who does not see it.
+/// The SVG attributes of every bar. Bars are hidden from screen readers, because the numbers beside
+/// them say the same.
 const DRAWING: &str = "viewBox=\"0 0 1000 1\" preserveAspectRatio=\"none\" aria-hidden=\"true\"";
 
-/// A number and how it is shown.
+/// One segment of a divided bar.
 #[derive(Clone, Debug)]
 pub(crate) struct Share {
-    /// What it counts.
+    /// The segment's label.
     pub(crate) label: &'static str,
-    /// How many.
+    /// The segment's value.
     pub(crate) count: u64,
-    /// The class of its colour.
+    /// The CSS class of the segment's colour.
     pub(crate) colour: &'static str,
 }
 
-/// A bar with its label, the darker part of it, and the words behind it.
+/// A bar with its label, its darker part, and the text after it.
 #[derive(Clone, Debug)]
 pub(crate) struct Bar {
     pub(crate) label: String,
@@ -31,7 +32,7 @@ pub(crate) struct Bar {
     pub(crate) words: String,
 }
 
-/// A text in HTML and SVG.
+/// Escapes text for HTML and SVG.
 pub(crate) fn escaped(text: &str) -> String {
     text.replace('&', "&amp;")
         .replace('<', "&lt;")
@@ -39,7 +40,8 @@ pub(crate) fn escaped(text: &str) -> String {
         .replace('"', "&quot;")
 }
 
-/// One bar that is divided into shares, with a legend under it. Some of them count something.
+/// Draws one bar divided into shares, with a legend below it. At least one share should be above
+/// zero.
 pub(crate) fn shares(shares: &[Share]) -> String {
     let whole: u64 = shares.iter().map(|share| share.count).sum();
     let (mut bar, mut legend, mut before) = (String::new(), String::new(), 0);
@@ -61,7 +63,7 @@ pub(crate) fn shares(shares: &[Share]) -> String {
     format!("<svg class=\"shares\" {DRAWING}>{bar}</svg>\n<ul class=\"legend\">\n{legend}</ul>\n")
 }
 
-/// Bars under each other, the longest as long as there is room.
+/// Draws a bar chart, scaled so that the longest bar fills the width.
 pub(crate) fn bars(title: &str, bars: &[Bar]) -> String {
     let most = bars.iter().map(|bar| bar.count).max().unwrap_or(0).max(1);
     let length = |count: u64| LENGTH * count / most;

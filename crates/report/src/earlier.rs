@@ -1,5 +1,5 @@
-//! The page as the first releases drew it. Reports stay on the web for years, and who checks one has it drawn again: whatever
-//! is changed here makes them differ.
+//! Renders the page as the first releases did. Do not change the output: reports stay on the web
+//! for years, and verifying one renders it again and compares the bytes.
 
 use std::fmt::Write as _;
 
@@ -7,9 +7,9 @@ use bailiwick_types::Quarter;
 
 use crate::draw::{Bar, Share, escaped};
 
-/// How the very first pages said that anybody can count again: it works only for who has a profile.
+/// The verification command on the very first pages. It works only for a user who has a profile.
 pub(crate) const COMMAND: &str = "<p><code>bailiwick report verify FOLDER</code></p>";
-/// By which such a page is recognised, too.
+/// The style sheet of these pages, by which they are also recognised.
 pub(crate) const STYLE: &str = "\
 :root{--ink:#17202a;--soft:#5b6672;--line:#dfe4ea;--back:#fff;--full:#1f5fa8;--pale:#b9d2ee;\
 --no:#c0562f;--none:#8b95a1;--gone:#c9ced6;--open:#e3b341}\
@@ -31,14 +31,14 @@ code{font-size:14px;overflow-wrap:anywhere}.note{border-left:4px solid var(--ope
 
 /// Width of a chart.
 const WIDTH: u64 = 720;
-/// Where bars begin: beside their labels.
+/// The x coordinate at which bars start, to the right of their labels.
 const LEFT: u64 = 250;
-/// Room for the numbers behind the longest bar.
+/// The space for the numbers after the longest bar.
 const RIGHT: u64 = 150;
 /// Height of a bar with its space.
 const STEP: u64 = 30;
 
-/// A page's begin, up to its heading.
+/// Renders the start of a page, up to its heading.
 pub(crate) fn head(period: Quarter, when: &str) -> String {
     format!(
         "<!doctype html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n\
@@ -54,7 +54,7 @@ fn begin(title: &str, height: u64) -> String {
     )
 }
 
-/// One bar that is divided into shares, with a legend under it.
+/// Draws one bar divided into shares, with a legend below it.
 pub(crate) fn shares(title: &str, shares: &[Share]) -> String {
     let whole: u64 = shares.iter().map(|share| share.count).sum();
     let shares: Vec<&Share> = shares.iter().filter(|share| share.count > 0).collect();
@@ -78,14 +78,14 @@ pub(crate) fn shares(title: &str, shares: &[Share]) -> String {
     svg
 }
 
-/// Bars under each other, the longest as long as there is room.
+/// Draws a bar chart, scaled so that the longest bar fills the width.
 pub(crate) fn bars(title: &str, bars: &[Bar]) -> String {
     let most = bars.iter().map(|bar| bar.count).max().unwrap_or(0).max(1);
     let mut svg = begin(title, STEP * bars.len() as u64);
     let length = |count: u64| (WIDTH - LEFT - RIGHT) * count / most;
     for (at, bar) in bars.iter().enumerate() {
         let y = STEP * at as u64;
-        // A count above zero is seen, however small it is beside the others.
+        // Keep every count above zero visible, however small it is.
         let whole = length(bar.count).max(2 * u64::from(bar.count > 0));
         let _ = writeln!(
             svg,

@@ -1,12 +1,12 @@
-//! The quarterly report as pure functions (docs/transparency.md): the leaves of a log that are opened when
-//! a quarter is over, what they count, the tables that show it, and the files that people read.
+//! The quarterly transparency report (docs/transparency.md), as pure functions. This crate opens a
+//! quarter's leaves, counts them, builds tables from the counts, and renders the published files.
 //!
 //! ```text
 //! log -> openings -> counts -> tables -> report.csv, report.json, short.csv, index.html
-//!           ^ against a cosigned checkpoint        ^ verify: the same again, and the first cell that differs
+//!           ^ checked against a checkpoint         ^ verify: rebuilt and compared cell by cell
 //! ```
-//! Not here: reading logs and believing checkpoints (`bailiwick-client`), files and commands
-//! (`bailiwick-cli`).
+//! `bailiwick-client` reads logs and verifies checkpoints. `bailiwick-cli` has the commands and
+//! writes the files.
 
 pub mod countries;
 pub mod counts;

@@ -1,15 +1,15 @@
-//! A quarter's leaves of one log, opened for everybody: one file that anyone checks against a cosigned
-//! checkpoint, without the log.
+//! The openings file, which publishes one quarter's leaves of a log. It can be verified against a
+//! cosigned checkpoint without the rest of the log.
 //!
 //! ```text
 //! heading   {"format": .., "jurisdiction", "origin", "period", "closed", "first", "count", "proof", "checkpoint"}
-//! each leaf {"leaf", "private", "salt", "tuple"}: what it says to the report, with the salt of its commitment
-//!      or   {"leaf", "private", "report"}: both commitments alone, where a policy shows no exact numbers, and of
-//!           everything that comes before the totals of a quarter that is over
+//! each leaf {"leaf", "private", "salt", "tuple"}: the report tuple with its commitment's salt
+//!      or   {"leaf", "private", "report"}: only the two commitments, if a policy hides exact
+//!           numbers or the leaf comes before the totals of a quarter that is over
 //! ```
-//! One JSON object a line, in this order and without a space; any other spelling is refused. The leaves
-//! follow each other from the one that begins the quarter to the one that begins the next. `proof` has the
-//! hashes of the subtrees beside them.
+//! Each line is one JSON object, with its keys in this order and no spaces. Any other spelling is
+//! rejected. The leaves are consecutive, from the one that begins the quarter to the one that
+//! begins the next. `proof` has the hashes of the subtrees outside that range.
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
@@ -25,10 +25,10 @@ use serde::{Deserialize, Serialize};
 
 use crate::counts::{CountError, Counts};
 
-/// The form that this program writes and reads.
+/// The format that this program writes and reads.
 pub const FORMAT: &str = "bailiwick-openings-1";
 
-/// Which leaves of which log are opened.
+/// The first line of an openings file, which identifies the log and the range of leaves.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Heading {
@@ -40,26 +40,26 @@ pub struct Heading {
     pub origin: String,
     /// The quarter.
     pub period: Quarter,
-    /// Whether it is over: the last leaf begins the next one.
+    /// Whether the quarter is over. If so, the last leaf begins the next quarter.
     pub closed: bool,
     /// Index of the first leaf.
     pub first: u64,
-    /// How many there are.
+    /// The number of leaves.
     pub count: u64,
-    /// Hashes of the subtrees beside them, from left to right.
+    /// The hashes of the subtrees outside the range of leaves, from left to right.
     pub proof: Vec<Digest>,
     /// The cosigned checkpoint, as a signed note.
     pub checkpoint: String,
 }
 
-/// One leaf.
+/// One leaf in an openings file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct OpenedHalf {
-    /// Its index.
+    /// The leaf's index.
     pub leaf: u64,
-    /// The commitment to what stays closed.
+    /// The leaf's private commitment, which stays closed.
     pub private: Digest,
-    /// What it says to the report.
+    /// The leaf's report half.
     pub report: ReportHalf,
 }
 
@@ -68,7 +68,7 @@ pub struct OpenedHalf {
 pub enum ReportHalf {
     /// Opened, with the salt of its commitment.
     Opened(Digest, ReportTuple),
-    /// The commitment alone: only auditors see what is behind it.
+    /// Only the commitment. Its content is visible to auditors only.
     Withheld(Digest),
 }
 
@@ -86,16 +86,16 @@ struct Line {
     report: Option<Digest>,
 }
 
-/// Why openings are not believed, or cannot be made: their maker's fault.
+/// The reason that openings are invalid or cannot be made.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum OpeningsError {
     /// The log does not say that the quarter was counted.
     #[error("nothing was counted in {0}")]
     NotCounted(Quarter),
-    /// There is nothing in the file.
+    /// The file is empty.
     #[error("the file is empty")]
     Empty,
-    /// A line is not in the file's one form.
+    /// A line is not in the file's canonical form.
     #[error("line {0} is not in the format {FORMAT}")]
     Line(usize),
     /// A leaf is missing, or out of its place.
@@ -104,15 +104,15 @@ pub enum OpeningsError {
     /// The leaves are not those of the checkpoint's tree.
     #[error("leaves {first} to {last} are not those of the cosigned log")]
     OtherLog {
-        /// Index of the first.
+        /// The index of the first leaf.
         first: u64,
-        /// Index of the last.
+        /// The index of the last leaf.
         last: u64,
     },
-    /// A leaf is another one in the log itself.
+    /// A leaf differs from the one in the log itself.
     #[error("leaf {0} differs from the one in the log")]
     OtherLeaf(u64),
-    /// What is opened makes up no quarter.
+    /// The opened leaves do not form a valid quarter.
     #[error(transparent)]
     Count(#[from] CountError),
 }
@@ -120,7 +120,7 @@ pub enum OpeningsError {
 /// The opened leaves of one quarter and one log.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Openings {
-    /// Which they are.
+    /// The heading, which identifies the log and the range of leaves.
     pub heading: Heading,
     /// The leaves, in order.
     pub leaves: Vec<OpenedHalf>,
@@ -172,12 +172,13 @@ impl Openings {
         })
     }
 
-    /// Leaves of these classes go to auditors only, and with them every leaf that says no class: kinds, days and
-    /// codes of refusals would tell how many cases there were.
+    /// Withholds the leaves of these classes, so that only auditors can see them. If any class is
+    /// withheld, so is every leaf without a class, because kinds, days and refusal codes would
+    /// reveal the number of cases.
     ///
     /// # Security
-    /// Of a quarter that is over only the totals stay open: where a leaf stands says when something happened, and
-    /// whoever is concerned by one case could look for others around it.
+    /// For a quarter that is over, only the totals stay open. A leaf's position reveals when its
+    /// event happened, so a person involved in one case could look for other cases around it.
     pub fn withhold(&mut self, classes: &BTreeSet<CaseClass>) {
         let begins_totals = |tuple: &ReportTuple| match &tuple.counted {
             Counted::Total(total) => matches!(**total, QuarterTotal::Begin { .. }),
@@ -207,8 +208,8 @@ impl Openings {
         }
     }
 
-    /// Whether users are named by tags, as in quarters that began before there were totals: whoever finds the own
-    /// tag in such openings finds every other case with it.
+    /// Returns whether the openings identify users by tags, as in quarters that began before totals
+    /// existed. A user who finds their own tag there can find every other case that has it.
     pub fn has_tags(&self) -> bool {
         self.leaves
             .iter()
@@ -219,10 +220,10 @@ impl Openings {
             })
     }
 
-    /// Counts what is opened.
+    /// Counts the opened leaves.
     ///
     /// # Errors
-    /// [`OpeningsError`] names the leaf that cannot stand where it does.
+    /// Returns [`OpeningsError`] for the first leaf that is missing or out of place.
     pub fn counts(&self) -> Result<Counts, OpeningsError> {
         let heading = &self.heading;
         let mut counts = Counts::new(heading.jurisdiction, heading.period);
@@ -241,7 +242,8 @@ impl Openings {
         }
     }
 
-    /// Checks that all of these leaves stand in the tree of a checkpoint that the caller believes.
+    /// Verifies that these leaves are in the tree with this size and root. Take both from a
+    /// checkpoint that you have verified.
     ///
     /// # Errors
     /// [`OpeningsError::OtherLog`].
@@ -252,7 +254,8 @@ impl Openings {
         }
     }
 
-    /// The root of a tree of this size that has these leaves, and beside them the first hashes of the proof.
+    /// Computes the root of a tree of `size` leaves from these leaves and the first `hashes` hashes
+    /// of the proof.
     fn root_of(&self, size: u64, hashes: usize) -> Option<Digest> {
         let leaves: Vec<Hash> = self
             .leaves
@@ -271,19 +274,20 @@ impl Openings {
             .map(Digest)
     }
 
-    /// The tree that the report names, its size and root: of a quarter that is over the one that ends with its
-    /// last leaf, so that the same numbers always make the same report; else the checkpoint's.
+    /// Verifies the leaves, and returns the size and root of the tree that the report cites. For a
+    /// quarter that is over, this is the tree that ends with its last leaf, so the same numbers
+    /// always give the same report. Otherwise it is the checkpoint's tree.
     ///
     /// # Errors
-    /// As [`Openings::verify`], which it begins with.
+    /// As [`Openings::verify`].
     pub fn tree(&self, size: u64, root: &Digest) -> Result<(u64, Digest), OpeningsError> {
         self.verify(size, root)?;
         let heading = &self.heading;
         if !heading.closed {
             return Ok((size, *root));
         }
-        // What comes before the range is as many whole subtrees as its number of leaves has binary ones, and
-        // is the same in every larger tree.
+        // The leaves before the range form one complete subtree for each 1 bit in their count.
+        // Those subtrees are the same in every larger tree.
         let before = heading.first.count_ones() as usize;
         let end = heading.first + self.leaves.len() as u64;
         match self.root_of(end, before) {
@@ -298,10 +302,11 @@ impl Openings {
         OpeningsError::OtherLog { first, last }
     }
 
-    /// Compares every leaf with the log itself, read from its first leaf, and opens what is withheld.
+    /// Compares every leaf with `log`, which must start at the log's first leaf, and opens the
+    /// withheld leaves from it.
     ///
     /// # Errors
-    /// [`OpeningsError::OtherLeaf`] names the first that is another one there.
+    /// Returns [`OpeningsError::OtherLeaf`] for the first leaf that differs.
     pub fn compare(&mut self, log: &[OpenedLeaf]) -> Result<(), OpeningsError> {
         for half in &mut self.leaves {
             let logged = usize::try_from(half.leaf)
@@ -314,7 +319,7 @@ impl Openings {
         Ok(())
     }
 
-    /// The file.
+    /// Serialises the openings as the text of their file.
     pub fn to_text(&self) -> String {
         let mut text = json(&self.heading);
         text.push('\n');
@@ -324,7 +329,7 @@ impl Openings {
         text
     }
 
-    /// Reads a file.
+    /// Parses the text of an openings file.
     ///
     /// # Errors
     /// [`OpeningsError`] names the first line that is not as this program writes it.
@@ -345,7 +350,7 @@ impl Openings {
     }
 }
 
-/// Whether a total is about one of these classes, or a country that has one.
+/// Returns whether a total is about one of these classes, or about the forum of one.
 fn is_of(total: &QuarterTotal, classes: &BTreeSet<CaseClass>) -> bool {
     match total {
         QuarterTotal::Begin { .. } => false,
@@ -356,7 +361,7 @@ fn is_of(total: &QuarterTotal, classes: &BTreeSet<CaseClass>) -> bool {
 }
 
 impl OpenedHalf {
-    /// What it says to the report, unless that is withheld.
+    /// Returns the leaf's report tuple, unless it is withheld.
     fn tuple(&self) -> Option<&ReportTuple> {
         match &self.report {
             ReportHalf::Opened(_, tuple) => Some(tuple),
@@ -364,7 +369,7 @@ impl OpenedHalf {
         }
     }
 
-    /// Both commitments, as they stand in the log.
+    /// Returns the leaf's two commitments, as they appear in the log.
     pub fn commitments(&self) -> LeafCommitments {
         LeafCommitments {
             report: match &self.report {
@@ -396,7 +401,7 @@ impl OpenedHalf {
             (Some(salt), Some(tuple), None) => {
                 let bytes = hex::decode(&tuple).ok()?;
                 let opened = ReportTuple::from_bytes(&bytes).ok()?;
-                // Upper-case digits would be another spelling of the same.
+                // Reject upper-case digits, which would give the file a second spelling.
                 ReportHalf::Opened(salt, (hex::encode(bytes) == tuple).then_some(opened)?)
             }
             (None, None, Some(report)) => ReportHalf::Withheld(report),
@@ -414,7 +419,7 @@ fn json<T: Serialize>(value: &T) -> String {
     serde_json::to_string(value).expect("texts and numbers are JSON")
 }
 
-/// A line in its one spelling.
+/// Parses a line, and accepts it only in its canonical spelling.
 fn canonical<T: Serialize + for<'de> Deserialize<'de>>(line: &str) -> Option<T> {
     let line = line.strip_suffix('\n')?;
     let value: T = serde_json::from_str(line).ok()?;

@@ -1,5 +1,6 @@
-//! The report as one page that a reader understands in a minute: a sentence, four numbers, three charts.
-//! It has no script and loads nothing. Made of the tables alone, so that whoever checked those can check it.
+//! Renders the report as one page that takes a minute to read: a sentence, four numbers and three
+//! charts. The page has no script and loads nothing. It is built from the tables alone, so
+//! verifying the tables is enough to verify it.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -14,10 +15,10 @@ use crate::earlier;
 use crate::table::Cell;
 use crate::tables::Tables;
 
-/// How anybody counts again.
+/// The instructions for verifying the report.
 pub(crate) const COMMAND: &str = "<p><code>bailiwick report verify . --trust trust.toml</code> in the folder of this report. \
     The file trust.toml says whose signatures you believe: ask the committees for theirs.</p>";
-/// Countries that have a bar of their own.
+/// The number of countries that get their own bar.
 const BARS: usize = 15;
 const MONTHS: [&str; 4] = [
     "January to March",
@@ -25,7 +26,7 @@ const MONTHS: [&str; 4] = [
     "July to September",
     "October to December",
 ];
-/// The look of all pages for the public: those of the logs have it, too.
+/// The style sheet of all public pages, including those of the logs.
 const STYLE: &str = concat!(
     include_str!("../assets/base.css"),
     include_str!("../assets/public.css")
@@ -60,7 +61,7 @@ impl std::fmt::Display for Sum {
     }
 }
 
-/// What the page says of one country, or of all.
+/// The page's figures for one country, or for all countries.
 #[derive(Clone, Copy, Debug, Default)]
 struct Figures {
     asked: Sum,
@@ -88,17 +89,18 @@ impl Figures {
     }
 }
 
-/// How a page is drawn. One that is published stays as it is, and is checked as it is.
+/// The design of a page. A published page never changes, so it is verified against the design that
+/// it was made with.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Look {
-    /// As every new one is.
+    /// The design of all new pages.
     Present,
-    /// As the first releases drew it.
+    /// The design of the first releases.
     Earlier,
 }
 
 impl Look {
-    /// How a page was drawn that somebody has published.
+    /// Detects the design of a published page.
     pub(crate) fn of(page: &str) -> Self {
         match page.contains(earlier::STYLE) {
             true => Self::Earlier,
@@ -106,7 +108,7 @@ impl Look {
         }
     }
 
-    /// Everything before the heading.
+    /// Renders everything before the heading.
     fn head(self, period: Quarter, when: &str) -> String {
         match self {
             Self::Earlier => earlier::head(period, when),
@@ -120,7 +122,7 @@ impl Look {
         }
     }
 
-    /// Everything after the last table.
+    /// Returns everything after the last table.
     fn end(self) -> &'static str {
         match self {
             Self::Earlier => "</body>\n</html>\n",
@@ -143,13 +145,13 @@ impl Look {
     }
 }
 
-/// The whole page.
+/// Renders the whole page.
 pub(crate) fn page(tables: &Tables, look: Look) -> String {
     let mut all = Figures::default();
     let mut countries: BTreeMap<String, Figures> = BTreeMap::new();
     let mut drills = Sum::default();
     for row in &tables.main.rows {
-        // Nobody asked for anything, and nobody is affected.
+        // A drill is not a real request and affects no user.
         if is_drill(tables, row) {
             drills.add(tables.main.cell(row, "received"));
             continue;
@@ -199,7 +201,7 @@ pub(crate) fn page(tables: &Tables, look: Look) -> String {
     html
 }
 
-/// How many users are affected; `None` while some country's are not counted.
+/// Returns the number of affected users, or `None` if it is not yet known for some country.
 fn affected(tables: &Tables) -> Option<Sum> {
     let mut users = Sum::default();
     for row in &tables.short.rows {
@@ -211,7 +213,7 @@ fn affected(tables: &Tables) -> Option<Sum> {
     Some(users)
 }
 
-/// Whether a row is of drills about invented accounts.
+/// Returns whether a row counts drills, which use invented accounts.
 fn is_drill(tables: &Tables, row: &[Cell]) -> bool {
     tables.main.cell(row, "instrument").to_string() == DRILL
 }
@@ -223,7 +225,7 @@ fn plural(sum: Sum, one: &str, many: &str) -> String {
     }
 }
 
-/// The sentence and the four numbers.
+/// Renders the opening sentence and the four numbers.
 fn lead(html: &mut String, all: &Figures, users: Option<Sum>, countries: usize) {
     let from = match countries {
         0 => "No authority asked us for anything.".to_owned(),
@@ -341,7 +343,7 @@ fn reasons(html: &mut String, tables: &Tables, look: Look) {
     html.push_str(&look.bars("Refusals by reason", &shown));
 }
 
-/// A refusal's code in words that need no glossary.
+/// Translates a refusal code into plain words.
 fn reason(code: &str) -> &str {
     match code {
         "authenticity" => "forged, or not verifiable",

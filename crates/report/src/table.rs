@@ -1,4 +1,4 @@
-//! Tables of cells, as CSV and as JSON: byte for byte the same for the same numbers.
+//! Tables of cells, rendered as CSV and JSON. The same numbers always give the same bytes.
 
 use std::fmt;
 
@@ -11,17 +11,17 @@ pub enum Cell {
     Count(u64),
     /// A number of tenths: hours with one decimal.
     Tenths(u64),
-    /// Nothing is known, or shown.
+    /// An empty cell, for a value that is unknown or not shown.
     Nothing,
 }
 
 impl Cell {
-    /// A word.
+    /// Creates a text cell.
     pub fn text(text: impl fmt::Display) -> Self {
         Self::Text(text.to_string())
     }
 
-    /// The number, if the cell is one.
+    /// Returns the cell's value if it is a `Count`.
     pub fn count(&self) -> Option<u64> {
         match self {
             Self::Count(count) => Some(*count),
@@ -29,7 +29,7 @@ impl Cell {
         }
     }
 
-    /// The cell in JSON.
+    /// Formats the cell as JSON.
     fn json(&self) -> String {
         match self {
             Self::Text(text) => serde_json::Value::from(text.as_str()).to_string(),
@@ -38,7 +38,7 @@ impl Cell {
         }
     }
 
-    /// The cell that is written like this, in a column of numbers.
+    /// Parses a cell in a numeric column.
     pub(crate) fn of_number(text: &str) -> Self {
         let tenths = |(whole, tenth): (&str, &str)| {
             let whole: u64 = whole.parse().ok()?;
@@ -66,7 +66,7 @@ impl fmt::Display for Cell {
     }
 }
 
-/// How a policy has counts shown (`[report]`, docs/legal-process.md).
+/// A policy's rule for displaying counts (`[report]`, docs/legal-process.md).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct DisplayRule {
@@ -86,7 +86,7 @@ impl Default for DisplayRule {
 }
 
 impl DisplayRule {
-    /// A count as it is shown.
+    /// Returns the cell that displays `count` under this rule.
     pub fn show(self, count: u64) -> Cell {
         let (band, least) = (u64::from(self.band.max(1)), u64::from(self.suppress_below));
         if count > 0 && count < least {
@@ -101,13 +101,13 @@ impl DisplayRule {
         }
     }
 
-    /// Whether it ever shows another cell than the number.
+    /// Returns whether this rule ever hides an exact count.
     pub fn hides(self) -> bool {
         self.band > 1 || self.suppress_below > 1
     }
 }
 
-/// A table. Names of columns and words in cells have neither comma nor line's end.
+/// A table. Column names and text cells must not contain commas or line breaks.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Table {
     /// The columns' names.
@@ -117,19 +117,19 @@ pub struct Table {
 }
 
 impl Table {
-    /// The place of a column.
+    /// Returns the index of the named column.
     pub fn column(&self, name: &str) -> Option<usize> {
         self.columns.iter().position(|column| *column == name)
     }
 
-    /// A row's cell in a column.
+    /// Returns a row's cell in the named column, or an empty cell if there is no such column.
     pub fn cell<'a>(&self, row: &'a [Cell], name: &str) -> &'a Cell {
         self.column(name)
             .and_then(|at| row.get(at))
             .unwrap_or(&Cell::Nothing)
     }
 
-    /// The table as CSV, with a heading.
+    /// Formats the table as CSV with a header row.
     pub fn csv(&self) -> String {
         let mut text = self.columns.join(",");
         text.push('\n');
@@ -141,7 +141,7 @@ impl Table {
         text
     }
 
-    /// The rows as JSON objects, one a line.
+    /// Formats the rows as JSON objects, one per line.
     pub(crate) fn json_rows(&self) -> String {
         let field = |(column, cell): (&&str, &Cell)| format!("\"{column}\":{}", cell.json());
         let object = |row: &Vec<Cell>| {

@@ -1,5 +1,6 @@
-//! From counts to what is shown: one row for each custody, forum, instrument, category and priority; and the
-//! short table that a service's users know: for each country, requests fulfilled and users affected.
+//! Builds the report's tables from counts. The main table has one row for each custody, forum,
+//! instrument, category and priority. The short table is for a service's users, and lists the
+//! fulfilled requests and affected users for each country.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,11 +13,11 @@ use crate::counts::{ClassCounts, Counts};
 use crate::page::{self, Look};
 use crate::table::{Cell, DisplayRule, Table};
 
-/// Columns of words that name a row.
+/// The number of leading text columns that identify a row.
 pub(crate) const KEYS: usize = 6;
-/// Other columns of words.
+/// The other text columns.
 pub(crate) const WORDS: [&str; 3] = ["refused_by_code", "value_kind", "log_root"];
-/// What the period is called in a report that was made before its end.
+/// The suffix of the period in a report that was made before the quarter ended.
 const UNFINISHED: &str = "unfinished";
 
 /// The columns of the whole report, in order. docs/transparency.md says what each counts.
@@ -63,37 +64,38 @@ pub const COLUMNS: [&str; 38] = [
 /// The columns of the short file.
 pub const SHORT: [&str; 4] = ["country", "period", "fulfilled_requests", "affected_users"];
 
-/// One jurisdiction's counts, and the tree that they are of ([`crate::Openings::tree`]).
+/// One jurisdiction's counts, with the tree that they were counted from
+/// ([`crate::Openings::tree`]).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Part {
-    /// What was counted.
+    /// The counts.
     pub counts: Counts,
-    /// Leaves of the tree.
+    /// The number of leaves in the tree.
     pub log_size: u64,
-    /// Its root.
+    /// The tree's root.
     pub log_root: Digest,
 }
 
-/// How each forum's counts are shown; exactly, where it is not listed.
+/// The display rule for each forum. A forum that is not listed shows exact counts.
 pub type Rules = BTreeMap<Jurisdiction, DisplayRule>;
 
-/// Everything that is shown.
+/// All tables of a report.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Tables {
     /// The quarter.
     pub period: Quarter,
-    /// Whether it is over in every log.
+    /// Whether the quarter is over in every log.
     pub closed: bool,
-    /// Which forums' counts are not shown exactly.
+    /// The display rules of the forums whose counts are not shown exactly.
     pub rules: Rules,
-    /// The whole report.
+    /// The main table.
     pub main: Table,
-    /// The short one.
+    /// The short table, with one row for each country.
     pub short: Table,
 }
 
 impl Tables {
-    /// The tables of a quarter, from the counts of its jurisdictions.
+    /// Builds a quarter's tables from the counts of its jurisdictions.
     pub fn of(period: Quarter, parts: &[Part], rules: &Rules) -> Self {
         let closed = parts.iter().all(|part| part.counts.closed);
         let shown = shown_period(period, closed);
@@ -117,7 +119,7 @@ impl Tables {
         }
     }
 
-    /// Every file of the report, by name. The same tables make the same bytes.
+    /// Renders every file of the report, keyed by name. The same tables always give the same bytes.
     pub fn files(&self) -> BTreeMap<&'static str, String> {
         BTreeMap::from([
             ("report.csv", self.main.csv()),
@@ -139,7 +141,7 @@ impl Tables {
     }
 }
 
-/// The classes whose rows do not show every number: their leaves are opened to auditors only.
+/// Returns the classes whose rows hide exact numbers. Their leaves are opened to auditors only.
 pub fn hidden(counts: &Counts, rules: &Rules) -> BTreeSet<CaseClass> {
     let hides = |class: &&CaseClass| rules.get(&class.forum).is_some_and(|rule| rule.hides());
     counts.classes.keys().filter(hides).cloned().collect()
@@ -152,7 +154,8 @@ fn shown_period(period: Quarter, closed: bool) -> String {
     }
 }
 
-/// A jurisdiction without requests of its own has a row too: zeros are published.
+/// Returns the counts by class, adding a row of zeros if the jurisdiction's own authorities made no
+/// requests.
 fn with_zeros(counts: &Counts) -> BTreeMap<CaseClass, ClassCounts> {
     let mut classes = counts.classes.clone();
     let own = |class: &CaseClass| class.forum == counts.jurisdiction;
@@ -195,13 +198,13 @@ fn row(
     row
 }
 
-/// The cells between a row's name and what it rests on.
+/// Builds a row's numeric cells, which come between its key and its log columns.
 fn numbers(counts: &ClassCounts, rule: DisplayRule) -> Vec<Cell> {
     use CaseEvent as Event;
     let count = |event| rule.show(counts.of(event));
     let said = |count: Option<u64>| count.map_or(Cell::Nothing, |count| rule.show(count));
     let full = counts.of(Event::Disclosed) - counts.of(Event::DisclosedPartial);
-    // Times of few cases tell which those were.
+    // With few cases, their durations could identify them.
     let time = |minutes: &BTreeMap<u32, u64>, share| match rule.hides() {
         true => Cell::Nothing,
         false => quantile(minutes, share),
@@ -239,7 +242,7 @@ fn numbers(counts: &ClassCounts, rule: DisplayRule) -> Vec<Cell> {
     ]
 }
 
-/// `authenticity:1 overbroad:2`, in the order of the codes.
+/// Formats the refusals as in `authenticity:1 overbroad:2`, in the order of the codes.
 fn codes(counts: &ClassCounts, rule: DisplayRule) -> Cell {
     let shown =
         |(code, count): (&RefusalCode, &u64)| format!("{}:{}", code.as_str(), rule.show(*count));
@@ -247,7 +250,7 @@ fn codes(counts: &ClassCounts, rule: DisplayRule) -> Cell {
     Cell::Text(codes.join(" "))
 }
 
-/// The least number of hours that so many of a hundred cases did not exceed, to the tenth below.
+/// Returns the `share`-th percentile of a histogram of minutes, in hours rounded down to a tenth.
 fn quantile(minutes: &BTreeMap<u32, u64>, share: u64) -> Cell {
     let cases: u64 = minutes.values().sum();
     let rank = (cases * share).div_ceil(100).max(1);
@@ -262,13 +265,13 @@ fn quantile(minutes: &BTreeMap<u32, u64>, share: u64) -> Cell {
     }
 }
 
-/// What each country asked of all jurisdictions.
+/// Builds the short table, which sums each country's requests over all jurisdictions.
 fn short(period: &str, parts: &[Part], rules: &Rules) -> Table {
     let mut fulfilled: BTreeMap<Jurisdiction, u64> = BTreeMap::new();
     for part in parts {
         for (class, counts) in with_zeros(&part.counts) {
             let fulfilled = fulfilled.entry(class.forum).or_default();
-            // Nobody is affected by a drill. Its row in the whole report says what it was.
+            // A drill affects no user. It still has its own row in the main table.
             if !class.is_drill() {
                 *fulfilled += counts.of(CaseEvent::Disclosed);
             }
@@ -276,7 +279,7 @@ fn short(period: &str, parts: &[Part], rules: &Rules) -> Table {
     }
     let row = |(code, fulfilled): (Jurisdiction, u64)| {
         let rule = rules.get(&code).copied().unwrap_or_default();
-        // Of each jurisdiction by itself: nobody compares the users of two logs.
+        // Sum the jurisdictions' counts. Users cannot be matched across logs.
         let users: Option<u64> = parts.iter().map(|part| part.counts.users_of(code)).sum();
         vec![
             Cell::text(name(code)),

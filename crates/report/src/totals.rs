@@ -1,8 +1,9 @@
-//! Whether the totals of a quarter say of users and records what its cases add up to. What happened to how many
-//! cases [`crate::Counts`] compares; here is what no public half has, for whoever reads the log itself.
+//! Checks that a quarter's totals of users and records equal the sums over its cases. These numbers
+//! are not in the public half of any leaf, so the check needs the full log. [`crate::Counts`]
+//! compares the numbers of cases.
 //!
-//! Not here: how many of a country's users were different ones. The log names no subject, so that this is the word
-//! of the cluster, within the bounds that are checked here.
+//! The number of distinct users for a country cannot be verified, because the log names no subject.
+//! This module checks only that the cluster's figure is within possible bounds.
 
 use std::collections::BTreeMap;
 
@@ -11,10 +12,11 @@ use bailiwick_envelope::tally::{CaseClass, CaseEvent};
 use bailiwick_envelope::total::{CROWD, Disclosed, QuarterTotal};
 use bailiwick_types::Jurisdiction;
 
-/// Why the totals of a quarter are not believed: whoever led the log then is at fault.
+/// The reason that a quarter's totals are rejected. The leader at the time is at fault.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum TotalsError {
-    /// A row's users or records are others than those of its disclosures, or are said of too few.
+    /// A row's total of users or records does not match its disclosures, or is published for too
+    /// few of them.
     #[error(
         "the quarter's total of a row of {forum} does not match the sum of its {disclosures} \
          disclosures"
@@ -22,22 +24,22 @@ pub enum TotalsError {
     Class {
         /// The country that asked.
         forum: Jurisdiction,
-        /// Its disclosures in that row.
+        /// The number of disclosures in that row.
         disclosures: u32,
     },
-    /// A country's users are none, or more than there can be.
+    /// A country's number of users is zero, or higher than is possible.
     #[error("the log says {said} users for {forum}, but its disclosures concern at most {most}")]
     Country {
         /// The country.
         forum: Jurisdiction,
-        /// What the log says.
+        /// The number in the log.
         said: u64,
-        /// Users of all its disclosures, in each case anew.
+        /// The sum of the users in all of the country's disclosures.
         most: u64,
     },
 }
 
-/// Checks the totals in the leaves of one quarter; of one without, there is nothing to check.
+/// Checks the totals among the leaves of one quarter. A quarter without totals always passes.
 ///
 /// # Errors
 /// [`TotalsError`] names the country.

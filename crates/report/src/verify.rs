@@ -1,8 +1,9 @@
-//! Checking a report: its tables are made again from the opened leaves, and compared cell by cell.
+//! Verifies a report by rebuilding its tables from the opened leaves and comparing them cell by
+//! cell.
 //!
-//! Where a policy shows no exact numbers, the leaves behind them are not opened for everybody. Such rows
-//! are taken as they stand, and named: only an auditor, who reads the log itself, can check them. So are the
-//! closed leaves themselves, since nobody else sees whether a row is missing.
+//! If a policy hides exact numbers, the leaves behind them are not public. Those rows are accepted
+//! as published and listed in the result, because only an auditor with the full log can check them.
+//! The closed leaves are listed too, since only an auditor can see whether they hide a missing row.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -20,18 +21,18 @@ use crate::tables::{KEYS, Part, Rules, Tables, WORDS};
 /// The report's files by name, as they were read.
 pub type Files = BTreeMap<String, String>;
 
-/// The first thing that is not as the log says: whoever made the report is at fault.
+/// The first place at which a report differs from the log. The report's author is at fault.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub struct Difference {
     /// The file.
     pub file: String,
-    /// The row, by the words that name it, or the line.
+    /// The row's key columns, or a line number.
     pub row: String,
     /// The column; none when the whole row is missing or added.
     pub column: Option<String>,
-    /// What the file says.
+    /// The value in the file.
     pub stated: String,
-    /// What the log says.
+    /// The value computed from the log.
     pub counted: String,
 }
 
@@ -53,29 +54,29 @@ impl fmt::Display for Difference {
     }
 }
 
-/// A report that is what the log says.
+/// A report that matches the log.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Checked {
     /// The tables.
     pub tables: Tables,
-    /// Cells that were made again and are the same.
+    /// The number of cells that were recomputed and match.
     pub cells: usize,
-    /// Rows that only an auditor can check, and how many leaves of which log are closed: rows that were left
-    /// out are behind them.
+    /// The rows that only an auditor can check, and the number of closed leaves in each log. Closed
+    /// leaves could hide rows that were left out.
     pub auditors_only: Vec<String>,
 }
 
-/// What a report says about itself.
+/// The period and display rules that a report states in `report.json`.
 #[derive(Deserialize)]
 struct Stated {
     period: Quarter,
     shown: Rules,
 }
 
-/// Checks a report's files against what its logs count.
+/// Checks a report's files against the counts from its logs.
 ///
 /// # Errors
-/// [`Difference`] names the first cell.
+/// Returns the first [`Difference`].
 pub fn check(files: &Files, parts: &[Part]) -> Result<Checked, Box<Difference>> {
     let file = |name: &str| {
         let text = files.get(name).map(String::as_str);
@@ -152,7 +153,8 @@ fn in_row(file: &str, row: String, stated: &str, counted: &str) -> Box<Differenc
     })
 }
 
-/// Takes over a file's rows of forums whose leaves are withheld, in the place of those that were made; the result is their names.
+/// Replaces the computed rows of forums whose leaves are withheld with the rows from the published
+/// file. Returns the keys of those rows.
 fn adopt(
     table: &mut Table,
     file: &str,
@@ -209,11 +211,12 @@ fn compare_table(
             return Err(difference);
         }
     }
-    // What remains differs in rows that follow, or in how lines end.
+    // Any remaining difference is in extra rows or in line endings.
     compare_lines(file, stated, &counted)
 }
 
-/// Compares line by line; in a line that is one row in JSON, cell by cell.
+/// Compares two texts line by line. If the first differing line is a row in JSON, this reports the
+/// differing cell.
 fn compare_lines(file: &str, stated: &str, counted: &str) -> Result<(), Box<Difference>> {
     if stated == counted {
         return Ok(());
@@ -248,7 +251,7 @@ fn object(line: &str) -> Option<Map<String, Value>> {
     serde_json::from_str(line.trim_end_matches(',')).ok()
 }
 
-/// As much of a line as fits a message.
+/// Truncates a line to fit in a message.
 fn shortened(line: &str) -> String {
     match line.char_indices().nth(80) {
         Some((end, _)) => format!("{}..", &line[..end]),
