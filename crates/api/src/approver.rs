@@ -1,6 +1,6 @@
-//! The stream that an approver works from (`Operation::Attend`): it dials out, the home group's
-//! leader wakes it. On this stream the leader only says what there is; what an approver decides, it
-//! decides on what it verified itself.
+//! The messages of `Operation::Attend`, the stream from which an approver learns of work. The
+//! approver connects to the home group's leader, which then sends it events. The events only
+//! announce work. The approver bases its decisions on data that it has verified itself.
 //!
 //! ```text
 //! approver -> leader   Attend (the stream's header)
@@ -17,10 +17,10 @@ use serde::{Deserialize, Serialize};
 use crate::session::CertificateDraft;
 
 #[doc(hidden)]
-// The word of `RejectionCode::LogShorter`, as callers of earlier releases compare it.
+// The name of `RejectionCode::LogShorter`, which callers of earlier releases compare against.
 pub const LOG_SHORTER: &str = "log_shorter";
 
-/// The stream's header: who attends what, and from where in the log.
+/// The stream's header, which identifies the approver and its position in the log.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 pub struct Attend {
     /// The home shard.
@@ -29,45 +29,47 @@ pub struct Attend {
     pub role: Role,
     /// The approver's slot.
     pub slot: Slot,
-    /// How many leaves it has folded and persisted.
+    /// The number of leaves that the approver has processed and persisted.
     pub log_size: u64,
 }
 
-/// Most leaves of one event; a longer log comes in several.
+/// The maximum number of leaves in one event. More leaves are sent in several events.
 pub const EVENT_LEAVES: usize = 1024;
-/// Most headers of one event.
+/// The maximum number of session headers in one event.
 pub const EVENT_SESSIONS: usize = 32;
 
-/// What the leader says.
+/// A message from the leader to an approver.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum Event {
-    /// The log grew: fold these leaves, which end exactly at the checkpoint, and cosign it.
+    /// The log grew. The approver processes these leaves, which end exactly at the checkpoint, and
+    /// cosigns the checkpoint.
     Checkpoint {
         /// The leader's signed checkpoint, as a note.
         note: String,
-        /// The leaves from what the approver has to the checkpoint's size.
+        /// The leaves from the approver's position up to the checkpoint's size.
         leaves: Vec<OpenedLeaf>,
     },
-    /// A checkpoint has cosignatures of t and more than half of each role, by their names and dates: the leader
-    /// may not have verified them yet.
+    /// A checkpoint has cosignatures from at least t, and more than half, of each role. The leader
+    /// may have counted them by name and date without verifying them yet.
     Cosigned {
         /// The checkpoint with its cosignatures, as a note.
         note: String,
     },
     /// Sessions that this member has not answered.
     Sessions(Vec<SessionHeader>),
-    /// Certificates that this member has not offered keys for or not signed.
+    /// Draft certificates that still need this member's keys or signature.
     Drafts(Vec<CertificateDraft>),
     /// Approved requests that this member has not released or refused. Only a hint.
     Approved(Vec<RequestId>),
-    /// Requests whose order this member has not assessed, or not since something new was stated.
-    /// Only a hint.
+    /// Requests whose order this member has not assessed yet, or must assess again because of a new
+    /// statement. Only a hint.
     Triage(Vec<RequestId>),
 }
 
-/// The kind of the first leaf that this build cannot read, in an event that does not decode.
+/// Inspects an event that failed to decode, and returns the kind code of its first leaf that this
+/// build cannot read.
 pub fn unreadable_leaf(event: &[u8]) -> Option<u8> {
-    // `Event::Checkpoint` with the leaves as they are encoded.
+    // Decode the layout of `Event::Checkpoint`, but keep the leaves as bytes.
     let (variant, _, leaves): (u32, String, Vec<Vec<u8>>) = codec::decode(event).ok()?;
     match variant {
         0 => leaves
@@ -77,28 +79,31 @@ pub fn unreadable_leaf(event: &[u8]) -> Option<u8> {
     }
 }
 
-/// What the approver says on the stream; everything else goes by calls of its own.
+/// A message from an approver to the leader. Everything else that an approver sends is a separate
+/// call.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum Answer {
-    /// Its cosignature of the checkpoint of this size, as a note's signature line. It has folded
-    /// and persisted all leaves below that size.
+    /// The approver cosigns the checkpoint of this size. It has processed and persisted all leaves
+    /// below that size.
     Cosignature {
         /// The checkpoint's size.
         size: u64,
-        /// The signature line.
+        /// The cosignature, as a signature line of a signed note.
         line: String,
     },
-    /// It does not cosign, and why: a fork, a bad proof. An alarm.
+    /// The approver refuses to cosign, for example because of a fork or a bad proof. This is an
+    /// alarm.
     Refused {
         /// The checkpoint's size.
         size: u64,
-        /// Why.
+        /// The reason for the refusal.
         reason: String,
     },
 }
 
-/// `Operation::NameVoters`: whose checkpoints an approver follows, as its trust file lists them. What it
-/// says here is for the choice of a leader; it does not replace the approver's own checks.
+/// The arguments of `Operation::NameVoters`, by which an approver reports the vaults whose
+/// checkpoints its trust file accepts. The group uses this only to choose a leader. It does not
+/// replace the approver's own checks.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct NameVoters {
     /// The home shard.
@@ -111,17 +116,18 @@ pub struct NameVoters {
     pub voters: Vec<(Name, IdentityKey)>,
 }
 
-/// A voter that may not lead, because too few approvers follow it: one line of what
-/// `Operation::ReadFollowers` answers (empty request) for the groups that a node leads.
+/// A voter that may not lead, because too few approvers accept its checkpoints.
+/// `Operation::ReadFollowers`, which takes no arguments, lists these for the groups that a node
+/// leads.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Unfollowed {
     /// The home shard.
     pub shard: ShardId,
     /// The voter.
     pub node: NodeId,
-    /// Its id, as in its certificate name.
+    /// The voter's id, as it appears in the name of its certificate.
     pub name: Name,
-    /// The approvers whose trust files do not list it with its key.
+    /// The approvers whose trust files do not list the voter with its key.
     pub by: Vec<Name>,
 }
 

@@ -1,4 +1,4 @@
-//! Preservations, and the erasure that a subject asks for.
+//! Messages about holds (preservations), and about erasure at a subject's request.
 
 use bailiwick_envelope::change::PreservationPhase;
 use bailiwick_envelope::hold::{HoldDecision, HoldOrder};
@@ -7,42 +7,43 @@ use bailiwick_envelope::proposal::PreservationTerms;
 use bailiwick_types::{CommandKey, HoldId, Name, RequestId, ShardId, SubjectPseudonym, Timestamp};
 use serde::{Deserialize, Serialize};
 
-/// `Operation::Hold`: what an intake service does with preservations.
+/// The arguments of `Operation::Hold`, by which an intake service manages holds.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Hold {
-    /// Makes a retry the same command.
+    /// The idempotency key, which lets the vault recognise a retry.
     pub key: CommandKey,
     /// The home shard.
     pub shard: ShardId,
-    /// What to do.
+    /// The action to take.
     pub step: HoldStep,
 }
 
-/// What an intake service does with a preservation.
+/// An action of an intake service on a hold.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum HoldStep {
-    /// Hands one in; its quorum decides whether it stands.
+    /// Submits a hold. It takes effect only if a quorum approves it.
     Place {
-        /// What is to be kept.
+        /// The records to keep.
         order: Box<HoldOrder>,
-        /// On whose word.
+        /// The source of the hold.
         origin: HoldOrigin,
     },
-    /// Links one to a request for the same records.
+    /// Links a hold to a request for the same records.
     Link {
         /// The hold.
         hold: HoldId,
         /// The request.
         request: RequestId,
     },
-    /// Takes one back that nobody has agreed to.
+    /// Cancels a hold that no reviewer has approved.
     Cancel {
         /// The hold.
         hold: HoldId,
     },
 }
 
-/// `Operation::DecideHold`: a person of a committee signs for a step.
+/// The arguments of `Operation::DecideHold`, which submits a reviewer's signed decision about a
+/// hold.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DecideHold {
     /// The home shard.
@@ -51,25 +52,25 @@ pub struct DecideHold {
     pub decision: HoldDecision,
 }
 
-/// `Operation::ReadHolds`.
+/// The arguments of `Operation::ReadHolds`, which returns one hold or a page of holds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ReadHolds {
     /// The home shard.
     pub shard: ShardId,
-    /// Which ones.
+    /// The holds to return.
     pub which: WhichHolds,
 }
 
-/// Which holds are read.
+/// Selects the holds to read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum WhichHolds {
-    /// A page after this one, by id.
+    /// A page of the holds after this id, or the first page for `None`.
     After(Option<HoldId>),
-    /// This one.
+    /// The hold with this id.
     One(HoldId),
 }
 
-/// Holds, by id.
+/// A page of holds, ordered by id.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct HoldPage {
     /// The holds.
@@ -78,35 +79,36 @@ pub struct HoldPage {
     pub more: bool,
 }
 
-/// A preservation as it stands.
+/// The current state of a hold.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct HoldView {
-    /// Its id.
+    /// The hold's id.
     pub id: HoldId,
-    /// What is kept.
+    /// The records that the hold keeps.
     pub order: HoldOrder,
-    /// On whose word.
+    /// The source of the hold.
     pub origin: HoldOrigin,
-    /// What the policy demanded when it was received.
+    /// The policy's terms at the time the hold was received.
     pub terms: PreservationTerms,
-    /// When it was received.
+    /// The log time at which the hold was received.
     pub logged_at: Timestamp,
-    /// Where it stands.
+    /// The hold's current phase.
     pub phase: PreservationPhase,
-    /// First instant at which nothing is kept for it.
+    /// The time at which the hold stops protecting records.
     pub until: Timestamp,
-    /// How often it was extended.
+    /// The number of times that the hold was extended.
     pub extensions: u32,
-    /// The request that it is linked to.
+    /// The request that the hold is linked to, if any.
     pub request: Option<RequestId>,
-    /// Who has signed for what.
+    /// The signed decisions, each with the name of its signer.
     pub decisions: Vec<(HoldDecision, Name)>,
 }
 
-/// `Operation::EraseSubject`: a subject asked for it.
+/// The arguments of `Operation::EraseSubject`, which erases a subject's records at the subject's
+/// request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct EraseSubject {
-    /// Makes a retry the same command.
+    /// The idempotency key, which lets the vault recognise a retry.
     pub key: CommandKey,
     /// The shard that has the subject's records.
     pub shard: ShardId,
@@ -114,11 +116,11 @@ pub struct EraseSubject {
     pub subject: SubjectPseudonym,
 }
 
-/// The answer to a subject who asked for erasure.
+/// The reply to `Operation::EraseSubject`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Erased {
     /// The receipt; its digest is a leaf of the log.
     pub receipt: ErasureReceipt,
-    /// Whether another call erases more.
+    /// Whether another call would erase more records.
     pub more: bool,
 }

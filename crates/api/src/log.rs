@@ -1,4 +1,4 @@
-//! Reading a jurisdiction's transparency log.
+//! Messages for reading, publishing and continuing a jurisdiction's transparency log.
 
 use bailiwick_envelope::certificate::MemberSignature;
 use bailiwick_envelope::continuation::Continuation;
@@ -7,47 +7,49 @@ use serde::{Deserialize, Serialize};
 
 pub use bailiwick_envelope::evidence::ProvenLeaf;
 
-/// `Operation::ReadLog`; answers [`LogPage`].
+/// The arguments of `Operation::ReadLog`, which returns leaves with their proofs as a [`LogPage`].
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 pub struct ReadLog {
     /// The home shard.
     pub shard: ShardId,
-    /// The first leaf wanted.
+    /// The index of the first leaf to return.
     pub from: u64,
-    /// At most this many, at most 1,000.
+    /// The maximum number of leaves to return, up to 1,000.
     pub limit: u32,
 }
 
-/// `Operation::SignContinuation`; answers [`crate::cluster::Accepted`].
+/// The arguments of `Operation::SignContinuation`, by which a member agrees that a log continues
+/// under a new origin. The reply is [`crate::cluster::Accepted`].
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct SignContinuation {
     /// The home shard.
     pub shard: ShardId,
-    /// How the log goes on, as the member's own trust file says.
+    /// The continuation, as the member's trust file states it.
     pub continuation: Continuation,
     /// The member's signature.
     pub signature: MemberSignature,
 }
 
-/// `Operation::ReadPublication`: the end of a period of the published log; answers [`Publication`].
+/// The arguments of `Operation::ReadPublication`, which asks for the checkpoint to publish at the
+/// end of a publication period. The reply is [`Publication`].
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 pub struct ReadPublication {
     /// The home shard.
     pub shard: ShardId,
-    /// When the period ended.
+    /// The time at which the period ended.
     pub end: Timestamp,
-    /// The log's size then becomes a multiple of this many leaves.
+    /// The log is padded to a multiple of this many leaves.
     pub step: u16,
 }
 
-/// What is published at the end of a period.
+/// The checkpoint to publish at the end of a period.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Publication {
-    /// The checkpoint as a signed note; none before both committees have cosigned it.
+    /// The checkpoint as a signed note, or `None` until both committees have cosigned it.
     pub note: Option<String>,
 }
 
-/// Leaves, opened, with their proofs under the latest cosigned checkpoint.
+/// A page of opened leaves, with their inclusion proofs under the latest cosigned checkpoint.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct LogPage {
     /// The latest cosigned checkpoint as a signed note; none before the first.

@@ -1,11 +1,12 @@
-//! An instant in the outside API: RFC 3339 in JSON, microseconds in a frame.
+//! The timestamp type of the external API.
 
 use std::fmt;
 
 use bailiwick_types::Timestamp;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-/// An instant.
+/// A point in time. It is serialised as RFC 3339 text in JSON, and as microseconds in binary
+/// frames.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Moment(pub Timestamp);
 

@@ -1,5 +1,6 @@
-//! Messages about partitions of a jurisdiction (docs/decisions/0008-partitions.md): between the
-//! leaders of a home group and of a further partition, and from a partition to an approver.
+//! Messages about a jurisdiction's partitions (docs/decisions/0008-partitions.md). They pass
+//! between the leaders of the home group and of another partition, and from a partition to an
+//! approver.
 
 use bailiwick_envelope::certificate::KeyCertificate;
 use bailiwick_envelope::partition::{HomeState, KeptScope, PartitionRoot};
@@ -11,14 +12,15 @@ use serde::{Deserialize, Serialize};
 
 pub use bailiwick_envelope::evidence::PartPage;
 
-/// `Operation::FreezePart`; answers [`FrozenPart`].
+/// The arguments of `Operation::FreezePart`, which makes a partition freeze its part of a request's
+/// selection. The reply is [`FrozenPart`].
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct FreezePart {
     /// The partition.
     pub shard: ShardId,
     /// The request.
     pub request: DisclosureRequest,
-    /// How many leaves of the partition's log the home log has committed to.
+    /// The size of the partition's log as last recorded in the home group's log.
     pub known: u64,
 }
 
@@ -27,111 +29,116 @@ pub struct FreezePart {
 pub struct FrozenPart {
     /// The part.
     pub selection: Selection,
-    /// Its leaf in the partition's log.
+    /// The index of the part's leaf in the partition's log.
     pub leaf_index: u64,
-    /// The key periods of its records.
+    /// The key periods of the part's records.
     pub kids: Vec<KeyId>,
-    /// How far the partition's log has come, when it is further than `known`.
+    /// The current size and root of the partition's log, if it has grown beyond `known`.
     pub root: Option<PartitionRoot>,
 }
 
-/// `Operation::ReadPartInputs`; answers [`PartInputs`].
+/// The arguments of `Operation::ReadPartInputs`, which reads the PRF inputs of a part's records.
+/// The reply is [`PartInputs`].
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 pub struct ReadPartInputs {
     /// The partition.
     pub shard: ShardId,
     /// The request.
     pub request: RequestId,
-    /// The first record of the part wanted.
+    /// The index within the part of the first record to return.
     pub from: u32,
 }
 
-/// Record inputs of a part, in order; empty at its end.
+/// A page of a part's record inputs, in order. An empty page marks the end.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct PartInputs {
-    /// Each with its kind; at most 32,768.
+    /// Up to 32,768 inputs, each with its record's category.
     pub inputs: Vec<(Digest, Category)>,
 }
 
-/// `Operation::MirrorHome`; answers [`Mirrored`].
+/// The arguments of `Operation::MirrorHome`, by which the home group copies state to another
+/// partition. The reply is [`Mirrored`].
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct MirrorHome {
     /// The partition.
     pub shard: ShardId,
-    /// What it takes over.
+    /// The state to copy.
     pub what: Mirror,
-    /// How many leaves of the partition's log the home log has committed to.
+    /// The size of the partition's log as last recorded in the home group's log.
     pub known: u64,
 }
 
-/// What a further partition takes over from its home group.
+/// State or an instruction that a partition receives from its home group.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum Mirror {
-    /// Who may act, and whether the jurisdiction is frozen.
+    /// The enrolled services, and whether the jurisdiction is frozen.
     Settings(HomeState),
     /// A valid certificate.
     Certificate(Box<KeyCertificate>),
-    /// What holds and requests ask about: it is kept from deletion.
+    /// The scopes of holds and requests, whose records the partition must not delete.
     Keep(Vec<KeptScope>),
-    /// It was told everything that it must keep, and may delete the rest.
+    /// The partition has received every scope that it must keep, and may delete other records that
+    /// are due.
     Delete {
-        /// Size of the home log when it was so.
+        /// The size of the home group's log at the time when this was true.
         leaves: u64,
         /// The policy in force.
         policy: PolicyStatement,
     },
-    /// Nobody can read this key period any more, and nothing needs it: its records and session headers go.
+    /// This key period can no longer be opened and is not needed, so the partition drops its
+    /// records and session headers.
     End(KeyId),
-    /// It freezes its part of a request's selection without the records of these key periods, which too few members
-    /// would open. A vault that does not apply commands of version 6 does not know it.
+    /// The partition freezes its part of a request's selection, leaving out key periods that too
+    /// few members could open. Vaults below command version 6 do not support this.
     Freeze {
         /// The request.
         request: Box<DisclosureRequest>,
-        /// The periods.
+        /// The key periods to leave out.
         spent: Vec<KeyId>,
     },
 }
 
-/// What a further partition has after it took something over.
+/// A partition's state after `Operation::MirrorHome`.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Mirrored {
-    /// The certificates that it knows.
+    /// The certificates that the partition knows.
     pub certificates: Vec<CertificateId>,
-    /// How far its log has come, when it is further than `known`.
+    /// The current size and root of the partition's log, if it has grown beyond `known`.
     pub root: Option<PartitionRoot>,
 }
 
-/// `Operation::CheckRelease`; answers [`crate::cluster::Accepted`] when ciphertext of the request may
-/// be handed to this recipient.
+/// The arguments of `Operation::CheckRelease`, which asks whether a request's ciphertext may be
+/// handed to a recipient. If so, the reply is [`crate::cluster::Accepted`].
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct CheckRelease {
     /// The home shard.
     pub shard: ShardId,
     /// The request.
     pub request: RequestId,
-    /// Who asks for the ciphertext.
+    /// The recipient that asks for the ciphertext.
     pub recipient: Name,
 }
 
-/// `Operation::CheckNotified`, to the home group's leader; answers [`crate::cluster::Accepted`] when the partition was
-/// told of every hold that stands.
+/// The arguments of `Operation::CheckNotified`, which asks the home group's leader whether a
+/// partition has been told of every active hold. If so, the reply is [`crate::cluster::Accepted`].
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 pub struct CheckNotified {
-    /// The further partition.
+    /// The partition, which is not the home group.
     pub shard: ShardId,
 }
 
-/// `Operation::ReadPart`; answers [`PartPage`].
+/// The arguments of `Operation::ReadPart`, which reads a part's records with their proofs. The
+/// reply is [`PartPage`].
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 pub struct ReadPart {
-    /// The further partition.
+    /// The partition, which is not the home group.
     pub shard: ShardId,
     /// The request.
     pub request: RequestId,
-    /// The first record of the part wanted.
+    /// The index within the part of the first record to return.
     pub from: u32,
-    /// At most this many, at most 512.
+    /// The maximum number of records to return, up to 512.
     pub limit: u32,
-    /// Leaves of the tree of the partition's log under which everything is to be proven.
+    /// The size of the partition's log that the proofs must refer to.
     pub size: u64,
 }

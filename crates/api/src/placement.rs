@@ -1,78 +1,84 @@
-//! Where groups are: leaders that hand over, nodes that begin, and what lies in a data folder.
+//! Messages about the placement of groups: starting a node, transferring leadership, mending a
+//! replica, and checking a data folder.
 
 use bailiwick_types::{Digest, Name, NodeId, Region, ShardId};
 use serde::{Deserialize, Serialize};
 
-/// `Operation::BeginNode`: the caller begins with this disk.
+/// The arguments of `Operation::BeginNode`, by which a node reports the disk that it starts with.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BeginNode {
     /// The caller's number.
     pub node: NodeId,
-    /// What it drew when its disk was blank.
+    /// The random id that the node generated when its disk was blank.
     pub disk: Digest,
 }
 
-/// `Operation::TransferGroup`: the group's leader hands over.
+/// The arguments of `Operation::TransferGroup`, which makes a group's leader hand over to another
+/// voter.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TransferGroup {
     /// The shard; none for the directory.
     pub shard: Option<ShardId>,
-    /// To whom; to the voter that has most of the log when absent.
+    /// The new leader. `None` chooses the voter with the longest log.
     pub to: Option<NodeId>,
 }
 
-/// Who leads now.
+/// The reply to `Operation::TransferGroup`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Transferred {
     /// The new leader.
     pub leader: NodeId,
 }
 
-/// `Operation::MendReplica`: of the node that is asked.
+/// The arguments of `Operation::MendReplica`, which resolves a divergence of the replica on the
+/// node that is called.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct MendReplica {
     /// The shard; none for the directory.
     pub shard: Option<ShardId>,
-    /// How.
+    /// The way to resolve it.
     pub mend: Mend,
 }
 
-/// What becomes of a replica that differs from others.
+/// A way to resolve a replica's divergence from the others.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Mend {
-    /// It is the right one: those that differ from it are wrong.
+    /// Declares that this replica is correct, and that replicas which differ from it are wrong.
     Choose,
-    /// It is wrong: its content is replaced by the leader's, and what only it had is gone.
+    /// Replaces this replica's content with the leader's. Data that only this replica had is lost.
     Rebuild,
 }
 
-/// What lies in a node's data folder (`Operation::CheckPlacement`, empty request). Of the snapshots that a
-/// running node keeps elsewhere only what is wrong is told.
+/// The reply to `Operation::CheckPlacement`, which takes no arguments. It describes the content of
+/// a node's data folder. For snapshots that a running node keeps elsewhere, it reports only
+/// violations.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FolderReport {
     /// The node.
     pub node: NodeId,
-    /// Its id, as in its certificate name.
+    /// The node's id, as it appears in the name of its certificate.
     pub name: Name,
-    /// Where it stands.
+    /// The node's region.
     pub region: Region,
-    /// Files that were read.
+    /// The number of files that were read.
     pub files: u64,
-    /// Their bytes.
+    /// The total size of those files in bytes.
     pub bytes: u64,
-    /// The shards that have anything there, in order.
+    /// The shards that have any data in the folder, in order.
     pub shards: Vec<ShardId>,
-    /// What must not be there.
+    /// Files with content that must not be on this node.
     pub violations: Vec<Violation>,
-    /// What could not be looked into, and why; the file that holds it belongs where it is.
+    /// Content that could not be inspected, with the reason. The file that contains it is itself
+    /// correctly placed.
     pub unread: Vec<Violation>,
 }
 
-/// A file and what is wrong with it.
+/// A problem with one file.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Violation {
-    /// Its path below the data folder; of a snapshot that the node keeps elsewhere, its whole path.
+    /// The file's path relative to the data folder, or the full path of a snapshot that is kept
+    /// elsewhere.
     pub file: String,
-    /// What is wrong.
+    /// A description of the problem.
     pub reason: String,
 }

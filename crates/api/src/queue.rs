@@ -1,5 +1,6 @@
-//! The review queue: requests that wait for people, the most urgent first, with who still has to
-//! decide, and what an intake desk looks for in it. No subject is in it.
+//! The review queue, which lists the requests that are waiting for people, most urgent first, with
+//! the decisions that they still need. An intake desk has its own view of it. The queue names no
+//! subjects.
 
 use bailiwick_envelope::request::Purpose;
 use bailiwick_types::{Jurisdiction, Name, RequestId, Role, ShardId, Slot, worded_enum};
@@ -9,30 +10,31 @@ use crate::moment::Moment;
 use crate::request::RequestState;
 use crate::schema::{enumerations, shapes};
 
-/// Most entries of one page.
+/// The maximum number of entries in one page.
 pub const QUEUE_PAGE: u32 = 1000;
 
-/// `Operation::ReviewQueue`; answers [`QueuePage`].
+/// The arguments of `Operation::ReviewQueue`, which returns a [`QueuePage`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ReviewQueue {
     /// The home shard.
     pub shard: ShardId,
-    /// Begin after this entry: its deadline and number.
+    /// Start after the entry with this deadline and number.
     pub after: Option<(Moment, u32)>,
-    /// At most this many, 1 to 1,000.
+    /// The maximum number of entries to return, from 1 to 1,000.
     pub limit: u32,
-    /// Only what the reviewer of this slot has not decided.
+    /// If set, return only the requests that this slot's reviewer has not decided.
     pub seat: Option<Seat>,
 }
 
 worded_enum! {
-    /// What the law calls the data asked for, by purpose and window.
+    /// The legal category of the requested data, which follows from the request's purpose and time
+    /// window.
     #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
     #[serde(rename_all = "lowercase")]
     pub enum LegalCategory {
-        /// Who a user is: the phone number.
+        /// Data about a user's identity: the phone number.
         Subscriber => "subscriber",
-        /// An address, port and instant asked only to identify the user behind them.
+        /// An address, port and time, requested only to identify the user behind them.
         Identification => "identification",
         /// A history of addresses.
         Traffic => "traffic",
@@ -40,8 +42,9 @@ worded_enum! {
 }
 
 impl LegalCategory {
-    /// The category of a purpose and the longest window of addresses, where an identification may be at
-    /// most so long: the forum's policy says how long.
+    /// Classifies a request. `ip_minutes` is its longest window of IP addresses, and
+    /// `identify_minutes` is the longest window that the forum's policy still treats as an
+    /// identification.
     pub fn of(purpose: Purpose, ip_minutes: u32, identify_minutes: u32) -> Self {
         match purpose {
             _ if ip_minutes == 0 => Self::Subscriber,
@@ -53,7 +56,7 @@ impl LegalCategory {
     }
 }
 
-/// How urgent an order is.
+/// The urgency of an order.
 pub type Urgency = bailiwick_envelope::ticket::TicketPriority;
 
 enumerations! {
@@ -87,39 +90,39 @@ shapes! {
         pub id: RequestId,
         /// The custody jurisdiction.
         pub jurisdiction: Jurisdiction,
-        /// Its number there.
+        /// The request's number within the jurisdiction.
         pub number: u32,
-        /// Where it stands.
+        /// The request's state.
         pub state: RequestState,
         /// The state that issued the order.
         pub forum: Jurisdiction,
         /// The authority.
         pub authority: Name,
-        /// Its case reference.
+        /// The authority's case reference.
         pub reference: String,
-        /// What the values are for.
+        /// The purpose of the request.
         pub purpose: Purpose,
-        /// What the law calls the data asked for.
+        /// The legal category of the requested data.
         pub category: LegalCategory,
         /// The longest window of IP addresses asked for, in minutes; 0 when none are.
         pub ip_minutes: u32,
-        /// How many records were found.
+        /// The number of records found.
         pub count: u32,
-        /// When it was received.
+        /// When the request was received.
         pub received_at: Moment,
         /// When the decision is due.
         pub due: Moment,
-        /// When it lapses.
+        /// When the request lapses.
         pub lapses: Moment,
         /// Whether the decision is overdue.
         pub overdue: bool,
-        /// How urgent the order's sender says that it is, when it came with a ticket.
+        /// The urgency that the order's sender claims, if the order came with a ticket.
         pub priority: Option<Urgency>,
-        /// Who has to act for it to go on, in words.
+        /// The parties that must act next, as text for people to read.
         pub waits_for: Vec<String>,
         /// Approvals still needed.
         pub needed: Vec<Needed>,
-        /// Whose decision counts now and has not been made.
+        /// The slots that can decide now and have not done so.
         pub undecided: Vec<Seat>,
     }
 }
@@ -129,34 +132,37 @@ shapes! {
 pub struct QueuePage {
     /// The entries, the most urgent first.
     pub entries: Vec<QueueEntry>,
-    /// Whether there are more.
+    /// Whether there are more entries.
     pub more: bool,
-    /// How many requests wait in the whole queue.
+    /// The number of requests in the whole queue.
     pub open: u32,
-    /// How many of them are overdue.
+    /// The number of those requests that are overdue.
     pub overdue: u32,
 }
 
-/// `Operation::OfficeQueue`; answers [`OfficePage`].
+/// The arguments of `Operation::OfficeQueue`, which returns an intake desk's view of the queue as
+/// an [`OfficePage`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OfficeQueue {
     /// The home shard.
     pub shard: ShardId,
-    /// At most so many entries for the desk's people, for the rights panel, and of `entered`; 1 to 1,000.
+    /// The maximum number of entries, from 1 to 1,000. It applies separately to the desk's tasks,
+    /// the rights panel's tasks and `entered`.
     pub limit: u32,
     /// Requests that were entered through the desk.
     pub entered: Vec<RequestId>,
 }
 
-/// What an intake desk's people look for in one jurisdiction's queue.
+/// An intake desk's view of one jurisdiction's queue.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OfficePage {
-    /// The most urgent of what they or the panel have to do, and of what they entered; each once.
+    /// The most urgent requests that need the desk's staff or the rights panel, or that the desk
+    /// entered. Each appears once.
     pub entries: Vec<QueueEntry>,
-    /// Whether the desk's people have more to do.
+    /// Whether more requests need the desk's staff.
     pub more: bool,
-    /// Whether more waits for the panel.
+    /// Whether more requests need the rights panel.
     pub more_panel: bool,
-    /// Those of `entered` that are in the queue.
+    /// The requests from `entered` that are in the queue.
     pub waiting: Vec<RequestId>,
 }

@@ -1,32 +1,33 @@
-//! Why a vault node did not do what it was asked.
+//! The errors that a vault node returns to its callers.
 
 use bailiwick_types::{NodeId, RejectionCode, ShardId};
 use serde::{Deserialize, Serialize};
 
-/// A typed refusal. It travels as the payload of a refused call.
+/// The reason that a vault node refused a call. It is sent as the payload of the refusal.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 pub enum Refusal {
-    /// This node does not lead the group: ask the named one. Nothing was done.
+    /// This node does not lead the group, and did nothing. Call the leader instead.
     #[error("this node does not lead the group")]
     NotLeader {
         /// The leader's id and address, when known.
         leader: Option<(NodeId, String)>,
     },
-    /// No such shard in the cluster, or none on this node.
+    /// The shard does not exist in the cluster, or has no replica on this node.
     #[error("this node has no shard {0}")]
     NoSuchShard(ShardId),
-    /// The message is not of the operation's form: the caller's fault.
+    /// The message does not have the operation's format. This is a bug in the caller.
     #[error("malformed message: {0}")]
     Malformed(String),
-    /// The state machine, or the node before it, said no; `message` names field and reason.
+    /// The state machine rejected the command, or the node did before proposing it. `message` names
+    /// the field and the reason.
     #[error("{message}")]
     Rejected {
-        /// What programs go by.
+        /// The code for programs to match on.
         code: RejectionCode,
-        /// What is wrong, for persons.
+        /// An explanation for people.
         message: String,
     },
-    /// Too much is under way; nothing was done. Try again later.
+    /// The node is overloaded, and did nothing. Try again later.
     #[error("the node is overloaded, so nothing was done; try again later")]
     Overloaded,
     /// The group has no leader that can commit just now; nothing was done.
@@ -35,7 +36,7 @@ pub enum Refusal {
     /// The outcome is unknown: send the same command with the same key again.
     #[error("the outcome is unknown; send the same command again")]
     Unknown,
-    /// What was asked for does not exist.
+    /// The requested item does not exist.
     #[error("{0} does not exist")]
     NotFound(String),
     /// The node's disk failed.
@@ -44,7 +45,7 @@ pub enum Refusal {
 }
 
 impl Refusal {
-    /// Whether the same call may succeed later or elsewhere without being changed.
+    /// Returns whether the same call may succeed if it is retried later or on another node.
     pub fn is_transient(&self) -> bool {
         match self {
             Self::NotLeader { .. } | Self::Overloaded | Self::Unavailable | Self::Unknown => true,

@@ -1,4 +1,5 @@
-//! The register of authorities and the policy in force: changes by two persons, and reading them.
+//! Messages that read and change the register of authorities and the policy in force. Every change
+//! needs two people.
 
 use bailiwick_envelope::consent::ChangeConsent;
 use bailiwick_envelope::proposal::{CallBack, Change, PolicyTerms};
@@ -6,10 +7,11 @@ use bailiwick_types::{CommandKey, Digest, Name, ShardId, Timestamp};
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 
-/// `Operation::ProposeChange`: another person must confirm it.
+/// The arguments of `Operation::ProposeChange`, which proposes a change for a second person to
+/// confirm.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ProposeChange {
-    /// Makes a retry the same command.
+    /// The idempotency key, which lets the vault recognise a retry.
     pub key: CommandKey,
     /// The home shard.
     pub shard: ShardId,
@@ -17,51 +19,54 @@ pub struct ProposeChange {
     pub change: Change,
 }
 
-/// A change waits for a second person.
+/// The reply to `Operation::ProposeChange`. The change now waits for a second person.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ChangeProposed {
-    /// The change, as the second person names it.
+    /// The change's id, by which the second person confirms it.
     pub change: Digest,
-    /// When the proposal is void.
+    /// The time at which the proposal expires.
     pub confirm_before: Timestamp,
 }
 
-/// `Operation::ConfirmChange`: never by who proposed it.
+/// The arguments of `Operation::ConfirmChange`. The caller must not be the person who proposed the
+/// change.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ConfirmChange {
-    /// Makes a retry the same command.
+    /// The idempotency key, which lets the vault recognise a retry.
     pub key: CommandKey,
     /// The home shard.
     pub shard: ShardId,
-    /// The change.
+    /// The change's id.
     pub change: Digest,
 }
 
-/// A change is confirmed.
+/// The reply to `Operation::ConfirmChange`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ChangeConfirmed {
-    /// When it takes effect.
+    /// The time at which the change takes effect.
     pub takes_effect_at: Timestamp,
 }
 
-/// `Operation::HandInChange`; answers when the change takes effect, or until when a proposal may be confirmed.
-/// A desk hands on what a person of the rights panel signed on another device.
+/// The arguments of `Operation::HandInChange`, by which a desk forwards a proposal or confirmation
+/// that a person of the rights panel signed on another device. The reply is the time at which the
+/// change takes effect or, for a proposal, the deadline for confirming it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct HandInChange {
     /// The home shard.
     pub shard: ShardId,
-    /// The change, when it is proposed.
+    /// The change itself, if this is a proposal.
     pub change: Option<Change>,
-    /// The person's word.
+    /// The person's signed consent.
     pub consent: ChangeConsent,
 }
 
-/// `Operation::ReadRegister`: authorities by name, page by page; policy and changes with each page.
+/// The arguments of `Operation::ReadRegister`, which returns a page of authorities ordered by name.
+/// Every page also has the policy and the pending changes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ReadRegister {
     /// The home shard.
     pub shard: ShardId,
-    /// Authorities after this one.
+    /// Start after the authority with this name.
     pub after: Option<Name>,
 }
 
@@ -70,9 +75,9 @@ pub struct ReadRegister {
 pub struct RegisterPage {
     /// Digest and version of the policy in force.
     pub policy: Option<(Digest, u32)>,
-    /// What the shard applies of it by itself.
+    /// The policy's terms that the shard enforces itself.
     pub terms: PolicyTerms,
-    /// Changes on their way.
+    /// The changes that have not taken effect yet.
     pub changes: Vec<WaitingChange>,
     /// Authorities, ascending by name.
     pub authorities: Vec<RegisteredAuthority>,
@@ -80,34 +85,35 @@ pub struct RegisterPage {
     pub more: bool,
 }
 
-/// A change on its way.
+/// A change that has not taken effect yet.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct WaitingChange {
-    /// Its id.
+    /// The change's id.
     pub id: Digest,
     /// The change.
     pub change: Change,
-    /// Who proposed it.
+    /// The person who proposed the change.
     pub proposed_by: Name,
-    /// When.
+    /// The time of the proposal.
     pub proposed_at: Timestamp,
-    /// Who confirmed it, once somebody has.
+    /// The person who confirmed the change, if it is confirmed.
     pub confirmed_by: Option<Name>,
-    /// When it takes effect; of an unconfirmed one, when it is void.
+    /// The time at which the change takes effect or, if it is unconfirmed, at which the proposal
+    /// expires.
     pub due_at: Timestamp,
 }
 
-/// An authority with who vouches for it.
+/// An authority in the register, with the people who vouch for it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RegisteredAuthority {
-    /// Canonical bytes of its entry; `bailiwick-policy` says what an entry is.
+    /// The canonical bytes of the authority's entry, whose format `bailiwick-policy` defines.
     pub entry: Bytes,
-    /// The call-back that it was enrolled with.
+    /// The call-back that verified the authority when it was enrolled.
     pub callback: Option<CallBack>,
-    /// Who proposed the entry.
+    /// The person who proposed the entry.
     pub proposed_by: Name,
-    /// Who confirmed it.
+    /// The person who confirmed the entry.
     pub confirmed_by: Name,
-    /// Since when it stands.
+    /// The time at which the entry took effect.
     pub since: Timestamp,
 }

@@ -1,4 +1,5 @@
-//! Requests, decisions, delivery and what people read of them.
+//! Messages that submit, decide, read and deliver requests for disclosure, and that look up a
+//! subject's activity.
 
 use bailiwick_envelope::approval::Approval;
 use bailiwick_envelope::order::{SealedDocument, SealedFile};
@@ -15,31 +16,34 @@ pub use bailiwick_envelope::case::RequestView;
 pub use bailiwick_envelope::evidence::LabelList;
 pub use bailiwick_types::RequestState;
 
-/// `Operation::SubmitRequest`; answers [`RequestView`].
+/// The arguments of `Operation::SubmitRequest`, which enters a request for disclosure. The reply is
+/// [`RequestView`].
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct SubmitRequest {
     /// The home shard.
     pub shard: ShardId,
     /// The request.
     pub request: DisclosureRequest,
-    /// The order's ticket: demanded by approvers where the policy has instruments. With one, the
-    /// request is triaged first; without, reviewers decide at once.
+    /// The order's ticket, which approvers require if the policy defines instruments. A request
+    /// with a ticket is triaged first. One without goes straight to the reviewers.
     pub ticket: Option<OrderTicket>,
-    /// The order's document, sealed to each member of one valid certificate; all copies name the
-    /// request's digest.
+    /// The order's document, sealed to each member of one valid certificate. Every copy carries the
+    /// document digest that the request names.
     pub documents: Vec<SealedDocument>,
 }
 
-/// `Operation::SubmitWithFiles`; answers [`RequestView`]. Nodes of earlier releases do not serve it.
+/// The arguments of `Operation::SubmitWithFiles`, which enters a request together with its order's
+/// files. The reply is [`RequestView`]. Nodes of earlier releases do not support it.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct SubmitWithFiles {
-    /// The request, as it is submitted without them.
+    /// The request, in the same form as without files.
     pub submit: SubmitRequest,
     /// The files, ascending by number.
     pub files: Vec<SealedFile>,
 }
 
-/// `Operation::Decide`; answers [`RequestView`].
+/// The arguments of `Operation::Decide`, which submits a reviewer's decision. The reply is
+/// [`RequestView`].
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Decide {
     /// The home shard.
@@ -48,7 +52,8 @@ pub struct Decide {
     pub approval: Approval,
 }
 
-/// `Operation::LookAgain`; answers [`RequestView`].
+/// The arguments of `Operation::LookAgain`, which submits a reviewer's second look. The reply is
+/// [`RequestView`].
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct LookAgain {
     /// The home shard.
@@ -57,34 +62,36 @@ pub struct LookAgain {
     pub look: SecondLook,
 }
 
-/// `Operation::RecallRequest`; answers [`RequestView`].
+/// The arguments of `Operation::RecallRequest`, which stops all further releases for a request. The
+/// reply is [`RequestView`].
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct RecallRequest {
-    /// Makes a retry the same command.
+    /// The idempotency key, which lets the vault recognise a retry.
     pub key: CommandKey,
     /// The home shard.
     pub shard: ShardId,
     /// The request.
     pub request: RequestId,
-    /// Why, in a person's words.
+    /// The reason, as free text.
     pub reason: String,
 }
 
-/// `Operation::Freeze`; answers [`crate::cluster::Accepted`].
+/// The arguments of `Operation::Freeze`, which stops or resumes all releases and writes in a
+/// jurisdiction. The reply is [`crate::cluster::Accepted`].
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Freeze {
-    /// Makes a retry the same command.
+    /// The idempotency key, which lets the vault recognise a retry.
     pub key: CommandKey,
     /// The home shard.
     pub shard: ShardId,
-    /// Whether to freeze or to unfreeze.
+    /// True to freeze, and false to unfreeze.
     pub frozen: bool,
-    /// Why, in a person's words.
+    /// The reason, as free text.
     pub reason: String,
 }
 
-/// `Operation::ReadRequest`; answers [`RequestView`]. Waits up to `wait_ms` for a state other than
-/// `unless`.
+/// The arguments of `Operation::ReadRequest`, which returns a [`RequestView`]. It waits up to
+/// `wait_ms` for the request's state to differ from `unless`.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct ReadRequest {
     /// The home shard.
@@ -97,33 +104,35 @@ pub struct ReadRequest {
     pub wait_ms: u32,
 }
 
-/// `Operation::ListRequests`; answers [`RequestList`].
+/// The arguments of `Operation::ListRequests`, which returns a page of requests as a
+/// [`RequestList`].
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct ListRequests {
     /// The home shard.
     pub shard: ShardId,
     /// Begin after this request.
     pub after: Option<RequestId>,
-    /// At most this many, at most 1,000.
+    /// The maximum number of requests to return, up to 1,000.
     pub limit: u32,
     /// Only requests that wait for decisions.
     pub open_only: bool,
 }
 
-/// `Operation::FindRequests`; answers [`RequestList`]: the latest requests about one of these subjects or of
-/// this order, the latest last.
+/// The arguments of `Operation::FindRequests`, which finds the latest requests that concern one of
+/// these subjects or this order. The reply is a [`RequestList`] with the newest last.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct FindRequests {
     /// The home shard.
     pub shard: ShardId,
-    /// The subjects, at most 256. A pseudonym says nothing in another jurisdiction.
+    /// The subjects, at most 256. A pseudonym is meaningful only in its own jurisdiction.
     pub subjects: Vec<SubjectPseudonym>,
     /// The digest of an order, as in its ticket: the same in every jurisdiction.
     pub order: Option<Digest>,
 }
 
-/// `Operation::FindNamed`; answers [`RequestList`]: the latest requests that a person may mean, the latest last.
-/// Nodes of earlier releases do not serve it: then only a whole id names a request.
+/// The arguments of `Operation::FindNamed`, which finds the latest requests that match an id prefix
+/// or a case reference. The reply is a [`RequestList`] with the newest last. Nodes of earlier
+/// releases do not support it, so with them only a full id finds a request.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct FindNamed {
     /// The home shard.
@@ -141,7 +150,7 @@ pub struct RequestList {
     pub more: bool,
 }
 
-/// One line of a list.
+/// A summary of one request in a list.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RequestSummary {
     /// The request.
@@ -152,13 +161,13 @@ pub struct RequestSummary {
     pub forum: Jurisdiction,
     /// The authority.
     pub authority: Name,
-    /// Its case reference.
+    /// The authority's case reference.
     pub reference: String,
-    /// Where it stands.
+    /// The request's state.
     pub state: RequestState,
     /// How many records were found.
     pub count: u32,
-    /// When it lapses.
+    /// The time at which the request lapses.
     pub not_after: Timestamp,
     /// Workflow slots that approved.
     pub workflow_approvals: Vec<Slot>,
@@ -166,7 +175,8 @@ pub struct RequestSummary {
     pub legal_approvals: Vec<Slot>,
 }
 
-/// `Operation::AcknowledgeDelivery`; answers [`crate::cluster::Accepted`].
+/// The arguments of `Operation::AcknowledgeDelivery`, by which a recipient confirms that it opened
+/// the records. The reply is [`crate::cluster::Accepted`].
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct AcknowledgeDelivery {
     /// The home shard.
@@ -177,10 +187,12 @@ pub struct AcknowledgeDelivery {
     pub count: u32,
 }
 
-/// `Operation::LogAnswer`: before the answer to an authority is written; answers [`crate::cluster::Accepted`].
+/// The arguments of `Operation::LogAnswer`, which a recipient calls before it writes the answer to
+/// an authority. The reply is [`crate::cluster::Accepted`].
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct LogAnswer {
-    /// Makes a retry the same command: an answer that is made again is another one.
+    /// The idempotency key, which lets the vault recognise a retry. An answer that is produced
+    /// again needs a new key.
     pub key: CommandKey,
     /// The home shard.
     pub shard: ShardId,
@@ -190,7 +202,8 @@ pub struct LogAnswer {
     pub manifest: Digest,
 }
 
-/// `Operation::ListLabels`; answers [`LabelList`], with all days (UTC) that the window touches.
+/// The arguments of `Operation::ListLabels`, which looks up a subject's records. The reply is a
+/// [`LabelList`] that covers every UTC day that the window touches.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct ListLabels {
     /// The shard.
@@ -201,57 +214,63 @@ pub struct ListLabels {
     pub from: Minute,
     /// First minute after the window.
     pub to: Minute,
-    /// A page ends with the day that brings it to so many records, at most 1,000, but has at least two days.
+    /// The page size in records, up to 1,000. A page ends with the day on which it reaches this
+    /// number, but covers at least two days.
     pub limit: u32,
 }
 
-/// `Operation::LookUp`: the same for a case that the log then names; answers [`LabelList`].
+/// The arguments of `Operation::LookUp`, which is like `ListLabels` but also names a case for the
+/// log. The reply is [`LabelList`].
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct LookUp {
-    /// What is asked.
+    /// The lookup.
     pub list: ListLabels,
-    /// For which case, in the words of whoever asks.
+    /// The caller's own reference for the case.
     pub case: String,
 }
 
-/// `Operation::LogLookup`: between vaults, before such a question is answered; answers [`crate::cluster::Accepted`].
+/// The arguments of `Operation::LogLookup`, which one vault sends to another to log a lookup before
+/// answering it. The reply is [`crate::cluster::Accepted`].
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct LogLookup {
     /// The home shard.
     pub shard: ShardId,
-    /// Who asks.
+    /// The service that makes the lookup.
     pub by: Name,
-    /// The same question has the same key for some minutes, and is logged once.
+    /// The idempotency key. The same lookup has the same key for a few minutes, so it is logged
+    /// only once.
     pub key: CommandKey,
-    /// For which case; empty where nobody said.
+    /// The caller's reference for the case, or empty if it gave none.
     pub case: String,
 }
 
-/// `Operation::LookUpAccounts`: whether there are records of each of an order's accounts, on the days (UTC) that its line
-/// touches; answers [`FoundAccounts`]. The log says it once for all of them. Nodes of earlier releases do not serve it.
+/// The arguments of `Operation::LookUpAccounts`, which asks whether each of an order's accounts has
+/// records on the UTC days that its scope line touches. The lookup is logged once for all accounts.
+/// The reply is [`FoundAccounts`]. Nodes of earlier releases do not support it.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct LookUpAccounts {
     /// The group that is asked.
     pub shard: ShardId,
-    /// All of the order's lines, also those of other groups' subjects: by them the home group knows one look from two.
+    /// All of the order's scope lines, including those of other groups' subjects. The home group
+    /// uses them to recognise calls that belong to the same lookup.
     pub lines: Vec<ScopeLine>,
-    /// For which case, in the words of whoever asks.
+    /// The caller's own reference for the case.
     pub case: String,
 }
 
-/// Of which accounts a group has records.
+/// The accounts for which a group has records.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct FoundAccounts {
-    /// The places of their lines, from 0, ascending.
+    /// The zero-based indices of those accounts' scope lines, ascending.
     pub lines: Vec<u32>,
 }
 
-/// `Operation::LogLookups`: as [`LogLookup`], before a question about several accounts is answered; answers
-/// [`crate::cluster::Accepted`].
+/// The arguments of `Operation::LogLookups`, which is like [`LogLookup`] but for a lookup of
+/// several accounts. The reply is [`crate::cluster::Accepted`].
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct LogLookups {
-    /// Who asks, and for which case. The key is that of the whole question.
+    /// The caller and the case. Its key covers the whole lookup.
     pub look: LogLookup,
-    /// How many accounts it is about.
+    /// The number of accounts looked up.
     pub accounts: u32,
 }

@@ -1,4 +1,4 @@
-//! Rosters: updates that members have signed, and what everybody may read of them.
+//! Messages that submit and read roster updates.
 
 use bailiwick_envelope::roster::SignedRosterUpdate;
 use bailiwick_types::{ShardId, Timestamp};
@@ -6,7 +6,8 @@ use serde::{Deserialize, Serialize};
 
 pub use bailiwick_envelope::offer::LoggedUpdate;
 
-/// `Operation::ChangeRoster`; answers [`RosterChanged`].
+/// The arguments of `Operation::ChangeRoster`, which logs a signed roster update. The reply is
+/// [`RosterChanged`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ChangeRoster {
     /// The home shard.
@@ -15,14 +16,15 @@ pub struct ChangeRoster {
     pub signed: Box<SignedRosterUpdate>,
 }
 
-/// The update is logged.
+/// The reply after a roster update has been logged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RosterChanged {
-    /// When it comes into force.
+    /// The time at which the update comes into force.
     pub takes_effect_at: Timestamp,
 }
 
-/// `Operation::ReadRosters`: updates by certificate and number; answers [`RosterPage`].
+/// The arguments of `Operation::ReadRosters`, which returns updates ordered by certificate and
+/// number as a [`RosterPage`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ReadRosters {
     /// The home shard.
@@ -34,8 +36,8 @@ pub struct ReadRosters {
 /// A page of logged updates.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RosterPage {
-    /// The updates; the reader verifies them.
+    /// The updates. The caller must verify them.
     pub updates: Vec<LoggedUpdate>,
-    /// Where the next page begins, if there is one.
+    /// The cursor for the next page, if there is one.
     pub next: Option<u64>,
 }

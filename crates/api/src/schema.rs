@@ -1,10 +1,10 @@
-//! The JSON form of the outside API's shapes, made from the types themselves, and the check of a value
-//! against it. What a document says of a body is what the service takes.
+//! Generates JSON schemas from the external API's types, and validates values against them. The
+//! OpenAPI documents and the services' validation use the same schemas, so they cannot disagree.
 //!
-//! A small part of JSON Schema 2020-12, as OpenAPI 3.1 uses it: `type`, `properties`, `required`,
-//! `additionalProperties`, `items`, `anyOf`, `oneOf`, `enum`, `minimum`, `maximum`, `minLength`,
-//! `maxLength`, `minItems`, `maxItems`, `$ref`, and formats of our own, each of which is a type's own
-//! parser.
+//! The schemas use a small subset of JSON Schema 2020-12, the dialect of OpenAPI 3.1: `type`,
+//! `properties`, `required`, `additionalProperties`, `items`, `anyOf`, `oneOf`, `enum`, `minimum`,
+//! `maximum`, `minLength`, `maxLength`, `minItems`, `maxItems` and `$ref`. Each custom format is
+//! validated by the parser of its Rust type.
 
 use bailiwick_envelope::record::{IpEvent, TransportProtocol};
 use bailiwick_envelope::request::Purpose;
@@ -16,23 +16,25 @@ use serde_json::{Map, Value, json};
 use crate::moment::Moment;
 use crate::request::RequestState;
 
-/// A type whose JSON form is known.
+/// A type that has a JSON schema.
 pub trait Described {
-    /// The name under which a document lists it; `None` is written out where it is used.
+    /// The name of the schema in an OpenAPI document. With `None`, the schema is inlined wherever
+    /// it is used.
     const NAME: Option<&'static str> = None;
     /// Whether a field of this type may be left out.
     const OPTIONAL: bool = false;
 
-    /// Its schema.
+    /// Builds the type's schema, adding any named schemas that it refers to to `schemas`.
     fn schema(schemas: &mut Schemas) -> Value;
 }
 
-/// The named schemas of a document.
+/// The named schemas of an OpenAPI document.
 #[derive(Clone, Debug, Default)]
 pub struct Schemas(Map<String, Value>);
 
 impl Schemas {
-    /// The schema of a type, or a reference to it.
+    /// Returns the schema of `T`. If `T` has a name, this registers the schema and returns a
+    /// reference to it.
     pub fn of<T: Described>(&mut self) -> Value {
         let Some(name) = T::NAME else {
             return T::schema(self);
@@ -46,8 +48,9 @@ impl Schemas {
         json!({ "$ref": format!("{COMPONENTS}{name}") })
     }
 
-    /// An object of which exactly one of several fields is given, as one schema for each of them. Generated
-    /// clients make a type of each; `oneOf` beside an object's own fields is more than most of them read.
+    /// Builds the schema of an object in which exactly one of several fields is set, as a separate
+    /// schema for each choice. Client generators turn each into a type. Most of them cannot handle
+    /// `oneOf` next to an object's own fields.
     pub fn one_of(&mut self, object: &Value, choices: &[(&str, &str)]) -> Value {
         let variants: Vec<Value> = choices
             .iter()
@@ -74,12 +77,13 @@ impl Schemas {
         json!({ "description": object["description"], "oneOf": variants })
     }
 
-    /// All of them, for `components.schemas`.
+    /// Returns all named schemas as the value of `components.schemas`.
     pub fn into_components(self) -> Value {
         Value::Object(self.0)
     }
 
-    /// What is wrong with a value of a type; `None` when it is of its form.
+    /// Validates `value` against the schema of `T`. Returns the first fault, or `None` if the value
+    /// is valid.
     pub fn fault<T: Described>(value: &Value) -> Option<Fault> {
         let mut schemas = Self::default();
         let schema = schemas.of::<T>();
@@ -87,10 +91,10 @@ impl Schemas {
     }
 }
 
-/// Where a document keeps its named schemas.
+/// The prefix of a reference to a named schema.
 const COMPONENTS: &str = "#/components/schemas/";
 
-/// An object under construction; what `shapes!` fills.
+/// A builder for an object's schema, used by `shapes!`.
 #[derive(Debug)]
 pub struct Object {
     description: String,
@@ -99,7 +103,7 @@ pub struct Object {
 }
 
 impl Object {
-    /// An object without fields.
+    /// Creates an object without fields.
     pub fn new(description: &str) -> Self {
         Self {
             description: description.trim().to_owned(),
@@ -128,7 +132,7 @@ impl Object {
         self
     }
 
-    /// The schema. A closed object takes no further fields.
+    /// Returns the finished schema. If `closed` is true, the schema rejects unknown fields.
     pub fn finish(self, closed: bool) -> Value {
         let mut schema = json!({
             "type": "object",
@@ -145,9 +149,11 @@ impl Object {
     }
 }
 
-/// Declares structs of the outside API, each with its schema: field names, descriptions and what may be
-/// left out are the code's own. A field's schema is its type's, or that of the type after `as`, which
-/// knows the limits that a text or a number has. `one of` names the fields of which exactly one is given.
+/// Declares structs of the external API together with their schemas. Field names, descriptions and
+/// optional fields all come from the declaration.
+///
+/// A field has the schema of its type, or of the type after `as`, which adds limits to a text or a
+/// number. `one of` names fields of which exactly one must be set.
 macro_rules! shapes {
     ($(
         $(#[$($meta:tt)*])*
@@ -166,7 +172,7 @@ macro_rules! shapes {
             fn schema(schemas: &mut $crate::schema::Schemas) -> serde_json::Value {
                 let description = concat!($($crate::schema::said!($($meta)*),)* "");
                 let object = $crate::schema::Object::new(description);
-                // An object without fields describes none.
+                // Avoid an unused-variable warning for objects without fields.
                 let _ = &schemas;
                 $(
                     let description = concat!($($crate::schema::said!($($field_meta)*),)* "");
@@ -190,7 +196,7 @@ macro_rules! shapes {
 }
 pub(crate) use shapes;
 
-/// The type that describes a field.
+/// Expands to the type whose schema describes a field.
 macro_rules! shown {
     ($kind:ty) => {
         $kind
@@ -201,7 +207,7 @@ macro_rules! shown {
 }
 pub(crate) use shown;
 
-/// The text of a documentation attribute, and nothing for every other one.
+/// Expands to the text of a `doc` attribute, or to an empty string for any other attribute.
 macro_rules! said {
     (doc = $text:literal) => {
         $text
@@ -212,7 +218,7 @@ macro_rules! said {
 }
 pub(crate) use said;
 
-/// Whether an attribute lets a field be left out.
+/// Expands to whether an attribute makes a field optional.
 macro_rules! defaults {
     (serde(default $($more:tt)*)) => {
         true
@@ -223,7 +229,7 @@ macro_rules! defaults {
 }
 pub(crate) use defaults;
 
-/// Whether an attribute refuses further fields.
+/// Expands to whether an attribute rejects unknown fields.
 macro_rules! closes {
     (serde(deny_unknown_fields)) => {
         true
@@ -272,7 +278,7 @@ impl<T: Described> Described for Vec<T> {
     }
 }
 
-/// Types that are texts with a parser of their own, which is the format's check.
+/// Implements `Described` for string types whose own parser validates the format.
 macro_rules! texts {
     ($($kind:ty, $format:literal, $pattern:literal;)+) => {
         $(
@@ -283,7 +289,8 @@ macro_rules! texts {
             }
         )+
 
-        /// What is wrong with a text of a format; it never repeats the text.
+        /// Returns the error if `text` does not have the named format. The error never repeats the
+        /// text.
         fn misformatted(format: &str, text: &str) -> Option<String> {
             match format {
                 "date-time" => Timestamp::parse_rfc3339(text).err().map(|e| e.to_string()),
@@ -313,12 +320,13 @@ impl Described for Slot {
     }
 }
 
-/// The schema of an enumeration: the words that its values are written as.
+/// Builds the schema of an enum from the serialised names of its values.
 pub fn words<T: serde::Serialize>(values: &[T]) -> Value {
     json!({ "type": "string", "enum": values })
 }
 
-/// Describes enumerations by all of their values. A document lists those that have a name.
+/// Implements `Described` for enums from a list of all their values. An enum that is given a name
+/// becomes a named schema.
 macro_rules! enumerations {
     ($($kind:ty $(as $name:literal)?: $values:expr;)+) => {$(
         impl $crate::schema::Described for $kind {
@@ -341,16 +349,17 @@ enumerations! {
     RequestState: RequestState::ALL;
 }
 
-/// What is wrong with a value: the caller's fault.
+/// A validation error in a value that the caller sent.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Fault {
     /// The field's path, such as `scope.from`; `body` for the value itself.
     pub field: String,
-    /// What is wrong; never the value.
+    /// The reason that the field is invalid. It never includes the value.
     pub reason: String,
 }
 
-/// What is wrong with a value under a schema of a document whose named schemas are `components`.
+/// Validates `value` against `schema`, and returns the first fault. `components` holds the named
+/// schemas, and `at` is the path of `value`.
 pub fn fault(schema: &Value, components: &Value, value: &Value, at: &str) -> Option<Fault> {
     if let Some(name) = schema["$ref"].as_str() {
         let name = name.trim_start_matches(COMPONENTS);
@@ -377,7 +386,7 @@ pub fn fault(schema: &Value, components: &Value, value: &Value, at: &str) -> Opt
             .collect();
         return match choices.len() - faults.len() {
             1 => None,
-            // The form that it was most likely meant to have is the one that it follows the deepest.
+            // Report the alternative that matched deepest, which the sender most likely intended.
             0 => faults
                 .into_iter()
                 .rev()
@@ -434,7 +443,7 @@ pub fn fault(schema: &Value, components: &Value, value: &Value, at: &str) -> Opt
     }
 }
 
-/// The bounds that a schema names, when a count is outside of them.
+/// Returns the schema's bounds as text if `count` is outside them.
 fn outside(schema: &Value, [least, most]: [&str; 2], count: usize) -> Option<String> {
     let (least, most) = (schema[least].as_u64(), schema[most].as_u64());
     let (low, high) = (least.unwrap_or(0), most.unwrap_or(u64::MAX));
@@ -473,7 +482,7 @@ fn object_fault(
                 }
             }
             None if schema["additionalProperties"] == Value::Bool(false) => {
-                // A key is the sender's text: repeated only when it looks like a key.
+                // The sender chose this key, so repeat it only if it looks like a field name.
                 let plain = |byte: u8| byte.is_ascii_lowercase() || byte == b'_';
                 let shown = name.len() <= 64 && name.bytes().all(plain);
                 let (field, reason) = match shown {

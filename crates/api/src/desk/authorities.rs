@@ -1,4 +1,5 @@
-//! What the desk takes and shows of the register of authorities, and of changes by two persons.
+//! The intake desk's JSON types for the register of authorities, and for changes that need two
+//! people.
 
 use bailiwick_types::{Digest, Jurisdiction, Name};
 use serde::{Deserialize, Serialize};
@@ -26,61 +27,62 @@ shapes! {
         pub more: bool,
     }
 
-    /// An authority, with what is believed about it.
+    /// An authority's entry in the register.
     #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
     pub struct AuthorityDetail {
-        /// Its name.
+        /// The authority's name.
         pub name: Name,
-        /// The state that it belongs to.
+        /// The state that the authority belongs to.
         pub forum: Jurisdiction,
-        /// The role in which it issues or validates orders.
+        /// The role in which the authority issues or validates orders.
         pub kind: String,
-        /// How far its enrolment has come.
+        /// The status of the authority's enrolment.
         pub state: String,
-        /// The categories of data that it may order.
+        /// The categories of data that the authority may order.
         pub competences: Vec<String>,
-        /// How many of its officers are enrolled.
+        /// The number of its officers that are enrolled.
         pub officers: u32,
-        /// Digest of its entry: what a change replaces.
+        /// The digest of the entry. A change names this digest to replace the entry.
         pub digest: Digest,
-        /// Who proposed the entry.
+        /// The person who proposed the entry.
         pub proposed_by: Name,
-        /// Who confirmed it.
+        /// The person who confirmed the entry.
         pub confirmed_by: Name,
-        /// Since when it stands.
+        /// When the entry took effect.
         pub since: Moment,
     }
 
-    /// A change, and the word of the person who proposes it.
+    /// A proposed change with its proposer's signed consent.
     #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
     #[serde(deny_unknown_fields)]
     pub struct ProposedChange {
         /// The change: canonical bytes, hexadecimal.
         pub change: String,
-        /// The person's signed word for it: canonical bytes, hexadecimal.
+        /// The proposer's signed consent: canonical bytes, hexadecimal.
         pub signed: String,
     }
 
-    /// One change.
+    /// Identifies one change.
     #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
     #[serde(deny_unknown_fields)]
     pub struct OfChange {
         /// The custody jurisdiction.
         pub jurisdiction: Jurisdiction,
-        /// The change.
+        /// The change's id.
         pub change: Digest,
     }
 
-    /// A step of a change was taken.
+    /// The result of proposing or confirming a change.
     #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
     pub struct ChangeTaken {
-        /// The change.
+        /// The change's id.
         pub change: Digest,
-        /// When it takes effect; of a proposal, until when another person may confirm it.
+        /// When the change takes effect or, for a proposal, the deadline for another person to
+        /// confirm it.
         pub due: Moment,
     }
 
-    /// The policy in force, and the changes on their way.
+    /// The policy in force, and the changes that have not taken effect yet.
     #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
     pub struct ChangeList {
         /// Version of the policy in force.
@@ -90,27 +92,28 @@ shapes! {
         pub changes: Vec<ChangeDetail>,
     }
 
-    /// A change on its way.
+    /// A change that has not taken effect yet.
     #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
     pub struct ChangeDetail {
-        /// The change.
+        /// The change's id.
         pub id: Digest,
         /// The authority whose entry changes.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub authority: Option<Name>,
-        /// The version of the policy that it brings.
+        /// The version of the policy that the change introduces.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub policy: Option<u32>,
-        /// Who proposed it.
+        /// The person who proposed the change.
         pub proposed_by: Name,
-        /// When.
+        /// When the change was proposed.
         pub proposed_at: Moment,
-        /// Who confirmed it, once somebody has.
+        /// The person who confirmed the change, if it is confirmed.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub confirmed_by: Option<Name>,
-        /// When it takes effect; of an unconfirmed one, when it is void.
+        /// When the change takes effect or, if it is unconfirmed, when the proposal expires.
         pub due: Moment,
-        /// What a device computes the change's id from: canonical bytes, hexadecimal.
+        /// The change itself, from which a signing device computes its id: canonical bytes,
+        /// hexadecimal.
         pub to_sign: String,
     }
 }
