@@ -1,4 +1,4 @@
-//! Holds: placing them, deciding on them and reading them.
+//! Calls that place holds, decide on them and read them.
 
 use bailiwick_api::hold::{DecideHold, Hold, HoldPage, HoldStep, HoldView, ReadHolds, WhichHolds};
 use bailiwick_envelope::hold::HoldDecision;
@@ -9,7 +9,7 @@ use futures::future::BoxFuture;
 use super::fresh_key;
 use crate::cluster::{CallFailure, Cluster};
 
-/// Hands a hold in, links it to a request, or takes it back.
+/// Submits a hold, links it to a request, or cancels it.
 ///
 /// # Errors
 /// [`CallFailure`].
@@ -24,7 +24,7 @@ pub fn hold(
     cluster.ask_shard(shard, Operation::Hold, &message)
 }
 
-/// Hands in a person's signed decision about a hold.
+/// Submits a reviewer's signed decision about a hold.
 ///
 /// # Errors
 /// [`CallFailure`].
@@ -38,7 +38,7 @@ pub fn decide_hold(
     cluster.ask_shard(shard, Operation::DecideHold, &message)
 }
 
-/// One hold as it stands.
+/// Reads one hold. Returns `None` if it does not exist.
 ///
 /// # Errors
 /// [`CallFailure`].
@@ -53,7 +53,7 @@ pub fn read_hold(
     })
 }
 
-/// At most 16 holds after `after`, by id.
+/// Reads up to 16 holds whose ids follow `after`, ordered by id.
 ///
 /// # Errors
 /// [`CallFailure`].
@@ -65,7 +65,7 @@ pub fn read_hold_page(
     read_page(cluster, jurisdiction, WhichHolds::After(after))
 }
 
-/// All holds, by id.
+/// Reads all holds, ordered by id.
 ///
 /// # Errors
 /// [`CallFailure`].

@@ -1,5 +1,5 @@
-//! What operators do: run the cluster, decide on holds, authorities and policies, and change the members of
-//! committees.
+//! Calls for operators: running the cluster, managing holds, authorities and policies, and changing
+//! the members of committees.
 
 pub mod erasure;
 pub mod holds;
@@ -8,7 +8,7 @@ pub mod register;
 pub mod rosters;
 pub mod snapshot;
 
-/// A command that is sent again has the same key.
+/// Generates a random idempotency key. Retries of a command must reuse its key.
 fn fresh_key() -> bailiwick_types::CommandKey {
     bailiwick_types::CommandKey(rand::random())
 }

@@ -1,4 +1,5 @@
-//! The register of authorities and policies: reading it, and changes that two people agree on.
+//! Calls that read the register of authorities and the policy, and that propose and confirm changes
+//! to them.
 
 use bailiwick_api::register::{
     ChangeConfirmed, ChangeProposed, ConfirmChange, ProposeChange, ReadRegister, RegisterPage,
@@ -41,7 +42,7 @@ pub fn confirm_change(
     cluster.ask_shard(shard, Operation::ConfirmChange, &message)
 }
 
-/// The whole register, with the policy in force and all changes on their way.
+/// Reads the whole register, with the policy in force and all pending changes.
 ///
 /// # Errors
 /// [`CallFailure`].
@@ -64,7 +65,8 @@ pub fn read_register(
     })
 }
 
-/// At most 16 authorities after `after`, with the policy in force and all changes on their way.
+/// Reads up to 16 authorities whose names follow `after`, with the policy in force and all pending
+/// changes.
 ///
 /// # Errors
 /// [`CallFailure`].
@@ -78,7 +80,7 @@ pub fn read_register_page(
     cluster.ask_shard(shard, Operation::ReadRegister, &read)
 }
 
-/// An entry begins with its authority's name.
+/// Reads the authority's name, which is the first field of its entry.
 fn name_of(registered: &bailiwick_api::register::RegisteredAuthority) -> Option<Name> {
     bailiwick_envelope::Decoder::new(&registered.entry)
         .parse("authority.name")

@@ -1,5 +1,5 @@
-//! Rosters as an operator reads and changes them. What the cluster shows counts only as far as its signatures
-//! do: [`roster`] replays it against a certificate that the own trust file believes.
+//! Calls that read and change rosters. Do not trust the updates that the cluster returns until
+//! [`roster`] has checked their signatures against a verified certificate.
 
 use bailiwick_api::roster::{ChangeRoster, LoggedUpdate, ReadRosters, RosterChanged, RosterPage};
 use bailiwick_envelope::certificate::VerifiedCertificate;
@@ -11,7 +11,7 @@ use futures::future::BoxFuture;
 
 use crate::cluster::{CallFailure, Cluster};
 
-/// Hands in an update that enough members have signed; says when it comes into force.
+/// Submits an update that a quorum has signed, and returns the time at which it comes into force.
 ///
 /// # Errors
 /// [`CallFailure`].
@@ -27,7 +27,7 @@ pub fn change_roster(
     Box::pin(changed.map_ok(|changed: RosterChanged| changed.takes_effect_at))
 }
 
-/// Every logged update of a jurisdiction's rosters, by certificate and number.
+/// Reads every logged update of a jurisdiction's rosters, ordered by certificate and number.
 ///
 /// # Errors
 /// [`CallFailure`].
@@ -52,8 +52,8 @@ pub fn read_updates(
     })
 }
 
-/// A certificate's roster by these updates. One that its members did not sign counts for nothing, and neither
-/// does any after it.
+/// Builds a certificate's roster from `updates`. An update that does not verify is ignored with a
+/// warning, and so are the updates that build on it.
 pub fn roster(certificate: &VerifiedCertificate, updates: &[LoggedUpdate]) -> Roster {
     let mut roster = Roster::new(certificate.clone());
     let id = certificate.id();

@@ -1,5 +1,6 @@
-//! Receiving a snapshot of a group from a voter, over a connection of its own, so that no call waits
-//! behind it. What arrives is not verified here: the file says what it is, and who keeps it reads it.
+//! Downloads a group's snapshot from a voter. The download has its own connection, so it does not
+//! delay other calls. This module does not verify the snapshot. The file describes itself, and the
+//! caller that stores it must check it.
 
 use std::time::Duration;
 
@@ -19,16 +20,17 @@ use tokio::time::Instant;
 
 use crate::cluster::{CallFailure, Cluster};
 
-/// How long voters are tried until one begins to send.
+/// How long to keep trying voters until one starts to send.
 const PATIENCE: Duration = Duration::from_secs(20);
-/// Wait between two attempts.
+/// The pause between two attempts.
 const PAUSE: Duration = Duration::from_millis(200);
-/// Longest that a node may take for its snapshot before the first byte: it writes all of it first.
+/// How long to wait for the first byte. The node writes its whole snapshot before it sends any of
+/// it.
 const FIRST: Duration = Duration::from_secs(10 * 60);
-/// Longest that a node may stay silent between two messages.
+/// How long to wait between two messages.
 const SILENCE: Duration = Duration::from_secs(60);
 
-/// Why no snapshot was received.
+/// The reason that a snapshot download failed.
 #[derive(Debug, thiserror::Error)]
 pub enum SnapshotFailure {
     /// No voter began to send.
@@ -37,19 +39,19 @@ pub enum SnapshotFailure {
     /// A node began to send and stopped.
     #[error("node at {address} stopped after {bytes} bytes: {reason}")]
     Interrupted {
-        /// The node.
+        /// The node's address.
         address: String,
         /// Bytes received.
         bytes: u64,
-        /// Why.
+        /// The cause of the interruption.
         reason: String,
     },
-    /// What was received could not be kept: this machine's disk.
+    /// Writing the snapshot to this machine's disk failed.
     #[error("cannot save the snapshot")]
     Keep(#[source] std::io::Error),
 }
 
-/// The latest cosigned checkpoint that the cluster shows of a jurisdiction, not verified.
+/// Reads a jurisdiction's latest cosigned checkpoint, without verifying it.
 ///
 /// # Errors
 /// [`CallFailure`], for instance when the group has no leader.
@@ -64,11 +66,11 @@ pub fn cosigned(
     Box::pin(asked.map_ok(|page: LogPage| page.checkpoint))
 }
 
-/// Receives a snapshot and hands its bytes to `keep` in order; returns how many there were. From
-/// `node`, or from whichever voter the others name as the leader.
+/// Downloads a snapshot, passes its bytes to `keep` in order, and returns their number. The
+/// snapshot comes from `node` if given. Otherwise the leader is tried first, then the other voters.
 ///
 /// # Errors
-/// [`SnapshotFailure`]; what was kept until then is of no use.
+/// Returns [`SnapshotFailure`]. The caller must then discard the bytes received so far.
 pub async fn receive(
     cluster: &Cluster,
     asked: &SaveSnapshot,
@@ -117,7 +119,7 @@ fn begin<'a>(
             let last = match open(cluster, &address, header.clone()).await {
                 Ok((sender, receiver, first)) => return Ok((address, sender, receiver, first)),
                 Err(Failed::Refused(Refusal::NotLeader { leader })) => {
-                    // Only where the caller did not insist on a node may it be sent on.
+                    // Follow a redirect to the leader only if the caller did not choose a node.
                     named = leader
                         .map(|(_, address)| address)
                         .filter(|_| node.is_none());
@@ -145,7 +147,8 @@ fn begin<'a>(
     })
 }
 
-/// Addresses to ask: the one node, or the leader first and then the other voters.
+/// Returns the addresses to try: only `node` if given, and otherwise the leader followed by the
+/// other voters.
 fn candidates(
     description: &ClusterDescription,
     shard: Option<ShardId>,

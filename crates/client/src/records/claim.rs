@@ -1,5 +1,6 @@
-//! Whose a call's records are while they wait for a lane. Until one begins to seal them their caller can take them back, and
-//! then knows that nothing was done. Not here: the lanes, and what they answer.
+//! Settles the race between a caller that gives up waiting and a lane that starts to seal its
+//! records. Until a lane claims the records, the caller can withdraw them and be sure that nothing
+//! was stored.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -8,26 +9,27 @@ use std::time::Duration;
 use tokio::sync::oneshot::{Receiver, error::RecvError};
 use tokio::time::timeout;
 
-/// The records of one call, for whoever claims them first.
+/// The right to one call's records, which goes to the first party that takes it.
 #[derive(Clone, Default)]
 pub(crate) struct Claim(Arc<AtomicBool>);
 
 impl Claim {
-    /// Claims them; false when somebody has.
+    /// Takes the claim. Returns false if it was already taken.
     pub(crate) fn take(&self) -> bool {
         !self.0.swap(true, Ordering::AcqRel)
     }
 
-    /// Whether somebody has claimed them.
+    /// Returns whether the claim has been taken.
     pub(crate) fn is_taken(&self) -> bool {
         self.0.load(Ordering::Acquire)
     }
 }
 
-/// Waits for a lane's answer. `None` when none has begun within `patience`: then none will.
+/// Waits for a lane's answer. If no lane has claimed the records within `patience`, this withdraws
+/// them and returns `None`.
 ///
 /// # Errors
-/// The lane has ended without an answer.
+/// Returns an error if the lane stopped without answering.
 pub(crate) async fn answered<T>(
     mut answer: Receiver<T>,
     claim: &Claim,

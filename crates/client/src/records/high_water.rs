@@ -1,4 +1,5 @@
-//! The newest key period that an edge has ever sealed under: no older one is used again.
+//! The high-water mark: the newest key period that an edge has sealed under. The edge never uses an
+//! older period again.
 
 use std::collections::BTreeMap;
 use std::sync::Mutex;
@@ -8,19 +9,20 @@ use bailiwick_types::{Jurisdiction, Timestamp};
 
 use crate::lock;
 
-/// The mark below which an edge never seals: it survives restarts.
+/// Storage for an edge's high-water mark, which must survive restarts.
 pub trait HighWater: Send + Sync + 'static {
-    /// The begin of the newest period sealed under.
+    /// Returns the start of the newest key period that the edge has sealed under.
     fn mark(&self, jurisdiction: Jurisdiction) -> Option<Timestamp>;
 
-    /// Raises the mark, durably, before anything is sealed under the period.
+    /// Durably raises the mark to `begin`. The edge calls this before it seals anything under that
+    /// period.
     ///
     /// # Errors
-    /// The disk's error.
+    /// Returns the I/O error if the mark cannot be saved.
     fn raise(&self, jurisdiction: Jurisdiction, begin: Timestamp) -> std::io::Result<()>;
 }
 
-/// A mark in memory, for callers that do not outlive their process.
+/// A high-water mark in memory, for callers that keep no state across restarts.
 #[derive(Default)]
 pub struct MemoryHighWater {
     marks: Mutex<BTreeMap<Jurisdiction, Timestamp>>,
@@ -39,22 +41,25 @@ impl HighWater for MemoryHighWater {
     }
 }
 
-/// The begin of the newest key period of which a vault has taken a session, in microseconds; 0 before the first one. Only
-/// that is marked: a clock that is ahead names a later period, which vaults refuse, and the mark would keep the edge from
-/// sealing until that period begins, however soon the clock is set right.
+/// The start of the newest key period for which a vault has accepted a session, in microseconds, or
+/// 0 before the first session.
+///
+/// Only an accepted period raises the mark. An edge whose clock is ahead picks a future period,
+/// which vaults refuse. Marking that period would stop the edge from sealing until the period
+/// began, even after its clock was corrected.
 #[derive(Debug, Default)]
 pub(crate) struct TakenPeriod(AtomicU64);
 
 impl TakenPeriod {
-    /// Notes that a vault has taken a session of the period that begins then.
+    /// Records that a vault accepted a session in the period that starts at `begin`.
     pub(crate) fn note(&self, begin: Timestamp) {
         self.0.fetch_max(begin.micros(), Ordering::Relaxed);
     }
 
-    /// Raises the mark to what was noted, unless it is there.
+    /// Raises the high-water mark to the recorded period, if it is lower.
     ///
     /// # Errors
-    /// The disk's error.
+    /// Returns the I/O error if the mark cannot be saved.
     pub(crate) fn mark(
         &self,
         high_water: &dyn HighWater,

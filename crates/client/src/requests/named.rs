@@ -1,7 +1,6 @@
-//! Finds the request that a person means: by its whole id, by the first digits of it, or by the case reference of its
-//! order.
+//! Finds a request by its full id, by a prefix of its id, or by the case reference of its order.
 //!
-//! Ids are unique over all jurisdictions. Whatever else somebody types must mean one request only.
+//! Ids are unique across all jurisdictions. A prefix or a reference must match exactly one request.
 
 use std::fmt;
 use std::str::FromStr;
@@ -17,15 +16,15 @@ use futures::future::{BoxFuture, join_all};
 use crate::cluster::{CallFailure, Cluster};
 use crate::intake::read_request;
 
-/// How long a jurisdiction may take to say whether it has the request.
+/// How long to wait for each jurisdiction's answer.
 const LOOK: Duration = Duration::from_secs(5);
 
-/// How a person names a request.
+/// The text by which a person refers to a request.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum RequestName {
-    /// By its id.
+    /// The request's full id.
     Id(RequestId),
-    /// By the first digits of its id, at least 8, or by the case reference of its order.
+    /// At least the first 8 digits of the request's id, or the case reference of its order.
     Short(String),
 }
 
@@ -44,7 +43,7 @@ impl fmt::Display for RequestName {
     }
 }
 
-/// The text names no request.
+/// The text is empty or too long to name a request.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error("expected a request's id, at least its first 8 digits, or the case reference of its order")]
 pub struct ParseRequestNameError;
@@ -62,34 +61,34 @@ impl FromStr for RequestName {
     }
 }
 
-/// Why a name means no request.
+/// The reason that a name did not identify exactly one request.
 #[derive(Debug, thiserror::Error)]
 pub enum FindError {
-    /// There is none.
+    /// No request matches.
     #[error("request {name} does not exist in {}", codes(looked))]
     Unknown {
-        /// What was typed.
+        /// The name that was given.
         name: String,
-        /// Where it was looked for.
+        /// The jurisdictions that were searched.
         looked: Vec<Jurisdiction>,
     },
-    /// There are several.
+    /// Several requests match.
     #[error("{name} matches several requests: {}", described(requests, name))]
     Ambiguous {
-        /// What was typed.
+        /// The name that was given.
         name: String,
-        /// The requests, or the latest of them.
+        /// The matching requests, or the latest ones if there are many.
         requests: Vec<RequestSummary>,
     },
-    /// Somebody did not say whether there is one.
+    /// A jurisdiction that might have the request did not answer.
     #[error("{} did not answer, and may have request {name}", codes(silent))]
     Silent {
-        /// What was typed.
+        /// The name that was given.
         name: String,
-        /// Who did not answer.
+        /// The jurisdictions that did not answer.
         silent: Vec<Jurisdiction>,
     },
-    /// Nobody could be asked.
+    /// The call to the cluster failed.
     #[error(transparent)]
     Call(#[from] CallFailure),
 }
@@ -102,7 +101,7 @@ fn codes(codes: &[Jurisdiction]) -> String {
         .join(", ")
 }
 
-/// The requests with as much of their ids as tells them apart.
+/// Lists the requests for an error message, with a longer prefix of each id than `name`.
 fn described(requests: &[RequestSummary], name: &str) -> String {
     let digits = (name.len() + 4).clamp(12, 2 * RequestId::LENGTH);
     requests
@@ -120,10 +119,11 @@ fn described(requests: &[RequestSummary], name: &str) -> String {
         .join("; ")
 }
 
-/// Finds a request and its custody jurisdiction: in `of`, or else in all jurisdictions, of which `home` is asked first.
+/// Finds a request and its custody jurisdiction. If `of` is given, only that jurisdiction is used.
+/// Otherwise all are searched, starting with `home` if the name is a full id.
 ///
 /// # Errors
-/// [`FindError`] when the name means no request, or several.
+/// Returns [`FindError`] unless the name matches exactly one request.
 pub fn find_request<'a>(
     cluster: &'a Cluster,
     name: &'a RequestName,
@@ -164,7 +164,7 @@ async fn find_id(
     for (code, read) in join_all(looks).await {
         match read {
             Ok(Ok(_)) => return Ok((code, id)),
-            // Whoever has no part in a jurisdiction has no request there.
+            // A caller that has no role in a jurisdiction has no request there.
             Ok(Err(CallFailure::Refused(_))) => {}
             _ => silent.push(code),
         }
@@ -214,7 +214,8 @@ async fn find_named(
     }
 }
 
-/// The requests of a case but for searches whose result has come: the order goes on as the request about whom they have found.
+/// Removes searches whose result has been delivered, unless that would leave nothing. After such a
+/// search, the order continues as a request about the people who were found.
 async fn without_searches(cluster: &Cluster, requests: Vec<RequestSummary>) -> Vec<RequestSummary> {
     let mut others = Vec::new();
     for one in &requests {
@@ -244,9 +245,11 @@ fn begins_an_id(name: &str, requests: &[RequestSummary]) -> bool {
         .any(|one| one.id.to_string().starts_with(&beginning))
 }
 
-/// The one request that is meant. Of those that share a case reference, the ones that have ended count only when all
-/// have. Digits of an id mean whatever begins with them: else somebody could put another request in the place of one
-/// that has ended.
+/// Picks the only matching request, or returns the candidates.
+///
+/// Among requests with the same case reference, ended ones count only if all have ended. For an id
+/// prefix, ended requests always count. Otherwise an attacker could enter a request with the same
+/// prefix and have it taken for one that has ended.
 fn meant(
     name: &str,
     mut requests: Vec<RequestSummary>,

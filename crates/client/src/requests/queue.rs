@@ -1,5 +1,5 @@
-//! The review queue over all jurisdictions: one page, merged by deadline. A jurisdiction that does not
-//! answer is named and hides no other.
+//! Reads one page of the review queue across all jurisdictions, merged by deadline. A jurisdiction
+//! that does not answer is reported, and the others are still shown.
 
 use std::fmt;
 use std::str::FromStr;
@@ -12,14 +12,14 @@ use futures::future::{BoxFuture, join_all};
 
 use crate::cluster::{CallFailure, Cluster};
 
-/// The place of an entry among all jurisdictions' entries: where the next page begins.
+/// A position in the merged queue, from which the next page starts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Bookmark {
     /// When the decision is due.
     pub due: Timestamp,
     /// The custody jurisdiction.
     pub jurisdiction: Jurisdiction,
-    /// The request's number there.
+    /// The request's number within that jurisdiction.
     pub number: u32,
 }
 
@@ -32,7 +32,7 @@ impl Bookmark {
         }
     }
 
-    /// After which entry of a jurisdiction the next page begins there.
+    /// Converts this position to the cursor for one jurisdiction's own queue.
     fn within(self, jurisdiction: Jurisdiction) -> (Moment, u32) {
         let last = u32::MAX;
         match jurisdiction.cmp(&self.jurisdiction) {
@@ -54,7 +54,7 @@ impl fmt::Display for Bookmark {
     }
 }
 
-/// The text is no place in the queue.
+/// The text is not a valid bookmark.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error("expected the value of `next` from an earlier page")]
 pub struct ParseBookmarkError;
@@ -79,16 +79,16 @@ impl FromStr for Bookmark {
     }
 }
 
-/// What part of the queue is asked for.
+/// Selects the part of the queue to read.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct QueueAsk {
-    /// These custody jurisdictions; all that the cluster has when empty.
+    /// The custody jurisdictions to include. An empty list means all.
     pub jurisdictions: Vec<Jurisdiction>,
     /// Begin after this entry.
     pub after: Option<Bookmark>,
-    /// At most this many, 1 to 1,000.
+    /// The maximum number of entries to return, from 1 to 1,000.
     pub limit: u32,
-    /// Only what the reviewer of this slot has not decided.
+    /// If set, return only the requests that this slot's reviewer has not decided.
     pub seat: Option<Seat>,
 }
 
@@ -99,18 +99,18 @@ pub struct Queue {
     pub entries: Vec<QueueEntry>,
     /// Where the next page begins, when there is one.
     pub next: Option<Bookmark>,
-    /// How many requests wait in all.
+    /// The number of waiting requests in all jurisdictions that answered.
     pub open: u32,
     /// How many of them are overdue.
     pub overdue: u32,
-    /// Jurisdictions whose part is missing, and why.
+    /// The jurisdictions that did not answer, each with its error.
     pub missing: Vec<(Jurisdiction, CallFailure)>,
 }
 
 /// Reads a page of the queue.
 ///
 /// # Errors
-/// [`CallFailure`] when nobody says which jurisdictions there are.
+/// Returns [`CallFailure`] if the list of jurisdictions cannot be read.
 pub fn review_queue<'a>(
     cluster: &'a Cluster,
     ask: &'a QueueAsk,

@@ -1,5 +1,5 @@
-//! Partials that have come to a recipient and are not opened yet. Each takes some tenths of a millisecond of X-Wing and
-//! Ed25519: those of one answer are opened side by side.
+//! Opens the partials that a recipient has received. Each takes a few tenths of a millisecond of
+//! X-Wing and Ed25519, so the partials of one reply are opened in parallel.
 
 use std::sync::Arc;
 
@@ -9,18 +9,20 @@ use bailiwick_threshold::{DecapsulationKey, VerifiedPartial, open_partial};
 use bailiwick_types::{Role, Slot};
 use tokio::task::JoinHandle;
 
-/// Partials that are opened without a thread for each half: those of two quorums of 3, and some that came twice.
+/// Up to this many partials, the calling thread opens one half itself. This covers two quorums of
+/// 3, plus some duplicates.
 const FEW: usize = 8;
 
-/// A partial that has come.
+/// A partial that has been received but not yet opened.
 pub(crate) struct ReceivedPartial {
     pub(crate) sealed: SealedPartial,
-    /// Whose it may be. Where the certificate's member has left, its successor by the own trust file may have answered.
+    /// The keys that may have signed it. If the certificate's member has left, this includes the
+    /// successor from the recipient's trust file.
     pub(crate) speakers: Vec<IdentityKey>,
 }
 
 impl ReceivedPartial {
-    /// Who says to have sent it.
+    /// Returns the role and slot that the partial claims to be from.
     pub(crate) fn member(&self) -> (Role, Slot) {
         (self.sealed.place.role, self.sealed.place.slot)
     }
@@ -41,8 +43,9 @@ impl ReceivedPartial {
     }
 }
 
-/// Opens partials, in their order, and leaves out what is none: half of them on another thread. With few of them this one
-/// does the rest itself, before another could have woken up.
+/// Opens partials in two halves in parallel, keeping their order and dropping invalid ones. With
+/// few partials, the calling thread opens the second half itself, which is faster than waking
+/// another thread.
 pub(crate) async fn open_all(
     key: &Arc<DecapsulationKey>,
     mut arrived: Vec<ReceivedPartial>,
@@ -70,7 +73,8 @@ pub(crate) async fn open_all(
     all
 }
 
-/// What a thread has opened. One that panicked has said so itself.
+/// Waits for a thread's partials. A thread that panicked yields none, and has already reported the
+/// panic.
 async fn opened(thread: JoinHandle<Vec<VerifiedPartial>>) -> Vec<VerifiedPartial> {
     thread.await.unwrap_or_default()
 }

@@ -1,4 +1,4 @@
-//! What a reviewer does, on their own device: look at what is asked, decide, sign.
+//! The reviewer's client, which checks a request and signs a decision on the reviewer's own device.
 
 use bailiwick_api::request::{Decide, LookAgain, RequestView};
 use bailiwick_envelope::SigningKey;
@@ -12,16 +12,16 @@ use futures::future::BoxFuture;
 
 use crate::cluster::{CallFailure, Cluster};
 
-/// Why a decision is not signed: what the cluster showed does not belong together.
+/// The reason that a decision could not be signed or submitted.
 #[derive(Debug, thiserror::Error)]
 pub enum ReviewError {
-    /// The request shown has another digest than the one asked for.
+    /// The vault returned a different request from the one asked for.
     #[error("the vault showed a different request than {0}")]
     OtherRequest(RequestId),
-    /// The selection shown is another request's.
+    /// The vault returned the selection of a different request.
     #[error("the vault showed the records of another request")]
     OtherSelection,
-    /// The cluster did not take it.
+    /// The call to the cluster failed.
     #[error(transparent)]
     Call(#[from] CallFailure),
 }
@@ -35,7 +35,7 @@ pub struct Reviewer {
 }
 
 impl Reviewer {
-    /// A reviewer with the key on this device.
+    /// Creates a reviewer for a slot, with the signing key that is on this device.
     pub fn new(cluster: Cluster, role: Role, slot: Slot, key: SigningKey) -> Self {
         Self {
             cluster,
@@ -45,10 +45,10 @@ impl Reviewer {
         }
     }
 
-    /// Signs a decision about exactly what was shown.
+    /// Signs a decision about exactly the request and selection in `view`.
     ///
     /// # Errors
-    /// [`ReviewError`] when the view does not belong together.
+    /// Returns [`ReviewError`] if `view` is not the request `asked` with its own selection.
     pub fn sign(
         &self,
         asked: RequestId,
@@ -104,10 +104,11 @@ impl Reviewer {
     }
 }
 
-/// What a reviewer signs to decide about exactly what was shown.
+/// Builds the statement that a reviewer signs to decide about exactly the request and selection in
+/// `view`.
 ///
 /// # Errors
-/// [`ReviewError`] when the view does not belong together.
+/// Returns [`ReviewError`] if `view` is not the request `asked` with its own selection.
 pub fn statement_of(
     asked: RequestId,
     view: &RequestView,
@@ -129,7 +130,7 @@ pub fn statement_of(
     })
 }
 
-/// What was shown is the request that was asked for, with its own selection.
+/// Checks that `view` shows the request `asked`, with that request's own selection.
 pub(crate) fn check_view(asked: RequestId, view: &RequestView) -> Result<(), ReviewError> {
     if view.id != asked || view.request.id() != asked {
         return Err(ReviewError::OtherRequest(asked));

@@ -1,8 +1,8 @@
-//! What an auditor does: read a jurisdiction's log and verify every leaf under a cosigned checkpoint.
+//! Reads a jurisdiction's log for an auditor, and verifies every leaf under a cosigned checkpoint.
 //!
-//! A long log comes in pages, and a later page may come with a later checkpoint. From leaf 0 on the
-//! tree is rebuilt and every checkpoint seen must be one of its; from a later leaf on it cannot be,
-//! so that all pages must come under one checkpoint.
+//! A long log is read in pages, and later pages may come with later checkpoints. When reading from
+//! leaf 0, the tree is rebuilt and every checkpoint must match it. When reading from a later leaf,
+//! the tree cannot be rebuilt, so all pages must come with the same checkpoint.
 
 use std::time::Duration;
 
@@ -19,52 +19,53 @@ use crate::cluster::{CallFailure, Cluster};
 use crate::transparency::history::{Forked, History};
 use crate::trust::{JurisdictionTrust, TrustFile};
 
-/// Leaves of one page.
+/// The number of leaves in one page.
 const PAGE: u32 = 500;
 /// A checkpoint older than this is stale for an auditor.
 const AGE: Duration = Duration::from_secs(24 * 60 * 60);
 
-/// Attempts to read a log's end under one checkpoint.
+/// The number of attempts to read the end of a log under a single checkpoint.
 const ROUNDS: usize = 8;
 
-/// Why a log is not believed.
+/// The reason that a log could not be read or verified.
 #[derive(Debug, thiserror::Error)]
 pub enum AuditError {
-    /// The own trust file does not know the jurisdiction.
+    /// The caller's trust file does not list the jurisdiction.
     #[error("the trust file has no jurisdiction {0}")]
     NotTrusted(Jurisdiction),
     /// The cluster did not answer.
     #[error(transparent)]
     Call(#[from] CallFailure),
-    /// The checkpoint or a proof is not believed.
+    /// The checkpoint or a proof does not verify.
     #[error(transparent)]
     Checkpoint(#[from] CheckpointError),
     /// The leaves that were sent are not those that were asked for.
     #[error("asked for leaf {expected}, got leaf {got}")]
     Gap {
-        /// Asked.
+        /// The index that was asked for.
         expected: u64,
-        /// Sent.
+        /// The index that was returned.
         got: u64,
     },
-    /// Two checkpoints exclude each other. An alarm.
+    /// Two checkpoints contradict each other. This is an alarm.
     #[error(transparent)]
     Forked(#[from] Forked),
-    /// The log goes on from another one, and too few members have agreed.
+    /// The log continues an older log, but too few members signed the continuation.
     #[error(transparent)]
     Continuation(#[from] ContinuationError),
-    /// The log goes on from another one in another way than the own trust file says.
+    /// The log and the caller's trust file disagree on how the log continues an older one.
     #[error("the log says: {said}; the trust file does not say the same (`continues`)")]
     OtherContinuation {
-        /// What the log says.
+        /// The log's version, as text.
         said: String,
     },
-    /// The log grew during every attempt to read its end under one checkpoint; nobody's fault.
+    /// The log grew during every attempt to read its end under one checkpoint. This is not a fault,
+    /// so try again.
     #[error("the log grew while it was being read: read it again, or from leaf 0")]
     Moving,
 }
 
-/// A verified log, or its end.
+/// A verified log, or its last leaves.
 #[derive(Debug)]
 pub struct VerifiedLog {
     /// The newest checkpoint seen: all leaves are in its tree.
@@ -74,11 +75,11 @@ pub struct VerifiedLog {
 }
 
 impl VerifiedLog {
-    /// How the log goes on from another one, if it does and was read from its begin, signed by enough
-    /// members of both committees: what is missing between the two.
+    /// Verifies and returns the log's continuation, which says how many leaves of the older log
+    /// were lost. Returns `None` if the log continues no other, or if its second leaf was not read.
     ///
     /// # Errors
-    /// [`AuditError`] when too few have signed, or the own trust file says otherwise.
+    /// Returns [`AuditError`] if too few members signed it, or if the trust file disagrees with it.
     pub fn continuation(
         &self,
         trust: &JurisdictionTrust,
@@ -103,10 +104,11 @@ impl VerifiedLog {
     }
 }
 
-/// Reads leaves from an index to the log's cosigned end, all in the tree of one checkpoint.
+/// Reads the leaves from index `from` to the log's cosigned end, and verifies that all are in the
+/// tree of one checkpoint.
 ///
 /// # Errors
-/// [`AuditError`] names the first leaf or checkpoint that is not believed.
+/// Returns [`AuditError`] for the first leaf or checkpoint that does not verify.
 pub fn read_log<'a>(
     cluster: &'a Cluster,
     trust: &'a TrustFile,
@@ -159,14 +161,15 @@ pub fn read_leaf<'a>(
     })
 }
 
-/// Where verified pages come from.
+/// Reads pages of a log from the cluster and verifies them.
 struct Source<'a> {
     cluster: &'a Cluster,
     trust: &'a JurisdictionTrust,
 }
 
 impl Source<'_> {
-    /// All leaves from an index on, each verified under the checkpoint that it came with.
+    /// Reads all leaves from index `from`, and verifies each under the checkpoint that came with
+    /// it.
     async fn read(&self, from: u64) -> Result<(VerifiedLog, History), AuditError> {
         let mut history = History::default();
         let mut leaves: Vec<(u64, OpenedLeaf)> = Vec::new();
@@ -189,7 +192,7 @@ impl Source<'_> {
             if end >= checkpoint.size() {
                 return Ok((VerifiedLog { checkpoint, leaves }, history));
             }
-            // A node that is behind the one that answered before has nothing to add yet.
+            // This node may be behind the one that answered before, so give it time to catch up.
             if !progress && Instant::now() >= until {
                 let (expected, got) = (next, checkpoint.size());
                 return Err(AuditError::Gap { expected, got });
@@ -201,7 +204,8 @@ impl Source<'_> {
         }
     }
 
-    /// One page. A node that has just come to lead has no cosigned checkpoint yet: it is waited for.
+    /// Reads and verifies one page. A new leader has no cosigned checkpoint at first, so this waits
+    /// for one.
     async fn page(
         &self,
         from: u64,

@@ -1,5 +1,6 @@
-//! Key certificates as an edge, reviewer or recipient takes them: verified against the own trust
-//! file, found in the log under a fresh cosigned checkpoint (docs/cryptography.md section 4).
+//! Reads key certificates for edges, reviewers and recipients. Each certificate is verified against
+//! the caller's trust file, and must be in the log under a fresh cosigned checkpoint
+//! (docs/cryptography.md section 4).
 
 use std::collections::BTreeMap;
 
@@ -19,27 +20,28 @@ use crate::checkpoint::{CheckpointError, LOOK, PATIENCE, VerifiedCheckpoint};
 use crate::cluster::{CallFailure, Cluster};
 use crate::trust::{JurisdictionTrust, TrustFile};
 
-/// Why there is no certificate to use.
+/// The reason that no usable certificate was found.
 #[derive(Debug, thiserror::Error)]
 pub enum CertificatesError {
-    /// The own trust file does not know the jurisdiction.
+    /// The caller's trust file does not list the jurisdiction.
     #[error("the trust file has no jurisdiction {0}")]
     NotTrusted(Jurisdiction),
     /// The cluster did not answer.
     #[error(transparent)]
     Call(#[from] CallFailure),
-    /// The checkpoint or a proof is not believed.
+    /// The checkpoint or a proof does not verify.
     #[error(transparent)]
     Checkpoint(#[from] CheckpointError),
-    /// A certificate is not the trusted members'. An alarm: somebody offers keys of its own.
+    /// A certificate is not signed by the trusted members. This is an alarm, because an attacker
+    /// may be offering its own keys.
     #[error("a certificate of {jurisdiction} is not signed by the trusted members")]
     Certificate {
         /// The jurisdiction.
         jurisdiction: Jurisdiction,
-        /// Why.
+        /// The check that failed.
         source: CertificateError,
     },
-    /// The leaf is another one than the certificate's.
+    /// The certificate is for another jurisdiction, or the leaf that came with it is not its own.
     #[error("the leaf that was shown for a certificate belongs to another one")]
     OtherLeaf,
     /// No certificate has a period that covers now.
@@ -56,20 +58,20 @@ pub struct LiveCertificate {
     pub period: usize,
 }
 
-/// What is asked of a vault: the newest certificates, or all after a number, page by page.
+/// The certificates to ask a vault for: the newest, or a page of all those after a number.
 #[derive(Clone, Copy)]
 enum Wanted {
     Newest,
     After(u32),
 }
 
-/// Certificates by the indices of their leaves, which are their order.
+/// Certificates keyed by the index of their leaf, which puts the oldest first.
 type ByLeaf = BTreeMap<u64, VerifiedCertificate>;
 
 /// Reads and verifies all certificates of a jurisdiction, oldest first.
 ///
 /// # Errors
-/// [`CertificatesError`]; one certificate that is not the trusted members' fails all.
+/// Returns [`CertificatesError`]. A single untrusted certificate fails the whole call.
 pub fn read_certificates<'a>(
     cluster: &'a Cluster,
     trust: &'a TrustFile,
@@ -87,7 +89,8 @@ pub fn read_certificates<'a>(
             let (page, known) = (page.believed, all.len());
             all.extend(page);
             match next {
-                // Each leaf counts once: nobody is led from page to page for ever.
+                // Go on only if the page added a leaf, so that a vault cannot keep us paging
+                // forever.
                 Some(next) if all.len() > known => wanted = Wanted::After(next),
                 _ => return Ok(all.into_values().collect()),
             }
@@ -95,21 +98,22 @@ pub fn read_certificates<'a>(
     })
 }
 
-/// How many members of a role a certificate needs; `None` for one that is not among these.
+/// Returns the threshold of `role` in the certificate `id`, or `None` if it is not in
+/// `certificates`.
 pub fn needed(certificates: &[VerifiedCertificate], id: CertificateId, role: Role) -> Option<u8> {
     let certificate = certificates.iter().find(|known| known.id() == id)?;
     Some(certificate.body().committee(role).threshold.needed())
 }
 
-/// What one answer had.
+/// The certificates of one reply, after verification.
 #[derive(Default)]
 struct Page {
     believed: ByLeaf,
-    /// Why the first one that is not the trusted members' is not believed.
+    /// The error for the first certificate that the trust file does not accept.
     strange: Option<CertificatesError>,
 }
 
-/// Reads and verifies one answer, and after which number the next one begins, if there is one.
+/// Reads and verifies one page. Also returns the cursor for the next page, if there is one.
 async fn read_page(
     cluster: &Cluster,
     trusted: &JurisdictionTrust,
@@ -150,7 +154,7 @@ async fn read_page(
     }
 }
 
-/// The newest certificates as a vault shows them, as the only page.
+/// Reads the newest certificates, unverified, and returns them as a single page.
 async fn newest_certificates(
     cluster: &Cluster,
     shard: ShardId,
@@ -167,7 +171,8 @@ async fn newest_certificates(
     })
 }
 
-/// A page of all certificates as a vault shows them. One of an earlier build has no pages, and shows all at once.
+/// Reads a page of all certificates, unverified. A vault of an earlier build has no paging, and
+/// returns all of them at once.
 pub(crate) async fn list_certificates(
     cluster: &Cluster,
     shard: ShardId,
@@ -209,8 +214,9 @@ fn verify(
     Ok(certificate)
 }
 
-/// The newest certificate of the present members with a period that covers `now`. One of before whose people the trust
-/// file does not know stops nobody from sealing under it.
+/// Returns the newest certificate that has the current members and a period that covers `now`. If
+/// there is one, a certificate that does not verify only logs an alarm, so an old certificate with
+/// unknown members does not stop sealing.
 ///
 /// # Errors
 /// [`CertificatesError`].

@@ -1,5 +1,5 @@
-//! Verifying a cosigned checkpoint, and a leaf under it, against the caller's own trust file
-//! (docs/cryptography.md section 13).
+//! Verifies cosigned checkpoints against the caller's trust file, and leaves against those
+//! checkpoints (docs/cryptography.md section 13).
 
 use std::time::Duration;
 
@@ -13,16 +13,17 @@ use bailiwick_types::{Digest, Role, Timestamp};
 
 use crate::trust::JurisdictionTrust;
 
-/// Why a checkpoint or a proof is not believed: the vault's fault, or a wrong trust file.
+/// The reason that a checkpoint or a proof is rejected. Either the vault is at fault or the trust
+/// file is wrong.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum CheckpointError {
-    /// There is none yet.
+    /// The log has no cosigned checkpoint yet.
     #[error("there is no cosigned checkpoint yet")]
     Missing,
     /// The note does not parse.
     #[error("malformed checkpoint")]
     Note,
-    /// Another log's.
+    /// The checkpoint belongs to another log.
     #[error("the checkpoint belongs to another log than the one in the trust file")]
     OtherOrigin,
     /// Too few fresh cosignatures of a role.
@@ -30,9 +31,9 @@ pub enum CheckpointError {
     TooFew {
         /// The role.
         role: Role,
-        /// Counted.
+        /// The number of valid, fresh cosignatures.
         have: usize,
-        /// Needed.
+        /// The number required.
         need: usize,
     },
     /// The leaf is not in the log.
@@ -41,8 +42,8 @@ pub enum CheckpointError {
 }
 
 impl CheckpointError {
-    /// Whether the same question may be answered well a moment later: a node that has just come to
-    /// lead has no cosigned checkpoint before the approvers have found it.
+    /// Returns whether a retry may succeed shortly. A new leader has no cosigned checkpoint until
+    /// the approvers have connected to it.
     pub fn may_pass_later(&self) -> bool {
         matches!(self, Self::Missing | Self::TooFew { .. })
     }
@@ -53,12 +54,13 @@ fn cosigner(member: &TrustedMember) -> Option<NoteVerifier> {
     NoteVerifier::cosigner(member.name.as_str(), key).ok()
 }
 
-/// How long a missing cosigned checkpoint is waited for.
+/// How long to wait for a cosigned checkpoint.
 pub(crate) const PATIENCE: Duration = Duration::from_secs(10);
-/// Wait between two looks for it.
+/// How often to check for one while waiting.
 pub(crate) const LOOK: Duration = Duration::from_millis(50);
 
-/// A checkpoint that t and more than half of each role of the own trust file have cosigned.
+/// A checkpoint that at least t, and more than half, of each role in the caller's trust file have
+/// cosigned.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct VerifiedCheckpoint {
     size: u64,
@@ -68,7 +70,7 @@ pub struct VerifiedCheckpoint {
 }
 
 impl VerifiedCheckpoint {
-    /// Verifies a note.
+    /// Verifies a signed note. Only cosignatures that are at most `age` old at `now` count.
     ///
     /// # Errors
     /// [`CheckpointError`].
@@ -116,7 +118,8 @@ impl VerifiedCheckpoint {
         })
     }
 
-    /// Verifies a note of the past, whatever its age: it proves what was in the log, not what is new there.
+    /// Verifies a note of any age. The result proves that leaves were in the log, but not that the
+    /// checkpoint is the latest.
     ///
     /// # Errors
     /// [`CheckpointError`].
@@ -124,12 +127,12 @@ impl VerifiedCheckpoint {
         Self::verify(Some(note), trust, crate::now(), Duration::MAX)
     }
 
-    /// The signed note, with its cosignatures.
+    /// Returns the signed note, with its cosignatures.
     pub fn note(&self) -> &str {
         &self.note
     }
 
-    /// The note with the cosignatures of trusted members alone, in the order of the committees.
+    /// Returns the note with only the trusted members' cosignatures, in committee order.
     ///
     /// # Errors
     /// [`CheckpointError::Note`] when it has none.
@@ -144,22 +147,22 @@ impl VerifiedCheckpoint {
         Ok(bare.to_text())
     }
 
-    /// Leaves of the log at this checkpoint.
+    /// Returns the number of leaves in the log at this checkpoint.
     pub fn size(&self) -> u64 {
         self.size
     }
 
-    /// The root.
+    /// Returns the Merkle root.
     pub fn root(&self) -> Digest {
         Digest(self.root)
     }
 
-    /// The oldest counted cosignature's time.
+    /// Returns the time of the oldest cosignature that was counted.
     pub fn cosigned_at(&self) -> Timestamp {
         self.cosigned_at
     }
 
-    /// Verifies that a leaf stands at an index under this checkpoint.
+    /// Verifies a proof that `leaf` is at `index` in this checkpoint's tree.
     ///
     /// # Errors
     /// [`CheckpointError::Inclusion`].

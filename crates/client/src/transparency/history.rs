@@ -1,6 +1,6 @@
-//! Whether all checkpoints that were seen while a log was read are of one history: a vault that
-//! shows one half of a log under one checkpoint and the other half under another has forked it,
-//! even if every leaf stands under the checkpoint it came with.
+//! Checks that all checkpoints seen while reading a log belong to one history. A vault could fork
+//! the log by serving each half under a different checkpoint, even though every leaf verifies under
+//! the checkpoint that it came with.
 
 use std::collections::BTreeMap;
 
@@ -9,7 +9,7 @@ use bailiwick_tlog::{Hash, TreeEdge, leaf_hash};
 
 use crate::checkpoint::VerifiedCheckpoint;
 
-/// Two checkpoints of one log that exclude each other: the vaults' fault, and an alarm.
+/// Two checkpoints of one log contradict each other. The vaults are at fault, and this is an alarm.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error("the log is forked: the checkpoint of {size} leaves contradicts the others")]
 pub struct Forked {
@@ -25,7 +25,7 @@ pub(crate) struct History {
 }
 
 impl History {
-    /// Takes a checkpoint; two of one size must be one.
+    /// Records a checkpoint, and fails if another of the same size had a different root.
     pub(crate) fn see(&mut self, checkpoint: &VerifiedCheckpoint) -> Result<(), Forked> {
         let (size, root) = (checkpoint.size(), checkpoint.root().0);
         match self.roots.insert(size, root) {
@@ -34,18 +34,18 @@ impl History {
         }
     }
 
-    /// How many different checkpoints were seen.
+    /// Returns the number of distinct checkpoints seen.
     pub(crate) fn checkpoints(&self) -> usize {
         self.roots.len()
     }
 
-    /// Takes the next leaf.
+    /// Appends the next leaf.
     pub(crate) fn push(&mut self, leaf: &OpenedLeaf) {
         self.leaves.push(leaf_hash(&leaf.data()));
     }
 
-    /// Rebuilds the tree once and compares every checkpoint on the way. All sizes must have been
-    /// read, from leaf 0.
+    /// Rebuilds the tree and compares it with every recorded checkpoint. All leaves from index 0 to
+    /// the largest checkpoint must have been pushed.
     pub(crate) fn check(&self) -> Result<(), Forked> {
         let mut tree = TreeEdge::default();
         let mut leaves = self.leaves.iter();

@@ -1,5 +1,5 @@
-//! Reading a jurisdiction's log and verifying what it says: checkpoints, key certificates, receipts, and an own copy
-//! of the log.
+//! Reads and verifies a jurisdiction's transparency log: checkpoints, key certificates, receipts,
+//! and a local copy of the log.
 
 pub mod auditor;
 pub mod certificates;

@@ -1,14 +1,18 @@
-//! The receipt of a disclosure (docs/transparency.md): one file from which anybody sees, offline and with an
-//! own trust file, that a request was logged, reviewed and released in that order. It names no subject.
+//! Receipts for disclosures (docs/transparency.md). A receipt is one file that proves that a
+//! request was logged, reviewed and released, in that order. It can be verified offline with a
+//! trust file, and names no subject.
 //!
 //! ```text
 //! {"format", "jurisdiction", "form", "request", "leaves": [{"index", "leaf", "proof"}, ..], "checkpoint"}
 //! ```
-//! Every byte of it counts: it has one spelling, each leaf is under the checkpoint, and each signature is one
-//! that the reader's trust file knows. The authority's form has fewer leaves and proves as much of the rest.
+//! Verification covers every byte. A receipt has only one valid spelling, each leaf must be under
+//! the checkpoint, and each signature must come from a key in the reader's trust file. The
+//! authority's form has fewer leaves, and proves those in the same way.
 //!
-//! The subject's says nothing of the recipient, whose key trust files map to an authority. The request's end has that key, and
-//! members sign its hash when they release: any recipient could be tried against their signatures. So neither is in it.
+//! The subject's form must not reveal the recipient, because trust files map a recipient's key to
+//! an authority. It therefore omits the request's excerpt, which contains that key. It also omits
+//! the releases, in which members sign the key's hash and against which a reader could test each
+//! known recipient.
 
 use std::collections::BTreeSet;
 
@@ -40,7 +44,7 @@ pub const FORMAT: &str = "bailiwick-receipt-1";
 /// The format of receipts for subjects.
 pub const SUBJECT_FORMAT: &str = "bailiwick-receipt-2";
 
-/// For whom a receipt is.
+/// The intended reader of a receipt, which determines the leaves that it contains.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum ReceiptForm {
@@ -48,22 +52,23 @@ pub enum ReceiptForm {
     Whole,
     /// For the authority: its order and what was released for it.
     Authority,
-    /// For the subject, when notice is settled: that and when records were found and delivered.
+    /// For the subject, once notice is settled: shows that records were found and delivered, and
+    /// when.
     Subject,
 }
 
-/// What a receipt says of the request itself.
+/// The way in which a receipt identifies its request.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(untagged)]
 pub enum ReceiptRequest {
-    /// Its end, which has the recipient's key.
+    /// An excerpt of the request, which includes the recipient's key.
     Excerpt(RequestExcerpt),
-    /// Its id.
+    /// Only the request's id.
     Id(RequestId),
 }
 
 impl ReceiptRequest {
-    /// The format of receipts that say this.
+    /// Returns the format of receipts that identify their request in this way.
     fn format(&self) -> &'static str {
         match self {
             Self::Excerpt(_) => FORMAT,
@@ -72,7 +77,7 @@ impl ReceiptRequest {
     }
 }
 
-/// A receipt as it was read. Nothing of it is verified yet.
+/// A parsed receipt that has not been verified yet.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Receipt {
@@ -80,11 +85,11 @@ pub struct Receipt {
     pub format: String,
     /// The custody jurisdiction.
     pub jurisdiction: Jurisdiction,
-    /// For whom it is.
+    /// The intended reader.
     pub form: ReceiptForm,
     /// The request.
     pub request: ReceiptRequest,
-    /// What the log says of it, in order.
+    /// The leaves about the request, in log order.
     pub leaves: Vec<ReceiptLeaf>,
     /// A checkpoint over them with the members' cosignatures, as a signed note.
     pub checkpoint: String,
@@ -94,74 +99,74 @@ pub struct Receipt {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ReceiptLeaf {
-    /// Its index.
+    /// The leaf's index in the log.
     pub index: u64,
     /// The opened leaf, in hexadecimal.
     pub leaf: String,
-    /// Its proof under the checkpoint.
+    /// The leaf's inclusion proof under the receipt's checkpoint.
     pub proof: Vec<Digest>,
 }
 
-/// Why there is no receipt.
+/// The reason that a receipt could not be made.
 #[derive(Debug, thiserror::Error)]
 pub enum ReceiptError {
     /// The cluster did not answer, or refused.
     #[error(transparent)]
     Call(#[from] CallFailure),
-    /// The log is not believed.
+    /// The log does not verify.
     #[error(transparent)]
     Audit(#[from] AuditError),
-    /// The key certificates are not believed, which say how many members had to release.
+    /// The key certificates, which say how many members had to release, do not verify.
     #[error(transparent)]
     Certificates(#[from] CertificatesError),
-    /// One of them is missing: whoever shows them is at fault.
+    /// The vault did not return a certificate that the request was approved under.
     #[error("the request was approved under certificate {0}, which the vault does not show")]
     UnknownCertificate(CertificateId),
     /// Nothing was disclosed.
     #[error("the request is {0}: there are receipts only for disclosures")]
     NotDisclosed(&'static str),
-    /// The subject may not hear of it yet.
+    /// The subject may not be notified yet.
     #[error("the request is {0}: the subject can have a receipt once notice is settled")]
     NoNotice(&'static str),
-    /// What was read makes no valid receipt.
+    /// The leaves that were read do not form a valid receipt.
     #[error(transparent)]
     Wrong(#[from] WrongReceipt),
 }
 
-/// Why a receipt proves nothing: its maker's fault, or somebody changed it.
+/// The reason that a receipt is invalid. It was either made incorrectly or altered.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum WrongReceipt {
-    /// The text is not as this program writes it.
+    /// The text is not exactly in the form that this program writes.
     #[error("the text is not a receipt in the format {0}")]
     Form(&'static str),
-    /// The own trust file does not know the jurisdiction.
+    /// The caller's trust file does not list the jurisdiction.
     #[error("the trust file has no jurisdiction {0}")]
     NotTrusted(Jurisdiction),
-    /// The checkpoint, or a leaf under it.
+    /// The checkpoint or a leaf's proof does not verify.
     #[error(transparent)]
     Checkpoint(#[from] CheckpointError),
-    /// The checkpoint has a signature of somebody who is not in the trust file.
+    /// The checkpoint has a signature from a key that is not in the trust file.
     #[error("the checkpoint has a signature of an unknown member")]
     Cosignature,
     /// A leaf does not decode, does not belong here, or stands out of order.
     #[error("leaf {0} does not belong in this receipt")]
     Leaf(u64),
-    /// A leaf is signed by somebody else than it says.
+    /// A leaf is not signed by the key that should have signed it.
     #[error("leaf {0} is not signed by the member that the trust file names")]
     Signature(u64),
-    /// Something that a receipt of this form has is missing.
+    /// The receipt lacks something that its form requires.
     #[error("missing {0}")]
     Missing(&'static str),
-    /// Too few members or reviewers.
+    /// Too few members released, or too few reviewers approved.
     #[error("{have} of {need} {role} {what}")]
     TooFew {
-        /// Of what.
+        /// The step that lacks a quorum, as text.
         what: &'static str,
         /// The role.
         role: Role,
-        /// Counted.
+        /// The number of slots counted.
         have: usize,
-        /// Needed.
+        /// The number required.
         need: usize,
     },
 }
@@ -173,26 +178,27 @@ pub struct Step {
     pub role: Role,
     /// The slot.
     pub slot: Slot,
-    /// Its leaf.
+    /// The index of the step's leaf.
     pub leaf_index: u64,
-    /// When it was logged.
+    /// The log time of that leaf.
     pub logged_at: Timestamp,
 }
 
-/// What a receipt proves.
+/// The facts that a verified receipt proves.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Proven {
     /// The request.
     pub id: RequestId,
-    /// Its end, without whom it is about; not in a subject's receipt.
+    /// The request's last fields, which name no subject. `None` in a subject's receipt.
     pub request: Option<ShownRequest>,
-    /// A digest of whom and what it asks about, from there.
+    /// The excerpt's digest of the hidden fields, which include the scope. `None` in a subject's
+    /// receipt.
     pub scope: Option<Digest>,
-    /// When it was logged.
+    /// The log time at which the request was received.
     pub received_at: Timestamp,
     /// The order's ticket, where the receipt has it.
     pub order: Option<OrderTicket>,
-    /// What was released: count and Merkle root of the records.
+    /// The released records' count and Merkle root.
     pub selection: Selection,
     /// The approvals that came before the first release.
     pub approvals: Vec<Step>,
@@ -200,9 +206,10 @@ pub struct Proven {
     pub certificates: BTreeSet<CertificateId>,
     /// The releases; not in a subject's receipt.
     pub releases: Vec<Step>,
-    /// When the recipient acknowledged how many records; only in a subject's receipt.
+    /// The time at which the recipient acknowledged delivery, and the number of records. Only in a
+    /// subject's receipt.
     pub delivered: Option<(Timestamp, u32)>,
-    /// The checkpoint over all of it.
+    /// The checkpoint that covers all of the receipt's leaves.
     pub checkpoint: VerifiedCheckpoint,
 }
 
@@ -221,7 +228,8 @@ pub fn make_receipt<'a>(
         let state = view.state.as_str();
         let disclosed = match view.state {
             RequestState::Disclosed | RequestState::Delivered | RequestState::Closed => true,
-            // Annulled afterwards, it was disclosed all the same. Whether enough members had released, the log says.
+            // A request that was annulled after disclosure still gets a receipt. The log shows
+            // whether enough members had released.
             RequestState::Recalled => !view.releases.is_empty(),
             _ => false,
         };
@@ -231,7 +239,7 @@ pub fn make_receipt<'a>(
         let log = read_log(cluster, trust, jurisdiction, 0).await?;
         let known = trust.trusted(jurisdiction, WrongReceipt::NotTrusted)?;
         let leaves: Vec<&OpenedLeaf> = log.leaves.iter().map(|(_, leaf)| leaf).collect();
-        // A subject's receipt does not prove it.
+        // Check this here, because a subject's receipt has no releases to prove it.
         if view.state == RequestState::Recalled
             && !was_answered(cluster, trust, (jurisdiction, id), &leaves).await?
         {
@@ -260,7 +268,7 @@ pub fn make_receipt<'a>(
     })
 }
 
-/// Whether somebody states that the users of a request have been told, or may be.
+/// Returns whether `leaf` states that the users of request `id` have been notified, or may be.
 pub(crate) fn settles_notice(id: RequestId, leaf: &OpenedLeaf) -> bool {
     match &leaf.content {
         LeafContent::Statement(said) => said.request == id && said.what == Stated::NoticeSettled,
@@ -268,7 +276,7 @@ pub(crate) fn settles_notice(id: RequestId, leaf: &OpenedLeaf) -> bool {
     }
 }
 
-/// The leaves about a request that a receipt of this form has, each with its proof.
+/// Selects the leaves about a request that belong in a receipt of this form, each with its proof.
 fn leaves_of(id: RequestId, form: ReceiptForm, log: &[&OpenedLeaf]) -> Vec<ReceiptLeaf> {
     let of_request = || log.iter().filter(|leaf| leaf.content.request() == Some(id));
     let certificates: BTreeSet<CertificateId> = of_request()
@@ -279,7 +287,8 @@ fn leaves_of(id: RequestId, form: ReceiptForm, log: &[&OpenedLeaf]) -> Vec<Recei
         .flatten()
         .map(|roster| roster.certificate)
         .collect();
-    // A decision that was taken back does not count, nor does a release until then: members log it anew.
+    // A decision that was taken back does not count. Neither does any release before that point, so
+    // members log their releases again.
     let taken_back: Vec<(u64, &SecondLook)> = (0..)
         .zip(log)
         .filter_map(|(index, leaf)| match &leaf.content {
@@ -316,7 +325,7 @@ fn leaves_of(id: RequestId, form: ReceiptForm, log: &[&OpenedLeaf]) -> Vec<Recei
     proven_leaves(log, has)
 }
 
-/// Some leaves of a whole log, chosen by index and content, each with its proof.
+/// Returns the leaves of a complete log for which `has` is true, each with its inclusion proof.
 pub(crate) fn proven_leaves(
     log: &[&OpenedLeaf],
     has: impl Fn(u64, &OpenedLeaf) -> bool,
@@ -325,7 +334,7 @@ pub(crate) fn proven_leaves(
     let proven = |(index, leaf): (u64, &&OpenedLeaf)| ReceiptLeaf {
         index,
         leaf: hex::encode(leaf.to_bytes()),
-        // The index is one of the tree's.
+        // The index is always within the tree.
         proof: tree
             .prove(index)
             .unwrap_or_default()
@@ -340,7 +349,7 @@ pub(crate) fn proven_leaves(
         .collect()
 }
 
-/// A file's checkpoint, with the cosignatures of trusted members and nothing else.
+/// Verifies a file's checkpoint, which must have only the cosignatures of trusted members.
 pub(crate) fn believed(
     note: &str,
     trust: &JurisdictionTrust,
@@ -353,15 +362,15 @@ pub(crate) fn believed(
 }
 
 impl ReceiptLeaf {
-    /// The leaf, verified under a checkpoint.
+    /// Decodes the leaf and verifies its proof under `checkpoint`.
     ///
     /// # Errors
-    /// [`WrongReceipt`] when it is invalid, or is in another place.
+    /// Returns [`WrongReceipt`] if the leaf is malformed or is not at its index.
     pub(crate) fn open(&self, checkpoint: &VerifiedCheckpoint) -> Result<OpenedLeaf, WrongReceipt> {
         let wrong = WrongReceipt::Leaf(self.index);
         let bytes = hex::decode(&self.leaf).map_err(|_| wrong.clone())?;
         let leaf = OpenedLeaf::from_bytes(&bytes).map_err(|_| wrong.clone())?;
-        // Upper-case digits would be another spelling of the same.
+        // Reject upper-case digits, which would give the receipt a second spelling.
         if hex::encode(&bytes) != self.leaf {
             return Err(wrong);
         }
@@ -371,17 +380,17 @@ impl ReceiptLeaf {
 }
 
 impl Receipt {
-    /// The file.
+    /// Serialises the receipt as the text of its file.
     pub fn to_text(&self) -> String {
         let mut text = serde_json::to_string(self).expect("texts and numbers are JSON");
         text.push('\n');
         text
     }
 
-    /// Reads a file.
+    /// Parses the text of a receipt file.
     ///
     /// # Errors
-    /// [`WrongReceipt::Form`] for any other spelling than [`Receipt::to_text`] has.
+    /// Returns [`WrongReceipt::Form`] unless the text is exactly as [`Receipt::to_text`] writes it.
     pub fn parse(text: &str) -> Result<Self, WrongReceipt> {
         let wrong = WrongReceipt::Form(FORMAT);
         let receipt: Self = serde_json::from_str(text).map_err(|_| wrong.clone())?;
@@ -391,10 +400,10 @@ impl Receipt {
         }
     }
 
-    /// Verifies everything that the receipt says, by the caller's own trust file.
+    /// Verifies the whole receipt against the caller's trust file.
     ///
     /// # Errors
-    /// [`WrongReceipt`] names what is wrong first.
+    /// Returns [`WrongReceipt`] for the first check that fails.
     pub fn verify(&self, trust: &TrustFile) -> Result<Proven, WrongReceipt> {
         let known = trust.trusted(self.jurisdiction, WrongReceipt::NotTrusted)?;
         let checkpoint = believed(&self.checkpoint, known)?;
@@ -415,11 +424,12 @@ impl Receipt {
     }
 }
 
-/// What the leaves said so far.
+/// The facts collected from a receipt's leaves so far.
 struct Found {
     form: ReceiptForm,
     id: RequestId,
-    /// Whether the receipt has the releases, which tell of the recipient, or else the delivery.
+    /// Whether the receipt has the releases, which can reveal the recipient. If not, it has the
+    /// delivery instead.
     has_releases: bool,
     last: Option<u64>,
     received_at: Option<Timestamp>,
@@ -430,7 +440,7 @@ struct Found {
     rosters: BTreeSet<CertificateId>,
     certificates: BTreeSet<CertificateId>,
     releases: Vec<Step>,
-    /// Who released.
+    /// The keys of the members that released.
     members: BTreeSet<IdentityKey>,
     delivered: Option<(Timestamp, u32)>,
 }
@@ -455,7 +465,7 @@ impl Found {
         }
     }
 
-    /// Takes the next leaf, in the order in which such leaves come.
+    /// Processes the next leaf, and checks that the leaves come in a valid order.
     fn take(
         &mut self,
         index: u64,
@@ -535,7 +545,7 @@ impl Found {
         }
         self.rosters
             .extend(statement.rosters.iter().map(|roster| roster.certificate));
-        // Further approvals may come later; what opened the records came before the first release.
+        // More approvals may follow, but only those before the first release authorised it.
         if self.releases.is_empty() && counts {
             self.approvals.push(Step {
                 role,
@@ -564,7 +574,8 @@ impl Found {
             .identities(role, slot)
             .find(|(identity, _)| intent.verify(identity).is_ok())
             .ok_or(WrongReceipt::Signature(leaf_index))?;
-        // Who took over a slot may have released as well.
+        // A slot's successor may have released too, so check for repeats by key rather than by
+        // slot.
         if !self.members.insert(*signer) {
             return Err(WrongReceipt::Leaf(leaf_index));
         }
@@ -587,7 +598,7 @@ impl Found {
     ) -> Result<Proven, WrongReceipt> {
         let quorum = |what, steps: &[Step]| {
             for role in Role::ALL {
-                // Two persons who decide for one slot are one of the committee's voices.
+                // Two people who decide for the same slot count as one vote.
                 let have = steps
                     .iter()
                     .filter(|step| step.role == role)

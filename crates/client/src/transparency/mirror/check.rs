@@ -1,12 +1,12 @@
-//! Checks a log's folder by itself, without a network: every leaf, every tile, every checkpoint in it with
-//! every signature that the trust policy knows, and the evidence of a fork; and says where it was changed.
+//! Checks a log's folder offline, and reports where it was changed. The check covers every leaf,
+//! tile and checkpoint, every signature by a key in the trust policy, and any evidence of a fork.
 //!
-//! Only what the log signed speaks against it. A checkpoint that is not signed is called that, and proves
-//! nothing.
+//! Only checkpoints that the log signed count as evidence against it. An unsigned checkpoint is
+//! reported as unsigned, and proves nothing.
 //!
-//! The tree is recomputed from the leaves. Where it does not come to the signed root, the tiles of hashes
-//! tell which leaf is another one; where somebody has remade those too, the remembered checkpoints still
-//! tell between which sizes.
+//! The tree is recomputed from the leaves. If it does not match the signed root, the hash tiles
+//! show which leaf differs. If those were rewritten too, the saved checkpoints still show between
+//! which two sizes the change lies.
 
 use bailiwick_tlog::tiles::{TILE_WIDTH, hashes_to_bytes};
 use bailiwick_tlog::{
@@ -17,86 +17,90 @@ use bailiwick_tlog::{
 use super::folder::{FORK, FolderError, LogFolder, entries, narrowed};
 use super::notes::{Note, false_signatures, fork_of, notes};
 
-/// Differences that are remembered: enough to tell an edit from a shift.
+/// The maximum number of differences to record, which is enough to tell an edit from a shift.
 const DIFFERENCES: usize = 1_024;
-/// Places without a bundle or a tile of leaves after which the reading stops. A checkpoint can claim any size; a gap of
-/// 16 * 256 leaves is enough for a verdict.
+/// Reading stops after this many tile positions that have neither a bundle nor leaf hashes. A
+/// checkpoint can claim any size, and a gap of 16 * 256 leaves is enough for a verdict.
 const MISSING_TILES: usize = 16;
 
-/// Something that does not hold.
+/// A problem found in a log's folder.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Finding {
-    /// The checkpoint is not believed.
+    /// The folder's checkpoint does not satisfy the trust policy.
     #[error("{0}")]
     NotTrusted(NotTrusted),
-    /// A file that the log has is not there.
+    /// A tile that a log of this size must have is missing.
     #[error("the file {0} is missing")]
     Missing(Tile),
-    /// What was done to the leaves.
+    /// Leaves were changed.
     #[error("{0}")]
     Leaves(Change),
     /// Leaves are missing at the end.
     #[error("the log ends at leaf {found}, but {signed} leaves were signed")]
     Cut {
-        /// Leaves that are there.
+        /// The number of leaves present.
         found: u64,
-        /// Leaves of the checkpoint.
+        /// The checkpoint's size.
         signed: u64,
     },
-    /// The leaves are whole, and this tile of hashes is not theirs.
+    /// The leaves are intact, but this tile does not match them.
     #[error("the leaves are intact, but {0} does not match them")]
     Tile(Tile),
-    /// Leaves and tiles agree with each other and not with what was signed: a change between two sizes.
+    /// The leaves and tiles agree with each other but not with the signed root. The change lies
+    /// between two checkpoints.
     #[error("a leaf between {from} and {to} was changed")]
     Between {
-        /// The last size that still holds.
+        /// The size of the last checkpoint that matches.
         from: u64,
-        /// The first that does not.
+        /// The size of the first checkpoint that does not.
         to: u64,
     },
-    /// A checkpoint that the log signed is of another tree: a fork.
+    /// The log also signed a checkpoint of a different tree, which is a fork.
     #[error("the log is forked: it also signed a different checkpoint of {size} leaves")]
     Remembered {
-        /// Its size.
+        /// That checkpoint's size.
         size: u64,
     },
-    /// A checkpoint that no key of the log signed is of another tree. It proves nothing against the log.
+    /// A checkpoint belongs to a different tree, but the log did not sign it. It proves nothing
+    /// against the log.
     #[error("{0} belongs to another tree, and the log did not sign it: it proves nothing")]
     Unsigned(String),
-    /// A signature in the name of a key of the policy does not verify.
+    /// A signature names one of the policy's keys but does not verify.
     #[error("the signature of {signer} in {file} does not verify")]
     BadSignature {
         /// The file.
         file: String,
-        /// Whose name it has.
+        /// The key's name.
         signer: String,
     },
-    /// The folder has two checkpoints that the log signed, and that exclude each other.
+    /// The evidence folder has two checkpoints that the log signed and that contradict each other.
     #[error(
         "the folder {FORK} proves a fork: the log signed checkpoints of {} and {} leaves that \
          contradict each other",
         .sizes.0, .sizes.1
     )]
     Forked {
-        /// Leaves of both.
+        /// The sizes of the two checkpoints.
         sizes: (u64, u64),
     },
-    /// What lies in the folder of evidence proves no fork.
+    /// The files in the evidence folder do not prove a fork.
     #[error("the files in the folder {FORK} do not prove a fork")]
     NoEvidence,
-    /// A file that should have a checkpoint has none.
+    /// A checkpoint file does not parse.
     #[error("{0} is damaged: it is not a checkpoint")]
     Unreadable(String),
-    /// The copy was a longer one: the log signed a checkpoint whose leaves were here and are not.
+    /// The copy used to be longer. It has a signed checkpoint whose leaves were once verified here
+    /// and are now missing.
     #[error("the copy had {size} signed leaves before, and is shorter now")]
     Behind {
-        /// Its size.
+        /// That checkpoint's size.
         size: u64,
     },
 }
 
 impl Finding {
-    /// Whether something that the log signed is not what is there.
+    /// Returns whether this finding shows that the folder differs from the tree that the log
+    /// signed.
     fn is_change(&self) -> bool {
         match self {
             Self::Missing(_)
@@ -123,46 +127,49 @@ impl Finding {
     }
 }
 
-/// What findings come to, the worst first.
+/// The overall result of a check. Variants are listed from worst to best.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Verdict {
-    /// The log signed two histories, or the copy is not what it signed.
+    /// The log signed two histories, or the copy differs from the tree that the log signed.
     Changed,
-    /// The policy has none of the keys that signed anything here: it is old or another log's.
+    /// No key in the policy signed anything here. The policy is outdated or belongs to another log.
     OtherPolicy,
     /// Signatures are missing or do not verify. Nothing is proven against the log.
     Unproven,
-    /// The copy was a longer one.
+    /// The copy used to be longer.
     Behind,
-    /// Every leaf, tile, checkpoint and signature holds.
+    /// Every leaf, tile, checkpoint and signature is valid.
     Holds,
 }
 
-/// What a folder was found to be.
+/// The result of checking a folder.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Checked {
-    /// Its checkpoint.
+    /// The folder's checkpoint.
     pub checkpoint: SignedCheckpoint,
-    /// Since when a whole quorum has cosigned it, where it has.
+    /// The time at which a full quorum had cosigned the checkpoint, if one has.
     pub cosigned_at: Option<u64>,
-    /// Remembered checkpoints that were compared.
+    /// The number of saved checkpoints that were compared.
     pub remembered: usize,
-    /// Of these, how many no key of the policy signed: the log had other keys then, or nobody signed them.
+    /// The number of those that no key in the policy signed, because the log had other keys then or
+    /// they were never signed.
     pub unsigned: usize,
-    /// The log signed larger checkpoints, whose leaves nobody has shown yet: their sizes.
+    /// The sizes of larger checkpoints that the log signed and whose leaves have not been served
+    /// yet.
     pub unseen: Vec<u64>,
     /// Whether the log signed any checkpoint in the folder.
     pub is_signed: bool,
-    /// Whose signatures hold on the folder's checkpoint, by the names of their keys.
+    /// The names of the keys with a valid signature on the folder's checkpoint.
     pub signers: Vec<String>,
-    /// Who else is on it, by keys that the policy does not know: nothing is verified of these.
+    /// The names on its other signatures. The policy does not have these keys, so they are not
+    /// verified.
     pub strangers: Vec<String>,
-    /// What does not hold; nothing when all is well.
+    /// The problems found. Empty if the folder is intact.
     pub findings: Vec<Finding>,
 }
 
 impl Checked {
-    /// What the findings come to. Only what the log signed can speak against it.
+    /// Summarises the findings. Only checkpoints that the log signed count as evidence against it.
     pub fn verdict(&self) -> Verdict {
         let is = |wanted: fn(&Finding) -> bool| self.findings.iter().any(wanted);
         if self.findings.is_empty() {
@@ -241,8 +248,8 @@ pub fn check(
     })
 }
 
-/// What signed checkpoints say that are larger than the folder's: there are no leaves to hold them against, but each
-/// other.
+/// Checks the signed checkpoints that are larger than the folder's. There are no leaves for them,
+/// so they can only be compared with each other.
 fn of_larger(notes: &[&Note]) -> Vec<Finding> {
     let forked = notes
         .windows(2)
@@ -255,16 +262,16 @@ fn of_larger(notes: &[&Note]) -> Vec<Finding> {
     forked.chain(behind).collect()
 }
 
-/// One reading of all leaves.
+/// The state of one pass over all leaves.
 struct Pass<'a> {
     folder: &'a LogFolder,
     size: u64,
-    /// The root that the log signed; `None` when nobody did.
+    /// The root that the log signed, or `None` if the checkpoint is unsigned.
     root: Option<Hash>,
     /// The other checkpoints, the smallest first.
     notes: &'a [Note],
     edge: TreeEdge,
-    /// For each of them whose size was passed, whether the root was theirs.
+    /// For each of `notes` whose size has been reached, whether its root matched.
     held: Vec<bool>,
     missing: Vec<Tile>,
     tiles: Vec<Tile>,
@@ -337,7 +344,7 @@ impl<'a> Pass<'a> {
         Ok(())
     }
 
-    /// The hashes that a tile says, when it is there and whole.
+    /// Reads a tile's hashes. Records a missing or damaged tile, and returns `None` for it.
     fn told(&mut self, tile: Tile) -> Result<Option<Vec<Hash>>, FolderError> {
         match self.folder.hashes(tile) {
             Ok(hashes) => Ok(Some(hashes)),
@@ -389,8 +396,9 @@ impl<'a> Pass<'a> {
         self.compare_other_widths(tile, &hashes_to_bytes(hashes))
     }
 
-    /// Whoever serves the copy also shows the other tiles of this place. A narrower one must be the beginning of this one,
-    /// and a wider one must begin with it: readers fall back on the full tile.
+    /// Checks the tiles of other widths at this position, which a server of this copy would also
+    /// serve. A narrower tile must be a prefix of this one. A wider tile must start with this one,
+    /// because readers fall back to the full tile.
     fn compare_other_widths(&mut self, tile: Tile, bytes: &[u8]) -> Result<(), FolderError> {
         for other in self.folder.other_widths(tile)? {
             let Some(told) = self.folder.read(&other.to_string())? else {
@@ -424,7 +432,7 @@ impl<'a> Pass<'a> {
             .filter(|(_, holds)| !**holds);
         let is_whole = self.edge.size() == self.size;
         if is_whole && self.root.is_none_or(|root| self.edge.root() == root) {
-            // The signed tree, leaf by leaf: whatever else differs is not the leaves' fault.
+            // The leaves match the signed tree, so any other difference is not in the leaves.
             findings.extend(self.tiles.iter().map(|tile| Finding::Tile(*tile)));
             let unsigned = others
                 .clone()
@@ -435,7 +443,8 @@ impl<'a> Pass<'a> {
             if self.root.is_some() {
                 findings.extend(signed.map(|(note, _)| Finding::Remembered { size: note.size }));
             } else if signed.peek().is_some() {
-                // Nobody signed this tree, so that there is one history, and the copy is not it.
+                // This tree is unsigned, so there is no fork. The copy just differs from the signed
+                // history.
                 findings.push(self.between());
             }
             return findings;
@@ -461,7 +470,7 @@ impl<'a> Pass<'a> {
         findings
     }
 
-    /// Between which of the signed checkpoints the leaves begin to be others.
+    /// Finds the two signed checkpoints between which the leaves start to differ.
     fn between(&self) -> Finding {
         let mut signed = self
             .notes

@@ -1,10 +1,11 @@
-//! A log as a folder: the very files that are published, and what a mirror remembers beside them.
+//! A log stored as a folder. It has the same files as the published log, plus the checkpoints that
+//! a mirror saves.
 //!
 //! ```text
 //! checkpoint, tile/..       as published; any web server can serve them
 //! checkpoints/<size>        every checkpoint that was verified here
-//! offered/<size>-<root>     checkpoints that were signed, and whose leaves were not, or not all, shown
-//! fork/                     both checkpoints of a fork, and the proof; nothing goes on while it is there
+//! offered/<size>-<root>     signed checkpoints whose leaves have not all been served
+//! fork/                     both checkpoints of a fork and the proof; stops all mirroring
 //! ```
 
 use std::collections::BTreeMap;
@@ -25,32 +26,33 @@ const CHECKPOINTS: &str = "checkpoints";
 pub const OFFERED: &str = "offered";
 /// The folder of a fork's evidence.
 pub const FORK: &str = "fork";
-/// Tiles of hashes that a reader remembers: a walk from the root down and its neighbours.
+/// The number of hash tiles that a reader caches. This covers a path down from the root and its
+/// neighbours.
 const REMEMBERED: usize = 64;
 
-/// Why a folder cannot be used.
+/// The reason that a log's folder cannot be used.
 #[derive(Debug, thiserror::Error)]
 pub enum FolderError {
-    /// A file cannot be read or written: the disk's fault.
+    /// A file cannot be read or written.
     #[error("{path}")]
     Io {
         /// The file.
         path: PathBuf,
-        /// Why.
+        /// The I/O error.
         source: io::Error,
     },
-    /// The folder has no checkpoint: it is no copy of a log, or an empty one.
+    /// The folder has no checkpoint, so it is empty or is not a copy of a log.
     #[error("no file `checkpoint`: this is not a copy of a log")]
     NoLog,
-    /// A file that a log of this size has is not there.
+    /// A tile that a log of this size must have is missing.
     #[error("{0} is missing")]
     Missing(Tile),
-    /// A file does not hold what its name says.
+    /// A file's content is invalid for its name.
     #[error("{0} is damaged")]
     Damaged(String),
 }
 
-/// The name of a checkpoint whose leaves have not been seen.
+/// Returns the file name for a checkpoint whose leaves have not been seen.
 fn offered(note: &SignedCheckpoint) -> String {
     let checkpoint = note.checkpoint();
     let root = Digest(checkpoint.root).short();
@@ -62,7 +64,7 @@ fn failed(path: &Path, source: io::Error) -> FolderError {
     FolderError::Io { path, source }
 }
 
-/// What was done to a file or folder; `None` where there is none.
+/// Converts the result of a file operation, turning "not found" into `None`.
 fn if_there<T>(path: &Path, done: io::Result<T>) -> Result<Option<T>, FolderError> {
     match done {
         Ok(done) => Ok(Some(done)),
@@ -78,19 +80,19 @@ pub struct LogFolder {
 }
 
 impl LogFolder {
-    /// The folder at a path; it need not be there yet.
+    /// Refers to the folder at `root`, which need not exist yet.
     pub fn new(root: &Path) -> Self {
         Self {
             root: root.to_owned(),
         }
     }
 
-    /// A file of it.
+    /// Returns the path of a file in the folder.
     pub fn path(&self, name: &str) -> PathBuf {
         self.root.join(name)
     }
 
-    /// The bytes of a file, if it is there.
+    /// Reads a file. Returns `None` if it does not exist.
     ///
     /// # Errors
     /// [`FolderError::Io`].
@@ -99,7 +101,8 @@ impl LogFolder {
         if_there(&path, std::fs::read(&path))
     }
 
-    /// Writes a file beside its place and moves it there: a reader sees the old or the new one.
+    /// Writes a temporary file and renames it into place, so a reader sees either the old or the
+    /// new content.
     ///
     /// # Errors
     /// [`FolderError::Io`].
@@ -125,7 +128,7 @@ impl LogFolder {
         if_there(&path, std::fs::remove_file(&path)).map(drop)
     }
 
-    /// The checkpoint that the folder is of.
+    /// Reads the folder's current checkpoint, if it has one.
     ///
     /// # Errors
     /// [`FolderError`].
@@ -144,7 +147,7 @@ impl LogFolder {
             .ok_or(FolderError::Damaged(name.to_owned()))
     }
 
-    /// Makes a verified checkpoint the folder's, and remembers it.
+    /// Makes a verified checkpoint the current one, and also saves it under `checkpoints`.
     ///
     /// # Errors
     /// [`FolderError::Io`].
@@ -154,7 +157,7 @@ impl LogFolder {
         self.write(CHECKPOINT, text.as_bytes())
     }
 
-    /// Keeps a checkpoint whose leaves are still to be seen.
+    /// Saves a checkpoint whose leaves have not been seen yet.
     ///
     /// # Errors
     /// [`FolderError::Io`].
@@ -162,7 +165,7 @@ impl LogFolder {
         self.write(&offered(note), note.to_text().as_bytes())
     }
 
-    /// Forgets one whose leaves were seen.
+    /// Removes a checkpoint that `offer` saved, once its leaves have been seen.
     ///
     /// # Errors
     /// [`FolderError::Io`].
@@ -170,18 +173,18 @@ impl LogFolder {
         self.remove(&offered(note))
     }
 
-    /// The files of the checkpoints whose leaves are still to be seen, by name.
+    /// Lists the files of checkpoints whose leaves have not been seen yet, sorted by name.
     pub(super) fn offered_files(&self) -> Result<Vec<String>, FolderError> {
         Ok(self
             .names(OFFERED)?
             .into_iter()
-            // What an interrupted write left beside its place is none.
+            // Skip temporary files left by an interrupted write.
             .filter(|name| !name.ends_with(".new"))
             .map(|name| format!("{OFFERED}/{name}"))
             .collect())
     }
 
-    /// The names in a folder of it, ascending; none when there is no such folder.
+    /// Lists the names in a subfolder in ascending order. A missing subfolder gives an empty list.
     fn names(&self, folder: &str) -> Result<Vec<String>, FolderError> {
         let path = self.path(folder);
         let entries = if_there(&path, std::fs::read_dir(&path))?;
@@ -194,9 +197,9 @@ impl LogFolder {
         Ok(names)
     }
 
-    /// The files of all checkpoints that are remembered, the smallest first.
+    /// Lists the files of all saved checkpoints, smallest first.
     pub(super) fn remembered_files(&self) -> Result<Vec<String>, FolderError> {
-        // What an interrupted write left beside its place is none.
+        // Temporary files left by an interrupted write do not parse as numbers.
         let mut sizes: Vec<u64> = self
             .names(CHECKPOINTS)?
             .into_iter()
@@ -213,7 +216,8 @@ impl LogFolder {
         if_there(&path, std::fs::remove_dir_all(&path)).map(drop)
     }
 
-    /// The bytes of a tile, taken from a wider one where the log has grown since.
+    /// Reads a tile. If the log has grown since, the bytes are cut from a wider tile at the same
+    /// position.
     ///
     /// # Errors
     /// [`FolderError::Io`].
@@ -240,8 +244,8 @@ impl LogFolder {
         Ok(None)
     }
 
-    /// The other tiles of this one's place that a reader may be served: the partial ones that are there, and the full one,
-    /// which need not be.
+    /// Lists the other tiles at this tile's position that a reader might be served: the partial
+    /// tiles that exist, and the full tile whether or not it exists.
     ///
     /// # Errors
     /// [`FolderError::Io`].
@@ -259,10 +263,10 @@ impl LogFolder {
             .collect())
     }
 
-    /// The hashes of a tile of hashes.
+    /// Reads and decodes a tile of hashes.
     ///
     /// # Errors
-    /// [`FolderError`], also when it is not there.
+    /// Returns [`FolderError`] if the tile is missing, damaged or unreadable.
     pub fn hashes(&self, tile: Tile) -> Result<Vec<Hash>, FolderError> {
         let bytes = self.tile(tile)?.ok_or(FolderError::Missing(tile))?;
         hashes_from_bytes(tile, &bytes).ok_or(FolderError::Damaged(tile.to_string()))
@@ -276,13 +280,14 @@ impl LogFolder {
         self.write(&tile.to_string(), &hashes_to_bytes(hashes))
     }
 
-    /// The tree of the first `size` leaves.
+    /// Returns a reader for the tree of the first `size` leaves.
     pub fn tree(&self, size: u64) -> TileTree<Self> {
         TileTree::new(self.clone(), size)
     }
 }
 
-/// The beginning of a wider tile's bytes; what is damaged stays as it is, to be found.
+/// Cuts the bytes of a wider tile down to the width of `tile`. Damaged bytes are returned
+/// unchanged, so that the caller detects the damage.
 pub(super) fn narrowed(tile: Tile, bytes: &[u8]) -> Vec<u8> {
     let width = tile.width() as usize;
     let length: Option<usize> = match tile.kind() {
@@ -296,22 +301,22 @@ pub(super) fn narrowed(tile: Tile, bytes: &[u8]) -> Vec<u8> {
     beginning.unwrap_or(bytes).to_vec()
 }
 
-/// Where a tree's tiles of hashes come from.
+/// A source of a tree's hash tiles.
 pub trait Tiles {
-    /// The hashes of a tile.
+    /// Returns the hashes in a tile.
     ///
     /// # Errors
     /// [`TreeError`].
     fn hashes_of(&self, tile: Tile) -> Result<Vec<Hash>, TreeError>;
 }
 
-/// Why a node of a tree is not at hand.
+/// The reason that a tree node could not be read.
 #[derive(Debug, thiserror::Error)]
 pub enum TreeError {
-    /// The folder.
+    /// Reading the folder failed.
     #[error(transparent)]
     Folder(#[from] FolderError),
-    /// This tile is to be fetched first.
+    /// This tile must be fetched first.
     #[error("{0} has not been fetched yet")]
     Fetch(Tile),
 }
@@ -322,7 +327,7 @@ impl Tiles for LogFolder {
     }
 }
 
-/// A tree over tiles, for proofs and comparisons.
+/// A Merkle tree that reads its nodes from tiles, for proofs and comparisons.
 pub struct TileTree<T> {
     tiles: T,
     size: u64,
@@ -330,7 +335,7 @@ pub struct TileTree<T> {
 }
 
 impl<T: Tiles> TileTree<T> {
-    /// The tree of `size` leaves.
+    /// Creates a reader for the tree of `size` leaves.
     pub fn new(tiles: T, size: u64) -> Self {
         Self {
             tiles,
@@ -363,7 +368,8 @@ impl<T: Tiles> NodeReader for TileTree<T> {
     }
 }
 
-/// The leaf hashes of a bundle. Where it is damaged, those of its whole entries are the error, at most as many as a tile has.
+/// Computes the leaf hashes of a bundle. If the bundle is damaged, the error holds the hashes of
+/// its complete entries, up to one tile's worth.
 pub(super) fn entries(tile: Tile, bytes: &[u8]) -> Result<Vec<Hash>, Vec<Hash>> {
     bundle_hashes(tile, bytes).map_err(|_| {
         let whole = whole_entries(bytes).take(TILE_WIDTH as usize);

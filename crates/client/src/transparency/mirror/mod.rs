@@ -1,10 +1,11 @@
-//! An auditor's own copy of a log: fetched, verified against a trust policy and against all that was
-//! fetched before, and kept as the very files that are published (C2SP `tlog-tiles`).
+//! Maintains a mirror, which is an auditor's own copy of a log. Each update is verified against a
+//! trust policy and against everything fetched before. The copy has the same files as the published
+//! log (C2SP `tlog-tiles`).
 //!
-//! A mirror only ever grows. It recomputes every hash from the leaves, on top of what it has: a log
-//! whose past is another one cannot come to the checkpoint's root, and is told apart leaf by leaf. Two
-//! checkpoints that exclude each other are kept side by side as evidence; then nothing goes on until
-//! somebody has looked and moved the folder `fork` away.
+//! A mirror only grows. It recomputes every hash by appending the new leaves to the tree that it
+//! has. If the log's past was altered, the result cannot match the checkpoint's root, and the
+//! mirror reports which leaves differ. Two contradictory checkpoints are kept as evidence in the
+//! folder `fork`. Mirroring then stops until a person has examined that folder and moved it away.
 
 mod check;
 mod folder;
@@ -26,50 +27,53 @@ pub use source::{Fetched, Source, SourceError};
 
 /// Tiles of leaf hashes.
 const LEAVES: TileKind = TileKind::Hashes { level: 0 };
-/// Bundles that are fetched at once.
+/// The number of entry bundles fetched concurrently.
 const UNDER_WAY: usize = 16;
-/// Differing leaves that are looked for; more are told as "from here on".
+/// The maximum number of differing leaves to locate. Further differences are reported as "from here
+/// on".
 const DIFFERENCES: usize = 64;
 
-/// What a round of mirroring came to.
+/// The result of updating a mirror.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Mirrored {
-    /// Leaves that the mirror had.
+    /// The number of leaves that the mirror had before the update.
     pub before: u64,
-    /// The checkpoint that it is of now.
+    /// The mirror's new checkpoint.
     pub checkpoint: SignedCheckpoint,
-    /// Since when a whole quorum has cosigned it, in seconds since 1970; `None` when the policy asks for none.
+    /// The time at which a full quorum had cosigned the checkpoint, in seconds since 1970. `None`
+    /// if the policy requires no witnesses.
     pub cosigned_at: Option<u64>,
-    /// Witnesses of the policy that have not cosigned it, though the quorum holds.
+    /// The policy's witnesses that have not cosigned the checkpoint, although the quorum is met.
     pub missing: Vec<String>,
-    /// Keys of the policy in whose name it has a signature that does not verify, though the quorum holds.
+    /// The policy's keys that are named by an invalid signature on the checkpoint, although the
+    /// quorum is met.
     pub falsely_signed: Vec<String>,
 }
 
-/// A log that was forked, with the evidence.
+/// The evidence that a log was forked.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Fork {
-    /// What was mirrored, or another checkpoint whose leaves nobody has shown.
+    /// The mirror's checkpoint, or another signed checkpoint whose leaves were never served.
     pub held: SignedCheckpoint,
-    /// What is shown now.
+    /// The checkpoint that contradicts it.
     pub offered: SignedCheckpoint,
-    /// What was done to the log in between, as far as its files show.
+    /// The differences between the two trees, as far as the served files show them.
     pub changes: Vec<Change>,
 }
 
-/// Why a log was not mirrored.
+/// The reason that a mirror could not be updated.
 #[derive(Debug, thiserror::Error)]
 pub enum MirrorError {
-    /// The source.
+    /// Reading from the source failed.
     #[error("the source: {0}")]
     Source(#[from] SourceError),
-    /// The mirror's own folder.
+    /// Reading or writing the mirror's folder failed.
     #[error("the mirror: {0}")]
     Folder(#[from] FolderError),
-    /// What was sent as a checkpoint is not one.
+    /// The source's checkpoint is malformed.
     #[error("malformed checkpoint: {0}")]
     Note(#[from] NoteError),
-    /// The policy does not hold.
+    /// The checkpoint does not satisfy the trust policy.
     #[error(transparent)]
     NotTrusted(#[from] NotTrusted),
     /// The folder has another log's copy.
@@ -80,33 +84,33 @@ pub enum MirrorError {
         /// The name of the log shown.
         offered: String,
     },
-    /// The log is an earlier one than was mirrored: it was cut, an old copy was restored, or this source
-    /// is behind others.
+    /// The source has fewer leaves than the mirror. The log was truncated, an old copy was
+    /// restored, or this source is behind others.
     #[error(
         "the log has only {offered} leaves, but {held} were mirrored before: it was cut, or this \
          is an old copy"
     )]
     Shorter {
-        /// Leaves mirrored.
+        /// The number of leaves in the mirror.
         held: u64,
-        /// Leaves shown.
+        /// The number of leaves in the source.
         offered: u64,
     },
-    /// Two checkpoints exclude each other. An alarm.
+    /// Two checkpoints contradict each other. This is an alarm.
     #[error("the log is forked: {}", describe(&.0.changes))]
     Forked(Box<Fork>),
-    /// A fork was found before, and nobody has looked.
+    /// The evidence of an earlier fork is still in the mirror's folder.
     #[error("a fork was found earlier: look at the folder {FORK}, then move it away")]
     ForkKept,
-    /// The files that are served do not make up the checkpoint that is served.
+    /// The source's files do not match the source's checkpoint.
     #[error("the files do not match the checkpoint: {}", describe(.0))]
     Served(Vec<Change>),
-    /// The mirror's own files are not those of its checkpoint.
+    /// The mirror's own files do not match its checkpoint.
     #[error("the copy's files are damaged; `log check` shows where")]
     Own,
 }
 
-/// Changes in words.
+/// Formats a list of changes for an error message.
 pub fn describe(changes: &[Change]) -> String {
     let words: Vec<String> = changes.iter().map(Change::to_string).collect();
     match words.is_empty() {
@@ -115,10 +119,10 @@ pub fn describe(changes: &[Change]) -> String {
     }
 }
 
-/// Brings a mirror up to the log's checkpoint. An interrupted round goes on where it stopped.
+/// Updates a mirror to the source's checkpoint. An interrupted update resumes where it stopped.
 ///
 /// # Errors
-/// [`MirrorError`]; the mirror is then what it was.
+/// Returns [`MirrorError`]. The mirror never adopts a checkpoint that it could not verify.
 pub async fn mirror(
     source: &Source,
     folder: &LogFolder,
@@ -138,7 +142,7 @@ pub async fn mirror(
         let [held, offered] = [held, &offered].map(|note| note.checkpoint().origin.clone());
         return Err(MirrorError::OtherLog { held, offered });
     }
-    // Whoever signed it cannot take it back, even if nobody shows the leaves behind it.
+    // Save the checkpoint first. It binds its signers even if its leaves are never served.
     folder.offer(&offered)?;
     let before = held.as_ref().map_or(0, |held| held.checkpoint().size);
     let round = Round {
@@ -178,7 +182,7 @@ impl Round<'_> {
         let (size, offered) = (self.offered.checkpoint().size, self.offered.checkpoint());
         let before = self.before();
         if size < before {
-            // What an honest source shows late is the beginning of what is here.
+            // An honest source that is behind serves a prefix of the mirror's tree.
             return match self.own_root(size)? == offered.root {
                 true => Err(MirrorError::Shorter {
                     held: before,
@@ -188,7 +192,7 @@ impl Round<'_> {
             };
         }
         if size > before {
-            // What an interrupted round has fetched is used, and believed no more than the source.
+            // Reuse the files of an interrupted round, but verify them like new ones.
             let mut grown = self.extend(true).await?;
             if !grown && self.resumed.load(Ordering::Relaxed) {
                 grown = self.extend(false).await?;
@@ -204,11 +208,12 @@ impl Round<'_> {
         self.tidy()
     }
 
-    /// Compares checkpoints whose leaves nobody had shown with the log as it is now. Each is a beginning of it, or the
-    /// proof of a fork. Larger ones are compared with each other.
+    /// Compares saved checkpoints whose leaves were never served with the updated log. Each is
+    /// either a prefix of the log or proof of a fork. Those that are still larger than the log are
+    /// compared with each other.
     async fn look_back(&self) -> Result<(), MirrorError> {
         let size = self.offered.checkpoint().size;
-        // A damaged one is told before any is judged.
+        // Read all files first, so that a damaged one is reported before any is judged.
         let offers = self
             .folder
             .offered_files()?
@@ -237,7 +242,8 @@ impl Round<'_> {
         self.compare_unseen(larger)
     }
 
-    /// Two checkpoints of one size with different roots prove a fork without any leaf.
+    /// Looks for two checkpoints with the same size and different roots, which prove a fork without
+    /// any leaves.
     fn compare_unseen(&self, mut unseen: Vec<SignedCheckpoint>) -> Result<(), MirrorError> {
         unseen.retain(|note| note.checkpoint().origin == self.offered.checkpoint().origin);
         unseen.sort_by_key(|note| note.checkpoint().size);
@@ -256,8 +262,8 @@ impl Round<'_> {
         Ok(())
     }
 
-    /// Removes partial tiles once the full one is there: until then whoever reads this copy at an earlier
-    /// checkpoint needs them.
+    /// Removes partial tiles once their full tile exists. Until then, readers of an earlier
+    /// checkpoint of this copy need them.
     fn tidy(&self) -> Result<(), MirrorError> {
         let (before, size) = (self.before(), self.offered.checkpoint().size);
         for kind in kinds() {
@@ -278,7 +284,8 @@ impl Round<'_> {
         root(&self.folder.tree(self.before()), size).map_err(own)
     }
 
-    /// Appends what is new to the own tree; whether it has come to the checkpoint's root.
+    /// Appends the source's new leaves to the mirror's tree, and returns whether the result has the
+    /// checkpoint's root. If `kept` is true, it reuses files from an interrupted round.
     async fn extend(&self, kept: bool) -> Result<bool, MirrorError> {
         let (before, size) = (self.before(), self.offered.checkpoint().size);
         let mut edge = TreeEdge::load(before, |tile| self.folder.hashes(tile))?;
@@ -322,7 +329,8 @@ impl Round<'_> {
         Ok(true)
     }
 
-    /// A bundle from an interrupted round, else from the source.
+    /// Returns a bundle saved by an interrupted round if `kept` allows it, and otherwise fetches
+    /// it.
     async fn bundle(&self, tile: Tile, kept: bool) -> Result<(Tile, Vec<u8>), SourceError> {
         if kept
             && tile.is_full()
@@ -335,7 +343,7 @@ impl Round<'_> {
         Ok((tile, self.source.tile(tile).await?))
     }
 
-    /// Removes what a round has written beyond what the mirror is of.
+    /// Removes the tiles that this round wrote beyond the mirror's checkpoint.
     fn forget(&self) -> Result<(), MirrorError> {
         let (before, size) = (self.before(), self.offered.checkpoint().size);
         for kind in kinds() {
@@ -346,7 +354,8 @@ impl Round<'_> {
                     Tile::of_tree(kind, index, size),
                 );
                 if let Some(tile) = new.filter(|_| own != new) {
-                    // Tiles are written in order, and a checkpoint can claim any size.
+                    // Stop at the first missing tile. Tiles are written in order, and a checkpoint
+                    // can claim any size.
                     if !self.folder.path(&tile.to_string()).exists() {
                         break;
                     }
@@ -357,7 +366,7 @@ impl Round<'_> {
         Ok(())
     }
 
-    /// Why the leaves that are served do not lead to the checkpoint that is served.
+    /// Works out why the source's leaves do not match the source's checkpoint.
     async fn explain(&self) -> Result<MirrorError, MirrorError> {
         let size = self.offered.checkpoint().size;
         let shown = self.source.ask(size, |tree| root(tree, size)).await?;
@@ -370,7 +379,7 @@ impl Round<'_> {
         Ok(MirrorError::Served(self.misfits().await?))
     }
 
-    /// Entries that are served and are not what the tiles that are served say.
+    /// Finds the served entries that do not match the served leaf hashes.
     async fn misfits(&self) -> Result<Vec<Change>, MirrorError> {
         let size = self.offered.checkpoint().size;
         for index in self.before() / TILE_WIDTH..size.div_ceil(TILE_WIDTH) {
@@ -394,7 +403,7 @@ impl Round<'_> {
         Ok(Vec::new())
     }
 
-    /// The log as it was mirrored, and as its files are now.
+    /// Compares the mirror's tree with the source's tree.
     async fn compared(&self) -> Result<Comparison, MirrorError> {
         let (before, size) = (self.before(), self.offered.checkpoint().size);
         let own = self.folder.tree(before);
@@ -403,13 +412,15 @@ impl Round<'_> {
         Ok(self.source.ask(size, compare).await?)
     }
 
-    /// Keeps both checkpoints with what proves that they exclude each other.
+    /// Saves both checkpoints with the proof that they contradict each other, and returns the error
+    /// to report.
     async fn forked(&self) -> Result<MirrorError, MirrorError> {
         let Some(held) = self.held.clone() else {
             return Ok(MirrorError::Served(Vec::new()));
         };
         let (before, size) = (self.before(), self.offered.checkpoint().size);
-        // What a source does not show of its tree cannot be told; both checkpoints stand for themselves.
+        // The source may withhold tiles. The two checkpoints are evidence even without a list of
+        // changes.
         let changes = self.compared().await.map(|compared| compared.changes());
         let small = before.min(size);
         let proof = if size < before {
@@ -434,7 +445,7 @@ impl Round<'_> {
         Ok(MirrorError::Forked(Box::new(fork)))
     }
 
-    /// Writes the folder of a fork's evidence. Checkpoints of one size need no proof.
+    /// Writes a fork's evidence to its folder. Checkpoints of equal size need no proof.
     fn keep_evidence(&self, fork: &Fork, proof: Option<ForkProof>) -> Result<(), FolderError> {
         let file = |name: &str, text: &str| {
             self.folder
@@ -449,14 +460,14 @@ impl Round<'_> {
     }
 }
 
-/// What tiles there are.
+/// Iterates over all kinds of tiles.
 fn kinds() -> impl Iterator<Item = TileKind> {
     (0..=MAX_TILE_LEVEL)
         .map(|level| TileKind::Hashes { level })
         .chain([TileKind::Entries])
 }
 
-/// Tiles of a kind in a tree, the partial one among them.
+/// Returns the number of tiles of `kind` in a tree of `size` leaves, including a partial one.
 fn tiles_of(kind: TileKind, size: u64) -> u64 {
     let hashes = match kind {
         TileKind::Hashes { level } => size >> (8 * u32::from(level)),

@@ -1,22 +1,22 @@
-//! The checkpoints that lie in a log's folder, with what their signatures are worth under a policy.
+//! Reads the checkpoints saved in a log's folder, and checks their signatures against a policy.
 
 use bailiwick_tlog::{ForkProof, Hash, LogPolicy, SignedCheckpoint};
 
 use super::check::Finding;
 use super::folder::{FORK, FolderError, LogFolder};
 
-/// A checkpoint beside the one that the folder is of.
+/// A saved checkpoint other than the folder's current one.
 pub(super) struct Note {
     pub(super) file: String,
     pub(super) size: u64,
     pub(super) root: Hash,
     /// Whether one of the log's keys signed it.
     pub(super) is_signed: bool,
-    /// Whether its leaves were seen here, and not only itself.
+    /// Whether the checkpoint's leaves were verified here, rather than only its signature.
     pub(super) is_remembered: bool,
 }
 
-/// Signatures in the name of a key of the policy that do not verify.
+/// Reports the signatures that name one of the policy's keys but do not verify.
 pub(super) fn false_signatures(
     file: &str,
     note: &SignedCheckpoint,
@@ -31,7 +31,8 @@ pub(super) fn false_signatures(
         .collect()
 }
 
-/// All of them, the smallest first, and what does not hold of them by themselves.
+/// Reads all saved checkpoints, smallest first, and reports unreadable files and invalid
+/// signatures.
 pub(super) fn notes(
     folder: &LogFolder,
     policy: &LogPolicy,
@@ -62,7 +63,7 @@ pub(super) fn notes(
     Ok((notes, findings))
 }
 
-/// What the evidence of a fork is worth, where there is some.
+/// Checks the evidence of a fork, if the folder has any.
 pub(super) fn fork_of(folder: &LogFolder, policy: &LogPolicy) -> Result<Vec<Finding>, FolderError> {
     if !folder.path(FORK).exists() {
         return Ok(Vec::new());
@@ -93,7 +94,7 @@ pub(super) fn fork_of(folder: &LogFolder, policy: &LogPolicy) -> Result<Vec<Find
     Ok(findings)
 }
 
-/// A checkpoint, if it is there and is one.
+/// Reads a checkpoint if its file exists. A damaged file is added to `findings`.
 fn readable(
     folder: &LogFolder,
     file: &str,

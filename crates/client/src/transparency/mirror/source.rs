@@ -1,5 +1,5 @@
-//! Where a log is read from: a place on the web, or a folder, such as another mirror or a medium that
-//! somebody brought.
+//! The sources that a log can be read from: a web address, or a folder such as another mirror or a
+//! removable drive.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -10,42 +10,43 @@ use bailiwick_tlog::{Hash, ProofError, Tile, TileKind};
 use super::folder::{FolderError, LogFolder, TileTree, Tiles, TreeError, narrowed};
 use crate::web::{Web, WebError};
 
-/// Most bytes of a tile of hashes, and of a bundle: this log's entries have 72 bytes, others' have up to 64 kB.
+/// The maximum sizes of a hash tile and of a bundle. Bailiwick's entries have 72 bytes, but those
+/// of other logs have up to 64 kB.
 const HASHES_BYTES: usize = 8 << 10;
 const BUNDLE_BYTES: usize = TILE_WIDTH as usize * (2 + MAX_ENTRY_BYTES);
 
-/// Why a source does not give a file.
+/// The reason that a file could not be read from a source.
 #[derive(Debug, thiserror::Error)]
 pub enum SourceError {
-    /// The web.
+    /// The HTTP request failed.
     #[error(transparent)]
     Web(#[from] WebError),
-    /// The folder.
+    /// Reading the folder failed.
     #[error(transparent)]
     Folder(#[from] FolderError),
-    /// It has no such file.
+    /// The source does not have the file.
     #[error("{path} not found (status {status})")]
     Missing {
         /// The file.
         path: String,
-        /// The HTTP status; 404 of a folder.
+        /// The HTTP status, or 404 if the source is a folder.
         status: u16,
     },
-    /// A tile has not the length of its name.
+    /// A tile's length does not match the width in its name.
     #[error("{0} does not have the length that its name says")]
     Length(Tile),
 }
 
-/// A source.
+/// A place from which a log's files can be read.
 pub enum Source {
-    /// On the web.
+    /// A web server.
     Web(Web),
     /// A folder.
     Folder(LogFolder),
 }
 
 impl Source {
-    /// The source that a text names: an address with its scheme, or a folder.
+    /// Creates a source from a URL, or from a folder's path if `place` has no scheme.
     ///
     /// # Errors
     /// [`WebError`] when the address is invalid.
@@ -56,7 +57,7 @@ impl Source {
         }
     }
 
-    /// The text of the checkpoint.
+    /// Reads the text of the source's checkpoint.
     ///
     /// # Errors
     /// [`SourceError`].
@@ -67,7 +68,7 @@ impl Source {
         Ok(String::from_utf8_lossy(&bytes).into_owned())
     }
 
-    /// The bytes of a tile.
+    /// Reads a tile.
     ///
     /// # Errors
     /// [`SourceError`].
@@ -103,10 +104,11 @@ impl Source {
         }
     }
 
-    /// Asks something of the source's tree of `size` leaves, fetching the tiles that the question needs.
+    /// Runs `question` on the source's tree of `size` leaves. Whenever it needs another tile, this
+    /// fetches the tile and runs it again.
     ///
     /// # Errors
-    /// [`SourceError`]; a tree that lacks a node has not the tiles of its size.
+    /// Returns [`SourceError`]. A node that the tree lacks is reported as a missing file.
     pub async fn ask<T>(
         &self,
         size: u64,
@@ -114,7 +116,7 @@ impl Source {
     ) -> Result<T, SourceError> {
         let mut fetched = Fetched::new();
         loop {
-            // What the tree remembers of earlier rounds is what was fetched: nothing is asked twice.
+            // `fetched` keeps the tiles of earlier attempts, so no tile is fetched twice.
             let answered = question(&TileTree::new(&fetched, size));
             match answered {
                 Ok(answer) => return Ok(answer),
@@ -138,7 +140,7 @@ fn not_there(path: &str, status: u16) -> SourceError {
     }
 }
 
-/// Tiles that were fetched to answer a question.
+/// The tiles fetched so far during `Source::ask`.
 pub type Fetched = BTreeMap<Tile, Vec<Hash>>;
 
 impl Tiles for &Fetched {
