@@ -1,6 +1,6 @@
-//! What the rows of a shard's snapshot say when they are read once from the first to the last: which
-//! shard it is, and whether its transparency log is whole. Works on rows that are in no store yet,
-//! holds a few hashes at a time, and believes nothing that it can compute.
+//! Checks a shard's snapshot in one pass over its rows. The pass identifies the shard and verifies
+//! that its transparency log is complete. It needs no store, keeps only a few hashes in memory, and
+//! recomputes values instead of trusting stored ones.
 
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::leaf::OpenedLeaf;
@@ -12,7 +12,7 @@ use bailiwick_types::{ClusterId, Digest, RecordId, ShardId, Timestamp};
 use crate::state::rows::ShardState;
 use crate::state::tables::{HOLDS, LEAVES, REQUESTS, STATE, record_ids, records};
 
-/// Something that a replica must not lack, by its id.
+/// The id of an item that every replica must have.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RowId {
     /// A sealed record.
@@ -23,7 +23,8 @@ pub enum RowId {
     Hold(Digest),
 }
 
-/// What a row is the one of; `None` for a row that says more about something, or counts.
+/// Returns the id of the record, request or hold that a row represents. Returns `None` for rows
+/// that hold details or counters.
 pub fn row_id(table: Table, key: &[u8]) -> Option<RowId> {
     let digest = || key.try_into().ok().map(Digest);
     match table.kind {
@@ -34,51 +35,51 @@ pub fn row_id(table: Table, key: &[u8]) -> Option<RowId> {
     }
 }
 
-/// What a whole snapshot of a shard says.
+/// The facts read from a complete snapshot of a shard.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ShardFacts {
     /// The cluster.
     pub cluster: ClusterId,
     /// The shard.
     pub shard: ShardId,
-    /// The origin of its transparency log.
+    /// The origin of the shard's transparency log.
     pub origin: String,
-    /// The log time of its last command.
+    /// The log time of the shard's last command.
     pub last_stamp: Timestamp,
-    /// Rows of sealed records.
+    /// The number of sealed records.
     pub records: u64,
-    /// Leaves of its transparency log.
+    /// The number of leaves in the transparency log.
     pub leaves: u64,
-    /// The root over them, as recomputed from the leaves.
+    /// The log's root, recomputed from the leaves.
     pub root: Hash,
-    /// The root at the size that was asked for; `None` when the log is smaller.
+    /// The root at the size passed to `ShardAudit::new`, or `None` if the log is smaller.
     pub root_then: Option<Hash>,
 }
 
-/// Why rows are no whole snapshot of a shard.
+/// The reason that some rows are not a complete snapshot of a shard.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum AuditError {
-    /// There is no row that says which shard it is.
+    /// The snapshot has no state row.
     #[error("the snapshot does not say which shard it is of")]
     NoState,
-    /// The row that says which shard it is does not decode.
+    /// The state row does not decode.
     #[error("the snapshot's row that says which shard it is of does not decode")]
     State,
     /// A leaf is missing or out of its place.
     #[error("leaf {expected} of the transparency log is missing")]
     Gap {
-        /// The leaf that should have come.
+        /// The index of the expected leaf.
         expected: u64,
     },
     /// A leaf does not decode.
     #[error("leaf {0} of the transparency log does not decode")]
     Leaf(u64),
-    /// There are more or fewer leaves than the shard says.
+    /// The number of leaves differs from the count in the shard's state.
     #[error("the shard should have {stated} leaves, but has {found}")]
     Leaves {
-        /// What the shard's state says.
+        /// The count in the shard's state.
         stated: u64,
-        /// What is there.
+        /// The number of leaves found.
         found: u64,
     },
 }
@@ -94,7 +95,7 @@ pub struct ShardAudit {
 }
 
 impl ShardAudit {
-    /// Nothing read yet. The root at `size` leaves will be among the facts.
+    /// Starts an audit that will also report the log's root at `size` leaves.
     pub fn new(size: u64) -> Self {
         Self {
             at: size,
@@ -105,10 +106,10 @@ impl ShardAudit {
         }
     }
 
-    /// Takes the next row.
+    /// Processes the next row.
     ///
     /// # Errors
-    /// [`AuditError`]; what was read is then no whole snapshot.
+    /// Returns [`AuditError`] if the row shows that the snapshot is damaged or incomplete.
     pub fn take(&mut self, table: Table, key: &[u8], value: &[u8]) -> Result<(), AuditError> {
         if table == STATE {
             let state = codec::decode(value).map_err(|_| AuditError::State)?;
@@ -134,7 +135,7 @@ impl ShardAudit {
         Ok(())
     }
 
-    /// What all rows together say.
+    /// Finishes the audit and returns its facts.
     ///
     /// # Errors
     /// [`AuditError`] when something is missing.

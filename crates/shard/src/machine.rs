@@ -1,5 +1,5 @@
-//! What every command's application works with: the store, the shard's state, the stamp, and who
-//! asked. Checks come first, writes after: a rejected command has written nothing.
+//! The context in which a command is applied: the store, the shard's state, the log time and the
+//! caller. Commands make all their checks before they write, so a rejected command changes nothing.
 
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
@@ -14,7 +14,7 @@ use crate::state::clock_jump::ClockJump;
 use crate::state::rows::ShardState;
 use crate::state::tables::{LEAVES, LOG_NODES};
 
-/// Why a command's application ends early.
+/// The reason that applying a command stopped early.
 pub(crate) enum Stop {
     /// The disk failed.
     Store(StoreError),
@@ -37,28 +37,29 @@ where
     }
 }
 
-/// One command's application.
+/// The context for applying one command.
 pub(crate) struct Machine<'a> {
     pub(crate) store: &'a mut dyn WriteStore,
     pub(crate) state: ShardState,
-    /// Log time: never before the last command's.
+    /// The command's log time, which is never before that of the previous command.
     pub(crate) stamp: Timestamp,
     /// The last jump of the log time.
     pub(crate) jump: Option<ClockJump>,
     /// The authenticated peer.
     pub(crate) by: Name,
     pub(crate) salt: [u8; 32],
-    /// Leaves logged by this command so far.
+    /// The number of leaves that this command has logged so far.
     pub(crate) logged: u32,
 }
 
 impl Machine<'_> {
-    /// The store, for reading.
+    /// Returns the store for reading.
     pub(crate) fn reader(&self) -> &dyn ReadStore {
         self.store
     }
 
-    /// The time by which records are deleted and holds end: see [`crate::state::clock_jump`].
+    /// Returns the time that decides when records are deleted and holds end: see
+    /// [`crate::state::clock_jump`].
     pub(crate) fn deletion_time(&self) -> Timestamp {
         self.jump
             .map_or(self.stamp, |jump| jump.deletion_time(self.stamp))
@@ -76,7 +77,7 @@ impl Machine<'_> {
         Ok(index)
     }
 
-    /// Rejects while the shard is frozen.
+    /// Rejects the command if the shard is frozen.
     pub(crate) fn check_not_frozen(&self) -> Result<(), Rejection> {
         match self.state.frozen {
             Some(_) => Err(Rejection::Frozen),
@@ -84,7 +85,8 @@ impl Machine<'_> {
         }
     }
 
-    /// Requests, certificates' leaves and the log live in partition 0.
+    /// Rejects the command unless this is the home group, which has the requests and the cosigned
+    /// log.
     pub(crate) fn check_home(&self) -> Result<(), Rejection> {
         let shard = self.state.shard;
         match shard.partition {
@@ -94,7 +96,7 @@ impl Machine<'_> {
     }
 }
 
-/// Rejects an empty or too long text.
+/// Rejects a text that is empty or too long.
 pub(crate) fn check_text(field: TextField, text: &str) -> Result<(), Rejection> {
     if (1..=TEXT_BYTES).contains(&text.len()) {
         Ok(())

@@ -1,6 +1,6 @@
-//! The shard's register of authorities and their officers: the entries of `bailiwick-policy`, each with
-//! the two persons and the call-back that stand behind it. Verifiers keep registers of their own; the
-//! log tells them the digest of each change.
+//! The shard's register of authorities and their officers. Each entry, as defined by
+//! `bailiwick-policy`, is stored with the two people and the call-back that vouch for it. Verifiers
+//! keep their own registers, and learn the digest of each change from the log.
 
 use std::time::Duration;
 
@@ -21,25 +21,25 @@ use crate::rejection::ChangeRejection;
 use crate::state::rows::{page_after, parse, read, write};
 use crate::state::tables::AUTHORITIES;
 
-/// A call-back is evidence for this long: people and numbers change.
+/// How long a call-back counts as evidence. Staff and phone numbers change over time.
 const CALL_BACK_AGE: Duration = Duration::from_secs(30 * 24 * 3600);
 
-/// An authority with who vouches for it.
+/// An authority in the register, with the people who vouch for it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AuthorityRow {
-    /// Its entry.
+    /// The authority's entry.
     pub entry: AuthorityEntry,
-    /// The call-back that it was enrolled with.
+    /// The call-back that verified the authority when it was enrolled.
     pub callback: Option<CallBack>,
-    /// Who proposed the entry.
+    /// The person who proposed the entry.
     pub proposed_by: Name,
-    /// Who confirmed it.
+    /// The person who confirmed the entry.
     pub confirmed_by: Name,
-    /// Since when it stands.
+    /// The log time at which the entry took effect.
     pub since: Timestamp,
 }
 
-/// An authority, whatever its status.
+/// Looks up an authority by name, regardless of its status.
 ///
 /// # Errors
 /// [`StoreError`] when the disk fails.
@@ -47,7 +47,7 @@ pub fn find(store: &dyn ReadStore, name: &Name) -> Result<Option<AuthorityRow>, 
     read(store, AUTHORITIES, name.as_str().as_bytes())
 }
 
-/// All authorities, ascending by name.
+/// Returns all authorities, ordered by name.
 pub(crate) fn all(store: &dyn ReadStore) -> Result<Vec<AuthorityRow>, StoreError> {
     store
         .scan_prefix(AUTHORITIES, &[], MOST)?
@@ -56,7 +56,8 @@ pub(crate) fn all(store: &dyn ReadStore) -> Result<Vec<AuthorityRow>, StoreError
         .collect()
 }
 
-/// At most `limit` authorities after `after`, ascending by name, and whether there are more.
+/// Returns up to `limit` authorities whose names follow `after`, in order, and whether there are
+/// more.
 ///
 /// # Errors
 /// [`StoreError`] when the disk fails.
@@ -85,7 +86,7 @@ fn entry(statement: &AuthorityStatement) -> Result<AuthorityEntry, ChangeRejecti
     }
 }
 
-/// The entry that a statement replaces is the one that stands.
+/// Checks that the entry which a statement replaces is the current one.
 pub(crate) fn check_follows(
     store: &dyn ReadStore,
     statement: &AuthorityStatement,
@@ -97,7 +98,7 @@ pub(crate) fn check_follows(
     }
 }
 
-/// Whether an entry may be made, and whether it only takes something away.
+/// Checks that an entry is allowed, and returns whether it only restricts the existing entry.
 pub(crate) fn check(machine: &Machine<'_>, statement: &AuthorityStatement) -> Result<bool, Stop> {
     let entry = entry(statement)?;
     let current = find(machine.reader(), &statement.name)?;
@@ -112,7 +113,7 @@ pub(crate) fn check(machine: &Machine<'_>, statement: &AuthorityStatement) -> Re
     if entry.status == AuthorityStatus::Active {
         check_callback(machine.stamp, statement.callback.as_ref(), &entry)?;
     }
-    // A key speaks for one authority: the register as a whole says whether it still does.
+    // A key may belong to only one authority, so validate the register as a whole.
     let mut entries: Vec<_> = all(machine.reader())?
         .into_iter()
         .map(|row| row.entry)
@@ -125,7 +126,7 @@ pub(crate) fn check(machine: &Machine<'_>, statement: &AuthorityStatement) -> Re
     Ok(false)
 }
 
-/// Whoever is enrolled was rung, at the contact that is enrolled, lately.
+/// Checks that the authority was called back recently, at the contact in its entry.
 fn check_callback(
     stamp: Timestamp,
     callback: Option<&CallBack>,
@@ -144,7 +145,7 @@ fn check_callback(
     Ok(())
 }
 
-/// Whether `new` lets nobody do anything that `old` did not.
+/// Returns whether `new` allows nothing that `old` did not.
 fn restricts(old: &AuthorityEntry, new: &AuthorityEntry) -> bool {
     if new.status != AuthorityStatus::Active {
         return true;
@@ -161,7 +162,7 @@ fn restricts(old: &AuthorityEntry, new: &AuthorityEntry) -> bool {
         && new.officers.iter().all(known)
 }
 
-/// Enters an authority as two persons decided, and logs it.
+/// Stores an authority's entry that two people have agreed on, and logs the change.
 pub(crate) fn enter(
     machine: &mut Machine<'_>,
     statement: AuthorityStatement,
@@ -176,7 +177,7 @@ pub(crate) fn enter(
     let before = find(machine.reader(), &statement.name)?;
     let row = AuthorityRow {
         entry,
-        // What is only restricted keeps the evidence that it was enrolled with.
+        // A restriction needs no new call-back, so keep the previous one.
         callback: statement.callback.or(before.and_then(|row| row.callback)),
         proposed_by,
         confirmed_by,

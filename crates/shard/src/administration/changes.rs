@@ -1,14 +1,16 @@
-//! Changes that take two persons: one proposes, another confirms, log time does the rest.
+//! Changes that need two people. One proposes the change, another confirms it, and it takes effect
+//! after a cool-down in log time.
 //!
 //! ```text
 //! propose -> waits at most CONFIRM_WITHIN -> confirm -> COOL_DOWN -> takes effect
 //! ```
-//! What only takes something away (a suspended authority, a revoked officer) takes effect when it is
-//! confirmed. So does everything before the first key certificate: nothing is sealed yet that anybody
-//! could ask for, and a cluster must get ready within a day. Nothing is confirmed by time or by a node.
+//! A change that only restricts, such as suspending an authority or revoking an officer, takes
+//! effect as soon as it is confirmed. So does every change before the first key certificate,
+//! because no record exists yet and a new cluster must be ready within a day. A change is never
+//! confirmed by a timeout or by a node.
 //!
-//! It takes two because one operator's key may be stolen. Of a policy the shard gets numbers and not the file, which every build
-//! would have to parse in the same way for ever.
+//! Two people are needed because one operator's key may be stolen. For a policy, the shard receives
+//! only numbers and not the file, which every future build would have to parse identically.
 
 use std::time::Duration;
 
@@ -28,38 +30,41 @@ use crate::state::clock_jump::deletion_time;
 use crate::state::rows::{ShardState, identified, read, write};
 use crate::state::tables::{CHANGES, POLICY_TERMS, STATE};
 
-/// Most proposals that wait at once: with 64 KiB each they fit one message; a desk has a handful.
+/// The maximum number of pending proposals. At 64 KiB each they fit in one message, and a desk
+/// normally has only a few.
 const WAITING_LIMIT: usize = 32;
-/// A proposal that nobody has confirmed is void after this long: a weekend and a day.
+/// How long a proposal may wait for confirmation: a weekend and a day.
 pub const CONFIRM_WITHIN: Duration = Duration::from_secs(72 * 3600);
-/// From the confirmation to the effect: a day, so that whoever was not asked sees it in the log, or
-/// hears of it at the next shift, before anything is disclosed under it.
+/// The delay between a change's confirmation and its effect. A day lets people who were not
+/// involved see it in the log, or hear of it on their next shift, before anything is disclosed
+/// under it.
 pub const COOL_DOWN: Duration = Duration::from_secs(24 * 3600);
 
-/// A change on its way.
+/// A change that has not taken effect yet.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ChangeRow {
     /// The change.
     pub change: Change,
-    /// Who proposed it.
+    /// The person who proposed the change.
     pub proposed_by: Name,
-    /// When.
+    /// The log time of the proposal.
     pub proposed_at: Timestamp,
-    /// The second person's word, once it is there.
+    /// The second person's confirmation, if it has been given.
     pub confirmed: Option<Confirmation>,
 }
 
-/// The second person's word.
+/// The second person's confirmation of a change.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Confirmation {
-    /// Who confirmed.
+    /// The person who confirmed the change.
     pub by: Name,
     /// When the change takes effect.
     pub takes_effect_at: Timestamp,
 }
 
 impl ChangeRow {
-    /// When time brings something: the effect, or the end of an unconfirmed proposal.
+    /// Returns the time at which the change takes effect or, if it is unconfirmed, at which the
+    /// proposal expires.
     pub fn due_at(&self) -> Timestamp {
         match &self.confirmed {
             Some(confirmation) => confirmation.takes_effect_at,
@@ -68,23 +73,24 @@ impl ChangeRow {
     }
 }
 
-/// What the shard applies of the policy in force by itself.
+/// The terms of the policy in force that the shard enforces itself.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(crate) struct TermsRow {
     pub(crate) statement: PolicyStatement,
 }
 
-/// The terms of the policy in force; nothing where nobody stated any.
+/// Returns the terms of the policy in force, which are empty if none were stated.
 pub(crate) fn terms(store: &dyn ReadStore) -> Result<PolicyTerms, StoreError> {
     Ok(statement(store)?.map_or_else(PolicyTerms::default, |statement| statement.terms))
 }
 
-/// Whether the policy in force judges orders. A policy states preservation exactly where it states instruments.
+/// Returns whether the policy in force defines instruments, and so judges orders. A policy has
+/// preservation terms exactly when it has instruments.
 pub(crate) fn has_instruments(store: &dyn ReadStore) -> Result<bool, StoreError> {
     Ok(terms(store)?.preservation.is_some())
 }
 
-/// The policy in force with what the shard applies of it; `None` where nobody stated its terms.
+/// Returns the policy in force with its terms, or `None` if its terms were never stated.
 ///
 /// # Errors
 /// [`StoreError`] when the disk fails.
@@ -92,12 +98,12 @@ pub fn statement(store: &dyn ReadStore) -> Result<Option<PolicyStatement>, Store
     let row: Option<TermsRow> = read(store, POLICY_TERMS, &[])?;
     let state: Option<ShardState> = read(store, STATE, &[])?;
     let in_force = state.and_then(|state| state.policy);
-    // A first policy may have been set again without terms.
+    // The first policy may have been replaced without terms, which leaves this row outdated.
     let stands = |row: &TermsRow| in_force == Some((row.statement.digest, row.statement.version));
     Ok(row.filter(stands).map(|row| row.statement))
 }
 
-/// Every change on its way, by id.
+/// Returns all pending changes, ordered by id.
 ///
 /// # Errors
 /// [`StoreError`] when the disk fails.
@@ -186,7 +192,7 @@ pub(crate) fn confirm(machine: &mut Machine<'_>, id: Digest) -> Result<Outcome, 
     Ok(Outcome::ChangeConfirmed { takes_effect_at })
 }
 
-/// Whether the change may be made as things stand, and whether it only takes something away.
+/// Checks that the change is allowed in the current state, and returns whether it only restricts.
 fn check(machine: &Machine<'_>, change: &Change) -> Result<bool, Stop> {
     check_follows(machine, change)?;
     match change {
@@ -202,7 +208,7 @@ fn check(machine: &Machine<'_>, change: &Change) -> Result<bool, Stop> {
     }
 }
 
-/// The change begins from what stands now.
+/// Checks that the change is based on the current entry or policy version.
 fn check_follows(machine: &Machine<'_>, change: &Change) -> Result<(), Stop> {
     match (change, machine.state.policy) {
         (Change::Authority(statement), _) => {
@@ -251,7 +257,8 @@ fn take_effect(
     }
 }
 
-/// A cluster's first policy, which one operator states: until a key certificate is valid.
+/// Sets a jurisdiction's first policy. A single operator may do this until the first key
+/// certificate is valid.
 pub(crate) fn state_policy(
     machine: &mut Machine<'_>,
     statement: PolicyStatement,
@@ -274,8 +281,8 @@ pub(crate) fn state_policy(
     Ok(Outcome::Accepted)
 }
 
-/// What time brings: confirmed changes take effect in the order of their time, proposals that nobody
-/// confirmed are void, holds expire. While the shard is frozen nothing of it happens.
+/// Applies the effects of time: confirmed changes take effect in order, unconfirmed proposals are
+/// dropped, and holds expire. The command is rejected while the shard is frozen.
 pub(crate) fn settle(machine: &mut Machine<'_>) -> Result<Outcome, Stop> {
     machine.check_not_frozen()?;
     let mut due = waiting(machine.reader())?;
@@ -288,7 +295,8 @@ pub(crate) fn settle(machine: &mut Machine<'_>) -> Result<Outcome, Stop> {
         };
         match check_follows(machine, &row.change) {
             Ok(()) => take_effect(machine, row.change, (row.proposed_by, confirmation.by))?,
-            // Something else took its place meanwhile, such as a suspension: it is void.
+            // Another change, such as a suspension, replaced the entry in the meantime, so this one
+            // is void.
             Err(Stop::Rejected(_)) => {}
             Err(stop) => return Err(stop),
         }
@@ -297,7 +305,7 @@ pub(crate) fn settle(machine: &mut Machine<'_>) -> Result<Outcome, Stop> {
     Ok(Outcome::Accepted)
 }
 
-/// Whether time has brought something that [`crate::CommandBody::Settle`] is to note.
+/// Returns whether [`crate::CommandBody::Settle`] has anything to do at `now`.
 ///
 /// # Errors
 /// [`StoreError`] when the disk fails.

@@ -1,11 +1,12 @@
-//! A freeze: in seconds nothing is written, requested, granted or released in a jurisdiction, and its
-//! state can only be read, until an operator unfreezes it.
+//! Freezing a jurisdiction. Within seconds, it accepts no more writes or requests and releases
+//! nothing. Its state stays readable, and an operator can unfreeze it.
 //!
-//! What narrows or only testifies passes: a revocation, a recall, a refusal, a decision (nothing follows
-//! from it before the freeze ends), a member's answer to what was begun before, a receipt. The other
-//! commands call `Machine::check_not_frozen`, after they have recognised a repetition. Freeze and
-//! unfreeze are leaves of the log; every approver checks them there, together with recalls, and needs
-//! no word of a vault.
+//! Commands that only restrict or attest still pass: revocations, recalls, refusals, receipts, a
+//! member's answer to something begun earlier, and decisions, which have no effect until the freeze
+//! ends. All other commands call `Machine::check_not_frozen` after they have checked for a retry.
+//!
+//! Freezing and unfreezing are both logged. Every approver checks for them in the log, as it does
+//! for recalls, so it does not have to trust a vault.
 
 use bailiwick_envelope::leaf::LeafContent;
 

@@ -1,4 +1,4 @@
-//! The shard's beginning.
+//! The genesis command, which initialises a shard.
 
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_types::{ClusterId, ShardId, Timestamp};
@@ -8,7 +8,7 @@ use crate::outcome::Outcome;
 use crate::rejection::{Rejection, TextField};
 use crate::state::rows::ShardState;
 
-/// The state before the first command.
+/// Builds the shard's initial state.
 pub(crate) fn first_state(
     cluster: ClusterId,
     shard: ShardId,
@@ -16,7 +16,7 @@ pub(crate) fn first_state(
 ) -> Result<ShardState, Rejection> {
     let field = TextField::Origin;
     check_text(field, origin)?;
-    // The origin stands on a line of every checkpoint.
+    // The origin is a line of every checkpoint.
     if origin.len() > bailiwick_tlog::MAX_ORIGIN_BYTES || origin.chars().any(char::is_control) {
         return Err(Rejection::Text { field });
     }
@@ -49,7 +49,7 @@ pub(crate) fn genesis(
     if (state.cluster, state.shard, &state.origin) != (cluster, shard, &origin) {
         return Err(Rejection::AlreadyInitialised { shard: state.shard }.into());
     }
-    // Whoever repeats the same genesis under another key finds it done.
+    // Repeating the same genesis with another command key logs nothing.
     if state.leaves == 0 {
         machine.log(LeafContent::Genesis { origin })?;
     }

@@ -1,5 +1,5 @@
-//! Who may act in the shard, and under which rules: how it begins, who is enrolled, which authorities are registered, the
-//! changes that take two persons, and the freeze that stops everything.
+//! Commands that control who may act in the shard and under which rules: genesis, enrolment, the
+//! register of authorities, changes that need two people, and the freeze.
 
 pub(crate) mod authorities;
 pub(crate) mod changes;

@@ -1,4 +1,5 @@
-//! Jurisdictions in the directory: created, changed, retired and deleted while the cluster serves.
+//! Directory commands that create, change, retire and delete jurisdictions while the cluster is
+//! running.
 
 use std::fmt;
 
@@ -9,42 +10,42 @@ use super::command::{CreateJurisdiction, DirectoryRejection};
 use super::placement::place;
 use super::state::{DirectoryState, GroupEntry};
 
-/// Most groups of a jurisdiction.
+/// The maximum number of groups in a jurisdiction.
 const PARTITION_LIMIT: u16 = 64;
-/// Most voters of a group.
+/// The maximum number of voters in a group.
 const REPLICA_LIMIT: u8 = 7;
-/// Most regions that a jurisdiction allows.
+/// The maximum number of regions that a jurisdiction may allow.
 const REGION_LIMIT: usize = 64;
 
-/// A jurisdiction.
+/// A jurisdiction's entry in the directory.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct JurisdictionEntry {
     /// The jurisdiction.
     pub jurisdiction: Jurisdiction,
-    /// Regions whose nodes may hold its records, ascending.
+    /// The regions whose nodes may store the jurisdiction's records, ascending.
     pub allowed_regions: Vec<Region>,
     /// Voters of each group.
     pub replicas: u8,
-    /// Its number of groups.
+    /// The number of groups.
     pub partitions: u16,
-    /// Digest of the policy that its groups begin with.
+    /// The digest of the policy that the jurisdiction's groups start with.
     pub policy: Digest,
-    /// Regions that were allowed and still hold replicas, which are on their way out of them.
+    /// Regions that are no longer allowed but still have replicas that are being moved out.
     pub leaving_regions: Vec<Region>,
-    /// Whether it serves.
+    /// The jurisdiction's state.
     pub state: JurisdictionState,
-    /// The directory's version at its last change: what a change expects.
+    /// The directory's version when this entry last changed. A change must name this version.
     pub version: u64,
 }
 
-/// Whether a jurisdiction serves.
+/// The stage of a jurisdiction's life.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum JurisdictionState {
-    /// It takes records and requests.
+    /// The jurisdiction accepts records and requests.
     Serving,
-    /// It takes neither; what it has can be read.
+    /// The jurisdiction accepts no new records or requests, but its data can be read.
     Retired,
-    /// Its groups are gone; its code never comes back.
+    /// The jurisdiction's groups are gone, and its code cannot be used again.
     Deleted,
 }
 
@@ -58,18 +59,18 @@ impl fmt::Display for JurisdictionState {
     }
 }
 
-/// A change of a jurisdiction's rules; what is absent stays.
+/// A change to a jurisdiction's rules. Fields that are `None` stay unchanged.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ChangeJurisdiction {
     /// The jurisdiction.
     pub jurisdiction: Jurisdiction,
-    /// Its version as the caller saw it.
+    /// The entry's version as the caller last read it.
     pub expected: u64,
-    /// Regions whose nodes may hold its records.
+    /// The regions whose nodes may store the jurisdiction's records.
     pub allowed_regions: Option<Vec<Region>>,
-    /// Voters of each of its groups: odd, 1 to 7.
+    /// The number of voters in each group: an odd number from 1 to 7.
     pub replicas: Option<u8>,
-    /// Digest of the policy that its groups begin with.
+    /// The digest of the policy that the jurisdiction's groups start with.
     pub policy: Option<Digest>,
 }
 
@@ -131,8 +132,8 @@ impl DirectoryState {
         Ok(groups)
     }
 
-    /// The entry that a change is about, if it is in this state and at the version that the caller
-    /// saw.
+    /// Returns the entry to change, after checking that it is in state `begins` and at the version
+    /// `expected`. Also advances the entry's version.
     fn expected(
         &mut self,
         jurisdiction: Jurisdiction,
@@ -173,7 +174,8 @@ impl DirectoryState {
         if let Some(regions) = change.allowed_regions {
             let new = sorted(regions)?;
             let old = std::mem::replace(&mut entry.allowed_regions, new);
-            // What is there goes on until it has moved; the directory drops these by itself.
+            // Replicas in the old regions keep running until they have moved. The directory then
+            // drops those regions itself.
             entry.leaving_regions.extend(old);
             let allowed = &entry.allowed_regions;
             entry.leaving_regions.retain(|left| !allowed.contains(left));

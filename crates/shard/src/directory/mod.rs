@@ -1,8 +1,8 @@
-//! The directory: the cluster's replicated state machine. It knows the cluster, its nodes, the
-//! jurisdictions with their placement rules, and the groups. It carries no subject identifiers.
+//! The directory, which is the cluster's own replicated state machine. It records the nodes, the
+//! groups, and the jurisdictions with their placement rules. It holds no data about subjects.
 //!
-//! Not here: who leads a group, and how a group's membership follows what is wanted; whether a node
-//! is alive enters by command.
+//! The directory does not track leaders, and only states the desired membership of each group.
+//! Vault nodes carry out the changes, and report by command whether a node is alive.
 
 mod command;
 mod jurisdictions;
@@ -13,7 +13,7 @@ mod state;
 mod versions;
 
 #[doc(hidden)]
-// Its name in earlier releases.
+// Earlier releases used this name.
 pub use bailiwick_types::VaultNode as NodeEntry;
 pub use command::{
     CreateJurisdiction, DirectoryCommand, DirectoryCommandBody, DirectoryOutcome,

@@ -1,20 +1,20 @@
-//! Which nodes vote in which group: a function of the directory's state alone, so that every
-//! replica of the directory places alike.
+//! Chooses the voters of each group. The choice depends only on the directory's state, so every
+//! replica of the directory makes the same one.
 //!
-//! Placement is stable: a sound voter stays where it is. It is balanced where there is a choice: the
-//! node with the fewest groups is taken. A node that drains or is lost is replaced as soon as there
-//! is another one that the jurisdiction allows, and stays as long as there is none.
+//! Placement is stable: a sound voter, which is neither draining nor lost, is not moved. When there
+//! is a choice, the node with the fewest groups is picked. A node that is draining or lost is
+//! replaced as soon as the jurisdiction allows another node, and stays until then.
 
 use bailiwick_types::{NodeId, Region};
 
 use super::command::DirectoryRejection;
 use super::state::ClusterView;
 
-/// Most voters of the directory: more would only slow its commits.
+/// The maximum number of voters in the directory. More would only slow its commits.
 const DIRECTORY_VOTERS: usize = 5;
 
-/// The sound nodes of these regions but the excluded ones, those with the fewest groups first, then
-/// by id.
+/// Lists the sound nodes in the `allowed` regions except those in `but`, ordered by their number of
+/// groups and then by id.
 fn candidates(view: &ClusterView, allowed: &[Region], but: &[NodeId]) -> Vec<NodeId> {
     let mut nodes: Vec<(usize, NodeId)> = view
         .nodes
@@ -27,11 +27,11 @@ fn candidates(view: &ClusterView, allowed: &[Region], but: &[NodeId]) -> Vec<Nod
     nodes.into_iter().map(|(_, id)| id).collect()
 }
 
-/// The `replicas` nodes of allowed regions that get a new group: those with the fewest groups, then
-/// the lowest id.
+/// Chooses `replicas` nodes for a new group, preferring those with the fewest groups and then the
+/// lowest id.
 ///
 /// # Errors
-/// Too few nodes stand in allowed regions.
+/// The allowed regions have too few sound nodes.
 pub(super) fn place(
     view: &ClusterView,
     allowed: &[Region],
@@ -47,9 +47,9 @@ pub(super) fn place(
     Ok(voters)
 }
 
-/// The wanted voters of a group that has these: the sound ones of allowed regions stay, the most
-/// loaded ones go when there are too many, others come when there are too few. For want of others
-/// those that drain or are lost stay.
+/// Computes the desired voters of a group from its `current` ones. Sound voters in allowed regions
+/// stay. If there are too many, the most loaded ones leave, and if there are too few, other nodes
+/// join. Draining or lost voters stay only if no other node is available.
 pub(super) fn wanted(
     view: &ClusterView,
     current: &[NodeId],
@@ -68,7 +68,7 @@ pub(super) fn wanted(
     let missing = replicas.saturating_sub(voters.len());
     let others = candidates(view, allowed, &voters);
     voters.extend(others.into_iter().take(missing));
-    // A node that drains still answers; a lost one does not.
+    // Prefer a draining node, which still answers, to a lost one.
     let mut rest: Vec<NodeId> = current.iter().copied().filter(here).collect();
     rest.retain(|id| !voters.contains(id));
     rest.sort_by_key(|id| (view.standing(*id).lost_since.is_some(), *id));
@@ -78,9 +78,9 @@ pub(super) fn wanted(
     voters
 }
 
-/// The directory's voters: the sound ones it has, filled up to an odd number of at most five by
-/// sound nodes of regions with the fewest voters, then by the lowest id; for want of others those
-/// that drain or are lost stay.
+/// Computes the directory's desired voters, an odd number up to five. Sound voters stay. Vacancies
+/// go to sound nodes in the regions with the fewest voters, and then to the lowest id. Draining or
+/// lost voters stay only if no other node is available.
 pub(super) fn directory_voters(view: &ClusterView) -> Vec<NodeId> {
     let count = match view.nodes.len() {
         0..=2 => 1,
@@ -112,7 +112,8 @@ pub(super) fn directory_voters(view: &ClusterView) -> Vec<NodeId> {
             None => break,
         }
     }
-    // Somebody has to: a node that drains still answers, a lost one may come back.
+    // The directory needs at least one voter. A draining node still answers, and a lost one may
+    // come back.
     if voters.is_empty() {
         voters.extend(
             view.nodes
@@ -121,7 +122,7 @@ pub(super) fn directory_voters(view: &ClusterView) -> Vec<NodeId> {
                 .min_by_key(|id| (view.standing(*id).lost_since.is_some(), *id)),
         );
     }
-    // An even number needs as many for a majority as the odd number above it.
+    // An even number of voters tolerates no more failures than one voter fewer.
     if voters.len().is_multiple_of(2) {
         voters.pop();
     }

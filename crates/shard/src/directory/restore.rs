@@ -1,9 +1,9 @@
-//! A directory that goes on on other nodes: what a restore after the loss of all nodes begins with.
+//! Moves a directory to new nodes. This is the first step of a restore after all nodes were lost.
 //!
-//! The nodes of before are gone for good, and with them what they promised: the new ones have
-//! numbers that were never used, so that an old node that turns up after all is a stranger here.
-//! Cluster, jurisdictions, group numbers and rules stay; placement begins anew. A function of the
-//! directory's state and the list alone, so that every restored node comes to the same.
+//! The old nodes and their Raft votes are gone for good. The new nodes get numbers that were never
+//! used, so an old node that reappears is not a member. The cluster's id, its jurisdictions, group
+//! numbers and rules are kept, and all groups are placed again. The result depends only on the
+//! directory's state and the list of nodes, so every restored node computes the same one.
 
 use bailiwick_types::VaultNode;
 use bailiwick_types::store::{StoreError, WriteStore};
@@ -14,13 +14,13 @@ use super::state::{ClusterView, DirectoryState, GroupEntry};
 use crate::state::rows::{read, write};
 use crate::state::tables::DIRECTORY;
 
-/// Why the directory does not go on on these nodes: the operator's list, or the disk.
+/// The reason that the directory could not be moved to the new nodes.
 #[derive(Debug, thiserror::Error)]
 pub enum RelocateError {
-    /// The rows are of no initialised directory.
+    /// The store holds no initialised directory.
     #[error("the directory is empty")]
     Blank,
-    /// The list is refused.
+    /// The list of nodes is invalid.
     #[error("the new nodes: {0}")]
     Nodes(#[from] DirectoryRejection),
     /// A jurisdiction's groups cannot be placed on these nodes.
@@ -28,7 +28,7 @@ pub enum RelocateError {
     Placement {
         /// The jurisdiction.
         jurisdiction: bailiwick_types::Jurisdiction,
-        /// Why not.
+        /// The reason that placement failed.
         reason: DirectoryRejection,
     },
     /// The store failed.
@@ -36,10 +36,11 @@ pub enum RelocateError {
     Store(#[from] StoreError),
 }
 
-/// Replaces all nodes by these and places every group anew; returns what the directory says then.
+/// Replaces all nodes with `nodes`, places every group again, and returns the new view of the
+/// cluster.
 ///
 /// # Errors
-/// [`RelocateError`]; the rows are then as before.
+/// Returns [`RelocateError`] and leaves the rows unchanged.
 pub fn relocate(
     store: &mut dyn WriteStore,
     mut nodes: Vec<VaultNode>,
@@ -53,7 +54,7 @@ pub fn relocate(
     for node in nodes {
         state.add_node(node)?;
     }
-    // Placed one after the other, so that each counts the load of those before it.
+    // Place the groups one at a time, so that each placement counts the load of the earlier ones.
     for group in std::mem::take(&mut state.view.groups) {
         let jurisdiction = group.shard.jurisdiction;
         let rules = state.view.jurisdiction(jurisdiction);
@@ -65,7 +66,8 @@ pub fn relocate(
                 jurisdiction,
                 reason,
             })?;
-        // It comes from a snapshot that has its members: nobody makes it anew.
+        // The group is restored from a snapshot that has its members, so no node may create it
+        // again.
         let mut moved = GroupEntry::new(group.id, group.shard, voters.clone());
         moved.members = voters;
         moved.begun = true;

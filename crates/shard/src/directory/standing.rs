@@ -1,5 +1,5 @@
-//! What the directory knows of a node besides who it is: its disk, whether it drains, whether it is
-//! lost; and by which measures the cluster judges its nodes.
+//! A node's status in the directory: its disk, and whether it is draining or lost. This module also
+//! has the autopilot settings by which the cluster judges its nodes.
 
 use std::time::Duration;
 
@@ -9,24 +9,26 @@ use serde::{Deserialize, Serialize};
 use super::command::DirectoryRejection;
 use super::state::DirectoryState;
 
-/// What a node drew when its disk was blank: 32 bytes. It tells a restart from a wiped disk.
+/// The 32 random bytes that a node generated when its disk was blank. They distinguish a restart
+/// from a wiped disk.
 pub type DiskId = Digest;
 
-/// How a node stands.
+/// A node's status in the directory.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NodeStanding {
     /// The node.
     pub node: NodeId,
-    /// The disk that it began with; `None` before it has begun.
+    /// The disk that the node first started with, or `None` if it has not started yet.
     pub disk: Option<DiskId>,
-    /// Whether its groups are to leave it.
+    /// Whether the node's groups are being moved to other nodes.
     pub draining: bool,
-    /// When it was last heard of, if that was longer ago than the grace.
+    /// The time of the last contact with the node, if it has been silent long enough to count as
+    /// lost.
     pub lost_since: Option<Timestamp>,
 }
 
 impl NodeStanding {
-    /// A node that nothing is known of yet.
+    /// Creates the status of a new node.
     pub(super) fn new(node: NodeId) -> Self {
         Self {
             node,
@@ -36,25 +38,27 @@ impl NodeStanding {
         }
     }
 
-    /// Whether groups may be placed on it.
+    /// Returns whether groups may be placed on the node, which means that it is neither draining
+    /// nor lost.
     pub fn is_sound(&self) -> bool {
         !self.draining && self.lost_since.is_none()
     }
 }
 
-/// How the cluster judges its nodes. The names and the defaults of contact, logs and stabilisation
-/// are Vault's; five minutes until a node counts as lost are CockroachDB's.
+/// The settings by which the cluster judges its nodes' health. The names, and the defaults for
+/// contact, logs and stabilisation, follow Vault's autopilot. The five minutes until a node counts
+/// as lost follow CockroachDB.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Autopilot {
-    /// Whether the groups of a lost node are filled up elsewhere by themselves.
+    /// Whether a lost node's replicas are automatically replaced on other nodes.
     pub cleanup_dead_servers: bool,
-    /// A node that was not heard of for so long is lost, in milliseconds.
+    /// The silence, in milliseconds, after which a node counts as lost.
     pub dead_server_last_contact_threshold_ms: u64,
-    /// A node that was not heard of for so long is not healthy, in milliseconds.
+    /// The silence, in milliseconds, after which a node counts as unhealthy.
     pub last_contact_threshold_ms: u64,
-    /// A learner that lacks more entries has not caught up.
+    /// The number of entries by which a learner may trail and still count as caught up.
     pub max_trailing_logs: u64,
-    /// A learner must have kept up for so long before it votes, in milliseconds.
+    /// How long a learner must keep up before it becomes a voter, in milliseconds.
     pub server_stabilization_time_ms: u64,
 }
 
@@ -70,21 +74,21 @@ impl Default for Autopilot {
     }
 }
 
-/// Longest time of an autopilot's setting: a year, in milliseconds.
+/// The maximum duration of an autopilot setting: a year, in milliseconds.
 const SETTING_CEILING_MS: u64 = 366 * 86_400 * 1000;
 
 impl Autopilot {
-    /// How long a node may be silent before it is lost.
+    /// Returns how long a node may be silent before it counts as lost.
     pub fn dead_after(&self) -> Duration {
         Duration::from_millis(self.dead_server_last_contact_threshold_ms)
     }
 
-    /// How long a healthy node may be silent.
+    /// Returns how long a node may be silent and still count as healthy.
     pub fn last_contact(&self) -> Duration {
         Duration::from_millis(self.last_contact_threshold_ms)
     }
 
-    /// How long a learner must have kept up.
+    /// Returns how long a learner must keep up before it becomes a voter.
     pub fn stabilization(&self) -> Duration {
         Duration::from_millis(self.server_stabilization_time_ms)
     }
@@ -142,7 +146,7 @@ impl DirectoryState {
         if !draining {
             return Ok(());
         }
-        // Every group that it votes in must find its voters elsewhere.
+        // Every group in which the node votes must be able to find enough voters elsewhere.
         for group in &self.view.groups {
             if !group.voters.contains(&node) {
                 continue;

@@ -1,7 +1,8 @@
-//! Applying the directory's commands, and its one query.
+//! Applies the directory's commands, and answers its only query.
 //!
-//! The directory is small (at most 64 nodes and 250 jurisdictions): its whole state is one row. What
-//! commands do to nodes is in `standing`, to jurisdictions and groups in `jurisdictions`.
+//! The directory is small (at most 64 nodes and 250 jurisdictions), so its whole state is one row.
+//! The commands about nodes are in `standing`, and those about jurisdictions and groups are in
+//! `jurisdictions`.
 
 use bailiwick_types::store::{ReadStore, StoreError, WriteStore};
 use bailiwick_types::{
@@ -21,9 +22,9 @@ use crate::state::rows::{read, write};
 use crate::state::tables::DIRECTORY;
 use crate::version::{DirectoryHead, VERSION_8, unreadable};
 
-/// Most nodes of a cluster.
+/// The maximum number of nodes in a cluster.
 pub const NODE_LIMIT: usize = 64;
-/// Most nodes that have left and are remembered: their names stay taken.
+/// The maximum number of removed nodes. They are remembered so that their names cannot be reused.
 pub(super) const REMOVED_LIMIT: usize = 512;
 // Both limits share a rejection, whose text tells them apart by the number.
 const _: () = assert!(REMOVED_LIMIT != NODE_LIMIT);
@@ -41,41 +42,41 @@ pub struct ClusterView {
     pub version: u64,
     /// The nodes, by id.
     pub nodes: Vec<VaultNode>,
-    /// How each of them stands, by id.
+    /// The status of each node, by id.
     pub standings: Vec<NodeStanding>,
-    /// The nodes that have left for good, by id: neither id nor name comes back.
+    /// The nodes that were removed, by id. Their ids and names cannot be reused.
     pub removed: Vec<VaultNode>,
-    /// The directory's wanted voters, by id: 1, 3 or 5; all other nodes are its learners.
+    /// The directory's desired voters, by id: 1, 3 or 5. All other nodes are its learners.
     pub directory_voters: Vec<NodeId>,
-    /// The directory's voters in fact, as last reported.
+    /// The directory's actual voters, as last reported.
     pub directory_members: Vec<NodeId>,
     /// The jurisdictions, in order.
     pub jurisdictions: Vec<JurisdictionEntry>,
     /// The groups, by id, without the directory.
     pub groups: Vec<GroupEntry>,
-    /// How the cluster judges its nodes.
+    /// The settings by which the cluster judges its nodes' health.
     pub autopilot: Autopilot,
 }
 
 impl ClusterView {
-    /// A node by its id.
+    /// Returns the node with this id.
     pub fn node(&self, id: NodeId) -> Option<&VaultNode> {
         self.nodes.iter().find(|node| node.id == id)
     }
 
-    /// A jurisdiction's entry.
+    /// Returns a jurisdiction's entry.
     pub fn jurisdiction(&self, jurisdiction: Jurisdiction) -> Option<&JurisdictionEntry> {
         self.jurisdictions
             .iter()
             .find(|entry| entry.jurisdiction == jurisdiction)
     }
 
-    /// The group of a shard.
+    /// Returns the group of a shard.
     pub fn group_of(&self, shard: ShardId) -> Option<&GroupEntry> {
         self.groups.iter().find(|group| group.shard == shard)
     }
 
-    /// The nodes that follow the directory without a vote.
+    /// Returns the nodes that replicate the directory without a vote.
     pub fn directory_learners(&self) -> Vec<NodeId> {
         self.nodes
             .iter()
@@ -84,7 +85,7 @@ impl ClusterView {
             .collect()
     }
 
-    /// How a node stands; as a new one when there is none.
+    /// Returns a node's status, or that of a new node if none is recorded.
     pub fn standing(&self, node: NodeId) -> NodeStanding {
         self.standings
             .iter()
@@ -93,14 +94,15 @@ impl ClusterView {
             .unwrap_or(NodeStanding::new(node))
     }
 
-    /// Whether groups stay on a node: one that is lost keeps them unless the autopilot clears up.
+    /// Returns whether a node keeps its groups. A draining node does not, and a lost node does only
+    /// if the autopilot's cleanup is off.
     pub(super) fn keeps_groups(&self, node: NodeId) -> bool {
         let standing = self.standing(node);
         let is_cleared = standing.lost_since.is_some() && self.autopilot.cleanup_dead_servers;
         !standing.draining && !is_cleared
     }
 
-    /// How many sound nodes stand in these regions.
+    /// Counts the sound nodes in these regions.
     pub fn eligible(&self, regions: &[Region]) -> usize {
         self.nodes
             .iter()
@@ -108,8 +110,8 @@ impl ClusterView {
             .count()
     }
 
-    /// Whether a jurisdiction's records may be on nodes of this region: as a rule, or until they have
-    /// left it.
+    /// Returns whether nodes in `region` may store a jurisdiction's records, either because the
+    /// region is allowed or because replicas are still moving out of it.
     pub fn may_hold(&self, jurisdiction: Jurisdiction, region: &Region) -> bool {
         self.jurisdiction(jurisdiction).is_some_and(|entry| {
             entry.state != JurisdictionState::Deleted
@@ -118,7 +120,8 @@ impl ClusterView {
         })
     }
 
-    /// The shards that need a node: no other one may hold their replica if it drained.
+    /// Returns the shards whose replicas would stay on `node` if it were drained, because no other
+    /// node may take them.
     pub fn stays_when_drained(&self, node: NodeId) -> Vec<ShardId> {
         let mut view = self.clone();
         let standing = NodeStanding {
@@ -142,8 +145,9 @@ impl ClusterView {
             .collect()
     }
 
-    /// Whether a group can never begin: its maker was lost before anybody led it. The others must be more
-    /// than half: had the maker made it, they would have it, and a leader.
+    /// Returns whether a group can never start, because the node that should create it was lost
+    /// before the group had a leader. A majority of its first voters must still be present. If the
+    /// group had been created, those voters would have it and would have elected a leader.
     pub fn is_stuck(&self, group: &GroupEntry) -> bool {
         let lost = |node: &NodeId| self.standing(*node).lost_since.is_some();
         let maker = group.id.maker(&group.first_voters);
@@ -156,7 +160,7 @@ impl ClusterView {
             && maker.is_some_and(|node| lost(&node))
     }
 
-    /// How many groups a node is wanted in, the directory not counted.
+    /// Counts the groups in which a node is a desired voter, excluding the directory.
     pub fn load(&self, node: NodeId) -> usize {
         self.groups
             .iter()
@@ -168,17 +172,17 @@ impl ClusterView {
 /// A Raft group.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct GroupEntry {
-    /// Its number, from 1; never reused.
+    /// The group's number, from 1. Numbers are never reused.
     pub id: GroupId,
-    /// Its shard.
+    /// The shard that the group replicates.
     pub shard: ShardId,
-    /// The voters that it is to have, by id. The group's own log says which it has.
+    /// The desired voters, by id. The group's own Raft log has the actual ones.
     pub voters: Vec<NodeId>,
-    /// The voters that it began with; one of them makes the group, once: see [`GroupId::maker`].
+    /// The initial voters, one of which creates the group exactly once: see [`GroupId::maker`].
     pub first_voters: Vec<NodeId>,
-    /// Its members in fact, learners too, as last reported; empty before the first report.
+    /// The actual members including learners, as last reported. Empty before the first report.
     pub members: Vec<NodeId>,
-    /// Whether it was ever led: then nobody makes it anew.
+    /// Whether the group has ever had a leader. After that, no node may create it again.
     pub begun: bool,
 }
 
@@ -194,7 +198,8 @@ impl GroupEntry {
         }
     }
 
-    /// Whether a node has to have the group: it is to vote there, or is a member still.
+    /// Returns whether a node must host the group, because it is a desired voter, is still a
+    /// member, or is an initial voter of a group that has not started.
     pub fn belongs_on(&self, node: NodeId) -> bool {
         let begins = !self.begun && self.first_voters.contains(&node);
         begins || self.voters.contains(&node) || self.members.contains(&node)
@@ -212,8 +217,9 @@ pub(super) struct DirectoryState {
     remembered: (u64, u64),
 }
 
-/// Applies one encoded [`DirectoryCommand`] and returns the encoded [`DirectoryOutcome`]. Bytes that
-/// are no command are [`DirectoryRejection::Malformed`]; a rejected command has changed nothing.
+/// Applies one encoded [`DirectoryCommand`] and returns the encoded [`DirectoryOutcome`]. Bytes
+/// that do not decode are rejected as [`DirectoryRejection::Malformed`]. A rejected command changes
+/// nothing.
 ///
 /// # Errors
 /// [`StoreError`] when the disk fails, or for a command of a newer build.
@@ -222,7 +228,8 @@ pub fn apply(
     stamp: Timestamp,
     command: &[u8],
 ) -> Result<Vec<u8>, StoreError> {
-    // Nothing in the directory depends on time; the signature is that of every state machine.
+    // The directory does not depend on time. It takes `stamp` only because every state machine has
+    // this signature.
     let _ = stamp;
     let decoded = codec::decode::<DirectoryCommand>(command).ok();
     let digest = decoded.as_ref().and_then(|c| command_digest(&c.body));
@@ -285,7 +292,7 @@ fn change(
         Body::DrainNode { node, draining } => state.drain_node(node, draining)?,
         Body::NodeContact { node, lost_since } => state.node_contact(node, lost_since)?,
         Body::GroupMembers { group, members } => {
-            // All groups are in one row, which has an end.
+            // All groups are stored in one row, whose size is limited.
             if versions.in_force >= VERSION_8 && members.len() > NODE_LIMIT {
                 return Err(DirectoryRejection::NodeCount { limit: NODE_LIMIT });
             }
@@ -366,7 +373,7 @@ impl DirectoryState {
             .nodes
             .iter()
             .any(|known| known.name == node.name || known.address == node.address)
-            // Whoever left may still have its certificate.
+            // A removed node may still have its certificate.
             || view.removed.iter().any(|known| known.name == node.name);
         if taken || !is_address(&node.address) {
             return Err(DirectoryRejection::NodeTaken(node.id));
@@ -377,8 +384,8 @@ impl DirectoryState {
         Ok(())
     }
 
-    /// What follows from every change: who is to vote where, and which regions nothing has to leave
-    /// any more.
+    /// Recomputes the derived state after a change: each group's desired voters, and the regions
+    /// that replicas still have to leave.
     fn settle(&mut self) {
         for at in 0..self.view.groups.len() {
             let group = &self.view.groups[at];
@@ -424,7 +431,7 @@ impl DirectoryState {
         Ok(())
     }
 
-    /// Whether a jurisdiction has a member in a region, as far as anybody has reported.
+    /// Returns whether a jurisdiction has a member in `region`, according to the latest reports.
     fn is_in(&self, jurisdiction: Jurisdiction, region: &Region) -> bool {
         let view = &self.view;
         view.groups
@@ -463,7 +470,8 @@ impl DirectoryState {
             return Err(DirectoryRejection::NodeCount { limit });
         }
         let is_used = self.view.groups.iter().any(|group| group.belongs_on(id));
-        // A voter of the directory goes when another one has come, or when there is no other.
+        // A voter of the directory may go once it has been replaced, or if it is unsound and has no
+        // replacement.
         let is_kept =
             self.view.directory_voters.contains(&id) && !self.view.standing(id).is_sound();
         let votes = self.view.directory_members.contains(&id) && !is_kept;
@@ -484,7 +492,7 @@ fn is_address(address: &str) -> bool {
     has_parts && address.len() <= ADDRESS_BYTES && address.chars().all(|c| c.is_ascii_graphic())
 }
 
-/// The cluster; `None` before it is initialised.
+/// Returns the view of the cluster, or `None` before it is initialised.
 ///
 /// # Errors
 /// [`StoreError`] when the disk fails.

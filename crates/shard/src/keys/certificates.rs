@@ -1,12 +1,14 @@
-//! Key certificates without a meeting: an operator calls for keys, each member offers its own, the
-//! shard puts the body together, each member signs it (docs/cryptography.md section 4).
+//! Creates key certificates (docs/cryptography.md section 4). An operator calls for keys, each
+//! member offers its own, the shard assembles the body, and each member signs it.
 //!
-//! What a certificate is worth is for every verifier's own trust file to say; here it only has to
-//! be whole. A member signs one that has its own offer in its slot, and in the others the members of its own trust file.
+//! The shard checks only that a certificate is consistent. Each verifier's own trust file decides
+//! whether to trust it. A member signs only a certificate that has its own offer in its slot, and
+//! the members from its own trust file in the other slots.
 //!
-//! Nobody meets, since approvers only dial out and belong to different organisations. The operator can ask for anything and
-//! obtain nothing. Certificates are kept for ever, since old records open under them: 200 to 500 KiB for a month. Rejected:
-//! a monthly ceremony; a certificate that the operator composes.
+//! There is no key ceremony, because approvers belong to different organisations and only make
+//! outgoing connections. The operator does not compose the certificate either, so it can call for
+//! any certificate but gains no access by doing so. Certificates are kept forever, because old
+//! records open under them. They take 200 to 500 KiB for each month.
 
 use std::collections::BTreeSet;
 
@@ -35,7 +37,8 @@ use crate::state::tables::{
 };
 use crate::version::has_version_8;
 
-/// Most drafts under way: each is at most 800 KiB (14 members of 41 keys, 64 reviewers).
+/// The maximum number of open drafts. Each takes at most 800 KiB (14 members with 41 keys and 64
+/// reviewers each).
 pub(crate) const DRAFTS_UNDER_WAY: usize = 8;
 /// A draft that did not become a certificate is forgotten after this long.
 pub(crate) const DRAFT_LIFETIME: std::time::Duration =
@@ -86,7 +89,7 @@ fn remove_draft(
     machine.store.delete(DRAFTS, &draft.0)
 }
 
-/// Certificates of which something is left.
+/// Counts the certificates that still have a live key period.
 fn live_certificates(store: &dyn ReadStore) -> Result<usize, StoreError> {
     let mut live = 0;
     // A certificate's last period outlives the others.
@@ -114,7 +117,8 @@ pub(crate) fn check_live(machine: &Machine<'_>) -> Result<(), Stop> {
     Ok(())
 }
 
-/// Slots 1 to n, every id and key once, no organisation in both roles.
+/// Checks that each role has slots 1 to n, that ids and keys are distinct, and that no organisation
+/// is in both roles.
 fn check_members(plan: &CertificatePlan) -> Result<(), CertificateRejection> {
     let (mut names, mut identities) = (BTreeSet::new(), BTreeSet::new());
     for role in Role::ALL {
@@ -143,7 +147,7 @@ fn check_members(plan: &CertificatePlan) -> Result<(), CertificateRejection> {
     }
 }
 
-/// `H("command", "draft", command key, plan)`.
+/// Computes a draft's id, `H("command", "draft", command key, plan)`.
 fn draft_id(key: &CommandKey, plan: &CertificatePlan) -> Digest {
     let times = |e: &mut Encoder, times: &[Timestamp]| {
         for time in times {
@@ -204,7 +208,8 @@ pub(crate) fn offer_keys(machine: &mut Machine<'_>, offer: KeyOffer) -> Result<O
     Ok(outcome)
 }
 
-/// The offer is by the planned identity, for its slot, with one key per period.
+/// Checks that an offer is signed by the planned identity, is for its slot, and has one key per
+/// period.
 fn check_offer(row: &DraftRow, offer: &KeyOffer) -> Result<(), CertificateRejection> {
     let (role, member) = (offer.role, &offer.member);
     let slot = member.slot;
@@ -228,7 +233,7 @@ fn check_offer(row: &DraftRow, offer: &KeyOffer) -> Result<(), CertificateReject
         .map_err(|_| CertificateRejection::Signature { role, slot })
 }
 
-/// The body that a draft's offers give, once all have come.
+/// Assembles the certificate's body from a draft's offers, once all members have offered.
 pub(crate) fn body_of(row: &DraftRow, jurisdiction: Jurisdiction) -> Option<CertificateBody> {
     let committee = |role: Role| -> Option<Committee> {
         let threshold = row.plan.committee(role).threshold;
@@ -377,7 +382,7 @@ pub(crate) fn install(
     Ok(leaf_index)
 }
 
-/// A valid certificate.
+/// Looks up a valid certificate by its id.
 pub(crate) fn by_id(
     store: &dyn ReadStore,
     id: &CertificateId,
@@ -388,7 +393,7 @@ pub(crate) fn by_id(
     }
 }
 
-/// The number of a valid certificate.
+/// Returns the number of a valid certificate.
 pub(crate) fn certificate_number(
     store: &dyn ReadStore,
     id: &CertificateId,
@@ -396,13 +401,13 @@ pub(crate) fn certificate_number(
     Ok(read_array(store, CERTIFICATE_OF, &id.0)?.map(u32::from_be_bytes))
 }
 
-/// All drafts.
+/// Returns all drafts.
 pub(crate) fn drafts(store: &dyn ReadStore) -> Result<Vec<(Digest, DraftRow)>, StoreError> {
     let rows = store.scan_prefix(DRAFTS, &[], usize::MAX)?;
     identified(DRAFTS, &rows, Digest)
 }
 
-/// The number and row of a key period.
+/// Looks up a key period's number and row by its key id.
 pub(crate) fn period_of(
     store: &dyn ReadStore,
     kid: &bailiwick_types::KeyId,
@@ -413,18 +418,19 @@ pub(crate) fn period_of(
     Ok(Some((number, period(store, number)?)))
 }
 
-/// A key period by its number.
+/// Reads a key period's row by its number.
 pub(crate) fn period(store: &dyn ReadStore, number: u32) -> Result<PeriodRow, StoreError> {
     demand(store, PERIODS, &number.to_be_bytes())
 }
 
-/// The first key period of a certificate, for its committees' thresholds: the certificate itself is long.
+/// Finds a certificate's first key period. Its row has the committees' thresholds, which saves
+/// reading the whole certificate.
 pub(crate) fn first_period(
     store: &dyn ReadStore,
     certificate_number: u32,
 ) -> Result<PeriodRow, StoreError> {
     let (last, _) = store.last(PERIODS)?.ok_or_else(|| corrupt(PERIODS))?;
-    // A later certificate has later periods.
+    // Binary search works because a later certificate has higher period numbers.
     let (mut before, mut first) = (0, tail_u32(PERIODS, &last)?);
     while first - before > 1 {
         let middle = before + (first - before) / 2;
@@ -436,8 +442,8 @@ pub(crate) fn first_period(
     period(store, first)
 }
 
-/// Who sits in a slot of a certificate at `at`: its own member, or the successor in force; nobody where there
-/// is no such slot, or it is vacant.
+/// Returns the member in a certificate's slot at time `at`, which is the original member or the
+/// successor in force. Returns `None` if the slot is vacant or does not exist.
 pub(crate) fn member(
     store: &dyn ReadStore,
     certificate_number: u32,
@@ -449,7 +455,8 @@ pub(crate) fn member(
     rosters::occupant_at(store, certificate_number, (role, slot), first, at)
 }
 
-/// Everybody who ever sat in a slot of a certificate, its own member first.
+/// Returns every member that has ever occupied a certificate's slot, starting with the original
+/// one.
 pub(crate) fn occupants(
     store: &dyn ReadStore,
     certificate_number: u32,

@@ -1,10 +1,12 @@
-//! The key periods of which something is left. Whatever looks through periods as time goes by reads these: with daily
-//! keys there are a thousand others after three years.
+//! The index of live key periods, which are those that still have any data. Periodic work reads
+//! this index instead of all periods, because with daily keys there are a thousand ended ones after
+//! three years.
 //!
 //! ```text
 //! open -> closing -> closed -> unreadable -> dropped -> forgotten here
 //! ```
-//! Kept from [`VERSION_8`](crate::version::VERSION_8) on. Not here: how a period ends ([`crate::period_end`]).
+//! The index exists from [`VERSION_8`](crate::version::VERSION_8) on. [`crate::period_end`] moves a
+//! period through these stages.
 
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{KeyId, Timestamp};
@@ -15,37 +17,39 @@ use crate::period_end;
 use crate::state::rows::{PeriodRow, numbered, read, write};
 use crate::state::tables::{LIVE_PERIODS, PERIODS};
 
-/// How far a period's end has come.
+/// The stage that a period has reached on its way to erasure.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) enum Stage {
-    /// Nobody has looked for what needs its records, or it is to be looked for anew.
+    /// The search for holds and requests that need the period's records has not started, or must
+    /// start again.
     Open,
-    /// Somebody is looking.
+    /// The search is in progress.
     Closing,
-    /// The log names what needs its records.
+    /// The log lists the holds and requests that need the period's records.
     Closed,
-    /// The same, and all members of one role have destroyed their keys.
+    /// The period is closed, and all members of one role have destroyed their keys.
     Unreadable,
-    /// Its records are gone, and its sessions go.
+    /// The period's records are gone, and its sessions are being removed.
     Dropped,
 }
 
-/// What is looked at of a live period again and again.
+/// The frequently read fields of a live period.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct LivePeriod {
     pub(crate) kid: KeyId,
-    /// First instant at which its keys may not seal any more.
+    /// The time from which the period's keys may no longer seal.
     pub(crate) not_after: Timestamp,
     pub(crate) erase_by: Timestamp,
     pub(crate) stage: Stage,
-    /// Holds and requests that need its records, by the last look.
+    /// The number of holds and requests that needed the period's records at the last search.
     pub(crate) held: u32,
-    /// When time alone may end one of these.
+    /// The earliest time at which one of those may expire.
     pub(crate) again: Timestamp,
 }
 
 impl LivePeriod {
-    /// Whether the log does not name yet what needs its records.
+    /// Returns whether the log does not yet list the holds and requests that need the period's
+    /// records.
     pub(crate) fn is_unclosed(&self) -> bool {
         matches!(self.stage, Stage::Open | Stage::Closing)
     }
@@ -62,12 +66,12 @@ impl LivePeriod {
     }
 }
 
-/// Every live period with its number, in order.
+/// Returns every live period with its number, in order.
 pub(crate) fn all(store: &dyn ReadStore) -> Result<Vec<(u32, LivePeriod)>, StoreError> {
     numbered(store, LIVE_PERIODS)
 }
 
-/// A period, if it is live and these are kept.
+/// Reads a live period. Returns `None` if the period has ended or the index does not exist yet.
 pub(crate) fn load(store: &dyn ReadStore, number: u32) -> Result<Option<LivePeriod>, StoreError> {
     read(store, LIVE_PERIODS, &number.to_be_bytes())
 }
@@ -80,7 +84,8 @@ pub(crate) fn save(
     write(machine.store, LIVE_PERIODS, &number.to_be_bytes(), live)
 }
 
-/// A period has begun to be one, or all that needs its records is to be looked for anew.
+/// Puts a period in the `Open` stage, either because it is new or because its search must start
+/// again.
 pub(crate) fn open(
     machine: &mut Machine<'_>,
     number: u32,
@@ -89,12 +94,12 @@ pub(crate) fn open(
     save(machine, number, &LivePeriod::new(period))
 }
 
-/// Nothing is left of a period.
+/// Removes a period that has no data left.
 pub(crate) fn end(machine: &mut Machine<'_>, number: u32) -> Result<(), StoreError> {
     machine.store.delete(LIVE_PERIODS, &number.to_be_bytes())
 }
 
-/// From now on these are kept: all periods that have not ended.
+/// Builds the index from all periods that have not ended.
 pub(crate) fn begin(machine: &mut Machine<'_>) -> Result<(), StoreError> {
     for (number, period) in numbered(machine.reader(), PERIODS)? {
         if period_end::has_ended(machine.reader(), number)? {

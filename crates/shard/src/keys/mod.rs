@@ -1,5 +1,5 @@
-//! Key certificates and what belongs to them: how one comes about, who sits in its slots after people have changed, and
-//! which of its key periods still have records. How a period ends is in [`crate::period_end`].
+//! Key certificates: how one is created, which members occupy its slots after changes, and which of
+//! its key periods are still live. [`crate::period_end`] handles the end of a period.
 
 pub(crate) mod certificate_pages;
 pub(crate) mod certificates;

@@ -1,11 +1,13 @@
-//! Who sits in a certificate's slots after people and machines have changed (docs/cryptography.md section 10).
+//! Stores roster updates, and works out which member occupies each slot of a certificate
+//! (docs/cryptography.md section 10).
 //!
 //! ```text
 //! ChangeRoster -> replay the certificate's updates -> Roster::admit(update, stamp) -> leaf -> ROSTERS
 //! ```
-//! Every application replays what was logged before, so that a row is never believed for more than what its
-//! signatures say. An update comes into force a day after its leaf; until then its row changes nothing. A
-//! further partition has no rows: what is sealed there is sealed to members who sit still.
+//! Each command replays the earlier updates and verifies their signatures, so it never has to trust
+//! a stored row. An update has no effect until a day after its leaf. Partitions other than the home
+//! group store no updates, because new records are sealed only to members that are still in their
+//! slots.
 
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::certificate::{Member, TrustRoster};
@@ -26,17 +28,18 @@ use crate::state::rows::{
 };
 use crate::state::tables::{CERTIFICATES, ROSTERS, headers};
 
-/// Whether an update is of this slot.
+/// Returns whether an update changes this slot.
 fn is_of(logged: &LoggedUpdate, role: Role, slot: Slot) -> bool {
     (logged.signed.update.role, logged.signed.update.slot) == (role, slot)
 }
 
-/// `certificate u32 | update u32`.
+/// Builds a row's key: `certificate u32 | update u32`.
 fn key(certificate: u32, update: u32) -> [u8; 8] {
     ((u64::from(certificate) << 32) | u64::from(update)).to_be_bytes()
 }
 
-/// At most `limit` updates after the key `after`, by certificate and number, with their keys.
+/// Returns up to `limit` updates after the key `after`, ordered by certificate and number, each
+/// with its key.
 ///
 /// # Errors
 /// [`StoreError`] when the disk fails.
@@ -51,7 +54,8 @@ pub fn page(
     identified(ROSTERS, &rows, u64::from_be_bytes)
 }
 
-/// At most `limit` sessions of a key period with numbers after `after`, ascending: what a successor was not dealt.
+/// Returns up to `limit` sessions of a key period whose numbers follow `after`, in order. A
+/// successor needs these for re-supply.
 ///
 /// # Errors
 /// [`StoreError`] when the disk fails.
@@ -73,7 +77,7 @@ pub fn sessions_after(
     rows.iter().map(session).collect()
 }
 
-/// The updates of a certificate, in order.
+/// Returns a certificate's updates, in order.
 fn updates(store: &dyn ReadStore, certificate: u32) -> Result<Vec<LoggedUpdate>, StoreError> {
     store
         .scan_prefix(ROSTERS, &certificate.to_be_bytes(), usize::MAX)?
@@ -114,8 +118,8 @@ pub(crate) fn change(
     Ok(Outcome::RosterChanged { takes_effect_at })
 }
 
-/// A certificate's roster from its rows. A shard has no trust file: the certificate is verified against what
-/// it states itself.
+/// Rebuilds a certificate's roster from its rows. A shard has no trust file, so it verifies the
+/// certificate against the members that the certificate itself lists.
 fn replay(
     store: &dyn ReadStore,
     certificate: u32,
@@ -133,7 +137,8 @@ fn replay(
     Ok(roster)
 }
 
-/// The number of a certificate's roster at `at`: how many updates are in force.
+/// Returns the number of a certificate's roster at time `at`, which is the number of updates in
+/// force.
 pub(crate) fn number_at(
     store: &dyn ReadStore,
     certificate: u32,
@@ -146,7 +151,8 @@ pub(crate) fn number_at(
     Ok(in_force as u32)
 }
 
-/// Who sits in a slot at `at` in the place of the certificate's own member, `first`; nobody in a vacant slot.
+/// Returns the member in a slot at time `at`, given its original member `first`. Returns `None` if
+/// the slot is vacant.
 pub(crate) fn occupant_at(
     store: &dyn ReadStore,
     certificate: u32,
@@ -163,7 +169,8 @@ pub(crate) fn occupant_at(
     })
 }
 
-/// Everybody whom an update ever named for a slot, whether it is in force or not: each may hold keys there.
+/// Returns every successor that an update has named for a slot, even if not yet in force. Any of
+/// them may hold the slot's keys.
 pub(crate) fn successors(
     store: &dyn ReadStore,
     certificate: u32,

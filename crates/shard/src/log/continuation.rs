@@ -1,12 +1,13 @@
-//! A log that goes on under a new origin (docs/decisions/0013-new-log-origin.md), because less of it came
-//! back than was cosigned.
+//! Continues a log under a new origin after it was restored with fewer leaves than had been
+//! cosigned (docs/decisions/0013-new-log-origin.md).
 //!
 //! ```text
 //! log --BeginAnew--> closed: no leaf, every command refused --SignContinuation, t of both roles--> new log:
 //! genesis | continuation | certificates | partitions | enrolments, policy | freeze
 //! ```
-//! Records, sessions, certificates and enrolments stay. Requests do not: an approver releases only for
-//! what it finds in the log that it follows. The new log begins frozen, until an operator has looked.
+//! Records, sessions, certificates and enrolments are kept. Requests are not, because an approver
+//! releases only requests that it finds in the log that it follows. The new log starts frozen,
+//! until an operator has reviewed the situation.
 
 use bailiwick_envelope::certificate::MemberSignature;
 use bailiwick_envelope::continuation::{
@@ -32,8 +33,8 @@ use crate::state::tables::{
 };
 use crate::{partitions, period_end, retention};
 
-/// What was of the log before and does not go on. Its leaves stay until the new log begins: certificates
-/// are shown with them.
+/// The tables of the old log that are dropped. Its leaves stay until the new log begins, because
+/// certificates are served with them.
 const ENDED: [Table; 25] = [
     DRAFTS,
     DRAFT_OF,
@@ -62,29 +63,30 @@ const ENDED: [Table; 25] = [
     PADDED,
 ];
 
-/// How many leaves a log may have before the age of the next one's state is no longer above its own.
+/// The amount by which each new log raises the state's age. No log may have this many leaves.
 const LEAVES_OF_A_LOG: u64 = 1 << 40;
 
-/// How the shard's log goes on from another one; no row where it never did.
+/// The state of the shard's latest continuation. There is no row if the log was never continued.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(crate) struct ContinuationRow {
-    /// How many logs were before this one.
+    /// The number of logs before this one.
     generation: u32,
     before: String,
     kept: TreeHead,
     reason: String,
-    /// Each member's last word, with the cosigned size that it knows of.
+    /// Each member's latest signature, with the cosigned tree that it signed for.
     signed: Vec<(TreeHead, MemberSignature)>,
 }
 
-/// The age of a home group's state, for those who take it over: grows with every leaf, and over new logs.
+/// Returns the age of a home group's state, by which other partitions recognise newer state. It
+/// grows with every leaf, and keeps growing across continuations.
 pub(crate) fn age(store: &dyn ReadStore, state: &ShardState) -> Result<u64, StoreError> {
     let row: Option<ContinuationRow> = read(store, CONTINUATION, &[])?;
     let before = row.map_or(0, |row| u64::from(row.generation) * LEAVES_OF_A_LOG);
     Ok(before + state.leaves)
 }
 
-/// Ends the log where it is.
+/// Closes the current log, and prepares the shard for a new origin.
 pub(crate) fn begin_anew(machine: &mut Machine<'_>, reason: String) -> Result<Outcome, Stop> {
     check_text(TextField::Reason, &reason)?;
     if machine.store.last(CERTIFICATES)?.is_none() {
@@ -120,7 +122,7 @@ pub(crate) fn begin_anew(machine: &mut Machine<'_>, reason: String) -> Result<Ou
     Ok(Outcome::Accepted)
 }
 
-/// Takes a member's signature; the new log begins with the one that makes t of both committees.
+/// Adds a member's signature. The new log begins once t members of both committees have signed.
 pub(crate) fn sign(
     machine: &mut Machine<'_>,
     continuation: Continuation,
@@ -155,7 +157,7 @@ pub(crate) fn sign(
     row.signed
         .sort_by_key(|(_, known)| (known.role, known.slot));
     write(machine.store, CONTINUATION, &[], &row)?;
-    // Who knows of another cosigned size has signed something else.
+    // A member that knows a different cosigned tree has signed a different statement.
     let signatures: Vec<MemberSignature> = row
         .signed
         .iter()
@@ -191,7 +193,7 @@ fn statement(state: &ShardState, row: &ContinuationRow, cosigned: TreeHead) -> C
     }
 }
 
-/// The new log's first leaves: what approvers must know is in the log that they follow.
+/// Writes the new log's first leaves, which repeat everything that approvers need to know.
 fn begin(machine: &mut Machine<'_>, signed: SignedContinuation) -> Result<(), StoreError> {
     machine.store.drop_table(LEAVES)?;
     machine.store.drop_table(LOG_NODES)?;

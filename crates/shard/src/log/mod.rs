@@ -10,12 +10,12 @@ use bailiwick_types::store::{ReadStore, StoreError, Table, WriteStore};
 use crate::state::rows::read_array;
 use crate::state::tables::LOG_NODES;
 
-/// The log's stored subtree hashes.
+/// Returns a reader for the log's stored subtree hashes.
 pub(crate) fn log_nodes(store: &dyn ReadStore) -> TreeNodes<'_> {
     TreeNodes(store, LOG_NODES)
 }
 
-/// Lends a tree's subtree hashes, which a table has, to `bailiwick-tlog`.
+/// Gives `bailiwick-tlog` access to the subtree hashes in a table.
 pub(crate) struct TreeNodes<'a>(pub(crate) &'a dyn ReadStore, pub(crate) Table);
 
 impl NodeReader for TreeNodes<'_> {
@@ -49,7 +49,8 @@ pub(crate) fn append_hash(
     Ok(())
 }
 
-/// What the log lacks is the store's fault: sizes and indices are checked before.
+/// Converts a proof error to a store error. Sizes and indices are checked beforehand, so a missing
+/// node means that the store is damaged.
 pub(crate) fn store_error(error: ProofError<StoreError>) -> StoreError {
     match error {
         ProofError::Read(error) => error,

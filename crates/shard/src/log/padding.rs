@@ -1,8 +1,8 @@
-//! Padding of the log, so that its published size says nothing of a single case.
+//! Pads the log so that its published size reveals nothing about a single case.
 //!
-//! The public sees how a log grows from the end of one period to the next. At each end the leader fills the log up to a
-//! multiple of a fixed number of leaves, and at least by one leaf: a period in which nothing happened and one with a few
-//! cases end alike. Only the size at such an end is published.
+//! The public sees the log's size only at the end of each publication period. At that point the
+//! leader adds at least one padding leaf, up to the next multiple of a fixed step. A period with no
+//! activity and one with a few cases therefore look the same.
 
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_types::Timestamp;
@@ -15,19 +15,19 @@ use crate::outcome::Outcome;
 use crate::state::rows::{read, write};
 use crate::state::tables::PADDED;
 
-/// The largest step, in leaves: one command appends no more.
+/// The largest step in leaves, which limits how many leaves one command appends.
 pub const PADDING_STEP: u16 = 1024;
 
-/// The log as it was padded last.
+/// The log's state after it was last padded.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PaddedLog {
     /// The end of the period.
     pub end: Timestamp,
-    /// How many leaves the log had with its padding.
+    /// The number of leaves, including the padding.
     pub size: u64,
 }
 
-/// Where the log was padded last; `None` where it never was.
+/// Returns the log's state after it was last padded, or `None` if it never was.
 ///
 /// # Errors
 /// [`StoreError`] when the disk fails.
@@ -35,7 +35,8 @@ pub fn padded(store: &dyn ReadStore) -> Result<Option<PaddedLog>, StoreError> {
     read(store, PADDED, &[])
 }
 
-/// Fills the log up to the next multiple of `step`. Once for each period: a new leader may propose it again.
+/// Pads the log to the next multiple of `step`. This happens only once per period, even if a new
+/// leader proposes it again.
 pub(crate) fn pad(machine: &mut Machine<'_>, end: Timestamp, step: u16) -> Result<Outcome, Stop> {
     let is_padded = padded(machine.reader())?.is_some_and(|last| last.end >= end);
     let is_over = end <= machine.stamp.plus(STAMP_LEAD);

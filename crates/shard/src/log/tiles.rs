@@ -1,5 +1,5 @@
-//! The shard's log as everybody may see it: tiles of hashes, and leaves as they entered the log, which is
-//! two salted commitments each (C2SP `tlog-tiles`). Not here: up to which size the public sees it.
+//! Serves the shard's log in its public form (C2SP `tlog-tiles`): tiles of hashes, and leaves that
+//! consist only of two salted commitments. The caller decides up to which size the log is public.
 
 use bailiwick_tlog::tiles::{TILE_WIDTH, bundle_to_bytes, hashes_to_bytes, tile_hashes};
 use bailiwick_tlog::{Tile, TileKind};
@@ -8,10 +8,10 @@ use bailiwick_types::store::{ReadStore, StoreError};
 use super::{log_nodes, store_error};
 use crate::query;
 
-/// The bytes of a tile; `None` when the log has not so many leaves.
+/// Returns the bytes of a tile, or `None` if the log has too few leaves for it.
 ///
 /// # Errors
-/// [`StoreError`] when the disk fails or lacks what the log says it has.
+/// [`StoreError`] if the disk fails or the log's stored data is incomplete.
 pub fn log_tile(store: &dyn ReadStore, tile: Tile) -> Result<Option<Vec<u8>>, StoreError> {
     if tile.end() > query::log_size(store)? {
         return Ok(None);
@@ -20,7 +20,7 @@ pub fn log_tile(store: &dyn ReadStore, tile: Tile) -> Result<Option<Vec<u8>>, St
         let hashes = tile_hashes(&log_nodes(store), tile).map_err(store_error)?;
         return Ok(Some(hashes_to_bytes(&hashes)));
     }
-    // A tile is never wider than this, and a page of leaves is.
+    // A whole tile fits in one page of leaves.
     let width = tile.width().min(TILE_WIDTH) as usize;
     let leaves = query::leaves(store, tile.begin(), width)?;
     if leaves.len() != width {

@@ -1,7 +1,8 @@
-//! Partitions of a jurisdiction (docs/decisions/0008-partitions.md): what a further partition takes
-//! over from the home group, and how far its log has come, as the home group logs it.
+//! Commands that link a jurisdiction's partitions (docs/decisions/0008-partitions.md). Other
+//! partitions copy settings and certificates from the home group, and the home group logs the roots
+//! of their logs.
 //!
-//! Nothing here reads another group's state: what belongs to one enters the other by command.
+//! No group reads another group's state. Data passes between them only in commands.
 
 pub(crate) mod part_evidence;
 pub(crate) mod parts;
@@ -27,22 +28,22 @@ use crate::state::rows::{array, parse, read, write};
 use crate::state::tables::{ERASURES, PARTITION_ROOTS, PARTITIONING};
 use crate::view::Enrolled;
 
-/// A shard's place among its jurisdiction's; no row in a jurisdiction of one partition.
+/// A shard's partitioning state. There is no row if the jurisdiction has only one partition.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 pub(crate) struct PartitioningRow {
     pub(crate) count: u16,
-    /// Size of the home log at which its state was last taken over.
+    /// The size of the home group's log when its state was last copied.
     pub(crate) home_leaves: u64,
 }
 
-/// How far a further partition's log has come, as the home group logged it last.
+/// The size and root of a partition's log, as the home group last logged them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct RootRow {
     pub(crate) size: u64,
     pub(crate) root: Digest,
 }
 
-/// In how many groups the jurisdiction's records are.
+/// Returns the number of partitions in the jurisdiction.
 ///
 /// # Errors
 /// [`StoreError`] when the disk fails.
@@ -51,7 +52,7 @@ pub fn count(store: &dyn ReadStore) -> Result<u16, StoreError> {
     Ok(row.map_or(1, |row| row.count))
 }
 
-/// How many leaves of each further partition's log the home log has committed to, by partition.
+/// Returns the size of each other partition's log, as last recorded in the home group's log.
 ///
 /// # Errors
 /// [`StoreError`] when the disk fails.
@@ -64,7 +65,7 @@ pub fn sizes(store: &dyn ReadStore) -> Result<BTreeMap<u16, u64>, StoreError> {
     rows.iter().map(size).collect()
 }
 
-/// Says in how many groups the records are: once, before anything is sealed.
+/// Sets the number of partitions. This is allowed once, before the first session.
 pub(crate) fn set_count(machine: &mut Machine<'_>, count: u16) -> Result<Outcome, Stop> {
     let row: Option<PartitioningRow> = read(machine.reader(), PARTITIONING, &[])?;
     let shard = machine.state.shard;
@@ -84,7 +85,7 @@ pub(crate) fn set_count(machine: &mut Machine<'_>, count: u16) -> Result<Outcome
     Ok(Outcome::Accepted)
 }
 
-/// A subject's records are in one partition: those of others are refused.
+/// Rejects a block that has a record whose subject belongs to another partition.
 pub(crate) fn check_subjects(machine: &Machine<'_>, records: &[SealedRecord]) -> Result<(), Stop> {
     let here = machine.state.shard.partition;
     let count = count(machine.reader())?;
@@ -102,8 +103,8 @@ pub(crate) fn check_subjects(machine: &Machine<'_>, records: &[SealedRecord]) ->
     }
 }
 
-/// Takes over who may act and whether the jurisdiction is frozen, as the home group had it when its
-/// log had so many leaves. An older state than the last one changes nothing.
+/// Copies the enrolled services and the freeze from the home group. State that is older than the
+/// last copy is ignored.
 pub(crate) fn mirror(machine: &mut Machine<'_>, home: HomeState) -> Result<Outcome, Stop> {
     let mut row = further(machine)?;
     let limit = enrolment::ENROLLED_OF_A_KIND;
@@ -120,7 +121,7 @@ pub(crate) fn mirror(machine: &mut Machine<'_>, home: HomeState) -> Result<Outco
     write(machine.store, PARTITIONING, &[], &row)?;
     let edges: BTreeSet<_> = home.edges.iter().map(|(name, _)| name.clone()).collect();
     let intakes: BTreeSet<_> = home.intakes.iter().cloned().collect();
-    // Who goes goes first: what stays and what comes are then never more than the limit.
+    // Revoke first, so that the number of enrolments never exceeds the limit.
     for enrolled in enrolment::all(machine.reader())? {
         match enrolled {
             Enrolled::Edge { name, .. } if !edges.contains(&name) => {
@@ -132,7 +133,7 @@ pub(crate) fn mirror(machine: &mut Machine<'_>, home: HomeState) -> Result<Outco
             _ => {}
         }
     }
-    // Enrolled before the home group froze: a freeze here does not stand against it.
+    // These were enrolled before the home group froze, so a freeze here must not block them.
     let frozen = machine.state.frozen.take();
     for (name, key) in home.edges {
         enrolment::enrol(machine, Kind::Edge, Enrolled::Edge { name, key })?;
@@ -150,7 +151,7 @@ pub(crate) fn mirror(machine: &mut Machine<'_>, home: HomeState) -> Result<Outco
     }
 }
 
-/// Takes over a certificate that the home group made valid.
+/// Installs a certificate that the home group has made valid.
 pub(crate) fn install(
     machine: &mut Machine<'_>,
     certificate: KeyCertificate,
@@ -174,7 +175,8 @@ pub(crate) fn install(
     certificate
         .check_signed_by_its_members()
         .map_err(|error| body(error.to_string()))?;
-    // The home group has counted already. Builds of version 4 count here again, and know no row of a period's end.
+    // The home group has already checked the limit. Builds of version 4 check it here too, and have
+    // no rows about a period's end.
     if machine.store.last(ERASURES)?.is_none() {
         certificates::check_live(machine)?;
     }
@@ -193,8 +195,8 @@ fn further(machine: &Machine<'_>) -> Result<PartitioningRow, Stop> {
     }
 }
 
-/// Logs how far partitions have come. A root that is not above the last one logs nothing; one that
-/// does not extend it is refused, and so are all that came with it.
+/// Logs the new roots of other partitions. A root that is no larger than the last one is ignored.
+/// If any root does not extend its predecessor, the whole command is rejected.
 pub(crate) fn record_roots(
     machine: &mut Machine<'_>,
     roots: Vec<PartitionRoot>,
@@ -204,7 +206,7 @@ pub(crate) fn record_roots(
     Ok(Outcome::Accepted)
 }
 
-/// The roots that are new, after each was verified to extend the last one of its partition.
+/// Checks that each new root extends the last logged root of its partition.
 pub(crate) fn check_roots(machine: &Machine<'_>, roots: &[PartitionRoot]) -> Result<(), Stop> {
     machine.check_home()?;
     let count = count(machine.reader())?;

@@ -1,4 +1,4 @@
-//! Reading holds, what they keep, and which records they have.
+//! Queries for holds, their scopes, and the records that they cover.
 
 use bailiwick_envelope::evidence::Evidence;
 use bailiwick_envelope::partition::KeptScope;
@@ -12,7 +12,7 @@ use crate::partitions;
 use crate::requests::evidence as pages;
 use crate::state::clock_jump::deletion_time;
 
-/// At most `limit` holds after `after`, by id, and whether there are more.
+/// Returns up to `limit` holds whose ids follow `after`, in order, and whether there are more.
 ///
 /// # Errors
 /// [`StoreError`] when the disk fails.
@@ -24,7 +24,8 @@ pub fn holds(
     holds::page(store, after, limit.clamp(1, SHORT_PAGE))
 }
 
-/// What holds after `after` keep at `now`, of at most `limit` by id, and the last one's id if there are more.
+/// Returns the scopes that are protected at `now` by up to `limit` holds whose ids follow `after`.
+/// If there are more holds, it also returns the last id as a cursor.
 ///
 /// # Errors
 /// [`StoreError`] when the disk fails.
@@ -51,9 +52,9 @@ pub fn kept_by_holds(
     Ok((kept, last))
 }
 
-/// The records `from` to `from + limit` (at most 1,024) that a hold has in a key period, as evidence for
-/// approvers; `None` when the hold or the period is unknown, or the records are spread over several
-/// partitions.
+/// Returns a page of a hold's records in a key period, as evidence for approvers. The page starts
+/// at `from` and has up to `limit` records, but no more than 1,024. Returns `None` if the hold or
+/// period is unknown, or if the jurisdiction has several partitions.
 ///
 /// # Errors
 /// [`StoreError`] when the disk fails.

@@ -1,5 +1,6 @@
-//! What is under way in a shard, and how far its keys reach: what an operator watches. Pure over one
-//! view, like [`crate::query`]; bounded, so that it may be asked every few seconds.
+//! A summary of a shard for operators: its open requests, and how far ahead its keys last. Like
+//! [`crate::query`], it only reads one consistent view. Its cost is bounded, so it can run every
+//! few seconds.
 
 use std::collections::BTreeMap;
 
@@ -12,23 +13,22 @@ use crate::state::rows::{RequestRow, array, demand};
 use crate::state::tables::{OPEN_REQUESTS, REQUESTS};
 use crate::view::RequestState;
 
-/// What is under way in a shard, and how far its keys reach.
+/// A shard's open requests, and how far ahead its keys last.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ShardOverview {
-    /// Requests that are not final, by where they stand.
+    /// The number of open requests in each state.
     pub pending: BTreeMap<RequestState, u64>,
     /// Whether a valid certificate covers the present.
     pub covered: bool,
-    /// Whole key periods that follow the present without a gap.
+    /// The number of key periods that follow the current one without a gap.
     pub periods_ahead: u64,
-    /// The end of the last period that the present reaches without a gap; the present itself when
-    /// not even that is covered.
+    /// The end of the unbroken run of periods from now on, or now itself if no period covers it.
     pub covered_until: Timestamp,
-    /// How many members of each role must act for what is sealed at present.
+    /// The threshold of each role for records that are sealed now.
     pub thresholds: Option<[(Role, Threshold); 2]>,
 }
 
-/// Looks ahead from `now`.
+/// Computes the overview at `now`.
 ///
 /// # Errors
 /// [`StoreError`] when the disk fails.
@@ -58,7 +58,8 @@ pub fn overview(store: &dyn ReadStore, now: Timestamp) -> Result<ShardOverview, 
 }
 
 impl ShardOverview {
-    /// Follows periods in order of their begin, from the present, up to the first gap.
+    /// Extends the coverage through `periods`, which are sorted by their start, up to the first
+    /// gap.
     fn follow(&mut self, periods: &[(Timestamp, Timestamp)]) {
         for (begin, end) in periods {
             if *begin > self.covered_until {

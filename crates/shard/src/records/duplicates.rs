@@ -1,9 +1,14 @@
-//! Which records of a block are stored already. An id is looked for in the block's key period, in the one before where that
-//! had just ended, and in every other one that has records of the same minute: a file that is imported again next month
-//! stores nothing twice. What backends hand in as it happens is of the present period, and costs one look.
+//! Finds the records of a block that are already stored.
 //!
-//! The same id is the same record only with the same content. Of that a vault has a keyed tag, from edges that send one
-//! ([`CommandBody::AppendRecords`](crate::CommandBody::AppendRecords)); of records without a tag it compares the labels.
+//! An id is looked up in the block's key period, in the previous period if that has just ended, and
+//! in every other period that has records of the same minute. A file that is imported again a month
+//! later therefore stores nothing twice. Live traffic belongs to the current period, and costs one
+//! lookup per record.
+//!
+//! A record with a known id is a duplicate only if its content is the same. The vault compares the
+//! keyed tags that edges send with
+//! [`CommandBody::AppendRecords`](crate::CommandBody::AppendRecords). For records without a tag, it
+//! compares the labels.
 
 use bailiwick_envelope::block::SealedRecord;
 use bailiwick_types::Minute;
@@ -16,32 +21,32 @@ use crate::rejection::BlockRejection;
 use crate::state::rows::{corrupt, statistics};
 use crate::state::tables::{Position, record_ids, records};
 
-/// Bytes of a record's tag. Zeros say that there is none.
+/// The length of a record's content tag in bytes. A tag of zeros means that there is none.
 pub const CONTENT_BYTES: usize = 4;
 
 type Tag = [u8; CONTENT_BYTES];
 
-/// What an id stands for that is known.
+/// The meaning of an id that is already stored.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Known {
-    /// For the same record.
+    /// The id belongs to the same record.
     Same,
-    /// For another one.
+    /// The id belongs to a different record.
     Other,
 }
 
-/// Where the ids of one block are looked for.
+/// The periods in which to look up the ids of one block.
 pub(crate) struct KnownIds<'a> {
     period: u32,
     before: Option<u32>,
-    /// Other periods, with the minutes of their records.
+    /// Other periods, each with the first and last minute of its records.
     others: Vec<(u32, Minute, Minute)>,
-    /// One for each record, in order; none of edges that send none.
+    /// One tag for each record, in order. `None` if the edge sends no tags.
     tags: Option<&'a [u8]>,
 }
 
 impl<'a> KnownIds<'a> {
-    /// For a block without tags.
+    /// Prepares the lookups for a block without tags.
     pub(crate) fn new(period: u32, before: Option<u32>) -> Self {
         Self {
             period,
@@ -51,7 +56,7 @@ impl<'a> KnownIds<'a> {
         }
     }
 
-    /// For a block with a tag for each record.
+    /// Prepares the lookups for a block with a tag for each record.
     pub(crate) fn tagged(
         store: &dyn ReadStore,
         (period, before): (u32, Option<u32>),
@@ -62,7 +67,7 @@ impl<'a> KnownIds<'a> {
             let reason = "not one tag of a content for each record".to_owned();
             return Err(BlockRejection::Malformed { reason }.into());
         }
-        // What is younger than the period cannot be in an earlier one.
+        // A record observed after the period began cannot be in an earlier period.
         let begin = period_row(store, period)?
             .not_before
             .plus(MINUTE_LEAD)
@@ -79,12 +84,12 @@ impl<'a> KnownIds<'a> {
         })
     }
 
-    /// The period that new records go to.
+    /// Returns the period in which new records are stored.
     pub(crate) fn period(&self) -> u32 {
         self.period
     }
 
-    /// What a record's id stands for already.
+    /// Looks up a record's id. Returns `None` if the id is new.
     pub(crate) fn find(
         &self,
         store: &dyn ReadStore,
@@ -104,7 +109,8 @@ impl<'a> KnownIds<'a> {
         Ok(None)
     }
 
-    /// What is kept beside a new record's id.
+    /// Builds the value stored under a new record's id: its position, followed by its tag if it has
+    /// one.
     pub(crate) fn place_of(&self, index: u16, position: Position) -> Vec<u8> {
         let tag = self.tag(index);
         let mut place = position.key().to_vec();
@@ -129,7 +135,7 @@ impl<'a> KnownIds<'a> {
         record: &SealedRecord,
     ) -> Result<Known, StoreError> {
         let same = |is_same| if is_same { Known::Same } else { Known::Other };
-        // Edges that send no tags know of no conflicts.
+        // Edges that send no tags cannot handle conflicts.
         if self.tags.is_none() {
             return Ok(Known::Same);
         }
@@ -140,7 +146,7 @@ impl<'a> KnownIds<'a> {
         }
         let table = records(period);
         let Some(row) = store.get(table, position)? else {
-            // The period is being let go of: its rows go before its ids.
+            // The period is being dropped, and its records are deleted before its ids.
             return Ok(Known::Same);
         };
         let stored = SealedRecord::from_row(&row).map_err(|_| corrupt(table))?;

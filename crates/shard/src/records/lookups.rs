@@ -1,9 +1,9 @@
-//! Who looks up a person's records: a leaf for each look, and a budget for each service.
+//! Logs each lookup of a person's activity, and limits how many each service may make.
 //!
-//! When somebody was active is the first thing that a stalker would ask for, and no committee is asked before it is
-//! answered. So the log says who asked and for which case, before anybody learns anything. It does not say about whom: the
-//! leaf outlives the records. Nor does an order about many accounts have more leaves than another one: everybody sees how
-//! the log grows.
+//! A person's times of activity are the first thing that a stalker would want, and no committee
+//! reviews a lookup. The log therefore records the caller and the case before the lookup is
+//! answered. The leaf does not name the subject, because it outlives the records. A lookup of many
+//! accounts has only one leaf, because the log's growth is public.
 
 use bailiwick_envelope::leaf::LeafContent;
 
@@ -13,11 +13,11 @@ use crate::outcome::Outcome;
 use crate::rejection::{Rejection, TextField};
 use crate::state::tables::LOOKUPS;
 
-/// Accounts that one service may look up in a day: several for each order of the busiest day known, and far fewer than
-/// a service has users.
+/// The number of accounts that one service may look up in a day. This allows several for each order
+/// on the busiest known day, and is far below a service's number of users.
 pub const LOOKUPS_A_DAY: u32 = 2_000;
 
-/// Logs one look at so many accounts.
+/// Logs one lookup, and charges `accounts` to the caller's daily budget.
 pub(crate) fn log(machine: &mut Machine<'_>, case: String, accounts: u32) -> Result<Outcome, Stop> {
     if !case.is_empty() {
         check_text(TextField::Case, &case)?;

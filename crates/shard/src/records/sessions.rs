@@ -1,4 +1,4 @@
-//! Sessions: their headers, the members' answers, and where they stand
+//! Stores sessions' headers and the members' answers, and derives each session's state
 //! (docs/cryptography.md sections 5 and 6).
 
 use std::time::Duration;
@@ -22,16 +22,18 @@ use crate::state::tables::{
 use crate::version::{CommandVersion, adopted, has_version_8};
 use crate::view::{SessionState, SessionView};
 
-/// Exactly t oks of a role confirm a session after this long.
+/// After this long, a session with only t oks in a role becomes usable as degraded.
 const DEGRADED_AFTER: Duration = Duration::from_secs(10);
-/// Fewer than t oks of a role fail a session after this long.
+/// After this long, a session with fewer than t oks in a role has failed.
 const FAILED_AFTER: Duration = Duration::from_secs(60);
-/// Records whose answer was lost are sent again within this time: in sessions that are opened so soon after a key
-/// period's end, its records are looked for too. That costs one more get a record, so that it is no longer.
+/// How long after a key period ends its records may still be resent because an answer was lost.
+/// Sessions opened in this window also look for duplicates in that period. That costs one more read
+/// per record, so the window is kept short.
 const RETRY_WINDOW: Duration = Duration::from_secs(60 * 60);
-/// From this version on they are.
+/// The first command version that applies `RETRY_WINDOW`.
 const FINDS_LATE_RETRIES: CommandVersion = CommandVersion(6);
-/// From this version on an edge hears the log's time also where that is in another key period than its clock.
+/// The first command version that tells an edge the log time even if that is in a different key
+/// period from the edge's clock.
 const NAMES_TIME: CommandVersion = CommandVersion(10);
 
 pub(crate) fn open(machine: &mut Machine<'_>, header: SessionHeader) -> Result<Outcome, Stop> {
@@ -55,7 +57,7 @@ pub(crate) fn open(machine: &mut Machine<'_>, header: SessionHeader) -> Result<O
         return Err(SessionRejection::Duplicate(sid).into());
     }
     let nonce = [edge.as_str().as_bytes(), &body.nonce.0].concat();
-    // From version 8 on a nonce goes with its period's sessions.
+    // From version 8 on, a nonce is stored with its period's sessions and dropped with them.
     let table = match has_version_8(store)? {
         true => nonces(number),
         false => OLD_NONCES,
@@ -89,7 +91,7 @@ pub(crate) fn open(machine: &mut Machine<'_>, header: SessionHeader) -> Result<O
     Ok(Outcome::SessionOpened { sid })
 }
 
-/// The header is for this shard and comes from the edge that it names.
+/// Checks that the header is for this shard and was sent by the edge that it names.
 fn check_place(machine: &Machine<'_>, body: &HeaderBody) -> Result<(), SessionRejection> {
     let (named, here) = (body.shard, machine.state.shard);
     if named != here {
@@ -102,9 +104,11 @@ fn check_place(machine: &Machine<'_>, body: &HeaderBody) -> Result<(), SessionRe
     Ok(())
 }
 
-/// Section 6: "times against the leader's stamped time"; the period covers the stamp and the
-/// session ends within it. An edge whose clock is another than the log's learns the log's time from
-/// the refusal: `names_time` says that it does so in another key period, too.
+/// Checks a header's times against the leader's stamp. The period must cover the stamp, and the
+/// session must end within the period.
+///
+/// An edge whose clock differs from the log time learns that time from the rejection. If
+/// `names_time` is true, this also holds when the two are in different key periods.
 fn check_times(
     stamp: Timestamp,
     body: &HeaderBody,
@@ -124,13 +128,14 @@ fn check_times(
     Ok(())
 }
 
-/// The edge's openings within the last ten minutes, this one included.
+/// Enforces the edge's rate limit. Returns the times of its openings in the last ten minutes,
+/// including this one.
 fn check_rate(machine: &Machine<'_>, edge: &bailiwick_types::Name) -> Result<Vec<Timestamp>, Stop> {
     let mut recent: Vec<Timestamp> =
         read(machine.reader(), RATES, edge.as_str().as_bytes())?.unwrap_or_default();
     recent.retain(|opened| machine.stamp.since(*opened) < SESSION_LIFETIME);
     let limit = SESSIONS_PER_LIFETIME;
-    // Their numbers come to an end, too.
+    // Session numbers can run out, too.
     if recent.len() >= limit as usize || machine.state.sessions == u32::MAX {
         return Err(SessionRejection::Rate { limit }.into());
     }
@@ -165,7 +170,7 @@ fn store_session(
     Ok(())
 }
 
-/// The period before this one, if records that it has may just now be sent again.
+/// Returns the previous period if it ended so recently that its records may still be resent.
 fn just_ended(machine: &Machine<'_>, number: u32) -> Result<Option<u32>, StoreError> {
     // Numbers begin at one. A certificate's periods follow each other, and so do certificates, unless members change.
     let Some(before) = number.checked_sub(1).filter(|before| *before > 0) else {
@@ -190,7 +195,8 @@ pub(crate) fn acknowledge(
         .verify(&member.identity)
         .map_err(|_| SessionRejection::Signature { role, slot })?;
     let number = number.to_be_bytes();
-    // One row per verdict: a member that says both leaves both, signed.
+    // Keep one row per verdict, so that both signed answers of a member that contradicts itself are
+    // kept.
     let key = member_key(&number, role, slot, &[answer.verdict as u8]);
     machine
         .store
@@ -201,7 +207,7 @@ pub(crate) fn acknowledge(
     Ok(Outcome::Accepted)
 }
 
-/// A session's period and number.
+/// Returns a session's period number and session number.
 pub(crate) fn place(
     store: &dyn ReadStore,
     sid: &SessionId,
@@ -210,7 +216,7 @@ pub(crate) fn place(
     Ok(place.map(|place| (place.period, place.number)))
 }
 
-/// Where a session's blocks go.
+/// The place in which a session's blocks are stored.
 pub(crate) struct SessionPlace {
     pub(crate) period: u32,
     pub(crate) number: u32,
@@ -240,7 +246,7 @@ pub(crate) fn place_of_blocks(
     }))
 }
 
-/// A session and where it stands at `now`; `None` when it was never committed.
+/// Returns a session with its state at `now`, or `None` if it was never committed.
 ///
 /// # Errors
 /// [`StoreError`] when the disk fails.
@@ -285,7 +291,7 @@ pub fn view(
     }))
 }
 
-/// Which slots of each role said ok, and which complained.
+/// Reads, for each role, the slots that said ok and the slots that complained.
 fn read_answers(
     store: &dyn ReadStore,
     period_number: u32,
@@ -306,8 +312,8 @@ fn read_answers(
     Ok(masks)
 }
 
-/// Section 5: "Confirmed at min(n, t+1) oks per role; at exactly t after 10 s confirmed and marked
-/// degraded; below t after 60 s: a new session".
+/// Derives a session's state (section 5). It is confirmed at min(n, t + 1) oks per role, degraded
+/// with t after 10 s, and failed with fewer after 60 s.
 fn standing(period: &PeriodRow, oks: &[(Role, Slot)], age: Duration) -> SessionState {
     let count = |role: Role| oks.iter().filter(|(r, _)| *r == role).count() as u8;
     let reach = |spare: u8| {
@@ -327,7 +333,7 @@ fn standing(period: &PeriodRow, oks: &[(Role, Slot)], age: Duration) -> SessionS
     }
 }
 
-/// A session's header.
+/// Reads a session's header.
 pub(crate) fn header(
     store: &dyn ReadStore,
     period_number: u32,

@@ -1,12 +1,14 @@
-//! Which blocks of records a home group has stored, as one running hash that its log has before each selection. So
-//! replicas of which one lacks a block, or has another one, have other logs from the next request on, whomever that is
-//! about; and whoever compares what voters sign sees it (docs/decisions/0014).
+//! Keeps a running hash of the blocks that a home group has stored, and logs it before each
+//! selection. If a replica lacks a block or has a different one, its log differs from the next
+//! request on, whichever subject that request is about. Comparing the voters' signed checkpoints
+//! then reveals the difference (docs/decisions/0014).
 //!
 //! ```text
 //! digest = H("stored", digest of the blocks before, H("man", manifest))
 //! ```
-//! It begins with [`crate::CommandBody::CountBlocks`], which every replica applies or none (docs/decisions/0011). Not
-//! here: the blocks of a further partition, each of which is a leaf of that partition's log.
+//! Counting starts with [`crate::CommandBody::CountBlocks`], which either all replicas apply or
+//! none do (docs/decisions/0011). Other partitions do not need this, because each of their blocks
+//! is a leaf of their own log.
 
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::{HashTag, hash};
@@ -20,19 +22,20 @@ use crate::state::rows::{read, write};
 use crate::state::tables::STORED;
 use crate::version::{CommandVersion, adopted};
 
-/// Before this version a log that went on from another one said nothing of blocks until one more had come.
+/// The first command version in which a continued log repeats the count. Before it, the new log had
+/// no count until another block was stored.
 const RELOGS_BLOCKS: CommandVersion = CommandVersion(6);
 
-/// The blocks so far. A further form is appended, never put in the place of this.
+/// The count and digest of the blocks so far. To change this format, add a variant to `StoredRow`.
 #[derive(Clone, Copy, Default, Serialize, Deserialize)]
 struct Blocks {
     count: u64,
     digest: Digest,
-    /// How many of them the log has.
+    /// The count that was last logged.
     logged: u64,
 }
 
-/// The row's forms.
+/// The stored formats of the row.
 #[derive(Serialize, Deserialize)]
 enum StoredRow {
     First(Blocks),
@@ -47,7 +50,7 @@ fn save(machine: &mut Machine<'_>, blocks: Blocks) -> Result<(), StoreError> {
     write(machine.store, STORED, &[], &StoredRow::First(blocks))
 }
 
-/// Whether the log says which blocks of records the home group has stored.
+/// Returns whether the home group counts and logs its stored blocks.
 ///
 /// # Errors
 /// [`StoreError`] when the disk fails.
@@ -55,7 +58,7 @@ pub fn is_counted(store: &dyn ReadStore) -> Result<bool, StoreError> {
     Ok(load(store)?.is_some())
 }
 
-/// Counts blocks from now on. Again, nothing changes.
+/// Starts counting blocks. Repeating the command changes nothing.
 pub(crate) fn begin(machine: &mut Machine<'_>) -> Result<Outcome, Stop> {
     if !is_counted(machine.reader())? {
         save(machine, Blocks::default())?;
@@ -63,7 +66,7 @@ pub(crate) fn begin(machine: &mut Machine<'_>) -> Result<Outcome, Stop> {
     Ok(Outcome::Accepted)
 }
 
-/// The log that goes on from this one has none of its leaves, and says all of them before its first selection.
+/// Marks the count as unlogged, so that a continued log states it before its first selection.
 pub(crate) fn begin_anew(machine: &mut Machine<'_>) -> Result<(), StoreError> {
     let is_said = adopted(machine.reader())? >= RELOGS_BLOCKS;
     let Some(mut blocks) = load(machine.reader())?.filter(|_| is_said) else {
@@ -73,7 +76,7 @@ pub(crate) fn begin_anew(machine: &mut Machine<'_>) -> Result<(), StoreError> {
     save(machine, blocks)
 }
 
-/// A block was stored.
+/// Adds a stored block to the count and the digest.
 pub(crate) fn note(machine: &mut Machine<'_>, manifest: &Digest) -> Result<(), StoreError> {
     let Some(mut blocks) = load(machine.reader())? else {
         return Ok(());
@@ -85,7 +88,7 @@ pub(crate) fn note(machine: &mut Machine<'_>, manifest: &Digest) -> Result<(), S
     save(machine, blocks)
 }
 
-/// Logs them, if there are more than the log has.
+/// Logs the count and digest, if blocks were stored since they were last logged.
 pub(crate) fn log(machine: &mut Machine<'_>) -> Result<(), StoreError> {
     let Some(mut blocks) = load(machine.reader())?.filter(|blocks| blocks.logged < blocks.count)
     else {

@@ -1,49 +1,49 @@
-//! Why a change that takes two persons is rejected.
+//! Rejections of changes that need two people.
 
 use bailiwick_types::{Digest, Name, Timestamp};
 use serde::{Deserialize, Serialize};
 
 reasons! {
-    /// Why a change that takes two persons is rejected.
+    /// The reason that a change which needs two people is rejected.
     #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
     pub enum ChangeRejection {
-        /// Nothing of that id waits.
+        /// No pending change has this id.
         #[error("change {0} is not waiting for confirmation")]
         Unknown(Digest) => ChangeUnknown,
-        /// Somebody else proposed exactly this.
+        /// Another person has already proposed the same change.
         #[error("{0} proposed the same change: confirm it instead")]
         Proposed(Name) => ChangeProposed,
-        /// Nobody confirms their own proposal.
+        /// The proposer tried to confirm their own change.
         #[error("{0} proposed the change: another person must confirm it")]
         SamePerson(Name) => ChangeSamePerson,
-        /// Somebody else confirmed it.
+        /// Another person has already confirmed the change.
         #[error("{0} has confirmed the change already")]
         Confirmed(Name) => ChangeConfirmed,
-        /// Nobody confirmed it in time.
+        /// The proposal was not confirmed in time.
         #[error("the proposal expired at {at}: propose the change again")]
         Expired { at: Timestamp } => ChangeExpired,
-        /// The entry that it replaces is not the one that stands.
+        /// The entry that the change replaces is no longer the current one.
         #[error("authority {0}: its entry has changed in the meantime: start from the current entry")]
         Replaced(Name) => ChangeReplaced,
-        /// It changes nothing.
+        /// The change would have no effect.
         #[error("the register has exactly this entry already")]
         Unchanged => ChangeUnchanged,
-        /// An authority's entry may not stand in a register.
+        /// The authority's entry is invalid, or conflicts with the register.
         #[error("{reason}")]
         Entry { reason: String } => ChangeEntry,
-        /// The evidence of an enrolment does not hold.
+        /// The call-back is missing, outdated or for another contact.
         #[error("callback: {reason}")]
         CallBack { reason: String } => ChangeCallback,
-        /// An older policy, or another one under the same version.
+        /// The policy's version is not higher than the current one.
         #[error("policy version {got} is not higher than {current}, which is in force or confirmed")]
         PolicyVersion { current: u32, got: u32 } => ChangePolicyVersion,
-        /// One operator states the first policy only.
+        /// A single operator may set only the first policy.
         #[error(
             "there are certified keys already, so two people must agree to a new policy: propose \
              it, and have another person confirm it"
         )]
         TwoPersons => ChangeTwoPersons,
-        /// Too many wait.
+        /// Too many changes are pending.
         #[error("at most {limit} changes can wait for confirmation at once")]
         TooMany { limit: usize } => ChangeTooMany,
     }

@@ -1,4 +1,4 @@
-//! What the quarterly report counts: each step of a case, and what a quarter's steps add up to.
+//! Counts for the quarterly report: each step of a case, and each quarter's totals.
 
 pub(crate) mod tally;
 pub(crate) mod totals;

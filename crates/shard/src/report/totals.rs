@@ -1,8 +1,9 @@
-//! What a quarter adds up to, for its report: kept while it counts, logged when it ends, then dropped.
+//! A quarter's totals for the report. They accumulate during the quarter, and are logged and
+//! dropped when it ends.
 //!
-//! The totals are all that the public gets of a quarter's cases (docs/decisions/0015). They follow the order of their
-//! keys, so that nobody sees which came first, and whose records were disclosed is known here by tags alone, whose
-//! key goes with the quarter.
+//! The totals are all that the public learns about a quarter's cases (docs/decisions/0015). They
+//! are logged in key order, which does not reveal the order of events. Users are identified only by
+//! tags, whose key is destroyed with the quarter.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -23,7 +24,7 @@ use crate::state::tables::{REPORT_STEPS, REPORT_USERS};
 /// Rows read at a time.
 const PAGE: usize = 1024;
 
-/// How often a step was counted, and what was disclosed by it.
+/// The number of cases that took a step, and the users and records that they disclosed.
 #[derive(Clone, Copy, Default, Serialize, Deserialize)]
 struct StepRow {
     times: u32,
@@ -31,7 +32,7 @@ struct StepRow {
     records: u64,
 }
 
-/// How a row of the report stands at the quarter's end.
+/// The state of one row of the report at the end of the quarter.
 #[derive(Default)]
 struct ClassRow {
     open: OpenCases,
@@ -40,7 +41,7 @@ struct ClassRow {
     records: u64,
 }
 
-/// Counts a step, of these users if it is a disclosure.
+/// Adds a step to the totals. For a disclosure, `users` has the tags of its users.
 pub(crate) fn add(
     machine: &mut Machine<'_>,
     step: &CaseStep,
@@ -61,8 +62,8 @@ pub(crate) fn add(
     Ok(())
 }
 
-/// Logs what the quarter adds up to, and forgets it. Equal steps are one leaf: 20,000 different ones, more than a
-/// busy jurisdiction has, take less than a second.
+/// Logs the quarter's totals and drops them. Equal steps share one leaf. Logging 20,000 distinct
+/// steps, more than a busy jurisdiction has, takes less than a second.
 pub(crate) fn close(machine: &mut Machine<'_>) -> Result<(), StoreError> {
     let totals = totals(machine.reader())?;
     machine.store.drop_table(REPORT_STEPS)?;
@@ -114,7 +115,7 @@ fn totals(store: &dyn ReadStore) -> Result<Vec<QuarterTotal>, StoreError> {
     Ok(totals)
 }
 
-/// Of how many different users a country got records.
+/// Counts the distinct users whose records a country received.
 fn different_users(store: &dyn ReadStore, forum: Jurisdiction) -> Result<u32, StoreError> {
     let from = forum.as_bytes().to_vec();
     let end = [&from[..], &[u8::MAX; 17]].concat();

@@ -1,4 +1,4 @@
-//! Who still has to act for a request to go on.
+//! Works out which parties must act next on a request.
 
 use bailiwick_envelope::case::Awaited;
 use bailiwick_envelope::request::Purpose;
@@ -10,7 +10,8 @@ use super::triage_people::panel_missing;
 use super::triage_row::CaseRow;
 use crate::state::rows::{PeriodRow, RequestRow};
 
-/// Who has to act at `now`, those without whom nothing goes on first; nobody when the request has ended.
+/// Returns the parties that must act at `now`, starting with those that block progress. The list is
+/// empty if the request has ended.
 pub(crate) fn awaited(
     row: &RequestRow,
     case: Option<&CaseRow>,
@@ -53,7 +54,7 @@ pub(crate) fn awaited(
             (more > 0).then_some(Awaited::Releases(role, more))
         }),
         (State::Disclosed, _) => vec![Awaited::Recipient],
-        // A search tells nobody outside anything, so that nobody has to hear of it.
+        // A search discloses nothing outside the provider, so no user needs to be notified.
         (State::Delivered, _) if is_search => Vec::new(),
         (State::Delivered, Some(case)) if case.notice.is_secret(now) => Vec::new(),
         (State::Delivered, Some(case)) => vec![match case.notice.authority_informs {

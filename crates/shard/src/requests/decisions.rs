@@ -88,8 +88,10 @@ fn place(decision: &LoggedDecision) -> (Role, Slot) {
     (statement.role, statement.slot)
 }
 
-/// A request in review takes any decision. One that is approved, or would be but for the enforcing authority, still
-/// takes approvals, since a member releases only what its own reviewer approved; a refusal then is a recall.
+/// Checks that the request's state allows this decision. A request in review accepts any decision.
+/// One that is already approved, or waits only for the enforcing authority, still accepts
+/// approvals, because a member releases only if its own reviewer approved. To stop it at that
+/// point, recall it.
 fn check_open(
     machine: &Machine<'_>,
     row: &RequestRow,
@@ -106,8 +108,8 @@ fn check_open(
     }
 }
 
-/// "Unsigned intake only as unverified, which can never reach approved": where the policy in force judges orders,
-/// nobody approves a request without an authority's ticket. It may be refused, and ends with its time.
+/// Rejects an approval of a request without an authority's ticket, if the policy in force judges
+/// orders. Such a request can still be refused, and otherwise lapses.
 fn check_order(machine: &Machine<'_>, has_ticket: bool, decision: Decision) -> Result<(), Stop> {
     let unverified = decision == Decision::Approve && !has_ticket;
     match unverified && demands_ticket(machine.reader())? {
@@ -116,7 +118,8 @@ fn check_order(machine: &Machine<'_>, has_ticket: bool, decision: Decision) -> R
     }
 }
 
-/// Whether the policy in force judges orders, so that nobody can approve a request without a ticket.
+/// Returns whether the policy in force judges orders, so that a request without a ticket cannot be
+/// approved.
 pub(crate) fn demands_ticket(store: &dyn ReadStore) -> Result<bool, StoreError> {
     Ok(tally::is_open(store)? && changes::has_instruments(store)?)
 }
@@ -134,7 +137,7 @@ fn check_statement(
     Ok(())
 }
 
-/// One period of each certificate involved.
+/// Returns one period of each certificate that the request involves.
 pub(crate) fn certificates(
     store: &dyn ReadStore,
     row: &RequestRow,
@@ -150,8 +153,8 @@ pub(crate) fn certificates(
     Ok(rows)
 }
 
-/// Every certificate involved names the key as a reviewer's of the slot, with the rosters that were in force when the
-/// request was logged: those are what a decision names.
+/// Checks that every certificate involved lists `key` as a reviewer of the slot. It uses the
+/// rosters in force when the request was logged, because a decision names those.
 pub(super) fn check_reviewer(
     machine: &Machine<'_>,
     certificates: &[PeriodRow],
@@ -170,7 +173,7 @@ pub(super) fn check_reviewer(
     Ok(())
 }
 
-/// Requester, approver in one role and approver in the other are three persons.
+/// Checks that the caller neither entered the request nor has already decided on it for any slot.
 fn check_person(machine: &Machine<'_>, row: &RequestRow) -> Result<(), Stop> {
     let by = machine.by.clone();
     let request = &row.request;
@@ -186,8 +189,8 @@ fn check_person(machine: &Machine<'_>, row: &RequestRow) -> Result<(), Stop> {
     }
 }
 
-/// Approved when both roles reach t of every certificate involved; refused, finally, when one role
-/// cannot any more.
+/// Updates the request after a decision. It is approved once both roles reach t in every
+/// certificate involved, and refused for good once one role no longer can.
 pub(super) fn count(
     machine: &mut Machine<'_>,
     row: &mut RequestRow,
@@ -212,7 +215,7 @@ pub(super) fn count(
     Ok(())
 }
 
-/// How many slots of a role approved, or refused.
+/// Counts the slots of a role that approved or, if `approve` is false, that refused.
 pub(crate) fn slots_that(row: &RequestRow, role: Role, approve: bool) -> usize {
     row.decisions
         .iter()
@@ -221,12 +224,13 @@ pub(crate) fn slots_that(row: &RequestRow, role: Role, approve: bool) -> usize {
         .count()
 }
 
-/// Whether so many slots of a role are a quorum of every certificate involved.
+/// Returns whether `count` slots of a role are a quorum in every certificate involved.
 pub(crate) fn is_quorum(certificates: &[PeriodRow], role: Role, count: usize) -> bool {
     count >= needed(certificates, role)
 }
 
-/// Whether so many approvals of a role are out of reach when so many slots do not agree.
+/// Returns whether a role can no longer give `asked` approvals, given that `against` slots
+/// disagree.
 pub(crate) fn is_out_of_reach(
     certificates: &[PeriodRow],
     role: Role,
@@ -240,7 +244,7 @@ pub(crate) fn is_out_of_reach(
             .any(|t| asked + against > usize::from(t.members()))
 }
 
-/// Whether a quorum of a role is out of reach when so many slots do not agree.
+/// Returns whether a role can no longer reach a quorum, given that `against` slots disagree.
 pub(crate) fn is_blocked(certificates: &[PeriodRow], role: Role, against: usize) -> bool {
     certificates
         .iter()
@@ -248,12 +252,12 @@ pub(crate) fn is_blocked(certificates: &[PeriodRow], role: Role, against: usize)
         .any(|t| against > usize::from(t.members() - t.needed()))
 }
 
-/// How many slots of a role every certificate involved needs.
+/// Returns a role's highest threshold among the certificates involved.
 pub(crate) fn needed(certificates: &[PeriodRow], role: Role) -> usize {
     certificates
         .iter()
         .map(|period| usize::from(period.threshold(role).needed()))
         .max()
-        // A request without certificates has no records; it never comes here.
+        // A request without certificates has no records, and never gets this far.
         .unwrap_or(usize::MAX)
 }

@@ -1,4 +1,4 @@
-//! The recipient acknowledges what it has opened, and makes the answer to the authority.
+//! Commands by which a recipient acknowledges delivery and logs the answer to the authority.
 
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_policy::lifecycle::Event;
@@ -13,7 +13,8 @@ use crate::rejection::RequestRejection;
 use crate::state::rows::RequestRow;
 use crate::state::tables::ANSWERED;
 
-/// Answers that a recipient may make in a day: each of the busiest day known, and a few times again.
+/// The number of answers that a recipient may make in a day. This allows making each answer of the
+/// busiest known day several times.
 const ANSWERS_A_DAY: u32 = 2_000;
 
 pub(crate) fn deliver(
@@ -37,7 +38,8 @@ pub(crate) fn deliver(
     Ok(changed(leaf_index, &row))
 }
 
-/// An answer is made of what was released. It may be made again, and each making is a leaf.
+/// Logs an answer to a request that has releases. An answer may be made again, and each one gets a
+/// leaf.
 pub(crate) fn answer(
     machine: &mut Machine<'_>,
     request: RequestId,
@@ -61,7 +63,7 @@ pub(crate) fn answer(
     Ok(Outcome::Accepted)
 }
 
-/// A request's row, for its recipient.
+/// Loads a request, and checks that the caller is its recipient.
 fn of_recipient(machine: &Machine<'_>, rd: RequestId) -> Result<RequestRow, Stop> {
     let row = load_now(machine, &rd)?.ok_or(RequestRejection::Unknown(rd))?;
     match row.request.recipient.name == machine.by {

@@ -1,5 +1,5 @@
-//! What an intake desk's people look for in the review queue: what they have to do, what waits for the rights panel, and which of
-//! the requests that they entered still wait. One pass over the queue finds the most urgent of each.
+//! An intake desk's view of the review queue: the tasks of its own staff, the tasks of the rights
+//! panel, and the requests that it entered. One pass over the queue finds the most urgent of each.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
@@ -10,29 +10,30 @@ use bailiwick_types::{RequestId, Timestamp};
 
 use super::queue::{QueueEntry, QueuePlace, look_through};
 
-/// What a desk asks for.
+/// The parameters of a desk's query.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct OfficeQuery {
-    /// At most so many entries for the desk's people, for the panel, and of `entered`.
+    /// The maximum number of entries. It applies separately to the desk's tasks, the panel's tasks
+    /// and `entered`.
     pub limit: usize,
-    /// Requests that were entered there.
+    /// The requests that were entered at this desk.
     pub entered: BTreeSet<RequestId>,
 }
 
-/// What the queue has of that.
+/// The result of a desk's query.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct OfficePage {
     /// Each entry once, by deadline.
     pub entries: Vec<QueueEntry>,
-    /// Whether the desk's people have more to do.
+    /// Whether more requests need the desk's staff.
     pub more: bool,
-    /// Whether more waits for the panel.
+    /// Whether more requests need the rights panel.
     pub more_panel: bool,
-    /// Those of `entered` that are in the queue.
+    /// The requests from `entered` that are in the queue.
     pub waiting: Vec<RequestId>,
 }
 
-/// The most urgent entries of a kind, by when something has to be done about them.
+/// The entries of one kind with the earliest deadlines.
 #[derive(Default)]
 struct MostUrgent {
     entries: BTreeMap<(Timestamp, u32), QueueEntry>,
@@ -50,11 +51,11 @@ impl MostUrgent {
     }
 }
 
-/// By when the desk's people, or the panel, have to do something about a request whose decision is due at `decide_by`; `None`
-/// where others act next.
+/// Returns the deadline by which the desk's staff or the panel must act on a request whose decision
+/// is due at `decide_by`. Returns `None` if another party must act.
 pub fn due_at_office(awaited: &Awaited, decide_by: Timestamp) -> Option<Timestamp> {
     match awaited {
-        // An emergency is to be decided long before it lapses for want of a call.
+        // An emergency must be decided long before it would lapse for lack of a call-back.
         Awaited::Correction(by) => Some(decide_by.min(*by)),
         Awaited::EnforcingAuthority(by) | Awaited::Validation(by) => Some(*by),
         Awaited::Notification | Awaited::Panel(_) => Some(decide_by),
@@ -68,7 +69,7 @@ pub fn due_at_office(awaited: &Awaited, decide_by: Timestamp) -> Option<Timestam
     }
 }
 
-/// What a desk's people look for at `now`.
+/// Returns a desk's view of the queue at `now`.
 ///
 /// # Errors
 /// [`StoreError`] when the disk fails.

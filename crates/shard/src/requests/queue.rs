@@ -1,8 +1,9 @@
-//! The review queue: what people still have to decide, by when, and who. An index beside the
-//! requests, so that a page of it costs a page's rows however many requests are open.
+//! The review queue, which lists the requests that wait for a decision, with their deadlines and
+//! the parties that must act. It is an index beside the requests, so the cost of a page's entries
+//! does not depend on the number of open requests.
 //!
-//! Not here: whether a decision counts (`decisions`), and the category that the law sees, which a
-//! policy derives from purpose and window.
+//! `decisions` checks whether a decision counts. A request's legal category is not stored here,
+//! because a policy derives it from the purpose and time window.
 
 use std::ops::{Bound, ControlFlow};
 
@@ -25,12 +26,12 @@ use crate::state::rows::{
 };
 use crate::state::tables::{QUEUE, QUEUED, STATE};
 
-/// Most entries of one page.
+/// The maximum number of entries in one page.
 const PAGE: usize = 1000;
-/// Rows that are looked at in one step.
+/// The number of rows read at a time.
 const ROWS_PER_STEP: usize = 256;
 
-/// Where an entry stands: by its deadline, then in the order of the log.
+/// An entry's position in the queue, which is ordered by deadline and then by log order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct QueuePlace {
     /// When the decision is due.
@@ -40,7 +41,7 @@ pub struct QueuePlace {
 }
 
 impl QueuePlace {
-    /// `due u64 | number u32`.
+    /// Builds the row's key: `due u64 | number u32`.
     fn key(self) -> [u8; 12] {
         let mut key = [0; 12];
         key[..8].copy_from_slice(&self.due.0.to_be_bytes());
@@ -54,48 +55,48 @@ impl QueuePlace {
 pub struct QueueEntry {
     /// The request.
     pub id: RequestId,
-    /// Its place.
+    /// The entry's position in the queue.
     pub place: QueuePlace,
-    /// Where it stands.
+    /// The request's state.
     pub state: RequestState,
     /// The state that issued the order.
     pub forum: Jurisdiction,
     /// The authority.
     pub authority: Name,
-    /// Its case reference.
+    /// The authority's case reference.
     pub reference: String,
-    /// What the values are for.
+    /// The purpose of the request.
     pub purpose: Purpose,
     /// The longest window of IP addresses asked for, in minutes; 0 when none are.
     pub ip_minutes: u32,
     /// How many records were found.
     pub count: u32,
-    /// When it was logged.
+    /// The log time at which the request was entered.
     pub logged_at: Timestamp,
-    /// When it lapses.
+    /// The time at which the request lapses.
     pub lapses: Timestamp,
-    /// How urgent the order's sender says that it is, when it came with a ticket.
+    /// The urgency that the order's sender claims, if the order came with a ticket.
     pub priority: Option<TicketPriority>,
-    /// Who has to act for it to go on.
+    /// The parties that must act next.
     pub awaited: Vec<Awaited>,
     /// Slots whose reviewer may decide now and has not.
     pub undecided: Vec<(Role, Slot)>,
 }
 
-/// The stored form. A further one is appended, never put in the place of this.
+/// The stored formats of an entry. Add a new format as another variant, and never change this one.
 #[derive(Serialize, Deserialize)]
 enum Stored {
     First(QueueEntry),
 }
 
-/// Which part of the queue is asked for.
+/// Selects the part of the queue to read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct QueueQuery {
     /// Begin after this place.
     pub after: Option<QueuePlace>,
-    /// At most this many, 1 to 1,000.
+    /// The maximum number of entries to return, from 1 to 1,000.
     pub limit: usize,
-    /// Only what this slot's reviewer has not decided.
+    /// If set, return only the requests that this slot's reviewer has not decided.
     pub seat: Option<(Role, Slot)>,
 }
 
@@ -112,10 +113,10 @@ pub struct QueuePage {
     pub overdue: u32,
 }
 
-/// Stands for the deadline of an open request that waits for nobody's decision.
+/// The deadline stored for an open request that is not waiting for a decision.
 const NEVER: u64 = u64::MAX;
 
-/// Keeps the index in step with a request's row. Every open request has a place.
+/// Updates the index after a request's row has changed. Every open request has a row in `QUEUED`.
 pub(crate) fn index(
     machine: &mut Machine<'_>,
     rd: &RequestId,
@@ -144,14 +145,14 @@ pub(crate) fn index(
     }
 }
 
-/// Due and lapse of a place.
+/// Decodes the deadline and the lapse time from a row of `QUEUED`.
 fn instants(place: &[u8]) -> Result<(Timestamp, Timestamp), StoreError> {
     let place: [u8; 16] = array(QUEUED, place)?;
     let both = u128::from_be_bytes(place);
     Ok((Timestamp((both >> 64) as u64), Timestamp(both as u64)))
 }
 
-/// What the queue says of a request; `None` when no person's decision is waited for.
+/// Builds a request's queue entry, or returns `None` if it is not waiting for a decision.
 fn entry(
     store: &dyn ReadStore,
     rd: &RequestId,
@@ -197,7 +198,7 @@ fn entry(
     }))
 }
 
-/// Slots of every certificate involved whose reviewer has not decided.
+/// Returns the slots of the certificates involved whose reviewers have not decided.
 fn undecided(row: &RequestRow, certificates: &[PeriodRow]) -> Vec<(Role, Slot)> {
     let of_role = |role: Role| {
         certificates
@@ -221,7 +222,7 @@ fn undecided(row: &RequestRow, certificates: &[PeriodRow]) -> Vec<(Role, Slot)> 
         .collect()
 }
 
-/// A page of the queue at `now`.
+/// Returns a page of the queue at `now`.
 ///
 /// # Errors
 /// [`StoreError`] when the disk fails.
@@ -262,8 +263,8 @@ pub fn review_queue(
     })
 }
 
-/// An entry as it stands now. Where nobody can approve a request without a ticket (`demands_ticket`), no reviewer is asked
-/// to: it waits for the signed order.
+/// Decodes an entry and adjusts it for the current policy. If a request cannot be approved without
+/// a ticket (`demands_ticket`), it waits for the signed order instead of for reviewers.
 fn current(row: &[u8], demands_ticket: bool) -> Result<QueueEntry, StoreError> {
     let Stored::First(mut entry) = parse(QUEUE, row)?;
     let has_ticket = entry.priority.is_some();
@@ -274,14 +275,14 @@ fn current(row: &[u8], demands_ticket: bool) -> Result<QueueEntry, StoreError> {
     Ok(entry)
 }
 
-/// The number of the newest request. A log that goes on under a new origin numbers its requests from one: what is above them is
-/// of the log before.
+/// Returns the number of the newest request. A log that continues under a new origin numbers its
+/// requests from one again, so higher numbers belong to the old log.
 fn newest(store: &dyn ReadStore) -> Result<u32, StoreError> {
     let state: Option<ShardState> = read(store, STATE, &[])?;
     Ok(state.map_or(0, |state| state.requests))
 }
 
-/// Goes through the entries behind a place, the most urgent first, until `note` has enough.
+/// Passes the entries after a position to `note`, most urgent first, until it breaks.
 pub(super) fn look_through(
     store: &dyn ReadStore,
     after: Option<QueuePlace>,

@@ -1,4 +1,4 @@
-//! A request is taken back before its time: nothing more is released for it.
+//! Recalling or withdrawing a request, after which members release nothing more for it.
 
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_policy::lifecycle::Event;
@@ -36,7 +36,7 @@ pub(crate) fn recall(
     Ok(changed(leaf_index, &row))
 }
 
-/// Logs that a request has ended before its time, and why.
+/// Logs that a request has ended early, with the reason.
 pub(super) fn log(
     machine: &mut Machine<'_>,
     request: RequestId,
@@ -49,7 +49,8 @@ pub(super) fn log(
     })
 }
 
-/// Whether an intake service takes back what was not disclosed yet. Whoever stops it otherwise recalls it.
+/// Returns whether this is a withdrawal: an intake service takes back a request that has not been
+/// disclosed. Every other case is a recall.
 fn is_withdrawn(machine: &Machine<'_>, state: RequestState) -> Result<bool, StoreError> {
     let store = machine.reader();
     let by_intake = find(store, Kind::Intake, &machine.by)?.is_some();

@@ -1,5 +1,5 @@
-//! Members' releases and refusals (docs/cryptography.md section 8, step 9). The leaf comes before
-//! any value: "No partial exists that is not preceded by a leaf in the transparency log".
+//! Logs members' releases and refusals (docs/cryptography.md section 8, step 9). A member's release
+//! leaf is always logged before it computes any partial.
 
 use bailiwick_envelope::Signature;
 use bailiwick_envelope::leaf::LeafContent;
@@ -51,11 +51,12 @@ pub(crate) fn record(machine: &mut Machine<'_>, intent: ReleaseIntent) -> Result
     Ok(Outcome::ReleaseLogged { leaf_index, state })
 }
 
-/// Takes an approved request to where its members' answers lead. `may_fail`: earlier builds know no failed request.
+/// Updates an approved request's state from its members' releases and refusals. `may_fail` is false
+/// where the result must match earlier builds, which have no `Failed` state.
 pub(super) fn follow_answers(row: &mut RequestRow, certificates: &[PeriodRow], may_fail: bool) {
     let released = |role: Role| row.releases.iter().filter(|(r, _, _)| *r == role).count();
     let refused = |role: Role| {
-        // Who has released since looked again.
+        // A member that has released since it refused has changed its answer.
         let has_released = |known: &MemberRefusal| {
             row.releases
                 .iter()
@@ -82,8 +83,8 @@ pub(super) fn follow_answers(row: &mut RequestRow, certificates: &[PeriodRow], m
     row.happens(event);
 }
 
-/// Approved, neither recalled nor lapsed. A disclosed request still takes releases of further
-/// members: a recipient may need more when some lie.
+/// Checks that the request is approved and has neither been recalled nor lapsed. A disclosed
+/// request still accepts releases, because the recipient may need more if some members lie.
 fn check_state(machine: &Machine<'_>, row: &RequestRow) -> Result<(), ReleaseRejection> {
     let mut state = row.state_at(machine.stamp);
     if state.may_release() && machine.stamp >= row.request.not_after {
@@ -109,7 +110,8 @@ fn check_intent(row: &RequestRow, intent: &ReleaseIntent) -> Result<(), ReleaseR
     Ok(())
 }
 
-/// The slot's member in every certificate involved, when the request was logged.
+/// Returns the slot's member in each certificate involved, as of the time `at` when the request was
+/// logged.
 fn members(
     machine: &Machine<'_>,
     certificates: &[PeriodRow],
@@ -145,7 +147,7 @@ pub(crate) fn refuse(
     Ok(Outcome::Accepted)
 }
 
-/// A refusal that its member has signed is a leaf, too.
+/// Records a member's signed refusal, and logs it as a leaf.
 pub(crate) fn record_refusal(
     machine: &mut Machine<'_>,
     signed: SignedRefusal,
@@ -177,7 +179,8 @@ fn note_refusal(
     Ok(save(machine, &row)?)
 }
 
-/// The request that a member refuses to release, with its certificates; `None` when it has refused before.
+/// Checks a member's refusal, and returns the request with its certificates. Returns `None` if the
+/// member has already refused.
 fn refused(
     machine: &Machine<'_>,
     refusal: &MemberRefusal,

@@ -1,7 +1,8 @@
-//! Second looks at decisions that passkeys signed (docs/cryptography.md section 7). What is taken back counts no more, and its
-//! slot may decide again; a confirmation is logged for the members, who wait without it.
+//! Logs second looks at decisions that were signed with a passkey (docs/cryptography.md section 7).
+//! A decision that is taken back no longer counts, and its slot may decide again. A confirmation
+//! tells the members that they need not wait.
 //!
-//! Not here: whether both keys are one person's, and how long a member waits. Its trust file says so.
+//! Each member's trust file says how long it waits, and whether two keys belong to the same person.
 
 use bailiwick_envelope::IdentityKey;
 use bailiwick_envelope::approval::{Approval, Decision};
@@ -25,14 +26,14 @@ use crate::state::rows::{LoggedDecision, PeriodRow, RequestRow, read, write};
 use crate::state::tables::{AWAITING, SECOND_LOOKS, member_key};
 use crate::view::RequestState;
 
-/// A second look as it was logged. A request has at most three for each passkey of its certificates: one confirms its
-/// approval, one takes that back, and one takes a refusal back.
+/// A logged second look. A request has at most three for each passkey in its certificates:
+/// confirming an approval, taking that approval back, and taking a refusal back.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 struct LoggedLook {
     look: SecondLook,
-    /// The passkey that had decided.
+    /// The passkey that signed the decision.
     decided_by: IdentityKey,
-    /// Whether it had approved.
+    /// Whether the decision was an approval.
     approved: bool,
     leaf_index: u64,
 }
@@ -41,8 +42,8 @@ fn looks(store: &dyn ReadStore, rd: &RequestId) -> Result<Vec<LoggedLook>, Store
     Ok(read(store, SECOND_LOOKS, &rd.0)?.unwrap_or_default())
 }
 
-/// Whether the same passkey has decided like this before, and it was taken back. A page that had something signed once may
-/// have had it signed twice.
+/// Returns whether the same passkey made a decision with the same effect that was taken back. A
+/// page that obtained one signature by deceit may have obtained two.
 pub(super) fn is_taken_back(
     store: &dyn ReadStore,
     approval: &Approval,
@@ -60,7 +61,7 @@ pub(super) fn is_taken_back(
     Ok(looks.iter().any(is_like_it))
 }
 
-/// A reviewer has looked again at a decision of the own slot.
+/// Applies a reviewer's second look at a decision of their own slot.
 pub(crate) fn look_again(machine: &mut Machine<'_>, look: SecondLook) -> Result<Outcome, Stop> {
     let rd = look.statement.request;
     let unknown = DecisionRejection::UnknownRequest(rd);
@@ -91,8 +92,9 @@ pub(crate) fn look_again(machine: &mut Machine<'_>, look: SecondLook) -> Result<
     Ok(changed(leaf_index, &row))
 }
 
-/// A look that was logged and comes to the same: whoever signs again changes nothing. A page may have had several passkeys
-/// sign one statement. They are as many decisions, and each can be looked at.
+/// Finds a logged second look with the same effect, so that signing again changes nothing. A page
+/// may have had several passkeys sign one statement. Each is a separate decision, and can get its
+/// own second look.
 fn find_same<'a>(
     row: &RequestRow,
     looks: &'a [LoggedLook],
@@ -111,8 +113,8 @@ fn find_same<'a>(
     looks.iter().rfind(is_same)
 }
 
-/// The decision that a look is about, if it can be looked at like this, by this key and now: once a quorum of each role has
-/// released a request, nothing is taken back.
+/// Finds the decision that a second look refers to, and checks the action, the key and the
+/// request's state. Once a quorum of each role has released, no decision can be taken back.
 fn find_decision(
     machine: &Machine<'_>,
     row: &RequestRow,
@@ -139,8 +141,8 @@ fn find_decision(
     Ok(at)
 }
 
-/// Brings a request to where the other decisions lead. What members have released so far rests on the one that was taken
-/// back, too: they check again, and log it anew.
+/// Recomputes a request's state from its remaining decisions. Earlier releases relied on the
+/// decision that was taken back, so they are cleared, and members must check and log them again.
 fn count_again(
     machine: &mut Machine<'_>,
     row: &mut RequestRow,
@@ -163,7 +165,7 @@ fn count_again(
     save_with(machine, row, case)
 }
 
-/// Members that refused to release it still do.
+/// Applies the members' earlier refusals to release, which still stand.
 fn follow_refusals(row: &mut RequestRow, certificates: &[PeriodRow], may_fail: bool) {
     if row.state == RequestState::Approved {
         follow_answers(row, certificates, may_fail);

@@ -1,6 +1,7 @@
-//! What changes by time alone. The leader proposes that time has passed when the earliest timer is
-//! due; every replica decides by the command's stamp, which is in the log. After a jump of the clocks it waits for a day, as
-//! deletion does: a request that is over keeps no records.
+//! Applies the changes to requests that time alone causes. When the earliest timer is due, the
+//! leader proposes a command, and every replica decides by that command's stamp. After a clock
+//! jump, timers wait for a day as deletion does, because a request that has ended no longer
+//! protects its records.
 
 use std::ops::Bound;
 
@@ -17,10 +18,11 @@ use crate::state::clock_jump;
 use crate::state::rows::{RequestRow, array, corrupt, demand};
 use crate::state::tables::{CASES, REQUESTS, TIMERS, timer_key};
 
-/// Most requests that one command changes: with a leaf each, well under a second's work.
+/// The maximum number of requests that one command changes. With a leaf for each, this takes well
+/// under a second.
 const REQUESTS_PER_STEP: usize = 256;
 
-/// Brings every request whose timer is due to where time leads; the rest waits for the next command.
+/// Advances the requests whose timers are due. Any beyond the limit wait for the next command.
 pub(crate) fn pass(machine: &mut Machine<'_>) -> Result<Outcome, Stop> {
     let now = machine.deletion_time();
     let later = timer_key(Timestamp(now.0.saturating_add(1)), 0);
@@ -30,7 +32,7 @@ pub(crate) fn pass(machine: &mut Machine<'_>) -> Result<Outcome, Stop> {
         let id = RequestId(array(TIMERS, &rd)?);
         let mut case = triage_row::load(machine.reader(), &id)?.ok_or_else(|| corrupt(CASES))?;
         match pass_time(&mut row, &mut case, now) {
-            // Its own `not_after` said so before: no leaf.
+            // The request's own `not_after` already implies this, so no leaf is needed.
             None if case.ticket.is_none() => row.state = row.state_at(now),
             Some(reason) => {
                 recall::log(machine, id, reason)?;
@@ -42,7 +44,7 @@ pub(crate) fn pass(machine: &mut Machine<'_>) -> Result<Outcome, Stop> {
     Ok(Outcome::Accepted)
 }
 
-/// When the earliest timer of the shard's requests is due.
+/// Returns the time at which the shard's earliest timer is due.
 ///
 /// # Errors
 /// [`StoreError`] when the disk fails.
@@ -51,7 +53,7 @@ pub fn next(store: &dyn ReadStore) -> Result<Option<Timestamp>, StoreError> {
     first.first().map(|(key, _)| instant(key)).transpose()
 }
 
-/// Whether the earliest timer of the shard's requests is due at `now`; `None` when none has one.
+/// Returns whether the shard's earliest timer is due at `now`, or `None` if there are no timers.
 ///
 /// # Errors
 /// [`StoreError`] when the disk fails.

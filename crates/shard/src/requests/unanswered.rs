@@ -1,9 +1,11 @@
-//! What ended without a disclosure has no subject to tell, and is not secret for ever: somebody who takes part states that
-//! nothing forbids any more to speak of it, and then an auditor can open what the log has of it.
+//! Ends the secrecy of requests that ended without a disclosure. Such a request has no subject to
+//! notify, but must not stay secret forever. A participant states that it may now be made public,
+//! and an auditor can then open its leaves.
 //!
-//! A vault holds no order. So it goes by the members: t of each role have to agree until when this one is secret. If the request
-//! ends before that many have read the order, they read it afterwards, and it counts as secret until they have. A request without
-//! records ends at once.
+//! A vault cannot read the order, so it relies on the members: t of each role must agree on when
+//! its secrecy ends. If the request ends before that many have read the order, they read it
+//! afterwards, and it stays secret until they have. This is always so for a request without
+//! records, which ends at once.
 
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::request::Purpose;
@@ -23,11 +25,12 @@ use crate::state::tables::{OPEN_REQUESTS, ORDERS, REQUESTS};
 use crate::version::{CommandVersion, adopted};
 use crate::view::RequestState;
 
-/// From this version on notice can be stated of such a request, too.
+/// The first command version in which notice can be settled for such a request.
 const OPENS_UNANSWERED: CommandVersion = CommandVersion(9);
 
-/// Whether a request has ended by now, and was not recalled after somebody had released something. What a search finds is no
-/// answer: it is over once it has found it.
+/// Returns whether a request has ended without an answer. One that was recalled after a release
+/// does not qualify. A search's result is not an answer, so a search qualifies once it has been
+/// disclosed.
 pub(crate) fn is_unanswered(machine: &Machine<'_>, row: &RequestRow) -> Result<bool, StoreError> {
     let state = row.state_at(machine.stamp);
     let was_released = row.state == RequestState::Recalled && !row.releases.is_empty();
@@ -38,8 +41,10 @@ pub(crate) fn is_unanswered(machine: &Machine<'_>, row: &RequestRow) -> Result<b
     Ok(is_over && adopted(machine.reader())? >= OPENS_UNANSWERED)
 }
 
-/// Whether members may still assess a request that has ended, to say until when its order is secret: all of them where there are
-/// no records, else until enough have read it. What has only run out of time is still open in the store: its end is logged first.
+/// Returns whether members may still assess a request that has ended, to state when its order's
+/// secrecy ends. If it had no records, all members may. Otherwise they may until enough have read
+/// the order. A request that has only timed out is still open in the store, and its end must be
+/// logged first.
 pub(crate) fn may_be_read(
     machine: &Machine<'_>,
     row: &RequestRow,
@@ -53,7 +58,7 @@ pub(crate) fn may_be_read(
     })
 }
 
-/// Somebody states that such a request is no longer secret. It stays in its state.
+/// Logs a statement that such a request is no longer secret. The request's state does not change.
 pub(crate) fn settle(
     machine: &mut Machine<'_>,
     mut row: RequestRow,
@@ -78,7 +83,8 @@ pub(crate) fn settle(
     Ok(changed(leaf_index, &row))
 }
 
-/// Whoever sees this request would know of all others that the authority entered for the same case.
+/// Checks that all requests for the same case may be made public, because this request would reveal
+/// the others.
 fn check_case(machine: &Machine<'_>, row: &RequestRow) -> Result<(), Stop> {
     let order = order_digest(&row.request);
     let requests = machine
@@ -94,7 +100,8 @@ fn check_case(machine: &Machine<'_>, row: &RequestRow) -> Result<(), Stop> {
     Ok(())
 }
 
-/// Whether notice of a request is settled, or it ended without an answer and nobody says that it is secret.
+/// Returns whether a request may be made public: either its notice is settled, or it ended without
+/// an answer and is not secret.
 fn may_be_known(machine: &Machine<'_>, row: &RequestRow) -> Result<bool, StoreError> {
     let case = triage_row::load(machine.reader(), &row.request.id())?;
     if case.as_ref().is_some_and(CaseRow::is_notice_settled) {

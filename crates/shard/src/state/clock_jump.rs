@@ -1,11 +1,12 @@
-//! The time by which records are deleted and holds end. It is the log's, but for a day after that has jumped: clocks
-//! of most voters that run months ahead would else take everything that is due until then, before anybody sees it.
+//! The deletion time, which decides when records are deleted and holds end. It equals the log time,
+//! except for one day after the log time jumps. Without this pause, a majority of voters whose
+//! clocks ran months ahead would delete months of records before an operator could notice.
 //!
 //! ```text
 //! log time       ... 3 May | 9 Sep (a jump) ... 10 Sep       10 Sep and later
 //! deletion time  ... 3 May | 3 May          ...  4 May       as the log's
 //! ```
-//! A cluster that was down for more than [`JUMP`] waits for a day, too. Kept from
+//! A cluster that was down for more than [`JUMP`] also waits for a day. This applies from
 //! [`VERSION_8`](crate::version::VERSION_8) on.
 
 use std::time::Duration;
@@ -18,24 +19,26 @@ use super::rows::{ShardState, read, write};
 use super::tables::{CLOCK_JUMP, STATE};
 use crate::version::has_version_8;
 
-/// Log time that goes so far at once has jumped. An outage of a weekend and a day is not a jump.
+/// A step in log time longer than this is a jump. An outage of a weekend and a day is not.
 const JUMP: Duration = Duration::from_secs(72 * 3600);
-/// Nothing that has become due by a jump is destroyed for so long.
+/// How long deletion ignores a jump.
 const PAUSE: Duration = Duration::from_secs(24 * 3600);
-/// A leader has the log's time go on after so long without a command: else quiet days would look like a jump.
+/// After this long without a command, the leader advances the log time. Otherwise a few quiet days
+/// would look like a jump.
 pub(crate) const QUIET: Duration = Duration::from_secs(12 * 3600);
 
 /// The last jump of the log's time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct ClockJump {
-    /// The deletion time before it.
+    /// The deletion time just before the jump.
     before: Timestamp,
-    /// The log's time after it.
+    /// The log time just after the jump.
     at: Timestamp,
 }
 
 impl ClockJump {
-    /// The last jump at the log time `now`, which may be one itself.
+    /// Returns the latest jump as of log time `now`. This is a new one if the step from `last` to
+    /// `now` is itself a jump.
     pub(crate) fn at(
         store: &dyn ReadStore,
         last: Timestamp,
@@ -55,7 +58,8 @@ impl ClockJump {
         })
     }
 
-    /// Whether the log's time has jumped to `now`: as a rule a block needs to know no more.
+    /// Returns whether the step from `last` to `now` is a jump. This reads no row, and is usually
+    /// all that appending a block needs.
     pub(crate) fn is_one(last: Timestamp, now: Timestamp) -> bool {
         now.since(last) > JUMP
     }
@@ -68,7 +72,7 @@ impl ClockJump {
         }
     }
 
-    /// Keeps a jump that has come with this command.
+    /// Stores the jump if the current command caused it.
     pub(crate) fn keep(self, store: &mut dyn WriteStore, now: Timestamp) -> Result<(), StoreError> {
         match self.at == now {
             true => write(store, CLOCK_JUMP, &[], &self),
@@ -77,7 +81,7 @@ impl ClockJump {
     }
 }
 
-/// The deletion time when a clock shows `now`, as the next command would have it.
+/// Returns the deletion time that a command stamped `now` would see.
 pub(crate) fn deletion_time(
     store: &dyn ReadStore,
     now: Timestamp,

@@ -1,7 +1,7 @@
-//! Idempotency: the outcomes of the last commands by their keys.
+//! Makes commands idempotent by remembering the outcomes of recent commands under their keys.
 //!
-//! Only successes are remembered. A rejection changed nothing, so that the same command may be
-//! tried again when what was in its way is gone.
+//! Only successes are remembered. A rejected command changed nothing, so it may be tried again once
+//! the cause is gone.
 
 use bailiwick_envelope::sha256;
 use bailiwick_types::limits::REMEMBERED_COMMANDS;
@@ -19,17 +19,17 @@ struct RememberedRow {
     outcome: Bytes,
 }
 
-/// What is known of a command's key.
+/// The result of looking up a command's key.
 pub(crate) enum Known {
-    /// Nothing.
+    /// The key is new.
     New,
-    /// It was this command's; here is its outcome.
+    /// The same command used this key before, with this outcome.
     Same(Vec<u8>),
-    /// It was another command's.
+    /// A different command used this key.
     Other,
 }
 
-/// A command's own digest, which tells a retry from a reused key.
+/// Computes a command's digest, which distinguishes a retry from a reused key.
 pub(crate) fn command_digest<T: Serialize>(body: &T) -> Option<Digest> {
     codec::encode(body).ok().map(|bytes| sha256(&bytes))
 }
@@ -47,7 +47,8 @@ pub(crate) fn recall(
     })
 }
 
-/// Remembers an outcome under `range` (first, next) and forgets the oldest above the limit.
+/// Remembers an outcome, and forgets the oldest ones beyond the limit. `range` holds the oldest
+/// sequence number and the next one.
 pub(crate) fn remember(
     store: &mut dyn WriteStore,
     range: &mut (u64, u64),

@@ -1,5 +1,5 @@
-//! How the shard's state is stored: its tables with their keys, the rows in them, the outcomes of the last commands, and the
-//! time by which records are deleted.
+//! The shard's storage layout: its tables and their keys, its rows, the outcomes of recent
+//! commands, and the time that governs deletion.
 
 pub(crate) mod clock_jump;
 pub(crate) mod idempotency;

@@ -1,5 +1,5 @@
-//! The values of the tables, and reading and writing them as bincode. A row that does not decode was
-//! not written by this program: the disk's fault.
+//! The row types of the shard's tables, and helpers that read and write them as bincode. A row that
+//! does not decode is treated as disk corruption.
 
 use std::ops::Bound;
 
@@ -24,7 +24,7 @@ use super::tables::STATISTICS;
 use crate::command::{CertificatePlan, MemberRefusal};
 use crate::outcome::BlockStored;
 
-/// A row that does not hold what its table says.
+/// Returns the error for a missing or undecodable row in `table`.
 pub(crate) fn corrupt(table: Table) -> StoreError {
     StoreError(format!(
         "table {table}: a row is missing or does not decode"
@@ -42,7 +42,7 @@ pub(crate) fn read<T: DeserializeOwned>(
         .transpose()
 }
 
-/// A row that another row says exists.
+/// Reads a row that must exist because another row refers to it.
 pub(crate) fn demand<T: DeserializeOwned>(
     store: &dyn ReadStore,
     table: Table,
@@ -65,7 +65,7 @@ pub(crate) fn write<T: Serialize>(
     store.put(table, key, &bytes)
 }
 
-/// A value of exactly `N` bytes.
+/// Reads a value of exactly `N` bytes.
 pub(crate) fn read_array<const N: usize>(
     store: &dyn ReadStore,
     table: Table,
@@ -81,7 +81,7 @@ pub(crate) fn array<const N: usize>(table: Table, bytes: &[u8]) -> Result<[u8; N
     bytes.try_into().map_err(|_| corrupt(table))
 }
 
-/// A big-endian u32 at the end of a key or value.
+/// Decodes the big-endian u32 at the end of a key or value.
 pub(crate) fn tail_u32(table: Table, bytes: &[u8]) -> Result<u32, StoreError> {
     bytes
         .split_last_chunk::<4>()
@@ -89,7 +89,8 @@ pub(crate) fn tail_u32(table: Table, bytes: &[u8]) -> Result<u32, StoreError> {
         .ok_or_else(|| corrupt(table))
 }
 
-/// At most `limit` rows after a key, ascending. The empty key stands before all others.
+/// Returns up to `limit` rows after `key`, in ascending order. The empty key sorts before all
+/// others.
 pub(crate) fn rows_after(
     store: &dyn ReadStore,
     table: Table,
@@ -99,7 +100,7 @@ pub(crate) fn rows_after(
     store.scan(table, (Bound::Excluded(key), Bound::Unbounded), limit)
 }
 
-/// As [`rows_after`], and whether there are more.
+/// Works like [`rows_after`], and also returns whether there are more rows.
 pub(crate) fn page_after(
     store: &dyn ReadStore,
     table: Table,
@@ -112,8 +113,8 @@ pub(crate) fn page_after(
     Ok((rows, more))
 }
 
-/// The rows between two keys, both exclusive, or up to the table's end; ascending. Reads `page` rows at a time: a busy
-/// account has millions.
+/// Iterates in ascending order over the rows strictly between two keys, or up to the table's end.
+/// It reads `page` rows at a time, because a busy account has millions.
 pub(crate) fn rows_between(
     store: &dyn ReadStore,
     table: Table,
@@ -137,7 +138,7 @@ pub(crate) fn rows_between(
     })
 }
 
-/// The values of rows, each with the id that is its key.
+/// Decodes rows whose keys are ids.
 pub(crate) fn identified<const N: usize, I, T: DeserializeOwned>(
     table: Table,
     rows: &[Row],
@@ -148,7 +149,7 @@ pub(crate) fn identified<const N: usize, I, T: DeserializeOwned>(
         .collect()
 }
 
-/// All rows of a table whose keys are numbers, in order.
+/// Reads all rows of a table whose keys are numbers, in order.
 pub(crate) fn numbered<T: DeserializeOwned>(
     store: &dyn ReadStore,
     table: Table,
@@ -158,7 +159,7 @@ pub(crate) fn numbered<T: DeserializeOwned>(
     rows.iter().map(row).collect()
 }
 
-/// What each key period holds that has records, in order.
+/// Returns the statistics of each key period that has records, in order.
 pub(crate) fn statistics(
     store: &dyn ReadStore,
 ) -> Result<Vec<(u32, PeriodStatistics)>, StoreError> {
@@ -204,7 +205,8 @@ pub(crate) struct CertificateRow {
     pub(crate) first_period: u32,
 }
 
-/// What is needed of a member without reading its whole certificate.
+/// The commonly needed fields of a member, stored separately to avoid reading its whole
+/// certificate.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(crate) struct MemberRow {
     pub(crate) name: Name,
@@ -235,7 +237,7 @@ impl PeriodRow {
     }
 }
 
-/// What a period holds; lets a search pass over periods that cannot match.
+/// A summary of a period's records, which lets a lookup skip periods that cannot match.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 pub(crate) struct PeriodStatistics {
     pub(crate) records: u64,
@@ -268,7 +270,7 @@ pub(crate) struct SessionRow {
     /// The last manifest's hash; zeros before block 0.
     pub(crate) previous: Digest,
     pub(crate) last_edge_time: Timestamp,
-    /// What the last block gave, for a retry of it.
+    /// The outcome of the last block, which is returned again if that block is retried.
     pub(crate) last_outcome: BlockStored,
 }
 
@@ -277,8 +279,8 @@ pub(crate) struct ManifestRow {
     pub(crate) manifest: BatchManifest,
     pub(crate) signature: Signature,
     pub(crate) pseudonym_version: u16,
-    /// Leaf hashes of dropped duplicates, ascending by index: without them no neighbour's inclusion
-    /// could be proven.
+    /// The leaf hashes of dropped duplicates, ascending by index. They are needed to prove the
+    /// inclusion of the block's other records.
     pub(crate) dropped: Vec<(u16, Digest)>,
     /// Roots of each [`crate::records::blocks::CHUNK`] leaves, 32 bytes each: 2 bytes a record.
     pub(crate) chunks: Bytes,
@@ -289,9 +291,9 @@ pub(crate) struct ManifestRow {
 pub(crate) struct LoggedDecision {
     /// The signed decision.
     pub(crate) approval: Approval,
-    /// Who sent it.
+    /// The peer that submitted the decision.
     pub(crate) by: Name,
-    /// Its leaf.
+    /// The index of the decision's leaf.
     pub(crate) leaf_index: u64,
 }
 
@@ -303,7 +305,7 @@ pub(crate) struct RequestRow {
     pub(crate) logged_at: Timestamp,
     pub(crate) leaf_index: u64,
     pub(crate) selection: Selection,
-    /// Certificate, roster, and one period of each, ascending by certificate.
+    /// Each certificate involved with its roster's number, ascending by certificate.
     pub(crate) rosters: Vec<(CertificateId, u32)>,
     /// Numbers of all periods involved, ascending.
     pub(crate) periods: Vec<u32>,
@@ -315,14 +317,14 @@ pub(crate) struct RequestRow {
 }
 
 impl RequestRow {
-    /// The state at `now`: what was not disclosed in time has lapsed.
+    /// Returns the request's state at `now`, which is `Lapsed` if it expired before disclosure.
     pub(crate) fn state_at(&self, now: Timestamp) -> RequestState {
         next_state(self.state, Event::Expired)
             .filter(|_| now >= self.request.not_after)
             .unwrap_or(self.state)
     }
 
-    /// Takes the request to the state after an event; says whether the event is possible.
+    /// Applies an event to the request's state, and returns whether the event was possible.
     pub(crate) fn happens(&mut self, event: Event) -> bool {
         let next = next_state(self.state, event);
         self.state = next.unwrap_or(self.state);
