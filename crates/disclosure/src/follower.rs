@@ -1,10 +1,11 @@
-//! An approver as a full follower of one jurisdiction's log: it folds every opened leaf and
-//! recomputes the root, so that inclusion and the absence of a recall are its own knowledge. It is
-//! also the log's witness: a root that it did not recompute gets no cosignature.
+//! An approver's full copy of the state of one jurisdiction's log. The follower folds every opened
+//! leaf and recomputes the root, so the approver can verify for itself that a leaf is included and
+//! that no recall exists. It also acts as the log's witness, and cosigns only roots that it has
+//! recomputed.
 //!
-//! The rule that is written once here: a state is persisted *before* its checkpoint is cosigned.
-//! Else a restored approver could cosign a fork. Only [`PersistedFollower`] yields a cosignature,
-//! and only a write that succeeded yields a [`PersistedFollower`].
+//! This module enforces one rule: a state is persisted *before* its checkpoint is cosigned.
+//! Otherwise an approver that restarted could cosign a fork. Only [`PersistedFollower`] can cosign,
+//! and only a successful write or load yields a [`PersistedFollower`].
 
 pub mod continuation;
 pub(crate) mod daily_releases;
@@ -42,58 +43,60 @@ use crate::partitions::PartitionFacts;
 use crate::second_looks::SecondLooks;
 use crate::voucher::VouchedCheckpoint;
 
-/// Most leaves of one step; a longer log comes in several.
+/// The maximum number of leaves in one step. More leaves take several steps.
 pub const ADVANCE_LEAVES: usize = 4096;
 
-/// Sizes whose recomputed roots are kept: a checkpoint is cosigned while the log grows on. At one
-/// step a second this covers more than the age at which a checkpoint is too old. A release that waits
-/// for longer is checked again.
+/// The number of recent roots that are kept, because the log keeps growing while a checkpoint is
+/// cosigned. At one step a second, this covers more than a checkpoint's maximum age. A release that
+/// waits longer is checked again.
 pub const REMEMBERED_ROOTS: usize = 1024;
 
-/// Everything folded from the log's leaves up to its size.
+/// The state folded from all of a log's leaves so far.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LogFollower {
     origin: String,
     size: u64,
     /// Roots of the complete subtrees that make up the tree, the largest first.
     frontier: Vec<Hash>,
-    /// The log time of the last leaf, as far as the own clock had come when it was folded.
+    /// The log time of the last leaf, capped by this member's clock at the time it was folded.
     time: Timestamp,
     facts: LogFacts,
     /// `(size, root)` of the last steps, ascending by size.
     roots: VecDeque<(u64, Hash)>,
     /// The signed checkpoint of the last step.
     last: Option<SignedCheckpoint>,
-    /// Not part of the serialised form, which is older: see [`LogFollower::with_partitions`].
+    /// Persisted separately, to keep the older serialised form: see
+    /// [`LogFollower::with_partitions`].
     #[serde(skip)]
     partitions: PartitionFacts,
-    /// Nor is this: see [`LogFollower::with_order_history`].
+    /// Persisted separately: see [`LogFollower::with_order_history`].
     #[serde(skip)]
     order_history: OrderHistory,
-    /// Nor this: see [`LogFollower::with_key_lifecycle`].
+    /// Persisted separately: see [`LogFollower::with_key_lifecycle`].
     #[serde(skip)]
     key_lifecycle: KeyLifecycle,
-    /// Nor this: see [`LogFollower::with_agreed`].
+    /// Persisted separately: see [`LogFollower::with_agreed`].
     #[serde(skip)]
     agreed: Option<AgreedTree>,
-    /// Nor this: see [`LogFollower::with_indexes`].
+    /// Persisted separately: see [`LogFollower::with_indexes`].
     #[serde(skip)]
     indexes: LoggedIndexes,
-    /// Nor this: see [`LogFollower::with_second_looks`].
+    /// Persisted separately: see [`LogFollower::with_second_looks`].
     #[serde(skip)]
     second_looks: SecondLooks,
-    /// Nor this: see [`LogFollower::with_ended`].
+    /// Persisted separately: see [`LogFollower::with_ended`].
     #[serde(skip)]
     ended: EndedRequests,
 }
 
-/// A tree that both committees have cosigned: its leaves and its root.
+/// The size and root of a tree that both committees have cosigned.
 pub type AgreedTree = (u64, Hash);
 
-/// Why nothing is cosigned.
+/// The reason that a member does not cosign.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum CosignError {
-    /// The log is being folded anew, and has not come to what both committees have cosigned of it.
+    /// The log is being folded again after a fork, and has not reached the tree that both
+    /// committees cosigned.
     #[error(
         "this member is recomputing the log after a fork: {folded} of {agreed} cosigned leaves \
          are done"
@@ -104,23 +107,24 @@ pub enum CosignError {
         /// Leaves that both committees have cosigned.
         agreed: u64,
     },
-    /// The origin has no text, or the time is out of range.
+    /// The origin is invalid, or the time is out of range.
     #[error(transparent)]
     Sign(#[from] SignError),
 }
 
-/// Why a follower does not go on. The log is at fault, or whoever speaks in its name.
+/// The reason that a follower rejects a step. The log is at fault, or the sender is impersonating
+/// it.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum FollowError {
-    /// The checkpoint is of another log.
+    /// The checkpoint belongs to another log.
     #[error("the checkpoint belongs to log {offered:?}, not to {followed:?}")]
     OtherOrigin {
-        /// The followed log.
+        /// The followed log's origin.
         followed: String,
-        /// The checkpoint's.
+        /// The checkpoint's origin.
         offered: String,
     },
-    /// The checkpoint is smaller than what was folded.
+    /// The checkpoint has fewer leaves than were already folded.
     #[error(
         "the checkpoint has only {offered} leaves, but this member has already followed {folded}"
     )]
@@ -147,7 +151,8 @@ pub enum FollowError {
         /// The leaf's index.
         index: u64,
     },
-    /// The log goes on from another one in another way than the trust file says, or does so untold.
+    /// The log's continuation differs from the one in the trust file, is missing, or is not in the
+    /// trust file at all.
     #[error(
         "leaf {index}: the log does not continue an earlier one in the way that the trust file \
          says"
@@ -162,14 +167,14 @@ pub enum FollowError {
         /// The leaf's index.
         index: u64,
     },
-    /// A root of a partition does not extend the one before, or the number of partitions changes: that
-    /// partition's log is a fork.
+    /// A partition's root does not extend its previous root, or the number of partitions changed.
+    /// That partition's log is forked.
     #[error("leaf {index}: it contradicts what earlier leaves say about partitions")]
     Partitions {
         /// The leaf's index.
         index: u64,
     },
-    /// The vault that sent the checkpoint is no voter that the trust file lists.
+    /// The trust file does not list the vault that sent the checkpoint as a voter.
     #[error("the trust file does not list {sender} as a voter of this log")]
     UnknownVoter {
         /// The vault.
@@ -181,8 +186,8 @@ pub enum FollowError {
         /// The vault.
         sender: Name,
     },
-    /// The log does not follow: the leaves do not give the checkpoint's root, or it has another root
-    /// at a size that was folded. Both checkpoints are evidence and are kept.
+    /// The log is forked: the leaves do not give the checkpoint's root, or the checkpoint has a
+    /// different root for a size that was already folded. Both checkpoints are kept as evidence.
     #[error("the log is forked: the leaves do not match the checkpoint of {} leaves", offered.checkpoint().size)]
     Fork {
         /// The checkpoint offered.
@@ -193,7 +198,7 @@ pub enum FollowError {
 }
 
 impl LogFollower {
-    /// A follower of a log of which nothing was seen. The origin is from the own trust file.
+    /// Creates a follower that has seen no leaves. `origin` comes from the member's trust file.
     pub fn new(origin: &str) -> Self {
         Self {
             origin: origin.to_owned(),
@@ -213,9 +218,12 @@ impl LogFollower {
         }
     }
 
-    /// A follower of the same log from its first leaf on, after a fork. What was folded may be the fork itself: a
-    /// voter that leads can show each member another leaf, and each persists and cosigns its own history. What both
-    /// committees have cosigned is nobody's history alone, and the log must lead there.
+    /// Returns a follower that starts again from the log's first leaf, for use after a fork.
+    ///
+    /// The folded state may itself be the fork, because a dishonest leader can show each member a
+    /// different leaf, and each member persists and cosigns its own history. The tree that both
+    /// committees cosigned is common to all, so the new follower keeps it and requires the log to
+    /// match it.
     #[must_use]
     pub fn restarted(&self) -> Self {
         Self {
@@ -225,18 +233,19 @@ impl LogFollower {
         }
     }
 
-    /// Whether nothing was folded since [`LogFollower::restarted`].
+    /// Returns whether no leaf has been folded since [`LogFollower::restarted`].
     pub fn is_restarted(&self) -> bool {
         self.size == 0 && self.agreed.is_some()
     }
 
-    /// Whether the log, folded anew, has not come yet to where both committees have cosigned it. Until then it lacks
-    /// what this member has acted on.
+    /// Returns whether the follower is folding the log again and has not yet reached the tree that
+    /// both committees cosigned. Until then, it lacks leaves that this member has already acted on.
     pub fn is_catching_up(&self) -> bool {
         self.is_restarted() || self.agreed.is_some_and(|(size, _)| size > self.size)
     }
 
-    /// The follower of the log that goes on from this one, of which nothing was seen yet.
+    /// Returns an empty follower for the log that continues this one, with the state that carries
+    /// over.
     pub(crate) fn continued(&self, origin: &str) -> Self {
         Self {
             facts: self.facts.continued(),
@@ -247,53 +256,54 @@ impl LogFollower {
         }
     }
 
-    /// The follower as it was before it was persisted. Its serialised form has not what the log says
-    /// of partitions: where that [is not empty](PartitionFacts::is_empty), the driver persists it
-    /// beside the follower, in the same write, and gives it back here.
+    /// Restores the log's facts about partitions after loading. They are not in the follower's
+    /// serialised form. If that state [is not empty](PartitionFacts::is_empty), the driver persists
+    /// it beside the follower in the same write, and passes it back here.
     #[must_use]
     pub fn with_partitions(mut self, partitions: PartitionFacts) -> Self {
         self.partitions = partitions;
         self
     }
 
-    /// The same for what the log says of orders, which the driver persists beside the follower too,
-    /// where there [is something](OrderHistory::is_empty).
+    /// Restores the history of orders after loading. The driver persists it beside the follower
+    /// unless it [is empty](OrderHistory::is_empty).
     #[must_use]
     pub fn with_order_history(mut self, order_history: OrderHistory) -> Self {
         self.order_history = order_history;
         self
     }
 
-    /// The same for what the log says of the keys' own lives.
+    /// Restores the state of key periods, rosters and holds after loading.
     #[must_use]
     pub fn with_key_lifecycle(mut self, key_lifecycle: KeyLifecycle) -> Self {
         self.key_lifecycle = key_lifecycle.resumed(None, self.size);
         self
     }
 
-    /// The same for the tree that both committees have cosigned last, as far as this member knows.
+    /// Restores the last tree that this member knows both committees to have cosigned.
     #[must_use]
     pub fn with_agreed(mut self, agreed: Option<AgreedTree>) -> Self {
         self.agreed = agreed;
         self
     }
 
-    /// The same for the indexes that the log has.
+    /// Restores the logged period indexes after loading.
     #[must_use]
     pub fn with_indexes(mut self, indexes: LoggedIndexes) -> Self {
         self.indexes = indexes;
         self
     }
 
-    /// The same for second looks at decisions.
+    /// Restores the logged second looks after loading.
     #[must_use]
     pub fn with_second_looks(mut self, second_looks: SecondLooks) -> Self {
         self.second_looks = second_looks;
         self
     }
 
-    /// The same for requests that ended long ago, after everything else that it was persisted with: earlier releases have
-    /// forgotten none of them, and what they still say of any is forgotten here.
+    /// Restores the set of requests that ended long ago. Call this after restoring everything else.
+    /// Earlier releases never forgot such requests, so this also removes any state that remains
+    /// about them.
     #[must_use]
     pub fn with_ended(mut self, ended: EndedRequests) -> Self {
         self.ended = ended;
@@ -301,19 +311,22 @@ impl LogFollower {
         self
     }
 
-    /// The follower of a member, whose own erasures it recognises by this key.
+    /// Sets the member's identity key, by which the follower recognises the member's own erasure
+    /// leaves.
     #[must_use]
     pub fn of_member(mut self, member: IdentityKey) -> Self {
         self.key_lifecycle = self.key_lifecycle.resumed(Some(member), self.size);
         self
     }
 
-    /// The follower after folding these leaves, which must end exactly at the checkpoint. One that is dated
-    /// ahead of the own clock, `now`, counts as logged now. `self` stays as it is, so that a step that cannot be
-    /// persisted is no step. What the step does not change, both have in common.
+    /// Returns a new follower that has also folded `leaves`, which must end exactly at the
+    /// checkpoint. A leaf that is dated ahead of the member's clock, `now`, counts as logged now.
+    ///
+    /// `self` is unchanged, so a step that cannot be persisted has no effect. The two followers
+    /// share all state that the step does not change.
     ///
     /// # Errors
-    /// [`FollowError`]; nothing may be cosigned then.
+    /// Returns [`FollowError`]. The member must not cosign the checkpoint then.
     pub fn advance(
         &self,
         leaves: &[OpenedLeaf],
@@ -336,13 +349,15 @@ impl LogFollower {
         Ok(next)
     }
 
-    /// The follower after a step that it has made before, as the driver reads it back from its own disk.
+    /// Repeats a step that the driver has read back from its own disk.
     ///
     /// # Errors
-    /// [`FollowError`] when the step does not go on from this state: the disk is at fault.
+    /// Returns [`FollowError`] if the step does not follow from this state, which means that the
+    /// disk is damaged.
     ///
     /// # Security
-    /// For nothing else: whose word the checkpoint is was asked when the step was made, by the trust file of that time.
+    /// Use this only for steps from the member's own disk. It does not check who signed the
+    /// checkpoint, because that was checked against the trust file when the step was first made.
     pub fn replay(
         mut self,
         leaves: &[OpenedLeaf],
@@ -358,7 +373,7 @@ impl LogFollower {
         Ok(self)
     }
 
-    /// Whether a checkpoint with these leaves before it can be the next one.
+    /// Checks that a checkpoint, with these leaves before it, can be the next step.
     fn compare(
         &self,
         leaves: &[OpenedLeaf],
@@ -392,7 +407,8 @@ impl LogFollower {
         Ok(())
     }
 
-    /// Where both committees have cosigned a tree, the log has no other one.
+    /// Checks that the log matches the tree that both committees cosigned, once it reaches that
+    /// size.
     fn check_agreed(&self, offered: &SignedCheckpoint) -> Result<(), FollowError> {
         match self.agreed {
             Some((size, root)) if size == self.size && root != self.root() => {
@@ -402,7 +418,7 @@ impl LogFollower {
         }
     }
 
-    /// Ends a step at its checkpoint, whose root must be the recomputed one.
+    /// Finishes a step, checking that the checkpoint has the recomputed root.
     fn arrive(&mut self, checkpoint: &SignedCheckpoint) -> Result<(), FollowError> {
         if self.root() != checkpoint.checkpoint().root {
             return Err(self.fork(checkpoint));
@@ -432,9 +448,9 @@ impl LogFollower {
             return Err(FollowError::TimeRunsBack { index });
         }
         self.append(leaf_hash(&leaf.data()));
-        // A leader alone, or clocks that were wrong, may have dated it ahead. This member goes by its own clock then: for it
-        // the leaf is logged now. So no request expires, no key is destroyed, no delay is over and no day's budget begins
-        // because of the date, and nothing stops either.
+        // A dishonest leader or wrong clocks may have dated the leaf ahead. The member then treats
+        // it as logged now. A false date therefore cannot expire a request, destroy a key, end a
+        // delay or start a new day's budget, and it does not stop the member either.
         let logged_at = leaf.logged_at.min(now.plus(STAMP_LEAD).max(self.time));
         let dated_anew = (logged_at < leaf.logged_at).then(|| OpenedLeaf {
             logged_at,
@@ -445,13 +461,13 @@ impl LogFollower {
         Ok(())
     }
 
-    /// Folds what a leaf says.
+    /// Applies a leaf's content to the folded state.
     fn fold_content(&mut self, index: u64, leaf: &OpenedLeaf) -> Result<(), FollowError> {
         let (content, logged_at) = (&leaf.content, leaf.logged_at);
         if is_next_round(self.time, logged_at) {
             self.forget_requests(logged_at);
         }
-        // Whoever logs once more what ended long ago does not bring it back.
+        // Logging a request again does not revive it if it ended long ago.
         let request = content.request();
         if !request.is_some_and(|request| self.ended.has(request)) {
             self.partitions
@@ -467,10 +483,10 @@ impl LogFollower {
         Ok(())
     }
 
-    /// Forgets what the log says of requests that are over for good at a log time, `now`.
+    /// Forgets the requests that are over for good at log time `now`.
     fn forget_requests(&mut self, now: Timestamp) {
         let (facts, orders) = (&self.facts, &self.order_history);
-        // In a log that goes on from another one, some requests of before have nothing but an order.
+        // In a continued log, some of the old log's requests have only an order.
         let nothing = RequestHistory::default();
         let ordered = orders
             .requests()
@@ -494,7 +510,8 @@ impl LogFollower {
         self.ended.add(ended);
     }
 
-    /// Joins the new leaf with every complete subtree of its size, as a binary counter carries.
+    /// Appends a leaf hash to the frontier, merging complete subtrees like the carries of a binary
+    /// counter.
     fn append(&mut self, leaf: Hash) {
         let mut hash = leaf;
         for _ in 0..self.size.trailing_ones() {
@@ -517,17 +534,17 @@ impl LogFollower {
         self.last = Some(checkpoint.clone());
     }
 
-    /// The log's origin.
+    /// Returns the log's origin.
     pub fn origin(&self) -> &str {
         &self.origin
     }
 
-    /// How many leaves were folded.
+    /// Returns the number of leaves folded.
     pub fn size(&self) -> u64 {
         self.size
     }
 
-    /// The root over them, as recomputed here.
+    /// Returns the root recomputed from the folded leaves.
     pub fn root(&self) -> Hash {
         let mut subtrees = self.frontier.iter().rev();
         let Some(smallest) = subtrees.next() else {
@@ -536,14 +553,15 @@ impl LogFollower {
         subtrees.fold(*smallest, |right, left| node_hash(left, &right))
     }
 
-    /// The root recomputed at an earlier size, while it is remembered.
+    /// Returns the recomputed root at an earlier size, if it is still remembered.
     pub fn root_at(&self, size: u64) -> Option<Hash> {
         let at = self.roots.binary_search_by_key(&size, |(size, _)| *size);
         at.ok().map(|at| self.roots[at].1)
     }
 
-    /// The size of a tree that has this leaf, of those whose roots are remembered; of an earlier tree where only the
-    /// last one has it, since replicas hear of what was committed last a moment later. 0 for none.
+    /// Returns the size of the smallest remembered tree that contains leaf `index`. If only the
+    /// newest tree does, this returns the one before it, because replicas learn of the latest
+    /// commit a moment later. Returns 0 if no tree is remembered.
     pub fn settled_after(&self, index: u64) -> u64 {
         let first = self.roots.partition_point(|(size, _)| *size <= index);
         let settled = self.roots.len().saturating_sub(2);
@@ -552,67 +570,69 @@ impl LogFollower {
             .map_or(0, |(size, _)| *size)
     }
 
-    /// The log time of the last leaf, as far as the own clock had come when it was folded.
+    /// Returns the log time of the last leaf, capped by this member's clock at the time it was
+    /// folded.
     pub fn log_time(&self) -> Timestamp {
         self.time
     }
 
-    /// What the log says.
+    /// Returns the logged facts about requests, certificates and freezes.
     pub fn facts(&self) -> &LogFacts {
         &self.facts
     }
 
-    /// What the log says of partitions.
+    /// Returns the logged facts about partitions.
     pub fn partitions(&self) -> &PartitionFacts {
         &self.partitions
     }
 
-    /// What the log says of the orders behind requests.
+    /// Returns the logged facts about the orders behind requests.
     pub fn order_history(&self) -> &OrderHistory {
         &self.order_history
     }
 
-    /// What the log says of the keys' own lives.
+    /// Returns the logged facts about key periods, rosters and holds.
     pub fn key_lifecycle(&self) -> &KeyLifecycle {
         &self.key_lifecycle
     }
 
-    /// The indexes of key periods that the log has.
+    /// Returns the logged indexes of key periods.
     pub fn indexes(&self) -> &LoggedIndexes {
         &self.indexes
     }
 
-    /// Second looks at decisions.
+    /// Returns the logged second looks.
     pub fn second_looks(&self) -> &SecondLooks {
         &self.second_looks
     }
 
-    /// Requests that ended long ago, of which the log says nothing any more.
+    /// Returns the requests that ended long ago and are otherwise forgotten.
     pub fn ended(&self) -> &EndedRequests {
         &self.ended
     }
 
-    /// What findings about a request rest on that hold `until` its next deadline.
+    /// Returns a summary of the state that findings about a request depend on. The findings are
+    /// valid `until` the request's next deadline.
     pub(crate) fn case_basis(&self, request: RequestId, until: Option<Timestamp>) -> CaseBasis {
         let looks = self.second_looks.of(request).len();
         self.order_history.basis(request, looks, until)
     }
 
-    /// The signed checkpoint of the last step.
+    /// Returns the signed checkpoint of the last step.
     pub fn last_checkpoint(&self) -> Option<&SignedCheckpoint> {
         self.last.as_ref()
     }
 
-    /// The tree that both committees have cosigned last, as far as this member knows.
+    /// Returns the last tree that this member knows both committees to have cosigned.
     pub fn agreed(&self) -> Option<AgreedTree> {
         self.agreed
     }
 
-    /// Persists this state by the driver's `write`, which must return only after the state is
-    /// durable (synced). Only then there is something that can cosign.
+    /// Persists this state by calling `write`, which must return only once the state is synced to
+    /// disk. Only the returned value can cosign.
     ///
     /// # Errors
-    /// The driver's; the state may then not be used for cosigning.
+    /// Returns the error from `write`. The state then cannot be used to cosign.
     pub fn persisted<E>(
         self,
         write: impl FnOnce(&Self) -> Result<(), E>,
@@ -622,26 +642,27 @@ impl LogFollower {
     }
 }
 
-/// A follower whose state is durable. The only thing that yields a cosignature.
+/// A follower whose state is durable. Only this type can cosign.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PersistedFollower(LogFollower);
 
 impl PersistedFollower {
-    /// The state that the driver reads back from its disk.
+    /// Loads a follower by calling `read`, which must read it from the driver's disk.
     ///
     /// # Errors
-    /// The driver's.
+    /// Returns the error from `read`.
     pub fn load<E>(read: impl FnOnce() -> Result<LogFollower, E>) -> Result<Self, E> {
         read().map(Self)
     }
 
-    /// The state.
+    /// Returns the persisted state.
     pub fn follower(&self) -> &LogFollower {
         &self.0
     }
 
-    /// Notes what both committees have cosigned. It becomes durable with the next step, or with an empty one, which must
-    /// come before any value that rests on it leaves.
+    /// Records a tree that both committees have cosigned. It becomes durable with the next step,
+    /// which may be an empty one. That step must be persisted before any value that relies on this
+    /// tree is sent.
     pub fn agree(&mut self, checkpoint: &CommitteesCheckpoint) {
         let tree = checkpoint.reference();
         let is_later = self.0.agreed.is_none_or(|(size, _)| size < tree.size);
@@ -653,7 +674,8 @@ impl PersistedFollower {
     /// Cosigns the log at the persisted size under the member's name.
     ///
     /// # Errors
-    /// [`CosignError`] while the log is folded anew, or when it cannot be signed.
+    /// Returns [`CosignError`] while the log is being folded again after a fork, or if signing
+    /// fails.
     pub fn cosign(&self, keys: &MemberKeys, now: Timestamp) -> Result<NoteSignature, CosignError> {
         let (folded, agreed) = (self.0.size, self.0.agreed.map_or(0, |(size, _)| size));
         if folded < agreed {

@@ -1,6 +1,7 @@
-//! A member's private keys, and the few things that may be done with them. There is no way to get
-//! a key out again: period keys open session parts only inside an acknowledgement (which says yes or
-//! no) and for an [`crate::Approvable`] release, whose parts [`crate::ReleaseOrder::execute`] alone uses.
+//! A member's private keys, and the few operations allowed with them. `MemberKeys` never hands a
+//! key out. Period keys open session parts only inside this crate's own operations, such as an
+//! acknowledgement, which reveals only yes or no, and an [`crate::Approvable`] release, whose parts
+//! only [`crate::ReleaseOrder::execute`] uses.
 
 pub mod capsules;
 pub mod erasure;
@@ -29,7 +30,7 @@ use crate::trust::{JurisdictionTrust, Seat};
 /// Bytes of a private key.
 const SEED: usize = 32;
 
-/// Fresh private keys for a certificate that is being made: one for documents, one per period.
+/// New private keys for a draft certificate: one for documents, and one for each period.
 pub struct DraftKeys {
     documents: DecapsulationKey,
     periods: Vec<DecapsulationKey>,
@@ -46,7 +47,7 @@ impl DraftKeys {
         }
     }
 
-    /// Draws keys for so many periods, at most [`CERTIFICATE_PERIODS`].
+    /// Generates keys for `periods` periods, but at most [`CERTIFICATE_PERIODS`].
     pub fn generate(rng: &mut impl CryptoRng, periods: usize) -> Self {
         let mut key = || DecapsulationKey::generate(rng).0;
         let documents = key();
@@ -54,7 +55,8 @@ impl DraftKeys {
         Self::of(documents, periods.collect())
     }
 
-    /// The keys of bytes that [`DraftKeys::to_bytes`] made; `None` for any other length.
+    /// Restores the keys from the output of [`DraftKeys::to_bytes`]. Returns `None` if the length
+    /// is invalid.
     pub fn from_bytes(bytes: &[u8]) -> Option<Self> {
         let (seeds, []) = bytes.as_chunks::<SEED>() else {
             return None;
@@ -68,8 +70,8 @@ impl DraftKeys {
         Some(Self::of(documents, periods.collect()))
     }
 
-    /// The private keys, for the driver to wrap and persist before it offers them: 32 bytes each,
-    /// the documents' first.
+    /// Returns the private keys, 32 bytes each, with the documents key first. The driver must wrap
+    /// and persist them before it offers the public keys.
     pub fn to_bytes(&self) -> Zeroizing<Vec<u8>> {
         let mut bytes = Zeroizing::new(Vec::with_capacity(SEED * (1 + self.periods.len())));
         bytes.extend_from_slice(&*self.documents.to_bytes());
@@ -79,7 +81,7 @@ impl DraftKeys {
         bytes
     }
 
-    /// Whether a certificate's entry carries exactly these keys.
+    /// Returns whether a certificate's entry has exactly these keys.
     pub fn are_of(&self, member: &Member) -> bool {
         member.documents == self.public.0 && member.periods == self.public.1
     }
@@ -87,40 +89,41 @@ impl DraftKeys {
 
 bailiwick_types::debug_as!(DraftKeys as keys: "DraftKeys({} periods, redacted)", keys.periods.len());
 
-/// Why a member does not use its keys.
+/// The reason that a member cannot or will not use its keys.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum KeysError {
-    /// The trust file gives this identity no place in the jurisdiction.
+    /// The trust file gives this identity no seat in the jurisdiction.
     #[error("this member's trust file does not list it in a committee of {0}")]
     NoSeat(Jurisdiction),
-    /// The certificate is of another jurisdiction than the trust.
+    /// The certificate is for a different jurisdiction than the trust file's entry.
     #[error("the certificate is for {got}, but the trust file's entry is for {expected}")]
     OtherJurisdiction {
-        /// The trust's jurisdiction.
+        /// The jurisdiction of the trust file's entry.
         expected: Jurisdiction,
-        /// The certificate's.
+        /// The certificate's jurisdiction.
         got: Jurisdiction,
     },
-    /// The certificate's entry for this member is not what it offered.
+    /// The certificate's entry for this member differs from its offer.
     #[error("the certificate does not have this member's own name, reviewers and keys")]
     OtherEntry,
-    /// The body is malformed, or its members are not those of the own trust file.
+    /// The body is malformed, or its members differ from those in the member's trust file.
     #[error("the certificate is invalid")]
     Certificate(#[from] CertificateError),
-    /// More members would have to take part than the own trust file says. Whoever loses that many fewer loses all that is
-    /// sealed, so that it is no operator's choice.
+    /// The certificate's threshold is higher than the one in the member's trust file. A higher
+    /// threshold tolerates fewer lost members before all records are lost, so an operator may not
+    /// choose it.
     #[error(
         "the certificate needs {got} members of {role}, but this member's trust file says {own}"
     )]
     Threshold {
         /// The role.
         role: Role,
-        /// How many by the own trust file.
+        /// The threshold in the member's trust file.
         own: u8,
-        /// How many by the certificate.
+        /// The threshold in the certificate.
         got: u8,
     },
-    /// A member offers a key that nothing can be sealed to: no session could be opened under the certificate.
+    /// A member offered an invalid key, so no session could be opened under the certificate.
     #[error("a key of {role} slot {slot} is unusable: nothing can be encrypted to it")]
     Unusable {
         /// The role.
@@ -128,7 +131,7 @@ pub enum KeysError {
         /// The slot.
         slot: Slot,
     },
-    /// There is no key of this period: not adopted yet, or erased.
+    /// The member has no key for this period, because it has not adopted it yet or has erased it.
     #[error("no private key for period {0}")]
     NoKey(KeyId),
     /// The header's period is not the certificate's.
@@ -148,7 +151,7 @@ pub struct MemberKeys {
 }
 
 impl MemberKeys {
-    /// An identity without period keys.
+    /// Creates a member with its identity key and no period keys.
     pub fn new(name: Name, identity: SigningKey) -> Self {
         Self {
             name,
@@ -158,17 +161,17 @@ impl MemberKeys {
         }
     }
 
-    /// The member's id, which is also its cosigner name.
+    /// Returns the member's id, which is also its cosigner name.
     pub fn name(&self) -> &Name {
         &self.name
     }
 
-    /// The public identity.
+    /// Returns the member's public identity key.
     pub fn identity(&self) -> IdentityKey {
         IdentityKey::of(&self.identity)
     }
 
-    /// The member's place in a jurisdiction, by its own trust file.
+    /// Returns the member's seat in a jurisdiction, according to its trust file.
     ///
     /// # Errors
     /// [`KeysError::NoSeat`] when it has none.
@@ -178,7 +181,7 @@ impl MemberKeys {
             .ok_or(KeysError::NoSeat(trust.jurisdiction()))
     }
 
-    /// Adds a period's private key, as the driver unwrapped it.
+    /// Adds a period's private key that the driver has unwrapped.
     pub fn insert(&mut self, jurisdiction: Jurisdiction, kid: KeyId, key: DecapsulationKey) {
         self.periods.insert((jurisdiction, kid), key);
     }
@@ -193,12 +196,12 @@ impl MemberKeys {
         self.documents.insert((jurisdiction, certificate), key);
     }
 
-    /// Whether a period's private key is held.
+    /// Returns whether the member holds a period's private key.
     pub fn holds(&self, jurisdiction: Jurisdiction, kid: KeyId) -> bool {
         self.periods.contains_key(&(jurisdiction, kid))
     }
 
-    /// The periods whose keys are held for a jurisdiction.
+    /// Iterates over the periods whose keys the member holds for a jurisdiction.
     pub fn held(&self, jurisdiction: Jurisdiction) -> impl Iterator<Item = KeyId> {
         self.periods
             .keys()
@@ -206,14 +209,14 @@ impl MemberKeys {
             .map(|(_, kid)| *kid)
     }
 
-    /// Drops a period's private key from memory; says whether it was there. The driver destroys the
-    /// wrapped copies.
+    /// Drops a period's private key from memory, and returns whether it was there. The driver must
+    /// destroy the stored copies.
     pub fn erase(&mut self, jurisdiction: Jurisdiction, kid: KeyId) -> bool {
         self.periods.remove(&(jurisdiction, kid)).is_some()
     }
 
-    /// Drops the private key that documents under a certificate are sealed to from memory; says whether it was
-    /// there. The driver destroys the wrapped copies.
+    /// Drops a certificate's documents key from memory, and returns whether it was there. The
+    /// driver must destroy the stored copies.
     pub fn erase_documents(
         &mut self,
         jurisdiction: Jurisdiction,
@@ -223,13 +226,13 @@ impl MemberKeys {
         self.documents.remove(&key).is_some()
     }
 
-    /// The same member without any keys of periods and documents: what a driver reads them into.
+    /// Returns the same member without period or documents keys, for a driver to load keys into.
     #[must_use]
     pub fn without_keys(&self) -> Self {
         Self::new(self.name.clone(), self.identity.clone())
     }
 
-    /// Takes over the keys of a jurisdiction that [`crate::UnverifiedKeys::serve`] gave.
+    /// Adds the keys of a jurisdiction that [`crate::UnverifiedKeys::serve`] returned.
     pub fn resume(&mut self, served: Self) {
         self.periods.extend(served.periods);
         self.documents.extend(served.documents);
@@ -241,7 +244,8 @@ impl MemberKeys {
         self.documents.retain(|(of, _), _| *of == jurisdiction);
     }
 
-    /// Offers fresh keys for a draft, with the name and reviewers of the own trust file.
+    /// Signs an offer of new keys for a draft, with the name and reviewers from the member's trust
+    /// file.
     ///
     /// # Errors
     /// [`KeysError::NoSeat`].
@@ -264,14 +268,14 @@ impl MemberKeys {
         Ok(KeyOffer::sign(draft, seat.role, member, &self.identity))
     }
 
-    /// Signs a certificate body, if its entry for this member carries exactly its own offered keys
-    /// and all its members are those of the own trust file.
+    /// Signs a certificate body, provided that its entry for this member has exactly the keys that
+    /// it offered, and that all members match its trust file.
     ///
     /// # Errors
     /// [`KeysError`] names the first check that fails.
     ///
     /// # Security
-    /// A member that signed whatever it is sent would let a vault slip in keys of its own.
+    /// Without these checks, a vault could insert its own keys into the certificate.
     pub fn sign_certificate(
         &self,
         body: &CertificateBody,
@@ -309,7 +313,7 @@ impl MemberKeys {
         })
     }
 
-    /// Takes over the private keys of a certificate that is whole.
+    /// Adopts the draft's private keys once its certificate is complete.
     ///
     /// # Errors
     /// [`KeysError::OtherEntry`] when the certificate carries other keys for this member.
@@ -335,11 +339,12 @@ impl MemberKeys {
         Ok(())
     }
 
-    /// Answers a session header: opens the own part, checks every commitment, erases it, and signs
-    /// `ok` or a complaint.
+    /// Answers a session header. This opens the member's part, checks every commitment, erases the
+    /// part, and signs `ok` or a complaint.
     ///
     /// # Errors
-    /// [`KeysError`] when the member has no place or no key, which is no complaint.
+    /// Returns [`KeysError`] if the member has no seat or no key for the period. That is not a
+    /// complaint.
     pub fn acknowledge(
         &self,
         header: &VerifiedHeader,
@@ -365,8 +370,8 @@ impl MemberKeys {
         ))
     }
 
-    /// Opens a document of an order that is sealed to this member under a certificate. Documents
-    /// keys open no session part: a certificate's keys are all distinct.
+    /// Opens an order's document that is sealed to this member under a certificate. A documents key
+    /// cannot open a session part, because all keys in a certificate are distinct.
     ///
     /// # Errors
     /// [`KeysError::Document`] when it is not sealed to this member under this context.
@@ -410,7 +415,7 @@ impl MemberKeys {
     }
 }
 
-/// Whether messages can be sealed to all keys that a member offers.
+/// Checks that messages can be sealed to every key that a member offers.
 pub(crate) fn check_usable(role: Role, member: &Member) -> Result<(), KeysError> {
     let is_usable = iter::once(&member.documents)
         .chain(&member.periods)

@@ -1,25 +1,30 @@
-//! What an approver must know before it releases (docs/cryptography.md section 8).
+//! The checks that an approver must make before it releases its values (docs/cryptography.md
+//! section 8).
 //!
-//! An approver follows its jurisdictions' logs in full ([`LogFollower`]): inclusion, recalls,
-//! freezes and consistency follow from the root that it recomputes itself. Every check of section 8
-//! is a function of [`checks`] whose result is a value with private fields; [`Approvable`] takes all
-//! of them by value and yields the leaf that must be logged first; with [`checks::ReleaseLogged`] it
-//! becomes a [`ReleaseOrder`], and [`ReleaseOrder::execute`] is the one function that makes
-//! partials. Skipping a check does not compile.
+//! An approver follows each of its jurisdictions' logs in full ([`LogFollower`]). It *folds* every
+//! leaf, which means that it applies the leaf to its own state and recomputes the log's root. It
+//! therefore knows about inclusion, recalls, freezes and consistency without trusting a vault.
+//!
+//! Each check of section 8 is a function in [`checks`] that returns a proof value with private
+//! fields. [`Approvable`] consumes all of these values and yields the release leaf, which must be
+//! logged first. Together with [`checks::ReleaseLogged`] it becomes a [`ReleaseOrder`], and
+//! [`ReleaseOrder::execute`] is the only function that makes partials. Code that skips a check does
+//! not compile.
 //!
 //! ```text
 //! FoldedCheckpoint -> LoggedRequest -> QuorumCertificate, NotFrozen -> OwnReviewerApproved
 //!   -> SubjectsConfirmed -> KnownCase -> PolicyPassed -> VerifiedLabels -> VerifiedSelection -> Approvable -> (leaf) ->
 //!   CosignedCheckpoint -> ReleaseLogged -> ReleaseOrder -> SealedRelease -> sealed partials
 //! ```
-//! Where a release stands meanwhile, and what its driver does next, is a [`ReleaseState`].
+//! [`ReleaseState`] tracks the progress of each release, and tells the *driver* what to do next.
+//! The driver is the approver service, which does all persistence and networking.
 //!
-//! Its folders: [`follower`] has what the log says, [`case`] what a member knows of an order, [`checks`] the checks,
-//! [`release`] what comes of them, [`keys`] the member's keys and their end, [`trust`] whom it believes.
+//! The modules are [`follower`] for the state folded from the log, [`case`] for a member's
+//! knowledge of an order, [`checks`] for the checks, [`release`] for the release itself, [`keys`]
+//! for the member's keys and their erasure, and [`trust`] for its trust file.
 //!
-//! Pure: no clock, sockets, files or randomness of its own. Not here: the construction
-//! (`bailiwick-threshold`), the rules themselves (`bailiwick-policy`), and the driver that persists
-//! and dials (`bailiwick-node`).
+//! This crate is pure: it uses no clock, socket, file or source of randomness. The cryptographic
+//! construction is in `bailiwick-threshold`, and the rules are in `bailiwick-policy`.
 
 pub mod case;
 pub mod checks;
@@ -31,7 +36,7 @@ pub mod trust;
 #[cfg(test)]
 mod tests;
 
-// Each module is also here, where earlier releases have it.
+// Earlier releases had these modules at the crate's root.
 pub use case::{assess, earlier_requests, found, subjects};
 pub use follower::{
     continuation, facts, key_lifecycle, logged_capsules, logged_indexes, order_history, partitions,

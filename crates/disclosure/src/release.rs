@@ -1,11 +1,12 @@
-//! The release order: the one way to a partial.
+//! The release order, which is the only way to make a partial.
 //!
 //! ```text
 //! Checks (all values of section 8's steps 1 to 7) -> Approvable -> signed intent -> leaf
 //!   -> ReleaseLogged -> ReleaseOrder -> execute -> sealed partials
 //! ```
-//! Each step takes the one before by value; an order is spent when it is executed. What comes before the leaf needs a
-//! tree that the member has folded, and what comes after it one that others have cosigned.
+//! Each step consumes the result of the one before, and executing an order consumes it. The steps
+//! before the leaf need a tree that the member has folded. The steps after it need a tree that
+//! others have cosigned.
 
 pub mod accounting;
 pub mod evidence;
@@ -42,8 +43,8 @@ use crate::sealed::{SealedRelease, SealedUnder};
 use crate::subjects::SubjectsConfirmed;
 use crate::trust::Seat;
 
-/// Everything that must have been checked before a release is logged. Each field can be had only
-/// from its check, and a literal that leaves one out does not compile.
+/// The results of all checks that must pass before a release is logged. Each field can only come
+/// from its check, and a struct literal that omits one does not compile.
 #[derive(Debug)]
 pub struct Checks {
     /// Step 1, as far as the member can make it alone.
@@ -56,9 +57,9 @@ pub struct Checks {
     pub not_frozen: NotFrozen,
     /// Step 4.
     pub own_reviewer: OwnReviewerApproved,
-    /// Step 5: who is asked for.
+    /// Step 5, for the request's subjects.
     pub subjects: SubjectsConfirmed,
-    /// Step 5, over the case.
+    /// Step 5, for the policies and budgets.
     pub policy: PolicyPassed,
     /// Step 6.
     pub selection: VerifiedSelection,
@@ -66,7 +67,7 @@ pub struct Checks {
     pub labels: VerifiedLabels,
 }
 
-/// Checks that were made for different requests, selections, checkpoints or members.
+/// Some checks were made for different requests, selections, checkpoints or members.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error("the check of the {check} belongs to another request than the others")]
 pub struct MismatchError {
@@ -74,42 +75,44 @@ pub struct MismatchError {
     pub check: &'static str,
 }
 
-/// All checks before the leaf have passed for one request and this member.
+/// A release that has passed all checks before its leaf, for one request and this member.
 #[derive(Debug)]
 pub struct Approvable {
     checks: Checks,
     seat: Seat,
     intent: ReleaseIntent,
     kept: StoredMaterial,
-    /// As they were opened before the intent was signed; [`ReleaseOrder::execute`] takes them.
+    /// The parts that were opened before the intent was signed. [`ReleaseOrder::execute`] consumes
+    /// them.
     sources: Sources,
     /// See [`Approvable::begin_partial`].
     begun: Option<Box<PreparedPartial>>,
 }
 
-/// What a member keeps beside its keys and can release with.
+/// The material, besides its keys, that a member has stored and can release with.
 #[derive(Debug, Default)]
 pub struct StoredMaterial {
-    /// The own parts of sessions that were dealt to who sat in the slot before, as others re-supplied them. They are
-    /// held against the same commitments as the dealt ones.
+    /// The member's parts of sessions that were dealt to its predecessor, as re-supplied by other
+    /// members. They are checked against the same commitments as dealt parts.
     pub parts: BTreeMap<SessionId, SealedPart>,
     /// Capsules of held records, for periods whose keys are destroyed.
     pub capsules: KeptCapsules,
 }
 
-/// A session that was dealt to somebody who sat in the own slot before.
+/// A session that was dealt to an earlier member of this member's slot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct PredecessorSession {
     /// The session.
     pub sid: SessionId,
-    /// Its key period.
+    /// The session's key period.
     pub kid: KeyId,
-    /// Its shard.
+    /// The session's shard.
     pub shard: ShardId,
 }
 
 impl Approvable {
-    /// The release of a member that has the keys of every session, dealt to itself: [`Self::with`] nothing else.
+    /// Calls [`Self::with`] without stored material, for a member that was dealt every session
+    /// itself and still has the keys.
     ///
     /// # Errors
     /// Those of [`Self::with`].
@@ -117,16 +120,18 @@ impl Approvable {
         Self::with(checks, StoredMaterial::default(), keys)
     }
 
-    /// Takes all checks, opens the own part of every session (step 8), and signs the intent that must be logged
-    /// before anything is computed. Who cannot open a part, and has no capsules instead, has no release logged: it
-    /// would count as one of t, and give nothing.
+    /// Consumes the checks, opens the member's part of every session (step 8), and signs the intent
+    /// that must be logged before any value is computed. A member that can neither open a part nor
+    /// use capsules logs no release, because it would count towards t without contributing values.
     ///
     /// # Errors
-    /// [`MismatchError`] names a check that was made for something else, [`ReleaseError`] what does not open.
+    /// Returns [`MismatchError`] if a check was made for something else, or [`ReleaseError`] if a
+    /// part does not open.
     ///
     /// # Security
-    /// The opened parts stay in memory until the release is carried out or dropped, and are zeroed then. Whoever destroys
-    /// a period's keys drops what is approvable before: nothing may outlive an erasure that is attested.
+    /// The opened parts stay in memory until the release is carried out or dropped, and are zeroed
+    /// then. Before destroying a period's keys, the caller must drop every `Approvable`, so that no
+    /// key material outlives an attested erasure.
     pub fn with(
         checks: Checks,
         kept: StoredMaterial,
@@ -164,8 +169,9 @@ impl Approvable {
         })
     }
 
-    /// Begins the first partial, once the own leaf is folded, whose index it bears: others take a moment to cosign that.
-    /// No value is computed. Says whether there was anything to do.
+    /// Prepares the first partial while other members cosign the release leaf. It needs that leaf's
+    /// index, so it does nothing until the leaf has been folded. No value is computed. Returns
+    /// whether it did any work.
     pub fn begin_partial(&mut self, follower: &LogFollower, rng: &mut impl CryptoRng) -> bool {
         let leaf = follower
             .facts()
@@ -187,15 +193,16 @@ impl Approvable {
             chunk: 0,
         };
         let recipient = &self.checks.request.request().recipient.key;
-        // One that cannot be sealed to is found out again with the values.
+        // If the recipient's key is invalid, the same error comes up again when the values are
+        // sealed.
         self.begun = PreparedPartial::new(rng, recipient, place)
             .ok()
             .map(Box::new);
         true
     }
 
-    /// Takes what was opened, if all keys that it was opened with are still held; else opens everything anew, and
-    /// refuses what is destroyed.
+    /// Takes the opened parts if all of their keys are still held. Otherwise opens everything
+    /// again, which fails for a destroyed key that has no capsules.
     fn take_sources(&mut self, keys: &MemberKeys) -> Result<Sources, ReleaseError> {
         let jurisdiction = self.checks.checkpoint.reference().jurisdiction;
         let sources = std::mem::take(&mut self.sources);
@@ -209,7 +216,7 @@ impl Approvable {
         }
     }
 
-    /// The holds whose capsules give values, each with the period of the records.
+    /// Returns the holds whose capsules provide values, each with the period of its records.
     fn capsules_used(&self) -> BTreeSet<(HoldId, KeyId)> {
         let hold_of = |record: &VerifiedRecord| match self.sources.get(&record.position.sid)? {
             (_, Source::Part(_)) => None,
@@ -226,27 +233,27 @@ impl Approvable {
             .collect()
     }
 
-    /// The signed intent to log. The same checks give the same bytes again.
+    /// Returns the signed intent to log. The same checks always give the same bytes.
     pub fn intent(&self) -> &ReleaseIntent {
         &self.intent
     }
 
-    /// The member's place.
+    /// Returns the member's seat.
     pub fn seat(&self) -> Seat {
         self.seat
     }
 
-    /// The checkpoint under which the checks were made.
+    /// Returns the checkpoint under which the checks were made.
     pub fn checkpoint(&self) -> CheckpointReference {
         self.checks.checkpoint.reference()
     }
 
-    /// The request.
+    /// Returns the verified request.
     pub fn request(&self) -> &LoggedRequest {
         &self.checks.request
     }
 
-    /// The quorum.
+    /// Returns the quorum certificate.
     pub fn quorum(&self) -> &QuorumCertificate {
         &self.checks.quorum
     }
@@ -255,13 +262,14 @@ impl Approvable {
         &self.checks.policy
     }
 
-    /// The labels.
+    /// Returns the verified labels.
     pub fn labels(&self) -> &VerifiedLabels {
         &self.checks.labels
     }
 }
 
-/// Else values of two honest checks for two requests could be combined.
+/// Checks that all results are for the same request, selection, checkpoint and member. Otherwise
+/// valid results for two requests could be combined.
 fn check_together(checks: &Checks) -> Result<(), MismatchError> {
     let reference = checks.checkpoint.reference();
     let (request, selection) = (checks.request.id(), checks.selection.id());
@@ -316,34 +324,36 @@ pub struct ReleaseOrder {
     logged: ReleaseLogged,
 }
 
-/// Where the values of each session's records come from, with the session's key period.
+/// The source of values for each session, with the session's key period.
 type Sources = BTreeMap<SessionId, (KeyId, Source)>;
 
-/// Where the values of a session's records come from.
+/// The source of the values for one session's records.
 #[derive(Debug)]
 enum Source {
-    /// The own part of the session, opened with the period's key.
+    /// The member's part of the session, opened with the period's key.
     Part(MemberPart),
-    /// Capsules, by the role's threshold: the key is destroyed.
+    /// The member's capsules, because the period's key is destroyed. Opening them needs the role's
+    /// threshold.
     Capsules(Threshold),
 }
 
-/// Why a release is not carried out. No partial was made.
+/// The reason that a release was not carried out. No partial was made.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ReleaseError {
-    /// There is no key of a period, never adopted or erased, and not of every record a capsule.
+    /// The member has no key for a period, because it never adopted it or has erased it, and lacks
+    /// a capsule for at least one record.
     #[error("no private key for period {0}")]
     NoKey(KeyId),
-    /// The own part of a session does not open or does not match its commitments.
+    /// The member's part of a session does not open or does not match its commitments.
     #[error("this member's part of session {0} is unusable")]
     Part(SessionId),
-    /// The recipient's bytes are no X-Wing key.
+    /// The recipient's key is not a valid X-Wing key.
     #[error("nothing can be encrypted to the recipient's key")]
     Recipient(#[from] SealToError),
 }
 
 impl ReleaseOrder {
-    /// Takes what was approved and the proof that its leaf is logged.
+    /// Combines a checked release with the proof that its leaf is logged.
     ///
     /// # Errors
     /// [`MismatchError`] when the leaf is of another request.
@@ -355,11 +365,12 @@ impl ReleaseOrder {
         Ok(Self { approvable, logged })
     }
 
-    /// Carries the release out: the rest of step 8, "ratchet to b", and step 10, "compute the values". Chunks of at
-    /// most 1,024 records for each key period, each signed and sealed to the recipient that the request names.
+    /// Carries out the release by advancing the ratchet (step 8) and computing the values (step
+    /// 10). Each key period's values are split into chunks of at most 1,024 records, and each chunk
+    /// is signed and sealed to the request's recipient.
     ///
-    /// All parts are open before any value is computed: since the release was approvable, unless a key that one was
-    /// opened with is destroyed by now.
+    /// All parts are opened before any value is computed. The parts from `Approvable::with` are
+    /// reused, unless one of their keys has been destroyed since.
     ///
     /// # Errors
     /// [`ReleaseError`]; no partial was made.
@@ -396,8 +407,8 @@ impl ReleaseOrder {
         chunks.finish(rng)
     }
 
-    /// Carries the release out as [`ReleaseOrder::execute`] does, and keeps what it rests on with the partials: nothing
-    /// else looks for it when they are sent once more.
+    /// Carries out the release like [`ReleaseOrder::execute`], and stores the facts that it relied
+    /// on with the partials. They are checked again whenever the partials are sent.
     ///
     /// # Errors
     /// [`ReleaseError`]; no partial was made.
@@ -424,8 +435,8 @@ impl ReleaseOrder {
         Ok(SealedRelease::new(under, partials))
     }
 
-    /// "Release from a capsule runs all of section 8 for a new request with its QC": the values of records whose
-    /// keys are destroyed, each given as its index and x.
+    /// Reads from capsules the values of records whose keys are destroyed. Each input is a record's
+    /// index and `x`. Such a release has passed all the same checks as any other.
     fn open_capsules(
         &self,
         kid: KeyId,
@@ -453,11 +464,11 @@ impl ReleaseOrder {
 }
 
 impl Checks {
-    /// The sessions that were dealt to who sat in this member's slot before it came. Their parts must be re-supplied
-    /// before anything can be released.
+    /// Returns the sessions that were dealt to this member's predecessors. Their parts must be
+    /// re-supplied before anything can be released.
     ///
-    /// Sessions of a period whose key the member lacks are not among them: no part would open, and
-    /// [`Approvable::with`] refuses, unless there are capsules.
+    /// Sessions of a period whose key the member lacks are not included, because no part could be
+    /// opened. [`Approvable::with`] refuses those unless there are capsules.
     pub fn dealt_to_another(&self, keys: &MemberKeys) -> Vec<PredecessorSession> {
         let (seat, own) = (self.own_reviewer.seat(), Some(keys.identity()));
         let jurisdiction = self.checkpoint.reference().jurisdiction;
@@ -465,7 +476,8 @@ impl Checks {
             let member = body.committee(seat.role).member(seat.slot);
             member.map(|member| member.identity)
         };
-        // Whoever is not in the slot waits for nothing either: that is a mismatch.
+        // A member that is not in the slot at all must not wait for re-supply. It fails with a
+        // mismatch instead.
         let is_successor = |certificate: &VerifiedCertificate| {
             identity(certificate.body()) == own && identity(&certificate.certificate().body) != own
         };
@@ -482,8 +494,8 @@ impl Checks {
         dealt.map(before).collect()
     }
 
-    /// Opens the own part of every session, and checks every commitment. Where the period's key is destroyed, there
-    /// must be a capsule of every record.
+    /// Opens the member's part of every session, and checks every commitment. If a period's key is
+    /// destroyed, every record of that period must have a capsule.
     fn open_parts(
         &self,
         seat: Seat,
@@ -529,10 +541,10 @@ impl Checks {
     }
 }
 
-/// Values on their way into sealed chunks, for each key period at most one unfinished chunk.
+/// Collects values and seals them in chunks. Each key period has at most one unfinished chunk.
 struct Chunks<'a> {
     order: &'a ReleaseOrder,
-    /// One of them, without its values.
+    /// The partial that was prepared in advance, if any.
     begun: Option<Box<PreparedPartial>>,
     keys: &'a MemberKeys,
     open: BTreeMap<KeyId, (u32, Vec<RecordValues>)>,

@@ -1,8 +1,9 @@
-//! Step 1: "checkpoint: witness quorum by its own trust policy, at most 10 minutes old, consistent
-//! with the one it persisted."
+//! Step 1 of a release: the checkpoint must be cosigned as the member's trust file requires, be at
+//! most 10 minutes old, and match the log that the member has persisted.
 //!
-//! The checks up to the release leaf are made under a tree that the member has folded alone, and the values only under
-//! a cosigned one that has all of it (docs/decisions/0018-one-checkpoint.md).
+//! The checks before the release leaf need only a tree that the member has folded itself. The
+//! values are computed only under a cosigned tree that contains that one
+//! (docs/decisions/0018-one-checkpoint.md).
 
 use bailiwick_tlog::cosignature::claimed_time;
 use bailiwick_tlog::{Hash, NoteVerifier, SignedCheckpoint};
@@ -12,49 +13,51 @@ use bailiwick_types::{Jurisdiction, Role, Timestamp};
 use crate::follower::{LogFollower, PersistedFollower};
 use crate::trust::JurisdictionTrust;
 
-/// Which tree a check was made under.
+/// Identifies the tree under which a check was made.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct CheckpointReference {
     /// The jurisdiction whose log it is.
     pub jurisdiction: Jurisdiction,
-    /// Leaves.
+    /// The number of leaves.
     pub size: u64,
-    /// Root.
+    /// The Merkle root.
     pub root: Hash,
 }
 
-/// A tree that this member has folded and persisted itself, as a voter of its trust file vouched for it. That is one
-/// voter's word: enough to check a request and to say so in the log, and for no value. Only [`FoldedCheckpoint::of`]
-/// makes one, or a [`CosignedCheckpoint`], which is more.
+/// A tree that this member has folded and persisted, and that one voter from its trust file has
+/// signed. One voter's signature is enough to check a request and log the intent, but not to
+/// compute values. It comes only from [`FoldedCheckpoint::of`], or from a [`CosignedCheckpoint`],
+/// which is stronger.
 #[derive(Clone, Copy, Debug)]
 pub struct FoldedCheckpoint {
     reference: CheckpointReference,
 }
 
-/// A checkpoint that this follower recomputed itself and that enough members of both roles cosigned
-/// a short time ago. Only [`CosignedCheckpoint::verify`] makes one.
+/// A checkpoint that this follower has recomputed, and that enough members of both roles and
+/// outside witnesses have recently cosigned. Only [`CosignedCheckpoint::verify`] creates this type.
 #[derive(Clone, Debug)]
 pub struct CosignedCheckpoint {
     reference: CheckpointReference,
     cosigned_at: Timestamp,
 }
 
-/// A checkpoint as [`CosignedCheckpoint`], whatever outside witnesses say: both committees have cosigned it.
-/// It wakes a member's keys and authorises no release: a silent witness must not keep edges from sealing.
-/// Only [`CommitteesCheckpoint::verify`] makes one.
+/// A checkpoint that both committees have recently cosigned. Unlike [`CosignedCheckpoint`], it
+/// needs no outside witnesses. It activates a member's keys but authorises no release, so that a
+/// silent witness cannot stop edges from sealing. It comes from [`CommitteesCheckpoint::verify`],
+/// or from a `CosignedCheckpoint`.
 #[derive(Clone, Debug)]
 pub struct CommitteesCheckpoint {
     reference: CheckpointReference,
     cosigned_at: Timestamp,
 }
 
-/// Why a checkpoint authorises nothing.
+/// The reason that a checkpoint is not accepted.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum CheckpointRefusal {
-    /// The checkpoint or the follower is of another log than the trust file says.
+    /// The checkpoint or the follower belongs to a different log than the trust file names.
     #[error("the checkpoint belongs to another log than the one in the trust file")]
     OtherOrigin,
-    /// The follower has not come so far, or has forgotten that size.
+    /// The follower has not reached that size, or no longer remembers its root.
     #[error(
         "this member has followed only {folded} leaves of the log, and cannot check the root of \
          {size}"
@@ -65,7 +68,8 @@ pub enum CheckpointRefusal {
         /// How many leaves the follower folded.
         folded: u64,
     },
-    /// The follower recomputed another root: two trees of one log. Evidence; an alarm.
+    /// The follower recomputed a different root, so the log is forked. This is an alarm, and the
+    /// checkpoint is evidence.
     #[error("the log is forked: the checkpoint of {size} leaves does not match the recomputed log")]
     Fork {
         /// The size of both trees.
@@ -96,11 +100,12 @@ pub enum CheckpointRefusal {
 }
 
 impl FoldedCheckpoint {
-    /// The tree as it was persisted last.
+    /// Returns the tree that was last persisted.
     ///
     /// # Errors
-    /// [`CheckpointRefusal::OtherOrigin`], and [`CheckpointRefusal::NotFolded`] while a log that is folded anew has not
-    /// come to what both committees have cosigned of it: the member cosigns nothing until then either.
+    /// Returns [`CheckpointRefusal::OtherOrigin`] for another log. Returns
+    /// [`CheckpointRefusal::NotFolded`] while the log is being folded again and has not reached the
+    /// tree that both committees cosigned. The member does not cosign in that time either.
     pub fn of(
         persisted: &PersistedFollower,
         trust: &JurisdictionTrust,
@@ -124,12 +129,12 @@ impl FoldedCheckpoint {
         })
     }
 
-    /// The tree.
+    /// Returns the checkpoint's tree.
     pub fn reference(&self) -> CheckpointReference {
         self.reference
     }
 
-    /// Leaves of the tree.
+    /// Returns the number of leaves in the tree.
     pub fn size(&self) -> u64 {
         self.reference.size
     }
@@ -168,12 +173,12 @@ impl CommitteesCheckpoint {
         })
     }
 
-    /// The tree.
+    /// Returns the checkpoint's tree.
     pub fn reference(&self) -> CheckpointReference {
         self.reference
     }
 
-    /// Leaves of the tree.
+    /// Returns the number of leaves in the tree.
     pub fn size(&self) -> u64 {
         self.reference.size
     }
@@ -189,8 +194,8 @@ impl From<&CosignedCheckpoint> for CommitteesCheckpoint {
 }
 
 impl CosignedCheckpoint {
-    /// Verifies a checkpoint as [`CommitteesCheckpoint::verify`] does, and that as many members and outside
-    /// witnesses as the trust file demands have cosigned it, within the same time.
+    /// Verifies a checkpoint as [`CommitteesCheckpoint::verify`] does. It also checks for equally
+    /// fresh cosignatures from as many members and outside witnesses as the trust file requires.
     ///
     /// # Errors
     /// [`CheckpointRefusal`] names the first check that fails.
@@ -226,12 +231,12 @@ impl CosignedCheckpoint {
         })
     }
 
-    /// Whether a checkpoint is what the follower recomputed, and has a fresh line in the name of everybody whom
-    /// [`Self::verify`] waits for.
+    /// Returns whether a checkpoint matches the recomputed tree and claims a fresh cosignature from
+    /// every signer that [`Self::verify`] requires.
     ///
     /// # Security
-    /// No line is verified. This tells whether the next checkpoint is likely to be cosigned as well, and nothing may rest
-    /// on it that a leader must not bring about: it can also keep that one back.
+    /// No signature is verified, so a leader can make this return either value. Use it only as a
+    /// hint that the next checkpoint is likely to be cosigned too, and never to authorise anything.
     pub fn is_claimed(
         signed: &SignedCheckpoint,
         trust: &JurisdictionTrust,
@@ -255,22 +260,22 @@ impl CosignedCheckpoint {
             && trust.witnesses().count(is_named) >= trust.witnesses().needed()
     }
 
-    /// The tree.
+    /// Returns the checkpoint's tree.
     pub fn reference(&self) -> CheckpointReference {
         self.reference
     }
 
-    /// Leaves of the tree.
+    /// Returns the number of leaves in the tree.
     pub fn size(&self) -> u64 {
         self.reference.size
     }
 
-    /// The time of the oldest cosignature that was counted, by its signer's clock.
+    /// Returns the time of the oldest counted cosignature, by its signer's clock.
     pub fn cosigned_at(&self) -> Timestamp {
         self.cosigned_at
     }
 
-    /// Whether that is recent still.
+    /// Returns whether the oldest counted cosignature is still fresh at `now`.
     pub(crate) fn is_fresh(&self, now: Timestamp) -> bool {
         is_fresh(self.cosigned_at, now)
     }
@@ -280,7 +285,7 @@ fn is_fresh(time: Timestamp, now: Timestamp) -> bool {
     now.since(time) <= CHECKPOINT_AGE && time <= now.plus(STAMP_LEAD)
 }
 
-/// A checkpoint's tree, which must be the one that the follower recomputed.
+/// Checks that a checkpoint has the root that the follower recomputed, and returns its tree.
 fn recomputed(
     signed: &SignedCheckpoint,
     trust: &JurisdictionTrust,
@@ -290,7 +295,8 @@ fn recomputed(
     if offered.origin != trust.origin() || follower.origin() != trust.origin() {
         return Err(CheckpointRefusal::OtherOrigin);
     }
-    // Folded anew after a fork, it lacks what this member has acted on: a recall perhaps.
+    // A follower that is catching up after a fork lacks leaves that the member has acted on, such
+    // as a recall.
     let own = follower
         .root_at(offered.size)
         .filter(|_| !follower.is_catching_up())
@@ -312,17 +318,17 @@ fn recomputed(
     })
 }
 
-/// "at least t, and more than half, of each role" (docs/cryptography.md section 13); an empty roster would need 1 of 0
-/// and is nobody.
+/// Returns the number of cosignatures needed from a role: at least t, and more than half
+/// (docs/cryptography.md section 13). It is never below two, so an empty roster can never suffice.
 fn needed_of(trust: &JurisdictionTrust, role: Role) -> usize {
     let committee = trust.roster().committee(role);
     let majority = committee.members.len() / 2 + 1;
     majority.max(usize::from(committee.needed)).max(2)
 }
 
-/// Looks for as many fresh cosignatures of one role as are asked for, and no fewer than the rule says. Returns the
-/// oldest one's time. Those that are known come first, and none is verified when there are enough: one more makes no
-/// checkpoint better.
+/// Checks that a role has at least `asked` fresh cosignatures, and no fewer than `needed_of`
+/// requires. Returns the time of the oldest. Cosignatures that were verified before are counted
+/// first, and no more are verified once there are enough.
 fn count_role(
     signed: &SignedCheckpoint,
     trust: &JurisdictionTrust,

@@ -1,11 +1,13 @@
-//! Of step 6: other voters have frozen the same list.
+//! Part of step 6 of a release: other voters must have frozen the same list of records.
 //!
-//! Each replica finds a request's records in its own copy and freezes what it found. An approver follows
-//! one voter's log, though, and that voter could leave records out of the list that it logs. So all the
-//! others are asked for their own, each over a connection of its own (docs/decisions/0014). One that says otherwise is
-//! asked to show a record that the logged list lacks. Such a record outweighs all voters together; without one,
-//! more must say the same than say otherwise. So a single voter that lies can neither leave a record out nor keep
-//! everybody from releasing, and two that lie are not believed against one that shows what they left out.
+//! Each replica finds a request's records in its own copy and freezes that list. An approver
+//! follows only one voter's log, and that voter could omit records. The approver therefore asks
+//! every other voter for its list over a separate connection (docs/decisions/0014).
+//!
+//! A voter that disagrees is asked to show a record that the logged list lacks. One such record
+//! outweighs all voters together. Without one, more voters must agree than disagree. A single lying
+//! voter can therefore neither omit a record nor block the release, and two liars lose against one
+//! voter that shows what they omitted.
 
 use std::collections::BTreeSet;
 
@@ -15,34 +17,35 @@ use crate::checks::labels::VerifiedLabels;
 use crate::checks::omitted::OmittedRecord;
 use crate::trust::JurisdictionTrust;
 
-/// Voters that must say the same, where the trust file knows as many.
+/// The number of voters that must agree, if the trust file lists that many.
 pub(super) const VOTERS: usize = 2;
 
-/// What a voter has frozen of a request, as it said itself over its own connection.
+/// A voter's frozen selection for a request, as received directly from that voter.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct VoterAnswer {
     /// The voter, as its certificate names it.
     pub voter: Name,
-    /// The partition that it was asked about.
+    /// The partition that the voter was asked about.
     pub partition: u16,
-    /// Its selection, or its part of it.
+    /// The voter's selection, or this partition's part of it.
     pub selection: SelectionId,
-    /// A record that it has shown, and that the logged list lacks.
+    /// A record that the voter has shown and that the logged list lacks.
     pub omitted: Option<OmittedRecord>,
 }
 
-/// Two voters have frozen the same list. Only [`ConfirmedSelection::verify`] makes one.
+/// Proof that enough voters have frozen the same list. Only [`ConfirmedSelection::verify`] creates
+/// this type.
 #[derive(Clone, Debug)]
 pub struct ConfirmedSelection {
     request: RequestId,
     parts: Vec<(u16, SelectionId)>,
 }
 
-/// Why a selection is not taken for complete.
+/// The reason that a selection is not accepted as complete.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ConfirmationRefusal {
-    /// A voter has shown a record that was written, lies in the scope, and is missing from the logged list. Whoever
-    /// logged that list has left it out, or has lost it: an alarm.
+    /// A voter has shown a genuine record that is in scope but missing from the logged list. The
+    /// vault that logged the list has omitted or lost it. This is an alarm.
     #[error("voter {voter} shows a record of partition {partition} that the logged list lacks")]
     Omitted {
         /// The voter that has the record.
@@ -50,13 +53,13 @@ pub enum ConfirmationRefusal {
         /// The partition.
         partition: u16,
     },
-    /// A voter has found other records, and no more voters have found the logged ones than have not. One of them
-    /// lies, or its disk does: an alarm.
+    /// A voter has frozen a different list, and the voters that agree with the logged list are not
+    /// in the majority. One voter is lying or has a damaged disk. This is an alarm.
     #[error(
         "voter {voter} has frozen a different list of partition {partition} than the logged one"
     )]
     Contradicted {
-        /// The voter that says otherwise.
+        /// The voter that disagrees.
         voter: Name,
         /// The partition.
         partition: u16,
@@ -69,19 +72,20 @@ pub enum ConfirmationRefusal {
     TooFew {
         /// The partition.
         partition: u16,
-        /// Voters that froze the same.
+        /// The number of voters that agree.
         confirmed: usize,
-        /// Voters that must have.
+        /// The number that must agree.
         needed: usize,
     },
 }
 
 impl ConfirmedSelection {
-    /// Compares every part of a selection with what the voters say. `leader` is the voter whose log is
-    /// followed: its own word stands in the log.
+    /// Compares every part of a selection with the voters' answers. `leader` is the voter whose log
+    /// the member follows, and that log counts as its answer.
     ///
     /// # Errors
-    /// [`ConfirmationRefusal`] names the partition, and the voter that says otherwise.
+    /// Returns [`ConfirmationRefusal`] with the partition, and the voter that disagrees if there is
+    /// one.
     pub fn verify(
         labels: &VerifiedLabels,
         answers: &[VoterAnswer],
@@ -108,7 +112,8 @@ impl ConfirmedSelection {
             if partition == 0 && trusted(leader) {
                 same.insert(leader);
             }
-            // Those that answer count, not those of the trust file: it may name some that left the group.
+            // Count only voters that answered, because the trust file may list some that have left
+            // the group.
             let other: BTreeSet<&Name> = other.iter().map(|answer| &answer.voter).collect();
             if let Some(voter) = other.first()
                 && same.len() <= other.len()
@@ -132,7 +137,7 @@ impl ConfirmedSelection {
         })
     }
 
-    /// Whether these are the parts that were confirmed.
+    /// Returns whether `labels` has the request and parts that were confirmed.
     pub(crate) fn is_of(&self, labels: &VerifiedLabels) -> bool {
         self.request == labels.request() && self.parts == labels.parts()
     }

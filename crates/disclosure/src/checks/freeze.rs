@@ -1,16 +1,17 @@
-//! Step 3, second half: "no freeze". Looked at in everything that was folded, not only under the
-//! checkpoint: a freeze bites as soon as it is known.
+//! The second half of step 3 of a release: the jurisdiction must not be frozen. The check uses all
+//! folded leaves, even those beyond the checkpoint, so a freeze takes effect as soon as the member
+//! sees it.
 
 use crate::checks::checkpoint::{CheckpointReference, FoldedCheckpoint};
 use crate::follower::LogFollower;
 
-/// The jurisdiction is not frozen. Only [`NotFrozen::verify`] makes one.
+/// Proof that the jurisdiction is not frozen. Only [`NotFrozen::verify`] creates this type.
 #[derive(Clone, Debug)]
 pub struct NotFrozen {
     checkpoint: CheckpointReference,
 }
 
-/// Nothing is released while a jurisdiction is frozen.
+/// The reason that the check for a freeze failed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum FrozenRefusal {
     /// A freeze is in force.
@@ -25,7 +26,7 @@ pub enum FrozenRefusal {
 }
 
 impl NotFrozen {
-    /// Looks for a freeze.
+    /// Checks that no freeze is in force.
     ///
     /// # Errors
     /// [`FrozenRefusal::Frozen`] names the leaf.
@@ -46,7 +47,7 @@ impl NotFrozen {
         }
     }
 
-    /// Under which checkpoint.
+    /// Returns the checkpoint under which the check was made.
     pub fn checkpoint(&self) -> CheckpointReference {
         self.checkpoint
     }

@@ -1,5 +1,6 @@
-//! Step 9: "append the release leaf, wait for a cosigned checkpoint, look for recall and freeze once
-//! more." It is the one cosigned checkpoint of a release, and covers all that the checks before rest on.
+//! Step 9 of a release: the member's release leaf must be under a cosigned checkpoint, and there
+//! must still be no recall or freeze. This is the only cosigned checkpoint that a release needs,
+//! and it covers every leaf that the earlier checks relied on.
 
 use std::collections::BTreeMap;
 
@@ -16,33 +17,34 @@ use crate::follower::LogFollower;
 use crate::release::Approvable;
 use crate::trust::JurisdictionTrust;
 
-/// Request, selection, approvals and the own release after them are logged under one cosigned checkpoint, and nothing
-/// has happened since that forbids the release. Only [`ReleaseLogged::verify`] makes one.
+/// Proof that the request, its selection, its approvals and then the member's own release are under
+/// one cosigned checkpoint, and that nothing since forbids the release. Only
+/// [`ReleaseLogged::verify`] creates this type.
 #[derive(Clone, Debug)]
 pub struct ReleaseLogged {
     request: RequestId,
     leaf_index: u64,
 }
 
-/// Why a logged release is not carried out.
+/// The reason that a logged release is not carried out.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ReleaseLoggedRefusal {
-    /// The checkpoint is of another log, has less than the tree that the checks were made under, or was cosigned too
-    /// long ago.
+    /// The checkpoint belongs to another log, is smaller than the tree of the earlier checks, or
+    /// was cosigned too long ago.
     #[error("the checkpoint belongs to another log, is older than the checks, or is stale")]
     Checkpoint,
-    /// The tree that the checks were made under is not one that the follower came by, or was so long ago that it has
-    /// forgotten. They have to be made again.
+    /// The follower does not have the tree of the earlier checks in its history, or no longer
+    /// remembers it. The checks must be made again.
     #[error("the checks were made with a log of {size} leaves that this member does not know")]
     OtherHistory {
-        /// Leaves of that tree.
+        /// The size of that tree.
         size: u64,
     },
-    /// The log says more of the case or of an authority than the rules were told, or a deadline has passed since. The
-    /// checks have to be made again.
+    /// The log has new facts about the case or an authority since the rules were evaluated, or a
+    /// deadline has passed. The checks must be made again.
     #[error("the case has changed since it was checked")]
     Outdated,
-    /// The own intent is not logged between the quorum and the checkpoint.
+    /// The member's intent is not logged between the quorum's completion and the checkpoint.
     #[error("this member's release is not logged between leaf {from} and leaf {to}")]
     NotLogged {
         /// The size at which the quorum was complete.
@@ -50,7 +52,8 @@ pub enum ReleaseLoggedRefusal {
         /// The checkpoint's size.
         to: u64,
     },
-    /// The own slot has logged another release for this request: other recipient or selection.
+    /// The member's slot has logged a release of this request with a different recipient or
+    /// selection.
     #[error("leaf {index} releases this request to another recipient or for another selection")]
     OtherRelease {
         /// The other release's leaf.
@@ -65,14 +68,15 @@ pub enum ReleaseLoggedRefusal {
     /// The budget was used up meanwhile.
     #[error("the budget has been used up")]
     Budget(#[from] PolicyRefusal),
-    /// A key involved became due for erasure meanwhile, and nothing that the log names needs it.
+    /// A key involved has become due for erasure, and no logged hold or request keeps it.
     #[error("one of the keys is due for destruction")]
     EraseBy,
 }
 
 impl ReleaseLogged {
-    /// Looks for the own leaf under a checkpoint that others have cosigned, and once more for everything that can
-    /// forbid the release. The tree of the checks is a part of the cosigned one: the follower came by both.
+    /// Finds the member's release leaf under a cosigned checkpoint, and checks again for everything
+    /// that can forbid the release. The follower has recomputed both this tree and that of the
+    /// earlier checks, so the one contains the other.
     ///
     /// # Errors
     /// [`ReleaseLoggedRefusal`] names the first check that fails.
@@ -135,8 +139,8 @@ impl ReleaseLogged {
             posted: &BTreeMap::new(),
         };
         check_budget(trust, follower, quorum, spending, now)?;
-        // The leaves that are counted carry the leader's stamps, and a leader can let them stand still:
-        // then they all fall on one day that is not this clock's.
+        // Budgets count leaves by the leader's stamps. A leader could freeze its stamps so that all
+        // leaves fall on one past day, so check that day's budget too.
         let day = day_of(place.logged_at);
         if day != budget_day(follower, now) {
             check_budget_of_day(trust, follower, quorum, spending, day)?;
@@ -151,12 +155,12 @@ impl ReleaseLogged {
         })
     }
 
-    /// The request.
+    /// Returns the request's id.
     pub fn request(&self) -> RequestId {
         self.request
     }
 
-    /// The index of the own release's leaf.
+    /// Returns the index of the member's release leaf.
     pub fn leaf_index(&self) -> u64 {
         self.leaf_index
     }

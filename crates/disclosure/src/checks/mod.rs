@@ -1,7 +1,6 @@
-//! The checks of docs/cryptography.md section 8, one file each. A check is a function whose result
-//! is a value with private fields: holding the value is having passed the check. Each value says
-//! under which checkpoint and for which request it was made, so that values of different requests
-//! do not go together.
+//! The checks of docs/cryptography.md section 8, one in each file. Each check returns a value with
+//! private fields, so holding that value proves that the check passed. The value records its
+//! checkpoint and request, so results for different requests cannot be combined.
 
 mod checkpoint;
 mod closing;

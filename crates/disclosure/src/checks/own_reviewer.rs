@@ -1,12 +1,13 @@
-//! Step 4: "its own reviewer's approval is in it." A member releases only what a person of its own
-//! organisation approved; others' approvals do not move it.
+//! Step 4 of a release: the quorum must include an approval from the member's own slot. A member
+//! never releases on the approvals of other organisations alone.
 
 use bailiwick_types::{RequestId, SelectionId};
 
 use crate::checks::quorum::QuorumCertificate;
 use crate::trust::Seat;
 
-/// A reviewer of the member's own slot approved. Only [`OwnReviewerApproved::verify`] makes one.
+/// Proof that a reviewer of the member's own slot approved. Only [`OwnReviewerApproved::verify`]
+/// creates this type.
 #[derive(Clone, Debug)]
 pub struct OwnReviewerApproved {
     seat: Seat,
@@ -21,10 +22,10 @@ pub struct OwnReviewerApproved {
 pub struct OwnReviewerRefusal(pub Seat);
 
 impl OwnReviewerApproved {
-    /// Looks for the own slot among the counted decisions.
+    /// Checks that the counted approvals include one for `seat`.
     ///
     /// # Errors
-    /// [`OwnReviewerRefusal`] when it is not there.
+    /// Returns [`OwnReviewerRefusal`] if they do not.
     pub fn verify(quorum: &QuorumCertificate, seat: Seat) -> Result<Self, OwnReviewerRefusal> {
         let own = quorum.decisions().iter().any(|d| d.seat == seat);
         if !own {
@@ -37,17 +38,17 @@ impl OwnReviewerApproved {
         })
     }
 
-    /// The member's place.
+    /// Returns the member's seat.
     pub fn seat(&self) -> Seat {
         self.seat
     }
 
-    /// The request.
+    /// Returns the request's id.
     pub fn request(&self) -> RequestId {
         self.request
     }
 
-    /// The selection.
+    /// Returns the selection's id.
     pub fn selection(&self) -> SelectionId {
         self.selection
     }

@@ -1,5 +1,6 @@
-//! Step 7 in a jurisdiction of several partitions (docs/decisions/0008-partitions.md): which of them a
-//! request touches, and under which roots, by the home log, what they show must lie.
+//! Part of step 7 of a release in a jurisdiction with several partitions
+//! (docs/decisions/0008-partitions.md). It finds the partitions that a request touches, and the
+//! logged roots that their evidence must be proven against.
 
 use std::collections::BTreeMap;
 
@@ -14,8 +15,8 @@ use crate::evidence::ProvenLeaf;
 use crate::follower::LogFollower;
 use crate::partitions::LoggedRoot;
 
-/// The partitions in which a request's subjects live, as the home log says it. Only
-/// [`TouchedPartitions::verify`] makes one.
+/// The partitions that store a request's subjects, according to the home group's log. Only
+/// [`TouchedPartitions::verify`] creates this type.
 #[derive(Clone, Debug)]
 pub struct TouchedPartitions {
     request: RequestId,
@@ -24,18 +25,18 @@ pub struct TouchedPartitions {
     touched: BTreeMap<u16, Anchor>,
 }
 
-/// What a partition's part of a selection is anchored in.
+/// The logged data against which a partition's part of a selection is verified.
 #[derive(Clone, Debug)]
 enum Anchor {
-    /// There is one partition: its part is the selection.
+    /// There is only one partition, so its part is the whole selection.
     Whole,
-    /// The home group's own part, as its log has it.
+    /// The home group's own part, from its log.
     Own(Selection),
-    /// The last root of a further partition's log.
+    /// The last logged root of another partition's log.
     Root(LoggedRoot),
 }
 
-/// Why a partition cannot be read.
+/// The reason that a partition's evidence cannot be verified.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum PartitionRefusal {
     /// The request was verified under another checkpoint, or the follower is of another log.
@@ -49,7 +50,7 @@ pub enum PartitionRefusal {
         /// The checkpoint's size.
         size: u64,
     },
-    /// The home log has not the home group's own part of the selection.
+    /// The home log lacks the home group's own part of the selection.
     #[error("the home group's part of the selection is not logged before leaf {size}")]
     NoPart {
         /// The checkpoint's size.
@@ -58,10 +59,10 @@ pub enum PartitionRefusal {
 }
 
 impl TouchedPartitions {
-    /// Finds the partitions of a request's subjects, and what their parts are anchored in.
+    /// Finds the partitions of a request's subjects, and the logged root or part for each.
     ///
     /// # Errors
-    /// [`PartitionRefusal`] names the first partition that the log does not anchor.
+    /// Returns [`PartitionRefusal`] for the first partition that has neither in the log.
     pub fn verify(
         checkpoint: &FoldedCheckpoint,
         follower: &LogFollower,
@@ -98,28 +99,29 @@ impl TouchedPartitions {
         })
     }
 
-    /// The request.
+    /// Returns the request's id.
     pub fn request(&self) -> RequestId {
         self.request
     }
 
-    /// Under which checkpoint.
+    /// Returns the checkpoint under which the check was made.
     pub fn checkpoint(&self) -> CheckpointReference {
         self.checkpoint
     }
 
-    /// How many partitions the jurisdiction has.
+    /// Returns the number of partitions in the jurisdiction.
     pub fn count(&self) -> u16 {
         self.count
     }
 
-    /// The touched ones, ascending: the order in which they are read.
+    /// Iterates over the touched partitions in ascending order, which is the order in which they
+    /// are read.
     pub fn partitions(&self) -> impl Iterator<Item = u16> {
         self.touched.keys().copied()
     }
 
-    /// How many leaves of a further partition's log are committed to: under which tree it is asked to
-    /// prove what it shows. 0 for one that is not touched, and for the home group.
+    /// Returns the logged size of a partition's log, which its proofs must refer to. Returns 0 for
+    /// the home group and for a partition that the request does not touch.
     pub fn size_of(&self, partition: u16) -> u64 {
         match self.touched.get(&partition) {
             Some(Anchor::Root(root)) => root.size,
@@ -127,7 +129,7 @@ impl TouchedPartitions {
         }
     }
 
-    /// The home group's part: the whole selection where there is one partition.
+    /// Returns the home group's part, which is the whole selection if there is only one partition.
     pub(crate) fn home_part(&self, whole: &Selection) -> Option<Selection> {
         match self.touched.get(&0)? {
             Anchor::Whole => Some(whole.clone()),
@@ -136,10 +138,11 @@ impl TouchedPartitions {
         }
     }
 
-    /// Verifies that a leaf lies in a further partition's log as the home log has it.
+    /// Verifies that a leaf is in another partition's log, under the root that the home log
+    /// records.
     ///
     /// # Errors
-    /// [`VerifyError`] when it does not, or no root of the partition is at hand.
+    /// Returns [`VerifyError`] if the proof fails or no root of that partition is known.
     pub(crate) fn includes(&self, partition: u16, leaf: &ProvenLeaf) -> Result<(), VerifyError> {
         let (index, size) = (leaf.index, 0);
         let Some(Anchor::Root(root)) = self.touched.get(&partition) else {

@@ -1,5 +1,5 @@
-//! Step 5: "policy: its own copy, digest equal, every rule evaluated by itself; its own disclosure
-//! budget."
+//! Step 5 of a release: the member evaluates every rule in its own copies of the policies, whose
+//! digests must match the request. It also checks its own disclosure budgets.
 
 use std::collections::BTreeMap;
 
@@ -23,8 +23,8 @@ use crate::release::Approvable;
 use crate::second_looks::open_until;
 use crate::trust::{JurisdictionTrust, PolicyCopies, Seat};
 
-/// The own policy copies permit the request, and the own budget has room. Only
-/// [`PolicyPassed::verify`] makes one.
+/// Proof that the member's own policy copies permit the request, and that its budgets have room.
+/// Only [`PolicyPassed::verify`] creates this type.
 #[derive(Clone, Debug)]
 pub struct PolicyPassed {
     request: RequestId,
@@ -35,29 +35,30 @@ pub struct PolicyPassed {
     basis: CaseBasis,
 }
 
-/// Why the member's own policy does not let it release.
+/// The reason that the member's policies or budgets do not allow a release.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum PolicyRefusal {
     /// The quorum is of another request.
     #[error("the approvals belong to another request")]
     OtherRequest,
-    /// There is no own copy of a policy.
+    /// The member has no copy of a jurisdiction's policy.
     #[error("this member has no copy of the policy of {0}")]
     NoCopy(Jurisdiction),
-    /// A rule stands in the way.
+    /// A rule forbids the release.
     #[error("the policy of {jurisdiction} does not allow it: {reason}")]
     Rule {
-        /// Whose policy.
+        /// The jurisdiction whose policy has the rule.
         jurisdiction: Jurisdiction,
         /// The refusal's code, where the rule has one.
         code: Option<RefusalCode>,
-        /// Which rule, and why.
+        /// The rule and the reason that it failed.
         reason: String,
     },
-    /// Nothing but the enforcing authority stands in the way: it clears the request, or its window ends.
+    /// Only the enforcing authority blocks the release. It must clear the request, or its time to
+    /// object must end.
     #[error("the enforcing authority can still object, under the policy of {0}")]
     EnforcingAuthority(Jurisdiction),
-    /// The selection is larger than the member lets out for one request.
+    /// The selection exceeds the member's budget for one request.
     #[error("{count} records are more than the {budget} that this member releases for one request")]
     RequestBudget {
         /// Records of the selection.
@@ -65,7 +66,8 @@ pub enum PolicyRefusal {
         /// The budget.
         budget: u32,
     },
-    /// A policy asks for more approvals than the committee's threshold; they may be on their way.
+    /// A policy requires more approvals than the committee's threshold, and they have not all
+    /// arrived.
     #[error("{counted} {role} slots approved, but the policy asks for {needed}")]
     TooFew {
         /// The role.
@@ -75,42 +77,43 @@ pub enum PolicyRefusal {
         /// How many the policies ask for.
         needed: usize,
     },
-    /// A reviewer objected, and the rights panel has not let the request go on; its decisions may be on their way.
+    /// A reviewer objected, and the rights panel has not cleared the request yet.
     #[error(
         "a reviewer objected, and {cleared} of the {needed} people needed from the rights panel \
          have let the request continue"
     )]
     Objection {
-        /// How many persons count.
+        /// The number of panel members who have cleared it.
         cleared: usize,
         /// How many the policies ask for.
         needed: usize,
     },
-    /// A person who signed something about it with a passkey can still look again, and withdraw the request.
+    /// A person who signed a statement or panel decision with a passkey still has time to review it
+    /// and withdraw the request.
     #[error("a decision that was signed with a passkey can still be taken back until {until}")]
     SecondLook {
-        /// When the time for that is over.
+        /// The end of that time.
         until: Timestamp,
     },
-    /// The case is another request's or selection's, or another member's.
+    /// The case belongs to another request, selection or member.
     #[error("the case belongs to another request or selection")]
     OtherCase,
-    /// An authority's or officer's day is used up.
+    /// An authority's or officer's daily budget is used up.
     #[error("{used} of {budget} {what} were answered today, so {more} more are too many")]
     OrderBudget {
-        /// What is counted.
+        /// The name of the budget.
         what: &'static str,
-        /// What this member answered on this day of log time, for other requests.
+        /// The amount that this member has used for other requests on this day of log time.
         used: u64,
-        /// What this request asks for.
+        /// The amount that this request needs.
         more: u32,
         /// The budget.
         budget: u32,
     },
-    /// The day's budget is used up.
+    /// The member's daily budget of records is used up.
     #[error("{used} of {budget} records were released today, so {count} more are too many")]
     DayBudget {
-        /// Records let out on this day of log time, for other requests.
+        /// The number of records released for other requests on this day of log time.
         used: u64,
         /// Records of the selection.
         count: u32,
@@ -120,11 +123,12 @@ pub enum PolicyRefusal {
 }
 
 impl PolicyPassed {
-    /// Evaluates the custody jurisdiction's policy, and the forum's where it is another one, from
-    /// the own copies; then the own budget, counted from the own releases in the log.
+    /// Evaluates the member's own copies of the custody jurisdiction's policy and, if it differs,
+    /// the forum's. Then checks the member's budgets, which are counted from its own releases in
+    /// the log.
     ///
     /// # Errors
-    /// [`PolicyRefusal`] names the rule or budget that stands in the way.
+    /// Returns [`PolicyRefusal`] with the rule or budget that forbids the release.
     pub fn verify(
         policies: &PolicyCopies,
         trust: &JurisdictionTrust,
@@ -158,7 +162,8 @@ impl PolicyPassed {
         let facts = RequestFacts {
             request: asked,
             stage: Stage::Release,
-            // The leader's clock may be ahead of the own one: what it has logged is not still to come.
+            // The leader's clock may be ahead of ours, but a logged request must not appear to be
+            // in the future.
             now: now.max(received),
             selected: Some(quorum.selection().count),
             people: case.people(),
@@ -200,8 +205,9 @@ impl PolicyPassed {
         })
     }
 
-    /// Whether the budgets have room for this release beside the member's own ones whose leaves are posted and not
-    /// folded yet. Posted all the same, the last of them would never go out: its leaf stands in a full day.
+    /// Checks that the budgets have room for this release in addition to the member's releases that
+    /// are `posted` but not yet folded. Without this check, the last of them could be logged on a
+    /// day that is already full, and could then never be sent.
     ///
     /// # Errors
     /// [`PolicyRefusal`] names the budget.
@@ -223,7 +229,7 @@ impl PolicyPassed {
             }
             let of = other.policy().asker();
             records.insert(request, of.records(other.intent().count));
-            // Those with an order are counted by their tickets.
+            // Requests with an order are counted by their tickets instead.
             let has_order = follower
                 .order_history()
                 .case(request)
@@ -244,41 +250,42 @@ impl PolicyPassed {
         check_budget_ahead(trust, follower, quorum, spending, now)
     }
 
-    /// The request.
+    /// Returns the request's id.
     pub fn request(&self) -> RequestId {
         self.request
     }
 
-    /// The selection.
+    /// Returns the selection's id.
     pub fn selection(&self) -> SelectionId {
         self.selection
     }
 
-    /// The member whose policies passed it.
+    /// Returns the seat of the member that made the check.
     pub fn seat(&self) -> Seat {
         self.seat
     }
 
-    /// Who asks, for the day's budget.
+    /// Returns the requesting party, for the daily budgets.
     pub(crate) fn asker(&self) -> &Asker {
         &self.asker
     }
 
-    /// Whether the rules would be told the same now. Hours can pass between the checks and the values, while nobody
-    /// cosigns.
+    /// Returns whether the rules would get the same facts now. If cosigning stalls, hours can pass
+    /// between the checks and computing the values.
     pub(crate) fn is_current(&self, follower: &LogFollower, now: Timestamp) -> bool {
         follower.case_basis(self.request, self.basis.until) == self.basis
             && self.basis.holds_at(now)
     }
 
-    /// Every rule's finding, custody first, each with whose policy it is.
+    /// Returns the rules' findings for each policy, the custody jurisdiction's first.
     pub fn evaluations(&self) -> &[(Jurisdiction, Evaluation)] {
         &self.evaluations
     }
 }
 
-/// Whether as many slots of each role approved as the larger quorum of both policies asks for. Before any
-/// rule: most of them cannot pass until then, and a member that refuses does so for good.
+/// Checks that each role has as many approvals as the stricter of the two policies requires. This
+/// runs before the rules, because most rules cannot pass without the approvals, and a member's
+/// refusal is final.
 fn check_quorums(
     policies: &PolicyCopies,
     request: &DisclosureRequest,
@@ -305,8 +312,9 @@ fn check_quorums(
     Ok(())
 }
 
-/// Whether nobody can look again at what passkeys have signed about the case. The page may have shown other words, and one
-/// page may have had a whole panel sign.
+/// Checks that the wait after the case's statements and panel decisions by passkey is over. A page
+/// may have displayed something other than what it had signed, and one page could have deceived a
+/// whole panel.
 fn check_second_look(
     trust: &JurisdictionTrust,
     follower: &LogFollower,
@@ -323,7 +331,8 @@ fn check_second_look(
     }
 }
 
-/// The larger rights panel's quorum of both policies; 0 where neither has a panel.
+/// Returns the larger of the two policies' quorums for the rights panel, or 0 if neither has a
+/// panel.
 pub(crate) fn panel_quorum(policies: &PolicyCopies, request: &DisclosureRequest) -> u8 {
     [request.jurisdiction, request.forum]
         .into_iter()
@@ -333,8 +342,9 @@ pub(crate) fn panel_quorum(policies: &PolicyCopies, request: &DisclosureRequest)
         .unwrap_or(0)
 }
 
-/// What a reviewer objects to, the rights panel must have let go on: a leader could show it to the other reviewers as
-/// if nobody had objected. Without an order there is no panel that could decide.
+/// Checks that the rights panel has cleared the request if a reviewer objected. Otherwise a leader
+/// could show it to the other reviewers as if there were no objection. A request without an order
+/// has no panel.
 fn check_panel(
     policies: &PolicyCopies,
     request: &DisclosureRequest,
@@ -356,7 +366,7 @@ fn check_panel(
     }
 }
 
-/// The digests of the own copies of both policies.
+/// Returns the digests of the member's own copies of both policies.
 pub(crate) fn pins(
     policies: &PolicyCopies,
     request: &DisclosureRequest,
@@ -371,7 +381,7 @@ pub(crate) fn pins(
     })
 }
 
-/// Every rule of the custody jurisdiction's policy, and of the forum's where it is another one.
+/// Evaluates every rule of the custody jurisdiction's policy and, if it differs, of the forum's.
 pub(crate) fn evaluate_both(
     policies: &PolicyCopies,
     facts: &RequestFacts<'_>,
@@ -399,22 +409,22 @@ fn permitted((of, evaluation): &(Jurisdiction, Evaluation)) -> Result<(), Policy
     }
 }
 
-/// Whose day is looked at, and which of the member's other releases count in it.
+/// The inputs for checking a member's daily budgets.
 #[derive(Clone, Copy)]
 pub(crate) struct Spending<'a> {
     /// The member.
     pub(crate) seat: Seat,
-    /// Who asks.
+    /// The requesting party.
     pub(crate) asker: &'a Asker,
-    /// The own release's leaf, which later ones do not stand in the way of: of two for which a day has no room the
-    /// first one goes out, and not neither.
+    /// The index of this release's own leaf. Only earlier releases count against it, so if a day
+    /// has room for only one of two releases, the first is sent rather than neither.
     pub(crate) before: u64,
     /// Records of releases that are posted and not folded yet.
     pub(crate) posted: &'a BTreeMap<RequestId, u32>,
 }
 
-/// The leaf of the member's release of a request, where it has one already: its process began anew, or another leader
-/// is attended.
+/// Returns the index of the member's existing release leaf for a request, or `u64::MAX` if it has
+/// none. It may have one after a restart or a change of leader.
 fn own_leaf(follower: &LogFollower, seat: Seat, request: RequestId) -> u64 {
     follower
         .facts()
@@ -423,8 +433,8 @@ fn own_leaf(follower: &LogFollower, seat: Seat, request: RequestId) -> u64 {
         .map_or(u64::MAX, |release| release.place.index)
 }
 
-/// The member's own releases of the day are leaves of the log that it folded itself, so that no
-/// counter of its own can be lost or reset.
+/// Checks the member's budgets for one request and for the day. Usage is counted from the member's
+/// own leaves in the log, so there is no separate counter that could be lost or reset.
 pub(crate) fn check_budget(
     trust: &JurisdictionTrust,
     follower: &LogFollower,
@@ -441,13 +451,15 @@ pub(crate) fn check_budget(
     check_budget_of_day(trust, follower, quorum, spending, budget_day(follower, now))
 }
 
-/// The day whose budget counts at `now`. Log time can run ahead of the own clock but never behind what was folded.
+/// Returns the day whose budget applies at `now`. It uses the later of the member's clock and the
+/// folded log time.
 pub(crate) fn budget_day(follower: &LogFollower, now: Timestamp) -> u64 {
     day_of(now.max(follower.log_time()))
 }
 
-/// As [`check_budget`], for a release whose leaf is still to be posted. A leader whose clock is behind stamps it with an
-/// instant that is over here, perhaps of a day that is full: a leaf keeps its stamp, and the release would never go out.
+/// Works like [`check_budget`], for a release whose leaf has not been posted yet. Just after
+/// midnight, it also checks the previous day. A leader whose clock is behind could stamp the leaf
+/// with that day, and if that day is full the release could never be sent.
 fn check_budget_ahead(
     trust: &JurisdictionTrust,
     follower: &LogFollower,
@@ -463,7 +475,8 @@ fn check_budget_ahead(
     check_budget_of_day(trust, follower, quorum, spending, day)
 }
 
-/// Whether this release fits into what the member's leaves have left of a day's budget.
+/// Checks that this release fits in the remainder of a day's budgets, given the member's earlier
+/// leaves.
 pub(crate) fn check_budget_of_day(
     trust: &JurisdictionTrust,
     follower: &LogFollower,
@@ -490,9 +503,9 @@ pub(crate) fn check_budget_of_day(
     Ok(())
 }
 
-/// Whether a request fits into what its authority, and the officer where an order came with it, have left of a
-/// day. What is counted are the requests that this member answered itself: nobody can use up an authority's day
-/// by asking in its name.
+/// Checks that a request fits in the daily budgets of its authority and, if it has an order, its
+/// officer. Only requests that this member has answered count, so an impostor cannot use up an
+/// authority's budget by asking in its name.
 fn check_orders_of_day(
     trust: &JurisdictionTrust,
     follower: &LogFollower,
@@ -532,7 +545,7 @@ fn check_orders_of_day(
     let subjects =
         |orders: &[&LoggedOrder]| -> u64 { orders.iter().map(|one| u64::from(one.subjects)).sum() };
     let (budget, named) = (trust.budget().orders, asker.subjects);
-    // Without an order no officer has signed for anything.
+    // A request without an order has no officer to charge.
     let by_officer = u32::from(officer.is_some());
     let counts: [(&'static str, u64, u32, u32); 4] = [
         (

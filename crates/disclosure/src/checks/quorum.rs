@@ -1,14 +1,17 @@
-//! Step 3: "QC for every certificate involved." QC(rd, selection) is, "in ONE cosigned checkpoint,
-//! valid approvals of the SAME rd and selection from at least t_W distinct workflow slots and t_L
-//! distinct legal-review slots of every certificate's current roster" (section 7). That the checkpoint is cosigned,
-//! [`crate::checks::ReleaseLogged`] demands: of the quorum and of the release after it at once.
+//! Step 3 of a release: the request needs a quorum certificate (docs/cryptography.md section 7).
+//! This consists of valid approvals of the same request and selection, under one checkpoint, from
+//! at least t distinct slots of each role in every certificate involved.
+//! [`crate::checks::ReleaseLogged`] later requires that a cosigned checkpoint covers both the
+//! quorum and the release.
 //!
-//! An approval by passkey counts once it can no longer be taken back, or is confirmed: every member waits for each that it
-//! counts, since the machine of who is deceived may be the one that does not wait ([`crate::second_looks`]).
+//! An approval by passkey counts once it is confirmed or its wait is over
+//! ([`crate::second_looks`]). Every member waits for each approval that it counts, because the
+//! deceived reviewer's own approver might be one that does not wait.
 //!
-//! Counted is only what is logged, and only from the own fold of the log. The current roster of a certificate
-//! is the one in force when the request was logged, so that everybody who decides names the same. Who has left
-//! counts for nothing; a successor only where the own trust file has it too; thresholds stay the certificate's.
+//! Only approvals in the member's own copy of the log count. They are checked against the roster
+//! that was in force when the request was logged, so that all reviewers name the same one. Members
+//! that have left do not count, and a successor counts only if the trust file lists it too.
+//! Thresholds are always the certificate's.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -26,21 +29,21 @@ use crate::follower::LogFollower;
 use crate::second_looks::{LoggedLook, Reconsidered};
 use crate::trust::{JurisdictionTrust, Seat};
 
-/// A decision to approve that counts.
+/// An approval that counts towards the quorum.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CountedDecision {
-    /// For which slot.
+    /// The slot that the approval is for.
     pub seat: Seat,
-    /// Who, by the own trust file.
+    /// The reviewer, as named in the member's trust file.
     pub person: Name,
-    /// With which key.
+    /// The key that signed the approval.
     pub key: IdentityKey,
     /// The decision's leaf.
     pub leaf_index: u64,
 }
 
-/// Enough approvals of one request and one selection from both roles, for every certificate
-/// involved. Only [`QuorumCertificate::verify`] makes one.
+/// Proof that one request and selection have enough approvals from both roles in every certificate
+/// involved. Only [`QuorumCertificate::verify`] creates this type.
 #[derive(Clone, Debug)]
 pub struct QuorumCertificate {
     request: RequestId,
@@ -52,7 +55,7 @@ pub struct QuorumCertificate {
     checkpoint: CheckpointReference,
 }
 
-/// Why there is no quorum.
+/// The reason that a request has no quorum.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum QuorumRefusal {
     /// The request was verified under another checkpoint.
@@ -67,7 +70,7 @@ pub enum QuorumRefusal {
     /// No certificate, or more than a shard can have.
     #[error("the records belong to {0} certificates: there must be at least one, and not too many")]
     Certificates(usize),
-    /// A certificate is not that of the own trust file.
+    /// The member's trust file does not accept a certificate.
     #[error("a certificate was refused")]
     Certificate(#[from] CertificateError),
     /// A certificate is of another jurisdiction.
@@ -86,16 +89,16 @@ pub enum QuorumRefusal {
         /// How many are needed.
         needed: usize,
     },
-    /// The same, while approvals by passkey can still be taken back.
+    /// Too few approvals count so far, but an approval by passkey is still in its wait.
     #[error(
         "too few approvals count yet: one that was signed with a passkey can be taken back until \
          {until}"
     )]
     Waits {
-        /// When the next one counts.
+        /// The time at which the next approval starts to count.
         until: Timestamp,
     },
-    /// One person stands behind the decisions of two slots.
+    /// One person decided for two slots.
     #[error("one person decided for {} slot {} and for {} slot {}", first.role, first.slot, second.role, second.slot)]
     SamePerson {
         /// The slot counted first.
@@ -109,13 +112,13 @@ pub enum QuorumRefusal {
 }
 
 impl QuorumCertificate {
-    /// Counts the logged approvals of a request and a selection, as far as they count at `now`.
+    /// Counts the logged approvals of a request and a selection that are valid at `now`.
     ///
-    /// `certificates` are all certificates involved: those under which the selection's records are
-    /// sealed. Each is verified again, against the own trust file.
+    /// `certificates` must have every certificate under which the selection's records are sealed.
+    /// Each is verified again against the member's trust file.
     ///
     /// # Errors
-    /// [`QuorumRefusal`] names what is missing.
+    /// Returns [`QuorumRefusal`] for the first requirement that is not met.
     pub fn verify(
         checkpoint: &FoldedCheckpoint,
         follower: &LogFollower,
@@ -159,7 +162,7 @@ impl QuorumCertificate {
                 Some(until) => QuorumRefusal::Waits { until },
                 None => refusal,
             })?;
-        // After something was taken back, members log their releases anew.
+        // After a decision is taken back, members must log their releases again.
         let taken_back = looks.iter().rfind(|logged| logged.look.takes_back());
         Ok(Self {
             request: request.id(),
@@ -175,39 +178,40 @@ impl QuorumCertificate {
         })
     }
 
-    /// The request.
+    /// Returns the request's id.
     pub fn request(&self) -> RequestId {
         self.request
     }
 
-    /// The selection as it was logged.
+    /// Returns the selection as it was logged.
     pub fn selection(&self) -> &Selection {
         &self.selection
     }
 
-    /// The certificates involved, each verified against the own trust file, with whoever sat in their slots when
-    /// the request was logged.
+    /// Returns the certificates involved. Each is verified against the member's trust file, and has
+    /// the members that occupied its slots when the request was logged.
     pub fn certificates(&self) -> &BTreeMap<CertificateId, VerifiedCertificate> {
         &self.certificates
     }
 
-    /// The counted decisions, in canonical order of their slots.
+    /// Returns the counted approvals, in the canonical order of their slots.
     pub fn decisions(&self) -> &[CountedDecision] {
         &self.decisions
     }
 
-    /// The slots whose reviewers refused, whatever selection they named: none of them is counted.
+    /// Returns the slots whose reviewers refused, for any selection. None of these slots is
+    /// counted.
     pub fn objections(&self) -> &BTreeSet<Seat> {
         &self.objections
     }
 
-    /// The least size of the log at which the quorum was complete: a release leaf belongs at this
-    /// index or later.
+    /// Returns the smallest log size at which the quorum was complete. A release leaf must have
+    /// this index or a later one.
     pub fn complete_at(&self) -> u64 {
         self.complete_at
     }
 
-    /// Under which checkpoint.
+    /// Returns the checkpoint under which the check was made.
     pub fn checkpoint(&self) -> CheckpointReference {
         self.checkpoint
     }
@@ -224,7 +228,7 @@ fn involved(
     }
     let mut involved = BTreeMap::new();
     for certificate in certificates {
-        // The caller's verification may have been against another roster than this trust's.
+        // The caller may have verified it against a different trust file.
         let certificate = trust.verify_certificate_again(certificate)?;
         if certificate.body().jurisdiction != trust.jurisdiction() {
             return Err(QuorumRefusal::CertificateJurisdiction);
@@ -243,7 +247,7 @@ fn involved(
     Ok(involved)
 }
 
-/// What decisions are counted for.
+/// The request, selection and certificates for which decisions are counted.
 struct Ballot<'a> {
     request: &'a LoggedRequest,
     selection: SelectionId,
@@ -253,8 +257,8 @@ struct Ballot<'a> {
     now: Timestamp,
 }
 
-/// One decision per slot, the first that counts; the slots with a valid refusal, which count no more; and when the next
-/// approval counts that does not yet.
+/// The result of counting: the first valid approval of each slot, the slots that refused and so do
+/// not count, and the time at which the next waiting approval starts to count.
 type Count = (Vec<CountedDecision>, BTreeSet<Seat>, Option<Timestamp>);
 
 impl Ballot<'_> {
@@ -311,8 +315,8 @@ impl Ballot<'_> {
         Ok((counted.into_values().collect(), refused, next))
     }
 
-    /// The person behind a decision on this request, if it is validly signed by a key that belongs
-    /// to its slot in every certificate and in the own trust file.
+    /// Returns the person who made a decision on this request. The decision must be validly signed
+    /// by a key that belongs to its slot in every certificate and in the member's trust file.
     fn person(&self, decision: &LoggedDecision) -> Option<&Name> {
         let approval = &decision.approval;
         let statement = &approval.statement;
@@ -323,7 +327,8 @@ impl Ballot<'_> {
         (same && is_signed()).then_some(person)
     }
 
-    /// The person behind a key that belongs to a slot in every certificate and in the own trust file.
+    /// Returns the owner of a key, if the key belongs to this slot in every certificate and in the
+    /// member's trust file.
     fn reviewer(&self, Seat { role, slot }: Seat, key: &IdentityKey) -> Option<&Name> {
         let person = self.trust.roster().reviewer(role, slot, key)?;
         let of_slot = self
@@ -333,7 +338,8 @@ impl Ballot<'_> {
         of_slot.then_some(person)
     }
 
-    /// Whether a statement is about this selection and exactly these certificates and rosters.
+    /// Returns whether a statement is about this selection and exactly these certificates and
+    /// rosters.
     fn is_of_ballot(&self, statement: &ApprovalStatement) -> bool {
         let rosters = self.certificates.values().map(|seated| RosterReference {
             certificate: seated.id(),
@@ -342,7 +348,7 @@ impl Ballot<'_> {
         statement.selection == self.selection && statement.rosters.iter().copied().eq(rosters)
     }
 
-    /// The least size at which both roles had their quorum.
+    /// Returns the smallest log size at which both roles had their quorum.
     fn complete_at(&self, decisions: &[CountedDecision]) -> Result<u64, QuorumRefusal> {
         let mut size = 0;
         for role in Role::ALL {
@@ -366,8 +372,9 @@ impl Ballot<'_> {
         Ok(size)
     }
 
-    /// The highest threshold of all certificates, and never below two. The own trust file's was held against each
-    /// when it was signed, and may have grown since: what was sealed before has no more members than its certificate.
+    /// Returns a role's highest threshold among the certificates, and at least two. The trust
+    /// file's threshold is not used. It was checked when each certificate was signed and may have
+    /// grown since, but old records have only the members of their own certificate.
     fn needed(&self, role: Role) -> usize {
         let of = |certificate: &VerifiedCertificate| {
             certificate.body().committee(role).threshold.needed()

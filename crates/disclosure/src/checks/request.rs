@@ -1,5 +1,6 @@
-//! Step 2: "rd included, recomputed, not expired, no refusal or recall; recipient key certified for
-//! that authority or desk."
+//! Step 2 of a release: the request's recomputed id must be in the log, and the request must not be
+//! expired, refused or recalled. The member's trust file must allow its recipient to receive
+//! records for its authority.
 
 use bailiwick_envelope::request::DisclosureRequest;
 use bailiwick_envelope::{Canonical, DecodeError};
@@ -11,8 +12,8 @@ use crate::follower::LogFollower;
 use crate::follower::ended_requests::is_over;
 use crate::trust::{JurisdictionTrust, TrustedRecipient};
 
-/// A request that is logged under a checkpoint, alive, and whose recipient the own trust
-/// file names. Only [`LoggedRequest::verify`] makes one.
+/// Proof that a request is logged under a checkpoint, is still live, and has a recipient from the
+/// member's trust file. Only [`LoggedRequest::verify`] creates this type.
 #[derive(Clone, Debug)]
 pub struct LoggedRequest {
     request: DisclosureRequest,
@@ -21,10 +22,10 @@ pub struct LoggedRequest {
     checkpoint: CheckpointReference,
 }
 
-/// Why nothing is released for a request.
+/// The reason that a request fails its check.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum RequestRefusal {
-    /// The bytes are no canonical request.
+    /// The bytes are not a canonical request.
     #[error("request: {0}")]
     Malformed(#[from] DecodeError),
     /// The request is for another custody jurisdiction.
@@ -37,7 +38,7 @@ pub enum RequestRefusal {
         /// The checkpoint's size.
         size: u64,
     },
-    /// The request has lapsed, or was logged before any that may still be open.
+    /// The request has lapsed, or was logged so long ago that it cannot still be open.
     #[error("request.not_after: the request has expired")]
     Expired,
     /// The request was refused.
@@ -52,7 +53,7 @@ pub enum RequestRefusal {
         /// The recall's leaf.
         index: u64,
     },
-    /// The recipient's name, key and certificate are not one of the trust file's.
+    /// The recipient's name, key and certificate do not match any recipient in the trust file.
     #[error(
         "request.recipient: name, key and certificate do not match a recipient in the trust file"
     )]
@@ -104,36 +105,37 @@ impl LoggedRequest {
         })
     }
 
-    /// The request.
+    /// Returns the request.
     pub fn request(&self) -> &DisclosureRequest {
         &self.request
     }
 
-    /// `rd`, recomputed.
+    /// Returns the request's recomputed id, `rd`.
     pub fn id(&self) -> RequestId {
         self.id
     }
 
-    /// Where its leaf stands.
+    /// Returns the index and log time of the request's leaf.
     pub fn place(&self) -> LeafPlace {
         self.place
     }
 
-    /// Under which checkpoint.
+    /// Returns the checkpoint under which the check was made.
     pub fn checkpoint(&self) -> CheckpointReference {
         self.checkpoint
     }
 }
 
-/// Not expired by the own clock nor by log time, not refused, not recalled: by everything that the
-/// follower knows, however late it was logged.
+/// Checks that a request has not expired by the member's clock or by log time, and was neither
+/// refused nor recalled. This uses all folded leaves, even those beyond the checkpoint.
 pub(crate) fn check_alive(
     request: &DisclosureRequest,
     history: &RequestHistory,
     follower: &LogFollower,
     now: Timestamp,
 ) -> Result<(), RequestRefusal> {
-    // Whatever its end: the other releases of its days may be forgotten, and no budget could be checked any more.
+    // Reject a request this old regardless of its `not_after`. Other releases of its days may be
+    // forgotten, so its budgets can no longer be checked.
     let is_outlived = history
         .logged()
         .is_some_and(|place| is_over(place.logged_at, follower.log_time()));

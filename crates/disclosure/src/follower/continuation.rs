@@ -1,13 +1,13 @@
-//! A log that goes on under a new origin, as a member sees it: its people have agreed by their trust file,
-//! and what it folded itself of the log before does not speak against it.
+//! A member's side of continuing a log under a new origin. The member accepts a continuation only
+//! if its own trust file states it and its own copy of the old log does not contradict it.
 //!
 //! ```text
 //! follower of the log before + trust file --verify--> AcceptedContinuation --sign--> signature
 //!                                                                         `--> follower of the new log
 //! ```
-//! The new follower has nothing of the log before but the own committee's releases and the orders behind
-//! them, so that no budget begins anew, refusals and recalls, each authority's latest entry, and a freeze
-//! that is in force. Requests are not in it, and nothing is released for them.
+//! The new follower keeps only part of the old state: releases and the orders behind them, so that
+//! no budget is reset; refusals and recalls; each authority's latest entry; and any freeze in
+//! force. The requests themselves do not carry over, and nothing is released for them.
 
 use bailiwick_envelope::certificate::MemberSignature;
 use bailiwick_envelope::continuation::{Continuation, LogBefore, SignedContinuation, TreeHead};
@@ -17,18 +17,18 @@ use crate::follower::LogFollower;
 use crate::keys::{KeysError, MemberKeys};
 use crate::trust::JurisdictionTrust;
 
-/// A continuation that the own people and the own log allow. Only [`AcceptedContinuation::verify`] makes
-/// one, and only one of these is signed.
+/// A continuation that agrees with the member's trust file and its copy of the old log. Only
+/// [`AcceptedContinuation::verify`] creates this type, and a member signs no other continuation.
 #[derive(Clone, Debug)]
 pub struct AcceptedContinuation {
     continuation: Continuation,
     follower: LogFollower,
 }
 
-/// Why a member goes on with no other log than the one that it follows.
+/// The reason that a member refuses to switch to a new log.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ContinuationRefusal {
-    /// The trust file names another log and does not say that it goes on from the followed one.
+    /// The trust file names another log, but does not say that it continues the followed one.
     #[error(
         "this member follows the log {followed}, but the trust file names {trusted} and does not \
          say in `continues` that it continues the first"
@@ -36,47 +36,49 @@ pub enum ContinuationRefusal {
     NotTold {
         /// The followed log's origin.
         followed: String,
-        /// The trust file's.
+        /// The origin in the trust file.
         trusted: String,
     },
-    /// More was cosigned than the trust file says: the gap is larger than people were told.
+    /// The member has followed more leaves than the trust file says were cosigned, so more was lost
+    /// than its operators were told.
     #[error(
         "this member has followed {folded} leaves of {origin}, but continues.cosigned says \
          {told}, so more is lost than the trust file says: use this member's checkpoint \
          (`operator snapshot checkpoint`)"
     )]
     More {
-        /// The log before.
+        /// The old log's origin.
         origin: String,
         /// Leaves that this member has folded.
         folded: u64,
-        /// The trust file's word.
+        /// The cosigned size in the trust file.
         told: u64,
     },
-    /// What came back is no part of the log that was followed.
+    /// The trust file's root for the old log differs from the one that this member computed.
     #[error(
         "continues: the {leaves} leaves of {origin} differ from those that this member has \
          followed"
     )]
     Fork {
-        /// The log before.
+        /// The old log's origin.
         origin: String,
-        /// At which size.
+        /// The size at which the roots differ.
         leaves: u64,
     },
 }
 
 impl AcceptedContinuation {
-    /// Compares what the trust file says of the log before with what this member has folded of it.
+    /// Compares the trust file's description of the old log with this member's own copy of it.
     ///
     /// # Errors
-    /// [`ContinuationRefusal`]; the member then follows nothing until people have looked.
+    /// Returns [`ContinuationRefusal`]. The member then follows no log until its operators have
+    /// resolved the conflict.
     pub fn verify(
         trust: &JurisdictionTrust,
         before: &LogFollower,
     ) -> Result<Self, ContinuationRefusal> {
         let told = trust.continuation();
-        // A member that has followed nothing yet has only its people's word.
+        // A member that has followed nothing yet can only rely on its trust file.
         let blank = before.size() == 0;
         let continuation = told
             .filter(|told| blank || told.before.origin == before.origin())
@@ -115,19 +117,19 @@ impl AcceptedContinuation {
         })
     }
 
-    /// What is agreed to.
+    /// Returns the accepted continuation.
     pub fn continuation(&self) -> &Continuation {
         &self.continuation
     }
 
-    /// The follower of the new log, of which nothing was seen.
+    /// Returns the follower for the new log, which has seen no leaves.
     pub fn follower(&self) -> &LogFollower {
         &self.follower
     }
 }
 
 impl MemberKeys {
-    /// Signs how a log goes on.
+    /// Signs an accepted continuation.
     ///
     /// # Errors
     /// [`KeysError::NoSeat`].
@@ -142,7 +144,7 @@ impl MemberKeys {
     }
 }
 
-/// How the followed log must begin, by the own trust file.
+/// The way in which the followed log must begin, according to the member's trust file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Beginning(Option<(Continuation, bailiwick_envelope::certificate::TrustRoster)>);
 
@@ -152,8 +154,9 @@ impl Beginning {
         Self(told.map(|told| (told, trust.roster().clone())))
     }
 
-    /// Whether the leaf may stand there: the second one is the signed continuation that people were told
-    /// of, where there is one; and there is no other.
+    /// Returns whether a leaf is allowed at `index`. If the trust file states a continuation, the
+    /// second leaf must be exactly that continuation, validly signed. No other leaf may be a
+    /// continuation.
     pub(crate) fn allows(&self, index: u64, leaf: &OpenedLeaf) -> bool {
         let signed: Option<&SignedContinuation> = match &leaf.content {
             LeafContent::Continuation(signed) => Some(signed),

@@ -1,5 +1,5 @@
-//! What each member has released, by UTC days of log time: a day's budgets are counted from these, without a look at
-//! all that the log ever said.
+//! An index of each member's releases by UTC day of log time. Daily budgets are counted from it
+//! without scanning the whole log.
 
 use bailiwick_types::RequestId;
 
@@ -7,12 +7,12 @@ use crate::facts::{LoggedRelease, RequestHistory, day_of};
 use crate::follower::shared_map::{SharedMap, get_or_insert_with};
 use crate::trust::Seat;
 
-/// A release as its day's budgets count it. They are ordered by day, then as the log has them.
+/// A release as the daily budgets count it. Releases are ordered by day and then by log order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct DailyRelease {
     /// The day.
     pub(crate) day: u64,
-    /// The index of its leaf; 0 for one of a log that this one goes on from.
+    /// The index of the release's leaf, or 0 if it was in an earlier log.
     pub(crate) leaf: u64,
     /// The request.
     pub(crate) request: RequestId,
@@ -28,12 +28,13 @@ impl DailyRelease {
     }
 }
 
-/// What a release adds to its day.
+/// A release's contribution to its day's budget.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 struct Added {
-    /// Its records, beyond those of the member's releases of the same request before it on this day.
+    /// The number of its records beyond those in the member's earlier releases of the same request
+    /// that day.
     records: u32,
-    /// Whether there was none before it on this day.
+    /// Whether it is the member's first release of the request that day.
     is_first: bool,
 }
 
@@ -44,7 +45,7 @@ pub(crate) struct DailyReleases {
 }
 
 impl DailyReleases {
-    /// The releases that these requests have.
+    /// Builds the index from the releases of these requests.
     pub(crate) fn of<'a>(requests: impl Iterator<Item = &'a RequestHistory>) -> Self {
         let mut all = Self::default();
         for history in requests {
@@ -56,7 +57,7 @@ impl DailyReleases {
         all
     }
 
-    /// Notes the last release of the log, with those of the same request `before` it.
+    /// Adds a new release. `before` has the earlier releases of the same request.
     pub(crate) fn note(&mut self, before: &[LoggedRelease], release: &LoggedRelease) {
         let place = |release: &LoggedRelease| (release.seat(), day_of(release.place.logged_at));
         let (seat, day) = place(release);
@@ -65,7 +66,8 @@ impl DailyReleases {
             .filter(|other| place(other) == (seat, day))
             .map(|other| other.intent.count)
             .max();
-        // A request's releases in a log before this one count as one: they have no leaves here.
+        // A request's releases in an earlier log share one entry, because they have no leaves in
+        // this log.
         let counted = (seat, DailyRelease::of(release));
         let added = get_or_insert_with(&mut self.all, counted, Added::default);
         added.records += release.intent.count.saturating_sub(known.unwrap_or(0));
@@ -80,7 +82,7 @@ impl DailyReleases {
         }
     }
 
-    /// A member's releases from a day on.
+    /// Iterates over a member's releases from `day` on.
     fn releases(&self, seat: Seat, day: u64) -> impl Iterator<Item = (&DailyRelease, &Added)> {
         let first = DailyRelease {
             day,
@@ -93,7 +95,7 @@ impl DailyReleases {
             .map(|((_, release), added)| (release, added))
     }
 
-    /// The releases of a member's day that were logged before a leaf.
+    /// Iterates over a member's releases on `day` that were logged before `leaf`.
     fn before(
         &self,
         seat: Seat,
@@ -104,7 +106,8 @@ impl DailyReleases {
             .take_while(move |(release, _)| release.day == day && release.leaf < leaf)
     }
 
-    /// Records that they let out, of the requests that count.
+    /// Sums the records of a member's releases on `day` before `leaf`, for the requests that
+    /// `counts` accepts.
     pub(crate) fn records(
         &self,
         seat: Seat,
@@ -118,7 +121,7 @@ impl DailyReleases {
             .sum()
     }
 
-    /// The requests that they are of, each once.
+    /// Iterates over the distinct requests that a member released on `day` before `leaf`.
     pub(crate) fn requests(
         &self,
         seat: Seat,
@@ -130,7 +133,7 @@ impl DailyReleases {
             .map(|(release, _)| release.request)
     }
 
-    /// What a member has released from a day on, each request once for each day.
+    /// Iterates over a member's releases from `day` on, with each request at most once per day.
     pub(crate) fn since(&self, seat: Seat, day: u64) -> impl Iterator<Item = &DailyRelease> {
         self.releases(seat, day)
             .filter(|(_, added)| added.is_first)

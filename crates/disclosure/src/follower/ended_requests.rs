@@ -1,17 +1,18 @@
-//! Requests that ended long ago. Of these a followed log keeps the ids alone, so that what an approver remembers has the
-//! size of what is alive, however old the log is.
+//! Requests that ended long ago. A follower keeps only their ids, so its state grows with the
+//! number of recent requests rather than with the age of the log.
 //!
 //! ```text
 //! the log names a request last
 //!   -> 773 days, and up to 28 more   everything that it says of the request is forgotten
 //!   -> for ever                      the id stays, and whether the request was answered: 33 bytes
 //! ```
-//! By then no vault lets it be released, its recipient has had the time to fetch the answer, and vaults have deleted it,
-//! unless its users are still to be told. Whatever is logged of it later counts for nothing, so that nobody brings it back by
-//! logging it again.
+//! By then, no vault lets the request be released, and its recipient has had time to fetch the
+//! answer. Vaults have deleted it, unless its users have yet to be notified. Later leaves about it
+//! are ignored, so logging it again cannot revive it.
 //!
-//! All of this follows from the leaves and their dates: who has folded the same leaves has forgotten the same. Only where a
-//! leaf was dated ahead, which counts from when it is folded, two members may have forgotten different requests.
+//! Forgetting depends only on the leaves and their dates, so members that have folded the same
+//! leaves have forgotten the same requests. The one exception is a leaf that was dated ahead, which
+//! counts from the time each member folded it.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -22,39 +23,42 @@ use serde::{Deserialize, Serialize};
 
 use crate::facts::{SECONDS_PER_DAY, day_of};
 
-/// How long a request is remembered after the log has named it last. These are whole days: no other release of a day is
-/// forgotten while a request of that day can still be released.
+/// How long a request is remembered after the last leaf that names it. This is a whole number of
+/// days, so that none of a day's releases is forgotten while a request of that day can still be
+/// released.
 const REMEMBERED: Duration = REQUEST_LIFETIME
     .saturating_add(DELIVERY_TIME)
     .saturating_add(CASES_KEPT);
-/// Who forgets has to look at all requests: that is done once in so many days.
+/// Forgetting scans all requests, so it is done only once in this many days.
 const ROUND_DAYS: u64 = 28;
-/// An officer is known by answered orders that were logged at most so long before the next one. These are remembered for
-/// six weeks more: an officer whom members knew when they assessed an emergency is still known when they release it.
+/// An officer counts as known if one of their answered orders was logged within this time before
+/// the new one. Orders are remembered six weeks longer, so an officer who was known when members
+/// assessed an emergency is still known when they release it.
 pub(crate) const OFFICER_KNOWN: Duration = Duration::from_secs(2 * 365 * SECONDS_PER_DAY);
 
-/// The ids of requests that ended long ago, ascending, each with whether it was answered in this very log. A copy costs the
-/// same however many there are.
+/// The ids of requests that ended long ago, in ascending order, each with whether it was answered
+/// in this log. Cloning takes constant time.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct EndedRequests(Arc<Vec<(RequestId, bool)>>);
 
 impl EndedRequests {
-    /// Whether there are none.
+    /// Returns whether the set is empty.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
-    /// How many there are.
+    /// Returns the number of requests in the set.
     pub(crate) fn len(&self) -> usize {
         self.0.len()
     }
 
-    /// Whether a request is one of them.
+    /// Returns whether the set contains `request`.
     pub fn has(&self, request: RequestId) -> bool {
         self.0.binary_search_by_key(&request, |(id, _)| *id).is_ok()
     }
 
-    /// Those that were answered. Vaults still have some of them: while their users are to be told, for up to ten years.
+    /// Iterates over the requests that were answered. Vaults keep some of these for up to ten
+    /// years, until their users are notified.
     pub(crate) fn answered(&self) -> impl Iterator<Item = RequestId> {
         self.0
             .iter()
@@ -62,34 +66,35 @@ impl EndedRequests {
             .map(|(id, _)| *id)
     }
 
-    /// Adds requests that are none of them yet.
+    /// Adds requests, which must not be in the set yet.
     pub(crate) fn add(&mut self, ended: Vec<(RequestId, bool)>) {
         if !ended.is_empty() {
             let all = Arc::make_mut(&mut self.0);
             all.extend(ended);
-            // Not the unstable sort, which takes no advantage of what is in order.
+            // The stable sort is faster here, because most of the list is already in order.
             all.sort();
         }
     }
 
-    /// The same in the log that goes on from this one, where nothing was answered yet.
+    /// Returns the set for the log that continues this one, in which no request has been answered
+    /// yet.
     pub(crate) fn continued(&self) -> Self {
         let ids = self.0.iter().map(|(id, _)| (*id, false));
         Self(Arc::new(ids.collect()))
     }
 }
 
-/// Which round of [`ROUND_DAYS`] an instant falls into.
+/// Returns the number of the round of [`ROUND_DAYS`] that contains `at`.
 fn round(at: Timestamp) -> u64 {
     day_of(at) / ROUND_DAYS
 }
 
-/// Whether more requests may be over at a leaf than at the one before, by their log times.
+/// Returns whether a new round began between two log times, so that more requests may be over.
 pub(crate) fn is_next_round(before: Timestamp, now: Timestamp) -> bool {
     round(before) < round(now)
 }
 
-/// Whether a request that the log named last at one time is over for good at another one, `now`.
+/// Returns whether a request that the log last named at `named_at` is over for good at `now`.
 pub(crate) fn is_over(named_at: Timestamp, now: Timestamp) -> bool {
     let begin = Timestamp::from_seconds(round(now) * ROUND_DAYS * SECONDS_PER_DAY);
     named_at < begin.minus(REMEMBERED)

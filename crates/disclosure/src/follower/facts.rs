@@ -1,5 +1,6 @@
-//! What a log says, folded leaf by leaf. Facts are what was logged, not what is true: whether a
-//! logged approval counts is for [`crate::checks::QuorumCertificate`] to say.
+//! The facts that a log states about requests, certificates and freezes, folded leaf by leaf. They
+//! record what was logged, and are not verified here. [`crate::checks::QuorumCertificate`] decides
+//! whether a logged approval counts.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -18,12 +19,12 @@ use crate::follower::memoized::Memoized;
 use crate::follower::shared_map::{SharedMap, get_or_insert_with};
 use crate::trust::Seat;
 
-/// Where and when a leaf stands.
+/// A leaf's index and log time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LeafPlace {
     /// The leaf's index.
     pub index: u64,
-    /// When it was logged, by log time.
+    /// The leaf's log time.
     pub logged_at: Timestamp,
 }
 
@@ -32,7 +33,7 @@ pub struct LeafPlace {
 pub struct LoggedDecision {
     /// The decision as it was logged; not yet verified.
     pub approval: Approval,
-    /// Where.
+    /// The decision's leaf.
     pub place: LeafPlace,
 }
 
@@ -41,18 +42,19 @@ pub struct LoggedDecision {
 pub struct LoggedRelease {
     /// The intent as it was logged; not yet verified.
     pub intent: ReleaseIntent,
-    /// Where.
+    /// The release's leaf.
     pub place: LeafPlace,
 }
 
 impl LoggedRelease {
-    /// The member that it names.
+    /// Returns the seat that the release names.
     pub(crate) fn seat(&self) -> Seat {
         let ReleaseIntent { role, slot, .. } = self.intent;
         Seat { role, slot }
     }
 
-    /// The index of its leaf; 0 for one of a log that this one goes on from, which is before all that is logged here.
+    /// Returns the index of the release's leaf. A release from an earlier log has index 0, which
+    /// sorts before all releases in this log.
     pub(crate) fn leaf(&self) -> u64 {
         match self.place.index {
             EARLIER_LOG => 0,
@@ -71,47 +73,47 @@ pub struct RequestHistory {
     refusal: Option<(RefusalCode, LeafPlace)>,
     recall: Option<LeafPlace>,
     delivery: Option<(u32, LeafPlace)>,
-    /// A member who has released it, with the key that verified one of the releases.
+    /// A cache of one verified release: the member's seat and the key that verified it.
     #[serde(skip)]
     released_by: Memoized<(Seat, IdentityKey)>,
 }
 
 impl RequestHistory {
-    /// Where the request itself was logged first.
+    /// Returns the first leaf that logged the request itself.
     pub fn logged(&self) -> Option<LeafPlace> {
         self.request
     }
 
-    /// The frozen selections, in order of the log; usually one.
+    /// Returns the frozen selections in log order. There is usually one.
     pub fn selections(&self) -> &[(Selection, LeafPlace)] {
         &self.selections
     }
 
-    /// The selection with this id and where it was logged first.
+    /// Returns the selection with this id, and the first leaf that logged it.
     pub fn selection(&self, id: SelectionId) -> Option<(&Selection, LeafPlace)> {
         let found = self.selections.iter().find(|(s, _)| s.id() == id)?;
         Some((&found.0, found.1))
     }
 
-    /// The decisions, in order of the log.
+    /// Returns the decisions in log order.
     pub fn decisions(&self) -> &[LoggedDecision] {
         &self.decisions
     }
 
-    /// The releases, in order of the log.
+    /// Returns the releases in log order.
     pub fn releases(&self) -> &[LoggedRelease] {
         &self.releases
     }
 
-    /// The releases of one member.
+    /// Iterates over one member's releases.
     pub fn releases_of(&self, seat: Seat) -> impl Iterator<Item = &LoggedRelease> {
         self.releases
             .iter()
             .filter(move |release| release.seat() == seat)
     }
 
-    /// Whether its recipient may still want what a member has released of it. What was released in a log before this one
-    /// nobody can ask for here.
+    /// Returns whether the recipient may still want this member's release. A release from an
+    /// earlier log cannot be asked for in this one.
     pub fn is_undelivered(&self, seat: Seat) -> bool {
         self.request.is_some()
             && self.delivery.is_none()
@@ -119,8 +121,8 @@ impl RequestHistory {
             && self.releases_of(seat).next().is_some()
     }
 
-    /// Whether a member has released it, by the key that `identity` gives for its seat: what nobody signed, any leader
-    /// can log.
+    /// Returns whether any member has validly released the request. `identity` gives each seat's
+    /// key. The signature must be checked, because a leader can log unsigned releases.
     pub(crate) fn is_released(&self, identity: impl Fn(Seat) -> Option<IdentityKey>) -> bool {
         let known = self.released_by.0.get();
         if known.is_some_and(|(seat, key)| identity(*seat) == Some(*key)) {
@@ -139,24 +141,27 @@ impl RequestHistory {
         true
     }
 
-    /// The first refusal.
+    /// Returns the first refusal.
     pub fn refusal(&self) -> Option<(RefusalCode, LeafPlace)> {
         self.refusal
     }
 
-    /// The first recall or withdrawal.
+    /// Returns the first recall or withdrawal.
     pub fn recall(&self) -> Option<LeafPlace> {
         self.recall
     }
 
-    /// The first delivery, with how many records the recipient opened.
+    /// Returns the first delivery, with the number of records that the recipient opened.
     pub fn delivery(&self) -> Option<(u32, LeafPlace)> {
         self.delivery
     }
 
-    /// Whether the request was answered, if it is over for good at a log time, `now`. Its order's leaf is folded elsewhere.
-    /// What people state of it puts its end off no further: that its users were told they may state years later. What was
-    /// logged after its end counts for nothing: an earlier release may have folded that.
+    /// If the request is over for good at log time `now`, returns whether it was answered. `order`
+    /// is its order's leaf, which is folded elsewhere.
+    ///
+    /// Statements do not postpone the end, because notice to users may be stated years later.
+    /// Leaves logged after the end are ignored, although an earlier release of this program may
+    /// have folded them.
     pub(crate) fn ended(&self, order: Option<LeafPlace>, now: Timestamp) -> Option<bool> {
         let refusal = self.refusal.map(|(_, place)| place);
         let delivery = self.delivery.map(|(_, place)| place);
@@ -182,14 +187,15 @@ impl RequestHistory {
     }
 }
 
-/// Everything that a log says, but for requests that ended long ago. A copy costs the same however much that is.
+/// The facts that a log states, except about requests that ended long ago. Cloning takes constant
+/// time.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(from = "StoredFacts")]
 pub struct LogFacts {
     requests: SharedMap<RequestId, Arc<RequestHistory>>,
     certificates: Arc<BTreeMap<CertificateId, LeafPlace>>,
     freeze: Option<Freeze>,
-    /// Made of `requests` when the serialised form is read, which does not have it.
+    /// An index that is not serialised, and is rebuilt from `requests` on loading.
     #[serde(skip)]
     daily_releases: DailyReleases,
 }
@@ -214,48 +220,49 @@ impl From<StoredFacts> for LogFacts {
     }
 }
 
-/// A freeze that was not ended.
+/// A freeze that is still in force.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Freeze {
-    /// Where it was logged.
+    /// The freeze's leaf.
     pub place: LeafPlace,
-    /// Who ordered it.
+    /// The identity that ordered the freeze.
     pub by: Name,
 }
 
 impl LogFacts {
-    /// What the log says about a request, if anything.
+    /// Returns a request's history, if the log names it.
     pub fn request(&self, id: RequestId) -> Option<&RequestHistory> {
         self.requests.get(&id).map(Arc::as_ref)
     }
 
-    /// All requests that the log names, in order of their ids.
+    /// Iterates over all requests that the log names, ordered by id.
     pub fn requests(&self) -> impl Iterator<Item = (&RequestId, &RequestHistory)> {
         self.requests.iter().map(|(id, history)| (id, &**history))
     }
 
-    /// All certificates that the log names, in order of their ids.
+    /// Iterates over all certificates that the log names, ordered by id.
     pub fn certificates(&self) -> impl Iterator<Item = CertificateId> {
         self.certificates.keys().copied()
     }
 
-    /// Where a certificate was logged first.
+    /// Returns the first leaf that logged a certificate.
     pub fn certificate(&self, id: CertificateId) -> Option<LeafPlace> {
         self.certificates.get(&id).copied()
     }
 
-    /// The freeze in force, if there is one.
+    /// Returns the freeze in force, if there is one.
     pub fn freeze(&self) -> Option<&Freeze> {
         self.freeze.as_ref()
     }
 
-    /// What each member has answered, day by day.
+    /// Returns the index of each member's releases by day.
     pub(crate) fn daily_releases(&self) -> &DailyReleases {
         &self.daily_releases
     }
 
-    /// What counts in the log that goes on from this one: releases, so that no day's budget begins anew;
-    /// refusals and recalls; a freeze. Releases keep no place: none of them is logged there.
+    /// Returns the facts that carry over to the log that continues this one: releases, so that no
+    /// daily budget is reset, as well as refusals, recalls and any freeze. The releases lose their
+    /// leaf indices, because they are not in the new log.
     pub(crate) fn continued(&self) -> Self {
         let requests = self
             .requests
@@ -294,13 +301,13 @@ impl LogFacts {
         let logged_at = leaf.logged_at;
         let place = LeafPlace { index, logged_at };
         match &leaf.content {
-            // What it says of partitions is folded, and verified, in `crate::partitions`.
+            // Leaves about partitions are folded and verified in `crate::partitions`.
             LeafContent::Genesis { .. }
             | LeafContent::Enrolment { .. }
             | LeafContent::Partitions { .. }
             | LeafContent::PartitionRoot(_)
             | LeafContent::Block { .. }
-            // What concerns the keys' own lives is folded apart from it.
+            // Leaves about keys, rosters and holds are folded in `crate::key_lifecycle`.
             | LeafContent::Part(_)
             | LeafContent::Roster(_)
             | LeafContent::EraseIntent(_)
@@ -311,7 +318,7 @@ impl LogFacts {
             | LeafContent::Shredded { .. }
             | LeafContent::Swept { .. }
             | LeafContent::Capsules(_)
-            // What is said of the order behind a request is folded in `crate::order_history`.
+            // Leaves about the order behind a request are folded in `crate::order_history`.
             | LeafContent::Statement(_)
             | LeafContent::Assessment(_)
             | LeafContent::Panel(_)
@@ -322,26 +329,26 @@ impl LogFacts {
             | LeafContent::SubjectErasure(_)
             // Folded in `crate::second_looks`.
             | LeafContent::SecondLook(_)
-            // Another member's refusal binds nobody else.
+            // One member's refusal does not bind the others.
             | LeafContent::MemberRefusal(_)
-            // Who may not decide is the shard's to keep; whose word it was, an auditor's to read.
+            // The shard enforces who may not decide, and auditors can read who entered a request.
             | LeafContent::EnteredFor(_)
-            // Verified where the log's beginning is, in `crate::continuation`.
+            // Verified with the log's beginning, in `crate::continuation`.
             | LeafContent::Continuation(_)
             // Folded in `crate::logged_indexes`.
             | LeafContent::PeriodIndex(_)
-            // Shown with what it explains: `crate::checks::IndexVerifier`.
+            // Presented together with the gap that it explains: see `crate::checks::IndexVerifier`.
             | LeafContent::Tombstones(_)
-            // For whoever compares what voters signed of the whole log.
+            // Used only when comparing the voters' signed checkpoints.
             | LeafContent::Stored { .. }
-            // For the public's report; no release depends on it.
+            // Used only by the public report. No release depends on these.
             | LeafContent::ReportPeriod(_)
             | LeafContent::Carried(_)
             | LeafContent::Tally(_)
             | LeafContent::CaseStep(_)
             | LeafContent::QuarterTotal(_)
             | LeafContent::Padding
-            // Who looks up a person answers to auditors, and so does who makes an answer.
+            // Lookups and answers are logged for auditors.
             | LeafContent::Lookup { .. }
             | LeafContent::Answer { .. } => {}
             LeafContent::Certificate { certificate } => {
@@ -396,13 +403,13 @@ impl LogFacts {
     }
 }
 
-/// The place of a release that was logged in the log before this one.
+/// The leaf index that marks a release from an earlier log.
 const EARLIER_LOG: u64 = u64::MAX;
 
 /// Seconds of a UTC day.
 pub(crate) const SECONDS_PER_DAY: u64 = 86_400;
 
-/// The UTC day that an instant falls on.
+/// Returns the UTC day that contains `at`.
 pub(crate) fn day_of(at: Timestamp) -> u64 {
     at.seconds() / SECONDS_PER_DAY
 }

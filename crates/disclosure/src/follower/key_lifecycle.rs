@@ -1,8 +1,8 @@
-//! What the log says about the keys' own lives: roster updates, erasures, holds. Folded beside
-//! [`crate::LogFollower`], which answers for the leaves being the log's.
+//! The facts that a log states about keys: roster updates, erasures and holds. They are folded as
+//! part of [`crate::LogFollower`], which verifies that the leaves belong to the log.
 //!
-//! What counts as the member's own erase list it has signed itself: anybody can write a leaf that claims an
-//! erasure.
+//! An erasure counts as the member's own only if the member signed it, because a leader can log a
+//! leaf that claims any erasure.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -25,60 +25,65 @@ use serde::{Deserialize, Serialize};
 
 use crate::logged_capsules::LoggedCapsules;
 
-/// Most attestations kept of one period: each of 14 slots by each of its occupants, and slack.
+/// The maximum number of attestations kept for one period. It allows one from every occupant of
+/// each of 14 slots, with room to spare.
 const ATTESTATIONS: usize = 14 * ROSTER_UPDATES;
-/// Most holds of which anything is kept: several times as many as a jurisdiction may have open. Ended ones make room.
+/// The maximum number of holds kept, which is several times as many as a jurisdiction may have
+/// open. Ended holds are dropped to make room.
 const HOLDS: usize = 65_536;
-/// Most decisions kept about one hold: 14 slots for each of a year's monthly extensions, and slack.
+/// The maximum number of decisions kept for one hold: 14 slots for each of a year's monthly
+/// extensions, with room to spare.
 const HOLD_DECISIONS: usize = 512;
-/// Most periods of which anything is kept; more are no periods of live certificates. Of closed ones the
-/// latest.
+/// The maximum number of periods kept, which is as many as all live certificates can have. Among
+/// closed periods, the latest are kept.
 const PERIODS: usize = LIVE_CERTIFICATES * CERTIFICATE_PERIODS;
 
-/// Everything that a log says about keys' lives, up to its size. It is copied at each step of the log, most of which say
-/// nothing of keys: only what a leaf changes is copied itself.
+/// The folded state of keys, rosters and holds. It is cloned at each step of the log, and most
+/// steps do not touch it, so only the part that a leaf changes is really copied.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct KeyLifecycle {
-    /// The member whose erase list it has; `None` in a follower that holds no keys.
+    /// The member whose own erasures are tracked, or `None` in a follower that holds no keys.
     member: Option<IdentityKey>,
-    /// The follower that it was folded beside says so again when it was read back.
+    /// The number of leaves folded. The follower sets it again after loading.
     #[serde(skip)]
     size: u64,
     updates: Arc<BTreeMap<CertificateId, Vec<(SignedRosterUpdate, Timestamp)>>>,
     attestations: Arc<BTreeMap<KeyId, Vec<ErasureAttestation>>>,
-    /// Periods that a logged intent or attestation of the member itself says are to be erased.
+    /// The periods for which the member's own intent or attestation of erasure was logged.
     own: Arc<BTreeMap<KeyId, Timestamp>>,
-    /// Those of which this very log has the intent.
+    /// The periods whose erasure intent is in the current log.
     announced: Arc<BTreeSet<KeyId>>,
-    /// Those that the member has attested in this very log.
+    /// The periods whose attestation by this member is in the current log.
     attested: Arc<BTreeSet<KeyId>>,
-    /// Periods whose keys are due, with what needs them, as the log said last, and the index of the leaf
-    /// that said so. Of those that the member has attested only where it keeps capsules, or did.
+    /// The periods whose keys are due, each with its latest closing leaf and that leaf's index. A
+    /// period that the member has attested stays here only if the member keeps or kept capsules for
+    /// it.
     closed: Arc<BTreeMap<KeyId, (u64, PeriodClosed)>>,
     /// Not in the serialised form: see [`KeyLifecycle::with_capsules`].
     #[serde(skip)]
     capsules: Arc<LoggedCapsules>,
     holds: Arc<BTreeMap<HoldId, Arc<HoldHistory>>>,
-    /// First instants at which holds that stand keep nothing any more.
+    /// The time at which each active hold stops protecting records.
     until: Arc<BTreeMap<HoldId, Timestamp>>,
 }
 
-/// An order, with the decisions about it in the order of the log.
+/// A hold's order, with the decisions about it in log order.
 type HoldHistory = (HoldOrder, Vec<HoldDecision>);
 
-/// Periods whose keys are past their time, and still there for what the log names: their records may be
-/// released. Only [`KeyLifecycle::kept`] makes one that is not empty.
+/// The periods that are past their erasure time but are kept for a logged hold or request, so that
+/// their records may still be released. Only [`KeyLifecycle::kept`] creates a non-empty value.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct KeptPeriods(BTreeSet<KeyId>);
 
 impl KeptPeriods {
-    /// Whether the period is one of them.
+    /// Returns whether the set contains this period.
     pub fn contains(&self, kid: &KeyId) -> bool {
         self.0.contains(kid)
     }
 }
 
-/// Two are the same that say the same of keys, however many other leaves went by.
+/// Two values are equal if they have the same facts about keys, regardless of how many leaves were
+/// folded.
 impl PartialEq for KeyLifecycle {
     fn eq(&self, other: &Self) -> bool {
         let Self {
@@ -107,7 +112,7 @@ impl PartialEq for KeyLifecycle {
 impl Eq for KeyLifecycle {}
 
 impl KeyLifecycle {
-    /// The life of a member's keys, of which the log has said nothing yet.
+    /// Creates the empty state for a member.
     pub fn of(member: IdentityKey) -> Self {
         Self {
             member: Some(member),
@@ -115,15 +120,15 @@ impl KeyLifecycle {
         }
     }
 
-    /// What was folded, for a member that begins to follow, or goes on, at a size of the log.
+    /// Sets the member and the log size from which folding starts or resumes.
     pub(crate) fn resumed(mut self, member: Option<IdentityKey>, size: u64) -> Self {
         self.member = member.or(self.member);
         self.size = size;
         self
     }
 
-    /// What counts in the log that goes on from this one: all but what it says again, which is the periods
-    /// that are due, and what the member says of them.
+    /// Returns the state that carries over to the log that continues this one. It omits the closed
+    /// periods and the member's leaves about them, which are logged again in the new log.
     pub(crate) fn continued(&self) -> Self {
         let mut next = self.clone().resumed(None, 0);
         next.closed = Arc::default();
@@ -133,7 +138,7 @@ impl KeyLifecycle {
         next
     }
 
-    /// The life of the same member's keys, for a log that is folded once more.
+    /// Returns an empty state for the same member, for folding the log again.
     pub(crate) fn restarted(&self) -> Self {
         Self {
             member: self.member,
@@ -141,7 +146,7 @@ impl KeyLifecycle {
         }
     }
 
-    /// Whether the log has said nothing.
+    /// Returns whether no leaf about keys has been folded.
     pub fn is_empty(&self) -> bool {
         let blank = Self::default().resumed(self.member, self.size);
         *self == blank
@@ -207,8 +212,8 @@ impl KeyLifecycle {
         }
     }
 
-    /// Where there are too many, those that were closed first make room: they are periods in which the
-    /// member has no keys, or the log names them again when what they wait for ends.
+    /// Records a period's closing. If there are too many, the earliest closed period is dropped.
+    /// Either the member has no keys for it, or the log will close it again when its holds end.
     fn close(&mut self, index: u64, closed: &PeriodClosed) {
         let is_over = self.attested.contains(&closed.kid);
         let has_capsules = self.capsules.has_any_own(closed.kid);
@@ -230,8 +235,9 @@ impl KeyLifecycle {
         Arc::make_mut(&mut self.capsules).forget(kid);
     }
 
-    /// Leaves the holds that stand, that people may still agree to, or that the log names as what needs a period. Decisions do not
-    /// count here: nobody has verified them, and the log says which holds stand.
+    /// Drops all holds except those that are active, may still be approved, or are named in a
+    /// closed period. Decisions are ignored here, because they are unverified and the log states
+    /// which holds are active.
     fn forget_ended_holds(&mut self, now: Timestamp) {
         let named: BTreeSet<HoldId> = self
             .closed
@@ -258,53 +264,56 @@ impl KeyLifecycle {
         }
     }
 
-    /// How many leaves were folded.
+    /// Returns the number of leaves folded.
     pub fn size(&self) -> u64 {
         self.size
     }
 
-    /// When the member itself logged that it erases a period, if it did.
+    /// Returns the log time at which the member announced or attested that it erases a period, if
+    /// it did.
     pub fn erased(&self, kid: KeyId) -> Option<Timestamp> {
         self.own.get(&kid).copied()
     }
 
-    /// Whether capsules of a hold's records serve nothing: the own keys of the period are destroyed, the log waits for
-    /// nothing there any more, and never had the own word that the member keeps them.
+    /// Returns whether a hold's capsules for a period are useless. This is so if the member has
+    /// attested the period's erasure, the period is no longer tracked as closed, and the log never
+    /// had the member's statement that it keeps these capsules.
     pub fn is_orphan(&self, kid: KeyId, hold: HoldId) -> bool {
         let is_over = self.has_attested(kid) && !self.closed.contains_key(&kid);
         is_over && !self.capsules.has_own(kid, hold)
     }
 
-    /// Whether this log has the member's own word that it is about to destroy its keys of a period.
+    /// Returns whether the current log has the member's own intent to destroy its keys of a period.
     pub fn has_announced(&self, kid: KeyId) -> bool {
         self.announced.contains(&kid)
     }
 
-    /// Whether the member itself attested that its keys of a period are destroyed.
+    /// Returns whether the member has attested that its keys of a period are destroyed.
     pub fn has_attested(&self, kid: KeyId) -> bool {
         self.attested.contains(&kid)
     }
 
-    /// Periods whose keys are due by the log and not attested as destroyed by the member itself, with the
-    /// holds and requests that need them.
+    /// Iterates over the periods whose keys are due and whose erasure the member has not attested,
+    /// with the holds and requests that need them.
     pub fn due(&self) -> impl Iterator<Item = &PeriodClosed> {
         let closed = self.closed.values().map(|(_, closed)| closed);
         closed.filter(|closed| !self.attested.contains(&closed.kid))
     }
 
-    /// What the log said last of a period whose keys are due, and the index of the leaf that said it.
+    /// Returns the latest closing of a period whose keys are due, with the index of its leaf.
     pub fn closing(&self, kid: KeyId) -> Option<(u64, &PeriodClosed)> {
         let (index, closed) = self.closed.get(&kid)?;
         Some((*index, closed))
     }
 
-    /// The periods whose keys the member still has past their time, because the log names a hold that
-    /// stands or a request that is open, and it has not said that it destroys them; and those of which it
-    /// keeps capsules for a hold that stands.
+    /// Returns the periods that may still be released after their erasure time. These are the
+    /// periods whose keys the member keeps for an active hold or an open request and has not begun
+    /// to erase, and those for which it keeps capsules for an active hold.
     pub fn kept(&self, now: Timestamp) -> KeptPeriods {
         let needed = |closed: &PeriodClosed| {
             let mut standing = closed.holds.iter().filter(|held| {
-                // A request is no hold: the log names the period again when it is over.
+                // An unknown id is a request. The log closes the period again when that request
+                // ends.
                 !self.holds.contains_key(&held.hold) || self.stands(held.hold, now)
             });
             match self.erased(closed.kid) {
@@ -322,30 +331,32 @@ impl KeyLifecycle {
         KeptPeriods(kept)
     }
 
-    /// Whether a hold keeps anything at a time, by what the log said of it last.
+    /// Returns whether a hold is active at `now`, according to its latest leaf.
     pub fn stands(&self, hold: HoldId, now: Timestamp) -> bool {
         self.until(hold).is_some_and(|until| now < until)
     }
 
-    /// First instant at which a hold keeps nothing any more; `None` for one that keeps nothing.
+    /// Returns the time at which a hold stops protecting records, or `None` if it protects none.
     pub fn until(&self, hold: HoldId) -> Option<Timestamp> {
         self.until.get(&hold).copied()
     }
 
-    /// What the log says of capsules. The driver persists it behind this, where it
-    /// [is not empty](LoggedCapsules::is_empty), and gives it back with [`KeyLifecycle::with_capsules`].
+    /// Returns the logged statements about capsules. The driver persists them after this state if
+    /// that record [is not empty](LoggedCapsules::is_empty), and restores them with
+    /// [`KeyLifecycle::with_capsules`].
     pub fn capsules(&self) -> &LoggedCapsules {
         &self.capsules
     }
 
-    /// The same with what the log said of capsules before it was persisted.
+    /// Restores the logged statements about capsules after loading.
     #[must_use]
     pub fn with_capsules(self, capsules: LoggedCapsules) -> Self {
         let capsules = Arc::new(capsules);
         Self { capsules, ..self }
     }
 
-    /// Whether the log has the member's own word that it keeps capsules of exactly these records.
+    /// Returns whether the log has the member's own statement that it keeps capsules for exactly
+    /// these records.
     pub fn keeps(&self, kid: KeyId, held: &HeldInPeriod) -> bool {
         let own = |statement: &CapsuleStatement| {
             let member = self.member.as_ref();
@@ -354,8 +365,8 @@ impl KeyLifecycle {
         self.capsules.about(kid, *held).any(own)
     }
 
-    /// What the holds in a closed period allow at a log time, `now`; `None` when it is no period of the
-    /// certificate.
+    /// Decides whether a closed period's holds allow erasing its keys at log time `now`. Returns
+    /// `None` if the period does not belong to `certificate`.
     pub fn decide(
         &self,
         certificate: &VerifiedCertificate,
@@ -375,8 +386,9 @@ impl KeyLifecycle {
         ))
     }
 
-    /// Who keeps capsules of a closed period's held records: nobody of those that the leaf does not name or
-    /// list, nor of a request's.
+    /// Returns which members keep capsules for each hold of a closed period. No member counts as
+    /// keeping capsules for a request, or for a hold that the closing leaf does not name or gives
+    /// no root for.
     pub fn coverage(
         &self,
         certificate: &VerifiedCertificate,
@@ -401,18 +413,19 @@ impl KeyLifecycle {
         named.chain(unnamed.map(kept_by_nobody)).collect()
     }
 
-    /// The logged attestations of a period, for `shred_status`; not verified.
+    /// Returns a period's logged attestations, unverified, for `shred_status`.
     pub fn attestations(&self, kid: KeyId) -> &[ErasureAttestation] {
         self.attestations.get(&kid).map_or(&[], Vec::as_slice)
     }
 
-    /// A logged hold with the decisions about it; not verified.
+    /// Returns a logged hold and the decisions about it, unverified.
     pub fn hold(&self, id: HoldId) -> Option<(&HoldOrder, &[HoldDecision])> {
         let (order, decisions) = &**self.holds.get(&id)?;
         Some((order, decisions))
     }
 
-    /// A certificate with whoever sits in its slots at `at`, by the logged updates.
+    /// Returns a certificate with the members that occupy its slots at time `at`, according to the
+    /// logged updates.
     pub fn seated_at(
         &self,
         certificate: VerifiedCertificate,
@@ -424,7 +437,8 @@ impl KeyLifecycle {
         }
     }
 
-    /// Whether a key has ever sat in a slot of a certificate, or is about to: it may hold keys there.
+    /// Returns whether `identity` has ever occupied a certificate's slot or is about to. If so, it
+    /// may hold that slot's keys.
     pub fn has_sat(
         &self,
         certificate: &VerifiedCertificate,
@@ -441,12 +455,12 @@ impl KeyLifecycle {
             })
     }
 
-    /// The certificates whose rosters have changed, or are about to.
+    /// Iterates over the certificates that have a logged roster update.
     pub fn changed(&self) -> impl Iterator<Item = CertificateId> {
         self.updates.keys().copied()
     }
 
-    /// `H` of every logged update.
+    /// Iterates over the hashes of all logged updates.
     pub(crate) fn update_ids(&self) -> impl Iterator<Item = Digest> {
         self.updates
             .values()
@@ -454,8 +468,8 @@ impl KeyLifecycle {
             .map(|(signed, _)| signed.update.id())
     }
 
-    /// How many updates are logged, and how many of them are in force at `at`: while both are the same, so are all
-    /// rosters.
+    /// Returns the number of logged updates, and the number in force at time `at`. As long as
+    /// neither changes, no roster changes.
     pub fn updates_at(&self, at: Timestamp) -> (usize, usize) {
         let updates = || self.updates.values().flatten();
         let in_force = updates()
@@ -464,7 +478,7 @@ impl KeyLifecycle {
         (updates().count(), in_force)
     }
 
-    /// The certificates in which an update names this key as a successor.
+    /// Iterates over the certificates in which an update names `identity` as a successor.
     pub fn successions(&self, identity: &IdentityKey) -> impl Iterator<Item = CertificateId> {
         let names = move |signed: &SignedRosterUpdate| {
             let successor = signed.update.successor.as_ref();
@@ -476,8 +490,8 @@ impl KeyLifecycle {
             .map(|(certificate, _)| *certificate)
     }
 
-    /// The roster of a certificate by the logged updates; those that a roster refuses count for
-    /// nothing, and come back with the reason.
+    /// Builds a certificate's roster from the logged updates. Updates that the roster rejects are
+    /// skipped, and returned with their errors.
     pub fn roster(
         &self,
         certificate: &VerifiedCertificate,

@@ -1,5 +1,6 @@
-//! What a log says of capsules: which member keeps them of which records of a closed period. Folded by
-//! [`crate::KeyLifecycle`], and persisted behind it, so that a follower of a log without any is on disk what it was.
+//! The logged statements about capsules, which say which member keeps capsules for which records of
+//! a closed period. [`crate::KeyLifecycle`] folds them. They are persisted after it, so that the
+//! stored format is unchanged when there are no capsules.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -8,31 +9,34 @@ use bailiwick_envelope::hold::CapsuleStatement;
 use bailiwick_types::{HoldId, KeyId};
 use serde::{Deserialize, Serialize};
 
-/// Most statements kept of one period: 14 slots for each hold that a leaf names.
+/// The maximum number of statements kept for one period: 14 slots for each hold that a closing leaf
+/// can name.
 const STATEMENTS: usize = 14 * HOLDS_OF_A_PERIOD;
 
 /// Statements about capsules of periods whose keys are due.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LoggedCapsules {
-    /// Who keeps capsules of what was named when a period was closed last.
+    /// For each period, the statements about the holds in its latest closing.
     kept: BTreeMap<KeyId, Vec<CapsuleStatement>>,
-    /// Of which holds' records of which periods the member itself has said so. It stays when a leader closes a period
-    /// without the hold: that alone must not make orphans of the capsules.
+    /// The periods and holds for which the member itself has stated that it keeps capsules. An
+    /// entry stays even if a leader closes the period without that hold, because that alone must
+    /// not orphan the capsules.
     own: BTreeSet<(KeyId, HoldId)>,
 }
 
-/// Whether a statement is about exactly these records.
+/// Returns whether a statement is about exactly these records.
 fn is_about(statement: &CapsuleStatement, held: &HeldInPeriod) -> bool {
     (statement.hold, statement.count, statement.root) == (held.hold, held.count, held.root)
 }
 
 impl LoggedCapsules {
-    /// Whether the log has said nothing.
+    /// Returns whether no statement has been recorded.
     pub fn is_empty(&self) -> bool {
         self.kept.is_empty() && self.own.is_empty()
     }
 
-    /// What counts in the log that goes on from this one, where members say again what they keep.
+    /// Returns the state that carries over to the log that continues this one, in which members
+    /// state their capsules again.
     pub(crate) fn continued(&self) -> Self {
         Self {
             kept: BTreeMap::new(),
@@ -40,7 +44,7 @@ impl LoggedCapsules {
         }
     }
 
-    /// Takes the next statement of a closed period; `is_own` when the member itself signed it.
+    /// Records a statement about a closed period. `is_own` is true if the member itself signed it.
     pub(crate) fn keep(&mut self, statement: &CapsuleStatement, is_own: bool) {
         if is_own {
             self.own.insert((statement.kid, statement.hold));
@@ -51,24 +55,25 @@ impl LoggedCapsules {
         }
     }
 
-    /// A period was closed again: capsules of other records than it names now count for nothing.
+    /// Handles a period that was closed again, dropping statements about records that the new
+    /// closing does not name.
     pub(crate) fn close(&mut self, closed: &PeriodClosed) {
         if let Some(kept) = self.kept.get_mut(&closed.kid) {
             kept.retain(|kept| closed.holds.iter().any(|held| is_about(kept, held)));
         }
     }
 
-    /// Forgets who keeps what of a period; what the member itself keeps stays.
+    /// Forgets the statements about a period, but not which capsules the member itself keeps.
     pub(crate) fn forget(&mut self, kid: KeyId) {
         self.kept.remove(&kid);
     }
 
-    /// The statements about a period; not verified.
+    /// Returns the statements about a period, unverified.
     pub(crate) fn of(&self, kid: KeyId) -> &[CapsuleStatement] {
         self.kept.get(&kid).map_or(&[], Vec::as_slice)
     }
 
-    /// The statements about exactly these records; not verified.
+    /// Iterates over the statements about exactly these records, unverified.
     pub(crate) fn about(
         &self,
         kid: KeyId,
@@ -78,12 +83,12 @@ impl LoggedCapsules {
         kept.filter(move |kept| is_about(kept, &held))
     }
 
-    /// Whether the member keeps capsules of a hold's records of a period.
+    /// Returns whether the member keeps capsules for a hold's records in a period.
     pub(crate) fn has_own(&self, kid: KeyId, hold: HoldId) -> bool {
         self.own.contains(&(kid, hold))
     }
 
-    /// Whether the member keeps any capsules of a period.
+    /// Returns whether the member keeps any capsules for a period.
     pub(crate) fn has_any_own(&self, kid: KeyId) -> bool {
         self.own.iter().any(|(of, _)| *of == kid)
     }

@@ -1,4 +1,5 @@
-//! The indexes of key periods that a log has (docs/decisions/0019-index-of-a-period.md), folded leaf by leaf.
+//! The logged indexes of key periods (docs/decisions/0019-index-of-a-period.md), folded leaf by
+//! leaf.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -8,26 +9,27 @@ use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
 use bailiwick_types::{Category, KeyId};
 use serde::{Deserialize, Serialize};
 
-/// Most indexes that are kept: of both kinds, and more than five years of days.
+/// The maximum number of indexes kept. It covers both categories for more than five years of daily
+/// periods.
 const INDEXES: usize = 4096;
 
-/// The indexes that a log has, each with its leaf. A copy costs the same however many there are.
+/// The logged indexes, each with the index of its leaf. Cloning takes constant time.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LoggedIndexes(Arc<BTreeMap<(KeyId, Category), (PeriodIndex, u64)>>);
 
 impl LoggedIndexes {
-    /// Whether the log has none.
+    /// Returns whether there are no indexes.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
-    /// All of them, each with the index of its leaf.
+    /// Iterates over all indexes, each with the index of its leaf.
     pub(crate) fn iter(&self) -> impl Iterator<Item = &(PeriodIndex, u64)> {
         self.0.values()
     }
 
-    /// Folds the leaf with this index. The first index of a period counts, and it is never forgotten before its time: else a
-    /// later one could be logged that lacks what it has.
+    /// Folds the leaf at index `at`. Only a period's first index counts, and it is kept until it
+    /// expires. Otherwise a leader could replace it with one that omits records.
     pub(crate) fn fold(&mut self, at: u64, leaf: &OpenedLeaf) {
         let LeafContent::PeriodIndex(index) = &leaf.content else {
             return;

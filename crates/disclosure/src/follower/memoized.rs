@@ -1,9 +1,9 @@
-//! What was found out about a value that does not change: a signature is verified once, however often it is counted.
-//! It is kept beside the value, and gone with it.
+//! A cache for a result derived from an immutable value, so that a signature is verified only once
+//! however often it is counted. The cache is stored beside the value and dropped with it.
 
 use std::sync::OnceLock;
 
-/// Something that is found out at most once. Two are always equal, and no serialised form has one.
+/// A result that is computed at most once. It is ignored in comparisons and is never serialised.
 #[derive(Clone, Debug)]
 pub(crate) struct Memoized<T>(pub(crate) OnceLock<T>);
 

@@ -1,5 +1,6 @@
-//! What a home log says of its jurisdiction's partitions (docs/decisions/0008-partitions.md): how many
-//! there are, how far each one's log has come, and the home group's own parts of selections.
+//! The facts that a home group's log states about its jurisdiction's partitions
+//! (docs/decisions/0008-partitions.md): their number, the roots of their logs, and the home group's
+//! own parts of selections.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
@@ -12,50 +13,51 @@ use serde::{Deserialize, Serialize};
 
 use crate::follower::shared_map::{SharedMap, get_or_insert_with};
 
-/// Roots of one partition that are kept: a checkpoint is cosigned while the log grows on. One is
-/// logged for a request, or every ten minutes.
+/// The number of recent roots kept for each partition, because the log keeps growing while a
+/// checkpoint is cosigned. A root is logged for each request, or every ten minutes.
 pub const REMEMBERED_PARTITION_ROOTS: usize = 64;
 
-/// A root of a partition's log as the home log has it.
+/// A root of a partition's log, as recorded in the home group's log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LoggedRoot {
-    /// The home log's leaf.
+    /// The index of the leaf in the home group's log.
     pub index: u64,
-    /// Leaves of the partition's log.
+    /// The number of leaves in the partition's log.
     pub size: u64,
-    /// The root over them.
+    /// The Merkle root over those leaves.
     pub root: Digest,
 }
 
-/// Everything that a home log says of partitions. A copy costs the same however many requests there were.
+/// The folded facts about partitions. The cost of cloning does not depend on the number of
+/// requests.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PartitionFacts {
-    /// How many there are, and the leaf that says so.
+    /// The number of partitions, and the index of the leaf that states it.
     count: Option<(u16, u64)>,
     roots: BTreeMap<u16, Arc<VecDeque<LoggedRoot>>>,
     /// The home group's own parts, with their leaves.
     parts: SharedMap<RequestId, (Selection, u64)>,
 }
 
-/// A leaf about partitions does not follow from those before it.
+/// A leaf about partitions contradicts earlier leaves.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error("the leaf contradicts what earlier leaves say about partitions")]
 pub struct PartitionsError;
 
 impl PartitionFacts {
-    /// In how many groups the jurisdiction's records are.
+    /// Returns the number of partitions in the jurisdiction.
     pub fn count(&self) -> u16 {
         self.count.map_or(1, |(count, _)| count)
     }
 
-    /// The number of partitions as the first `size` leaves of the home log say it.
+    /// Returns the number of partitions according to the first `size` leaves of the home log.
     pub fn count_at(&self, size: u64) -> u16 {
         self.count
             .filter(|(_, index)| *index < size)
             .map_or(1, |(count, _)| count)
     }
 
-    /// The last root of a partition within the first `size` leaves of the home log.
+    /// Returns a partition's last root within the first `size` leaves of the home log.
     pub fn root_at(&self, partition: u16, size: u64) -> Option<LoggedRoot> {
         self.roots
             .get(&partition)?
@@ -65,18 +67,19 @@ impl PartitionFacts {
             .copied()
     }
 
-    /// The home group's own part of a request's selection, within the first `size` leaves.
+    /// Returns the home group's own part of a request's selection, if it is within the first `size`
+    /// leaves.
     pub fn own_part(&self, request: RequestId, size: u64) -> Option<&Selection> {
         let (part, index) = self.parts.get(&request)?;
         (*index < size).then_some(part)
     }
 
-    /// The leaf of the home group's own part of a request's selection.
+    /// Returns the index of the leaf with the home group's own part of a request's selection.
     pub fn own_part_leaf(&self, request: RequestId) -> Option<u64> {
         self.parts.get(&request).map(|(_, index)| *index)
     }
 
-    /// Whether the log says nothing of partitions: there is one.
+    /// Returns whether the log has no leaves about partitions, which means that there is only one.
     pub fn is_empty(&self) -> bool {
         *self == Self::default()
     }

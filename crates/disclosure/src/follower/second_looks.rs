@@ -1,10 +1,12 @@
-//! Second looks at reviewers' decisions (docs/cryptography.md section 7): what a log says of them, folded leaf by leaf, and
-//! what they come to by the own trust file. An approval by passkey counts after a while, or once the person has confirmed it
-//! with a key file; what a person has taken back counts no more.
+//! Folds the logged second looks at reviewers' decisions, and evaluates them against the member's
+//! trust file (docs/cryptography.md section 7). An approval by passkey counts after a wait, or as
+//! soon as the reviewer confirms it with a key file. A decision that was taken back no longer
+//! counts.
 //!
-//! Behind what else passkeys sign there is the same while: a person who did not mean it withdraws the request.
+//! The same wait follows statements and panel decisions signed with a passkey. A person who did not
+//! intend one of those withdraws the request.
 //!
-//! Not here: whether a decision counts otherwise ([`crate::checks::QuorumCertificate`]).
+//! [`crate::checks::QuorumCertificate`] makes all other checks of a decision.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -28,21 +30,21 @@ use crate::trust::{JurisdictionTrust, Seat};
 pub struct LoggedLook {
     /// The look as it was logged; not yet verified.
     pub look: SecondLook,
-    /// Where.
+    /// The second look's leaf.
     pub place: LeafPlace,
 }
 
-/// All second looks that a log has. A copy costs the same however many there are.
+/// All logged second looks. Cloning takes constant time.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SecondLooks(SharedMap<RequestId, Arc<Vec<LoggedLook>>>);
 
 impl SecondLooks {
-    /// Whether the log has none.
+    /// Returns whether there are no second looks.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
-    /// Those at decisions on a request, in order of the log.
+    /// Returns the second looks at a request's decisions, in log order.
     pub fn of(&self, request: RequestId) -> &[LoggedLook] {
         self.0
             .get(&request)
@@ -50,14 +52,15 @@ impl SecondLooks {
             .unwrap_or_default()
     }
 
-    /// Whether the log says that a decision was taken back. Whose word that is, [`Reconsidered`] says.
+    /// Returns whether a logged second look takes this decision back. It does not check who signed
+    /// that look; [`Reconsidered`] does.
     pub fn is_taken_back(&self, decision: &Approval) -> bool {
         self.of(decision.statement.request)
             .iter()
             .any(|logged| logged.look.takes_back() && logged.look.is_about(decision))
     }
 
-    /// Forgets those at decisions on a request.
+    /// Forgets the second looks at a request's decisions.
     pub(crate) fn forget(&mut self, request: RequestId) {
         self.0.remove_mut(&request);
     }
@@ -72,8 +75,9 @@ impl SecondLooks {
     }
 }
 
-/// The first instant after another one at which a release may have to wait for less, though nobody does anything: one more
-/// approval counts, or the time is over in which people look again at what else they signed with passkeys.
+/// Returns the first time after `after` at which a wait for this request ends by itself: either
+/// another approval starts to count, or the wait after a statement or panel decision by passkey is
+/// over.
 pub fn next_to_count(
     follower: &LogFollower,
     request: RequestId,
@@ -92,8 +96,9 @@ pub fn next_to_count(
         .min()
 }
 
-/// Until when people can look again at what passkeys have signed about a case beside approvals: their statements, and the
-/// rights panel's decisions. A validation has its authority's own signature, which no page can have had made.
+/// Returns the end of the wait that follows a case's statements and panel decisions by passkey. A
+/// validation needs no wait, because it carries its authority's own signature, which a web page
+/// cannot obtain.
 pub(crate) fn open_until(case: &CaseHistory, wait: SecondLookWait) -> Option<Timestamp> {
     let is_open =
         |one: &CaseStatement| one.is_by_passkey() && !matches!(one.what, Stated::Validated(_));
@@ -112,24 +117,24 @@ pub(crate) fn open_until(case: &CaseHistory, wait: SecondLookWait) -> Option<Tim
     (!wait.is_zero()).then(|| latest.plus(wait))
 }
 
-/// Whether a decision counts only after a while, unless it is confirmed.
+/// Returns whether a decision counts only after a wait, unless it is confirmed.
 fn waits(decision: &Approval) -> bool {
     decision.is_by_passkey() && decision.statement.decision == Decision::Approve
 }
 
-/// What second looks at the decisions on one request come to.
+/// The verified effect of the second looks at one request's decisions.
 #[derive(Clone, Debug, Default)]
 pub struct Reconsidered {
-    /// Who has taken a decision by passkey back, and whether that was an approval.
+    /// The people who have taken back a decision by passkey, each with whether it was an approval.
     taken_back: BTreeSet<(Name, bool)>,
-    /// The leaves of approvals for which nobody waits.
+    /// The leaf indices of approvals that were confirmed.
     confirmed: BTreeSet<u64>,
     wait: SecondLookWait,
 }
 
 impl Reconsidered {
-    /// Verifies what was logged. A look counts if the person who had decided has signed it: `person` says who is behind a
-    /// reviewer's key at a seat.
+    /// Verifies the logged second looks. One counts only if it is signed by the person who made the
+    /// decision. `person` maps a seat and a reviewer's key to that person.
     pub fn of<'a>(
         (history, looks): (&RequestHistory, &[LoggedLook]),
         trust: &JurisdictionTrust,
@@ -168,13 +173,14 @@ impl Reconsidered {
         found
     }
 
-    /// Whether a person has taken an approval by passkey back, or a refusal. Another one to the same effect does not count
-    /// either, whenever it was logged: a page that had one signed may have had more signed.
+    /// Returns whether a person has taken back an approval by passkey or, if `approves` is false, a
+    /// refusal. Their other decisions with the same effect then do not count either, whenever they
+    /// were logged, because a page that obtained one signature may have obtained more.
     pub fn is_taken_back(&self, person: &Name, approves: bool) -> bool {
         self.taken_back.contains(&(person.clone(), approves))
     }
 
-    /// From when on a person's decision counts; `None` when it was taken back.
+    /// Returns the time from which a person's decision counts, or `None` if it was taken back.
     pub fn counts_from(&self, person: &Name, decision: &LoggedDecision) -> Option<Timestamp> {
         let approval = &decision.approval;
         let approves = approval.statement.decision == Decision::Approve;

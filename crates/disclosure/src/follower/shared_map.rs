@@ -1,12 +1,13 @@
-//! A map whose copies share what they have in common. A state of a followed log stands until the next one is persisted,
-//! and may know of a hundred thousand requests: the next one is a copy, and costs what the step changes.
+//! A map whose clones share their unchanged entries. A follower's state may have a hundred thousand
+//! requests, and must stay intact until the next state is persisted. With this map, the next state
+//! costs only as much as the step changes.
 
 use rpds::RedBlackTreeMapSync;
 
-/// An ordered map. Its serialised form is that of any map.
+/// An ordered map that serialises like any other map.
 pub(crate) type SharedMap<K, V> = RedBlackTreeMapSync<K, V>;
 
-/// The value of a key, which is made where there is none.
+/// Returns the value for `key`, first inserting the result of `make` if there is none.
 pub(crate) fn get_or_insert_with<K: Ord + Clone, V: Clone>(
     map: &mut SharedMap<K, V>,
     key: K,

@@ -1,5 +1,6 @@
-//! Re-supply of old sessions, as holder and successor see it (docs/cryptography.md section 10): both go by the log
-//! that they folded themselves, and by headers that a trusted edge has signed.
+//! The holder's and the successor's sides of re-supplying old sessions (docs/cryptography.md
+//! section 10). Both rely only on the log that they have folded themselves, and on headers that a
+//! trusted edge has signed.
 
 use bailiwick_envelope::header::{HeaderError, SealedPart, SessionHeader, VerifiedHeader};
 use bailiwick_envelope::resupply::Resupply;
@@ -11,22 +12,22 @@ use rand_core::CryptoRng;
 use crate::keys::{KeysError, MemberKeys};
 use crate::trust::JurisdictionTrust;
 
-/// Why nothing is given or taken of a session.
+/// The reason that a session's keys cannot be supplied or collected.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum OldSessionError {
-    /// The edge is not in the own trust file.
+    /// The edge is not in the member's trust file.
     #[error("edge {0} is not trusted")]
     UnknownEdge(Name),
     /// The header does not verify.
     #[error("the session's header is invalid")]
     Header(#[from] HeaderError),
-    /// The session is of another certificate, or jurisdiction, than the update.
+    /// The session belongs to a different certificate or jurisdiction than the update.
     #[error("the session and the roster update belong to different certificates")]
     OtherCertificate,
-    /// There is no key of the period.
+    /// The member has no seat, or no key for the period.
     #[error(transparent)]
     Keys(#[from] KeysError),
-    /// There is no own part of the session.
+    /// The member has no part of the session.
     #[error("this member has no part of the session")]
     NoPart,
     /// The holder may not, or cannot, re-supply this slot.
@@ -34,24 +35,26 @@ pub enum OldSessionError {
     Holder(#[from] ResupplyError),
 }
 
-/// A session of before whose header a trusted edge has signed, under the certificate of an update in force.
+/// An old session whose header a trusted edge has signed, and whose certificate has a roster update
+/// in force.
 #[derive(Debug)]
 pub struct OldSession<'a> {
     header: VerifiedHeader,
     update: UpdateInForce<'a>,
 }
 
-/// What came of the holders' messages about one session.
+/// The result of processing the holders' messages for one session.
 #[derive(Debug)]
 pub struct Collected {
-    /// The own part, sealed to the own key of the period; or the sets that nobody has re-supplied.
+    /// The member's part, sealed to its own key for the period, or else the holder sets that are
+    /// still missing.
     pub part: Result<SealedPart, Vec<SlotMask>>,
-    /// Messages that were refused: those that name a holder are its fault.
+    /// The errors for rejected messages. An error that names a holder is that holder's fault.
     pub refused: Vec<ResupplyRefusal>,
 }
 
 impl<'a> OldSession<'a> {
-    /// Verifies a header as the leader sent it.
+    /// Verifies a header that the leader sent.
     ///
     /// # Errors
     /// [`OldSessionError`].
@@ -74,22 +77,22 @@ impl<'a> OldSession<'a> {
         Ok(Self { header, update })
     }
 
-    /// The session.
+    /// Returns the session's id.
     pub fn sid(&self) -> SessionId {
         self.header.sid()
     }
 }
 
 impl MemberKeys {
-    /// What this member holds of a session, for the successor of another slot. `supplied` is the own part where it
-    /// was re-supplied itself.
+    /// Seals this member's keys of a session to the successor of another slot. `supplied` is this
+    /// member's own part, if it came from an earlier re-supply.
     ///
     /// # Errors
     /// [`OldSessionError`]; nothing was sealed.
     ///
     /// # Security
-    /// The keys open their sets' share of the whole session. They leave only to the key that an update in force
-    /// names, whoever asks.
+    /// Each key gives its holder set's value for every record of the session. The keys are sealed
+    /// only to the successor named by an update in force, regardless of who asks.
     pub fn resupply(
         &self,
         rng: &mut impl CryptoRng,
@@ -116,8 +119,8 @@ impl MemberKeys {
         )?)
     }
 
-    /// Puts the own part of a session together from holders' messages, each checked against the header's
-    /// commitments.
+    /// Assembles the member's part of a session from holders' messages, checking each against the
+    /// header's commitments.
     ///
     /// # Errors
     /// [`OldSessionError`] when there is no key of the period.

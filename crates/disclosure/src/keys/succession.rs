@@ -1,6 +1,7 @@
-//! Successors, as a member sees them (docs/cryptography.md section 10): it signs for one only whom its own trust
-//! file has put into the slot, in the place of somebody whom the same file says has left; and re-supplies one only
-//! when it has known of the change for a day itself.
+//! A member's checks on successors (docs/cryptography.md section 10). A member signs a roster
+//! update only if its own trust file has the successor in that slot and lists the predecessor as
+//! departed. It re-supplies a successor only after it has known of the change for a day by its own
+//! clock.
 
 use std::collections::BTreeMap;
 
@@ -14,15 +15,17 @@ use crate::key_lifecycle::KeyLifecycle;
 use crate::keys::{KeysError, MemberKeys, check_usable};
 use crate::trust::JurisdictionTrust;
 
-/// When a member first saw each update of a roster, by its own clock. An update's log time is a leader's word: after a
-/// quiet day one that lies could date it back, and nobody would have a day to notice it.
+/// The time at which a member first saw each roster update, by its own clock. The update's log time
+/// is not enough: after a quiet day, a dishonest leader could backdate it and skip the day in which
+/// others might notice it.
 ///
-/// The driver persists it when [`SeenUpdates::note`] says so. A member that lost it waits for another day.
+/// The driver persists this whenever [`SeenUpdates::note`] returns true. A member that loses it
+/// waits for another day.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SeenUpdates(BTreeMap<Digest, Timestamp>);
 
 impl SeenUpdates {
-    /// Notes the logged updates that were not seen before; whether there are any.
+    /// Records the logged updates that were not seen before, and returns whether there were any.
     pub fn note(&mut self, life: &KeyLifecycle, now: Timestamp) -> bool {
         let known = self.0.len();
         for id in life.update_ids() {
@@ -31,26 +34,28 @@ impl SeenUpdates {
         self.0.len() > known
     }
 
-    /// Whether the member has known of an update for [`ROSTER_DELAY`].
+    /// Returns whether the member has known of an update for [`ROSTER_DELAY`].
     pub fn has_waited(&self, update: &UpdateInForce<'_>, now: Timestamp) -> bool {
         let seen = self.0.get(&update.id());
         seen.is_some_and(|seen| seen.plus(ROSTER_DELAY) <= now)
     }
 }
 
-/// Why a member does not sign an update of a roster.
+/// The reason that a member does not sign a roster update.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum SuccessionRefusal {
     /// The member has no seat.
     #[error(transparent)]
     Keys(#[from] KeysError),
-    /// Nobody signs for its own slot.
+    /// A member may not sign a change of its own slot.
     #[error("a member cannot sign a change of its own slot")]
     OwnSlot,
-    /// The update does not follow what the member has folded, or its successor cannot sit there.
+    /// The update does not follow the roster that the member has folded, or its successor is not
+    /// allowed in the slot.
     #[error("the change does not fit the roster")]
     Roster(#[from] RosterError),
-    /// The own trust file has somebody else in the slot, or would have nobody there.
+    /// The member's trust file names a different member for the slot, or the update would leave the
+    /// slot vacant.
     #[error("this member's trust file does not name this successor for {role} slot {slot}")]
     Successor {
         /// The role.
@@ -58,7 +63,7 @@ pub enum SuccessionRefusal {
         /// The slot.
         slot: Slot,
     },
-    /// The successor has not offered these keys: whoever proposed the update may have put in others.
+    /// The successor did not offer these keys. The proposer may have substituted others.
     #[error("the successor for {role} slot {slot} did not sign the keys in the change")]
     Offer {
         /// The role.
@@ -66,7 +71,8 @@ pub enum SuccessionRefusal {
         /// The slot.
         slot: Slot,
     },
-    /// The own trust file does not say that who sat there has left, or says so for another reason.
+    /// The member's trust file does not list the slot's previous member as departed, or gives a
+    /// different reason.
     #[error("this member's trust file does not list the departed member of {role} slot {slot} as {}", departure.as_str())]
     Departure {
         /// The role.
@@ -79,16 +85,17 @@ pub enum SuccessionRefusal {
 }
 
 impl MemberKeys {
-    /// Signs an update of a certificate's roster, if the own trust file says the same: who left, why, and who
-    /// has taken the slot with which reviewers; and if the successor itself has signed the keys that are named.
+    /// Signs a roster update. The member's trust file must agree on who left, why, and which
+    /// successor and reviewers take the slot. The successor must also have signed the keys in the
+    /// update.
     ///
     /// # Errors
     /// [`SuccessionRefusal`] names the first thing that differs.
     ///
     /// # Security
-    /// t signatures of each role give a slot to somebody else. A member that signed whatever an operator sends
-    /// would give that choice to the operator; and with keys of the operator's under the successor's name, what the slot
-    /// was dealt.
+    /// t signatures from each role hand a slot to a new member. If members signed without these
+    /// checks, the operator could choose that member. By putting its own keys under the successor's
+    /// name, it could also obtain every session key that the slot was dealt.
     pub fn sign_update(
         &self,
         roster: &Roster,

@@ -1,15 +1,18 @@
-//! Accounting: what every member says that it let out, held against what was logged and what was opened.
+//! Accounting, which compares what each member says that it released with what was logged and what
+//! was opened.
 //!
-//! A member keeps a ledger of the parts that leave it: an entry for each request, numbered, with the sum so
-//! far, signed, and durable before a part leaves. Whoever has the log and the ledgers can reconcile them:
+//! Each member keeps a ledger of the parts that it sends. The ledger has one numbered and signed
+//! entry per request, with a running total, and the entry is durable before any part is sent. An
+//! auditor with the log and the ledgers can reconcile them:
 //!
 //! ```text
 //! issued (ledger) = logged (release leaves) = delivered (acknowledged by the recipient)
 //! ```
-//! A part is one record's values for one request. Parts that are sent again, to the same recipient, are not
-//! counted twice. An entry says what may have left: a member that stops between the two has let out less. Of a search, a part
-//! is one session's values, and no record is opened.
-//! Not here: the file, and how an auditor comes by it; its signatures say who wrote it.
+//! A part is one record's values for one request. For a search, it is one session's values, and no
+//! record is opened. Parts that are sent again to the same recipient are not counted twice. An
+//! entry is an upper bound, because a member may stop after writing it and before sending.
+//!
+//! This module does not store or transfer ledger files. Their signatures prove who wrote them.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -30,7 +33,7 @@ const ORIGIN_BYTES: usize = bailiwick_tlog::MAX_ORIGIN_BYTES;
 /// One entry of a member's ledger.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct IssuedParts {
-    /// The log in which the release stands.
+    /// The origin of the log that has the release.
     pub origin: String,
     /// The member.
     pub seat: Seat,
@@ -38,11 +41,11 @@ pub struct IssuedParts {
     pub number: u64,
     /// The request.
     pub request: RequestId,
-    /// Parts that left for it.
+    /// The number of parts sent for the request.
     pub parts: u32,
-    /// Parts of this entry and all before it.
+    /// The total parts of this entry and all earlier ones.
     pub total: u64,
-    /// When, by the member's clock.
+    /// The time of the entry, by the member's clock.
     pub issued_at: Timestamp,
     /// `Sig(m, "issued", ..)` over the fields above.
     pub signature: Signature,
@@ -65,29 +68,29 @@ canonical_fields!(
     "origin", "too long": |issued| issued.origin.len() <= ORIGIN_BYTES
 );
 
-/// Why an entry does not follow the ones before it.
+/// The reason that an entry does not follow the ones before it.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum LedgerError {
-    /// It is of another log or member.
+    /// The entry belongs to another log or member.
     #[error("entry {0} belongs to another log or member")]
     Other(u64),
-    /// Entries are missing before it, or it stands twice.
+    /// Earlier entries are missing, or the entry is repeated.
     #[error("entry {found} was found in place of entry {expected}")]
     Number {
         /// The next number.
         expected: u64,
-        /// The entry's.
+        /// The entry's number.
         found: u64,
     },
-    /// The sum is not that of the entries.
+    /// The entry's total does not match the sum of the entries.
     #[error("entry {0}: the total does not match the entries")]
     Total(u64),
-    /// The member did not sign it.
+    /// The member did not sign the entry.
     #[error("entry {0} is not signed by the member")]
     NotSigned(u64),
 }
 
-/// A member's ledger of one log: what it has let out for which request.
+/// A member's ledger for one log, with the number of parts that it sent for each request.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Ledger {
     origin: String,
@@ -97,7 +100,7 @@ pub struct Ledger {
 }
 
 impl Ledger {
-    /// A ledger without entries.
+    /// Creates an empty ledger.
     pub fn new(origin: &str, seat: Seat) -> Self {
         Self {
             origin: origin.to_owned(),
@@ -107,12 +110,13 @@ impl Ledger {
         }
     }
 
-    /// Whether an entry is of this ledger's log. A log that goes on under another name has another one.
+    /// Returns whether an entry belongs to this ledger's log. A log that continues under a new
+    /// origin has a new ledger.
     pub fn is_of(&self, entry: &IssuedParts) -> bool {
         entry.origin == self.origin
     }
 
-    /// Takes the next entry.
+    /// Checks and adds the next entry, without verifying its signature.
     ///
     /// # Errors
     /// [`LedgerError`].
@@ -134,8 +138,8 @@ impl Ledger {
         Ok(())
     }
 
-    /// The entry to make durable before parts leave; `None` when the request has one: its parts are sent
-    /// again.
+    /// Builds the entry that must be durable before a request's parts are sent. Returns `None` if
+    /// the request already has one, which means that its parts are being sent again.
     pub fn next(
         &self,
         request: RequestId,
@@ -162,26 +166,26 @@ impl Ledger {
         Some(entry)
     }
 
-    /// Whether parts of a request have left the member.
+    /// Returns whether the ledger has an entry for a request.
     pub fn has(&self, request: RequestId) -> bool {
         self.issued.contains_key(&request)
     }
 
-    /// Parts that have left the member.
+    /// Returns the total number of parts in the ledger.
     pub fn total(&self) -> u64 {
         self.total
     }
 
-    /// The member.
+    /// Returns the member's seat.
     pub fn seat(&self) -> Seat {
         self.seat
     }
 
-    /// Reads a ledger that somebody hands over, and believes nothing of it but its member's signatures: of
-    /// who sits in the slot, or sat there before. Entries of other logs are passed over.
+    /// Verifies a ledger that was handed to an auditor. Every entry must be signed by the same
+    /// current or former member of its slot. Entries for other logs are skipped.
     ///
     /// # Errors
-    /// [`LedgerError`] names the first entry that does not hold.
+    /// Returns [`LedgerError`] for the first invalid entry.
     pub fn audited(
         entries: &[IssuedParts],
         trust: &JurisdictionTrust,
@@ -211,20 +215,20 @@ impl Ledger {
 /// A ledger that was handed over, with the key of the member that signed it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct HandedLedger {
-    /// Whose it is.
+    /// The key of the member that signed the ledger.
     pub member: IdentityKey,
-    /// What it says.
+    /// The verified ledger.
     pub ledger: Ledger,
 }
 
-/// The keys of who sits in a slot by the own trust file, and of who sat there before.
+/// Iterates over the keys of a slot's current and former members in the trust file.
 fn occupants(trust: &JurisdictionTrust, seat: Seat) -> impl Iterator<Item = &IdentityKey> {
     let present = trust.roster().committee(seat.role).member(seat.slot);
     let former = trust
         .former()
         .iter()
         .filter(move |one| (one.role, one.slot) == (seat.role, seat.slot))
-        // Where only reviewers have left, the member still sits there.
+        // If only reviewers have left, the member is still the current one.
         .filter(|one| one.has_left(trust.roster()))
         .map(|one| &one.identity);
     present
@@ -233,44 +237,45 @@ fn occupants(trust: &JurisdictionTrust, seat: Seat) -> impl Iterator<Item = &Ide
         .chain(former)
 }
 
-/// Where the three numbers differ.
+/// A difference between the issued, logged and delivered numbers.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Imbalance {
-    /// Parts left a member without a leaf. An alarm.
+    /// A member sent parts without a release leaf. This is an alarm.
     #[error("{} slot {} released {parts} parts for {request} without logging it", seat.role, seat.slot)]
     NotLogged {
         /// The member.
         seat: Seat,
         /// The request.
         request: RequestId,
-        /// What left.
+        /// The number of parts sent.
         parts: u32,
     },
-    /// A member let out another number of parts than it logged. An alarm.
+    /// A member sent a different number of parts than it logged. This is an alarm.
     #[error("{} slot {} logged {logged} parts for {request} at leaf {leaf}, but released {issued}", seat.role, seat.slot)]
     Parts {
         /// The member.
         seat: Seat,
         /// The request.
         request: RequestId,
-        /// Its leaf.
+        /// The index of the release leaf.
         leaf: u64,
-        /// Parts of the leaf.
+        /// The number of parts in the leaf.
         logged: u32,
-        /// Parts of the ledger.
+        /// The number of parts in the ledger.
         issued: u32,
     },
-    /// A release is logged and stands in no ledger: it was stopped after its leaf, or entries are lost.
+    /// A logged release is missing from the member's ledger. Either the release was stopped after
+    /// its leaf, or entries were lost.
     #[error("{} slot {} logged a release for {request} at leaf {leaf}, but its ledger does not have it", seat.role, seat.slot)]
     NotIssued {
         /// The member.
         seat: Seat,
         /// The request.
         request: RequestId,
-        /// Its leaf.
+        /// The index of the release leaf.
         leaf: u64,
     },
-    /// A recipient has opened another number of records than were released to it.
+    /// A recipient opened a different number of records than were released to it.
     #[error(
         "{delivered} records were opened for {request}, but {released} were released (leaf {leaf})"
     )]
@@ -281,13 +286,13 @@ pub enum Imbalance {
         leaf: u64,
         /// Records opened.
         delivered: u32,
-        /// Records for which both committees have let out enough parts, by the log.
+        /// The number of records for which both committees logged enough releases.
         released: u32,
     },
 }
 
 impl Imbalance {
-    /// Whether somebody has done what must not be, and not only stopped halfway.
+    /// Returns whether this shows misconduct, rather than a release that stopped halfway.
     pub fn is_alarm(&self) -> bool {
         match self {
             Self::NotLogged { .. } | Self::Parts { .. } => true,
@@ -301,44 +306,45 @@ impl Imbalance {
     }
 }
 
-/// One member's sums.
+/// One member's totals.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct MemberAccount {
     /// The member.
     pub seat: Seat,
-    /// Whether it has left that slot.
+    /// Whether the member has left that slot.
     pub has_left: bool,
-    /// Parts of its release leaves.
+    /// The total parts in the member's release leaves.
     pub logged: u64,
-    /// Parts of its ledger; `None` when nobody handed one over.
+    /// The total parts in the member's ledger, or `None` if no ledger was provided.
     pub issued: Option<u64>,
 }
 
-/// A log, reconciled.
+/// The result of reconciling a log with its ledgers.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Accounts {
     /// All members.
     pub members: Vec<MemberAccount>,
     /// Records that recipients have acknowledged.
     pub delivered: u64,
-    /// Where the numbers differ, in order of the log.
+    /// The differences found, in log order.
     pub imbalances: Vec<Imbalance>,
 }
 
-/// Who did something: a slot may have had several members.
+/// Identifies a member by seat and key, because a slot may have had several members.
 type Who = (Seat, IdentityKey);
 
-/// A request's releases by member, as leaf and parts, and its delivery as leaf and records.
+/// A request's releases by member, each as its leaf index and parts, and its delivery as its leaf
+/// index and records.
 #[derive(Default)]
 struct Movements {
     releases: BTreeMap<Who, (u64, u32)>,
-    /// Whose thresholds count.
+    /// The certificates whose thresholds apply.
     involved: InvolvedCertificates,
     delivery: Option<(u64, u32)>,
 }
 
-/// The requests that were released and that the log counts as if there had been no data: searches, which open no record. This
-/// is the word of who led the log.
+/// Returns the requests that are searches, which open no record. They are recognised by a release
+/// that the log counts as having no data. Only the leader at the time vouches for this.
 pub fn searches<'a>(log: impl IntoIterator<Item = &'a LeafContent>) -> BTreeSet<RequestId> {
     let (mut searches, mut released) = (BTreeSet::new(), None);
     for content in log {
@@ -347,7 +353,8 @@ pub fn searches<'a>(log: impl IntoIterator<Item = &'a LeafContent>) -> BTreeSet<
                 released = Some(intent.request);
                 continue;
             }
-            // One command logs a release and what counts it, and may begin a quarter between them.
+            // One command logs both a release and its count, but may begin a new quarter between
+            // them.
             LeafContent::QuarterTotal(_)
             | LeafContent::ReportPeriod(_)
             | LeafContent::Carried(_) => continue,
@@ -361,8 +368,9 @@ pub fn searches<'a>(log: impl IntoIterator<Item = &'a LeafContent>) -> BTreeSet<
     searches
 }
 
-/// Reconciles a whole log with the ledgers that were handed over. `needed`: how many members of a role a certificate
-/// needs; the own trust file says it of those that are not known, and of requests without approvals.
+/// Reconciles a whole log with the ledgers that were provided. `needed` gives a role's threshold in
+/// a certificate. For unknown certificates and for requests without approvals, the trust file's
+/// threshold is used.
 pub fn reconcile(
     leaves: &[(u64, OpenedLeaf)],
     trust: &JurisdictionTrust,
@@ -373,7 +381,7 @@ pub fn reconcile(
     for (index, leaf) in leaves {
         match &leaf.content {
             LeafContent::Release(intent) => {
-                // What nobody signed is no release, whoever logged it.
+                // A leaf that no member signed is not a release.
                 let Some(who) = signer(intent, trust) else {
                     continue;
                 };
@@ -437,7 +445,7 @@ pub fn reconcile(
         let seat = cosigner.seat;
         occupants(trust, seat).map(move |member| account((seat, *member)))
     });
-    // Of who has left only those count that have ever let something out.
+    // List a former member only if it has released something or provided a ledger.
     let is_of_interest =
         |one: &MemberAccount| !one.has_left || one.logged > 0 || one.issued.is_some();
     let deliveries = requests.values().filter_map(|one| one.delivery);
@@ -448,7 +456,7 @@ pub fn reconcile(
     }
 }
 
-/// The member that signed an intent, of those that have the slot or had it.
+/// Returns the slot's current or former member that signed an intent.
 fn signer(intent: &ReleaseIntent, trust: &JurisdictionTrust) -> Option<Who> {
     let (role, slot) = (intent.role, intent.slot);
     let seat = Seat { role, slot };
@@ -456,8 +464,9 @@ fn signer(intent: &ReleaseIntent, trust: &JurisdictionTrust) -> Option<Who> {
     member.map(|member| (seat, *member))
 }
 
-/// Whether a delivery is what both committees have released: of each role, t members' parts for a record. What
-/// both have released and nobody acknowledged counts as none delivered. A search releases no record.
+/// Compares a delivery with the number of records for which t members of each role released parts.
+/// A release that was never acknowledged counts as zero records delivered. A search releases no
+/// records.
 fn delivered(
     (request, is_search): (RequestId, bool),
     movements: &Movements,
@@ -495,7 +504,7 @@ fn delivered(
     (delivered != released).then_some((leaf, imbalance))
 }
 
-/// Whether a member's ledger says of a request what its leaf says.
+/// Compares a member's ledger entry for a request with its release leaf.
 fn issued(
     request: RequestId,
     movements: &Movements,

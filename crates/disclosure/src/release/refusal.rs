@@ -1,5 +1,5 @@
-//! A member's refusal to release: which check failed, as data, and whether it may pass later. What is signed
-//! and logged of it is [`SignedRefusal`].
+//! A member's refusal to release, which says which check failed and whether it may pass later.
+//! [`SignedRefusal`] is the form in which it is signed and logged.
 
 use bailiwick_envelope::Signature;
 use bailiwick_envelope::approval::RefusalCode;
@@ -59,7 +59,7 @@ pub enum ReleaseRefusal {
 }
 
 impl ReleaseRefusal {
-    /// The check's word, for counters and the signed refusal.
+    /// Returns the name of the failed check, for metrics and the signed refusal.
     pub fn check(&self) -> &'static str {
         match self {
             Self::Checkpoint(_) => "checkpoint",
@@ -81,7 +81,7 @@ impl ReleaseRefusal {
         }
     }
 
-    /// The code of what is wrong with the order or the request, where that is what is wrong.
+    /// Returns the refusal code, if the fault lies with the order or the request.
     pub fn code(&self) -> Option<RefusalCode> {
         match self {
             Self::Subjects(refusal) => Some(refusal.code()),
@@ -91,7 +91,8 @@ impl ReleaseRefusal {
         }
     }
 
-    /// Whether this day's budget of the member has no room. Another day may have.
+    /// Returns whether the release exceeds one of the member's daily budgets. It may fit on another
+    /// day.
     pub fn is_over_budget(&self) -> bool {
         matches!(
             self,
@@ -100,11 +101,11 @@ impl ReleaseRefusal {
         )
     }
 
-    /// Whether the same checks may pass later without anybody doing wrong: the log has not come so
-    /// far, or more approvals are on their way. The driver waits instead of refusing.
+    /// Returns whether the same checks may pass later in normal operation, for example once the log
+    /// has advanced or more approvals have arrived. The driver then waits instead of refusing.
     pub fn may_pass_later(&self) -> bool {
         match self {
-            // The next checkpoint may be a better one: whoever leads can show any.
+            // A leader can show any checkpoint, and the next one may pass.
             Self::Checkpoint(_)
             | Self::Request(RequestRefusal::NotIncluded { .. })
             | Self::Quorum(
@@ -151,7 +152,7 @@ impl ReleaseRefusal {
 }
 
 impl MemberKeys {
-    /// Signs why this member does not release a request, for its own slot.
+    /// Signs this member's refusal to release a request.
     pub fn refuse(
         &self,
         request: RequestId,

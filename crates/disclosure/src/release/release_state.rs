@@ -1,18 +1,18 @@
-//! Where a release stands at one member: one value for each request, from the first sign that it is approved until nobody
-//! can want anything of it any more. [`ReleaseState::on`] is the only transition: an event in; out come the next state and
-//! what the driver is to do.
+//! The state machine of one release at one member. A request has a state from the first sign of its
+//! approval until its partials can no longer be needed. [`ReleaseState::on`] is the only
+//! transition: it takes an event, and returns the next state and an action for the driver.
 //!
 //! ```text
 //! Foreseen -> Due --all checks hold--> Intended --approvals and own leaf under one cosigned checkpoint--> Sealing
 //!     --on the disk, and sealed--> Sealed --the leader has every partial--> Delivered
 //! Due, Intended, Sealing --a check fails for good--> Refused
 //! ```
-//! A state owns what belongs to it. Nothing that was fetched for the checks outlives them, and nothing at all stays of a
-//! request that has ended.
+//! Each state owns its data. Data fetched for the checks is dropped after them, and nothing remains
+//! of a request that has ended.
 //!
-//! Not here: the checks. [`IntendedRelease`], [`ReleaseAction::Seal`] and [`Outbox`] hold what only the checks can make,
-//! so that no order of events leads to a release that was not checked. Nor the disk and the network: they are the
-//! driver's.
+//! This module makes no checks itself. [`IntendedRelease`], [`ReleaseAction::Seal`] and [`Outbox`]
+//! hold values that only the checks can create, so no sequence of events leads to an unchecked
+//! release. The driver handles the disk and the network.
 
 use std::time::{Duration, Instant};
 
@@ -26,52 +26,55 @@ use crate::refusal::ReleaseRefusal;
 use crate::release::{Approvable, ReleaseOrder};
 use crate::sealed::SealedRelease;
 
-/// After so many failed reads a request waits for the next leader: a damaged row stays damaged.
+/// After this many failed reads, a request waits for the next leader, because a damaged row stays
+/// damaged.
 const FAILED_READS: u8 = 3;
-/// Wait before a leader that did not take a partial is sent it again: it may know of a freeze before this member does, or
-/// its spool is full.
+/// How long to wait before resending a partial that the leader refused. The leader may know of a
+/// freeze before this member does, or its spool may be full.
 pub const SEND_AGAIN: Duration = Duration::from_secs(1);
 
-/// Where one release stands. `Fetched` is what the driver fetches for the checks; it is dropped with them.
+/// The state of one release. `Fetched` is the data that the driver fetches for the checks, and is
+/// dropped after them.
 #[derive(Debug)]
 pub enum ReleaseState<Fetched> {
-    /// The log has it approved, and the leader has not named it yet.
+    /// The log shows that the request is approved, but the leader has not announced it yet.
     Foreseen(Fetched),
-    /// To be checked.
+    /// The release is ready to be checked.
     Due(DueRelease<Fetched>),
-    /// All checks held; the intent is to be logged.
+    /// All checks passed, and the intent must be logged.
     Intended(IntendedRelease),
     /// The values are being computed.
     Sealing(SealingRelease),
-    /// On its way to the leader.
+    /// The partials are being sent to the leader.
     Sealed(Outbox),
-    /// With the leader, and kept for the next one.
+    /// The leader has all partials. They are kept in case the leader changes.
     Delivered(Outbox),
-    /// A check failed for good. It was said once.
+    /// A check failed for good, and this has been reported.
     Refused,
 }
 
 /// A release that is to be checked.
 #[derive(Debug, Default)]
 pub struct DueRelease<Fetched> {
-    /// What the driver has for the checks.
+    /// The data that the driver has fetched for the checks.
     pub fetched: Fetched,
-    /// Leaves of the folded log under which it was checked last before others had cosigned them.
+    /// The size of the folded log at the last check that ran before others had cosigned it.
     pub checked_ahead: u64,
-    /// What was said of why it waits.
+    /// The reasons for waiting that have already been reported.
     said: ReportedDelays,
-    /// What the checks before the intent refused last.
+    /// The last refusal from the checks before the intent.
     refused_early: ProvisionalRefusal,
-    /// What those after it did. That the first ones pass again says nothing of these.
+    /// The last refusal from the checks after the intent. It is kept even if the earlier checks
+    /// pass again.
     refused_late: ProvisionalRefusal,
     failed_reads: u8,
 }
 
-/// The last refusal that did not count yet, with the leaves that were folded when it came first.
+/// The last refusal that is not final yet, with the size of the folded log when it first occurred.
 #[derive(Debug, Default)]
 struct ProvisionalRefusal(Option<Box<(u64, ReleaseRefusal)>>);
 
-/// What was said of why a release waits. Each is said once.
+/// The reasons for waiting that have been reported. Each is reported only once.
 #[derive(Clone, Copy, Debug, Default)]
 struct ReportedDelays {
     is_over_budget: bool,
@@ -79,12 +82,13 @@ struct ReportedDelays {
     is_disputed: bool,
 }
 
-/// A release whose intent is on its way into the log, or there.
+/// A release whose intent is being logged or has been logged.
 #[derive(Debug)]
 pub struct IntendedRelease {
-    /// What all checks have passed.
+    /// The release that passed all checks.
     pub approvable: Box<Approvable>,
-    /// The own register of authorities as it was when it was checked: another one may forbid to send anything.
+    /// The digest of the member's register of authorities at the time of the checks. If the
+    /// register changes, the release may no longer be allowed.
     pub register: Option<Digest>,
     is_over_budget: bool,
     refused_late: ProvisionalRefusal,
@@ -101,28 +105,28 @@ pub struct SealingRelease {
 /// A release that was carried out.
 #[derive(Debug)]
 pub struct Outbox {
-    /// Its partials.
+    /// The sealed partials.
     pub sealed: Box<SealedRelease>,
     /// See [`IntendedRelease::register`].
     pub register: Option<Digest>,
-    /// How many of them the leader has taken.
+    /// The number of partials that the leader has accepted.
     pub taken: usize,
-    /// When it did not take the next one.
+    /// The time at which the leader refused the next partial.
     pub refused_at: Option<Instant>,
-    /// Whether it has just taken one, and lacks others.
+    /// Whether the leader has just accepted a partial and still lacks others.
     is_under_way: bool,
 }
 
-/// What the log says of the end of a request.
+/// The way in which a request ended, according to the log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RequestEnd {
-    /// It was recalled or withdrawn.
+    /// The request was recalled or withdrawn.
     Recalled,
-    /// The recipient has opened it.
+    /// The recipient acknowledged delivery.
     Acknowledged,
 }
 
-/// How much of the log a refusal can rest on.
+/// The log sizes that decide whether a refusal is final.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LogSizes {
     /// Leaves that this member has folded.
@@ -131,50 +135,51 @@ pub struct LogSizes {
     pub cosigned: u64,
 }
 
-/// What happened to a release. An event that is about an earlier state changes nothing.
+/// An event in a release. An event that belongs to an earlier state is ignored.
 #[derive(Debug)]
 pub enum ReleaseEvent {
-    /// The leader says that it is approved. Of what it has taken it says so again where it has nothing of it any more.
+    /// The leader announces that the request is approved. It announces a request again if it has
+    /// lost its partials.
     Approved,
-    /// The log has moved, or something has come that it may have waited for.
+    /// The log has advanced, or something else happened that the release may be waiting for.
     Woken {
         /// Whether the request has ended.
         end: Option<RequestEnd>,
-        /// For what waits a moment.
+        /// The monotonic time, for short waits.
         at: Instant,
-        /// For what lapses.
+        /// The wall-clock time, for expiry.
         now: Timestamp,
     },
-    /// Another leader is followed, whose spool is empty.
+    /// The member now follows another leader, whose spool is empty.
     LeaderChanged {
         /// Whether the request has ended or lapsed.
         is_over: bool,
-        /// Whether only the leader of before said that it is approved.
+        /// Whether only the previous leader claimed that the request is approved.
         is_doubtful: bool,
     },
-    /// Something is missing, and the log or an answer will say when it is there.
+    /// Something is missing, and a later leaf or answer will signal its arrival.
     NotYet,
-    /// A partition or a voter has not answered, and nothing will say when it does.
+    /// A partition or a voter has not answered, so the driver must try again.
     Unanswered,
-    /// Sessions that were dealt before this member came are not re-supplied yet.
+    /// Sessions that were dealt to this member's predecessor have not been re-supplied yet.
     Unsupplied,
-    /// The leader does not show something of it.
+    /// The leader failed to return some of the request's data.
     Unreadable {
-        /// Whether it says that there is no such request.
+        /// Whether the leader says that the request does not exist.
         is_unknown: bool,
     },
-    /// A check failed under a tree that this member alone has folded: one voter vouches for it, and nothing else.
+    /// A check failed under a tree that is not cosigned yet, which only one voter vouches for.
     RefusedAhead,
     /// A check failed.
     Refused {
-        /// Which, and how.
+        /// The check that failed, and the reason.
         refusal: ReleaseRefusal,
-        /// What it can rest on.
+        /// The log sizes at the time of the check.
         sizes: LogSizes,
-        /// Whether partials of this request have left the member before.
+        /// Whether the member has already sent partials for this request.
         is_released: bool,
     },
-    /// All checks hold.
+    /// All checks passed.
     Passed {
         /// The proof.
         approvable: Box<Approvable>,
@@ -183,89 +188,92 @@ pub enum ReleaseEvent {
     },
     /// The intent was posted.
     IntentPosted,
-    /// The leader refused the intent, because of a freeze most likely.
+    /// The leader refused the intent, most likely because of a freeze.
     IntentRefused,
     /// The intent is logged under a cosigned checkpoint, and nothing forbids the release.
     Logged {
         /// The proof.
         logged: ReleaseLogged,
-        /// What a refusal could rest on.
+        /// The log sizes at the time of the check.
         sizes: LogSizes,
     },
-    /// The values are sealed, and on the disk is what must be there before any of them leaves.
+    /// The values are sealed, and everything that must be durable before sending them is on disk.
     Sealed(Box<SealedRelease>),
-    /// What is sealed may not leave now.
+    /// The sealed partials may not be sent now.
     HeldBack(ReleaseRefusal),
     /// A partial was sent.
     Sent {
-        /// How many of all partials the leader has.
+        /// The number of partials that the leader has.
         taken: usize,
-        /// When it did not take the next one.
+        /// The time at which the leader refused the next partial.
         refused_at: Option<Instant>,
     },
     /// Keys or capsules are about to be destroyed.
     Destroyed(Destroyed),
-    /// A reviewer's decision was taken back: whatever is approved all the same is released anew.
+    /// A reviewer's decision was taken back. If the request is still approved, it is released again
+    /// from the start.
     TakenBack,
     /// The connection or the disk failed.
     Interrupted,
 }
 
-/// What is about to be destroyed. No opened part, and no value that came of it, may outlive it.
+/// The secrets that are about to be destroyed. No opened part, and no value derived from one, may
+/// outlive them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Destroyed {
     /// A period's keys.
     Period(KeyId),
     /// A hold's capsules of a period's records.
     Capsules((HoldId, KeyId)),
-    /// Nothing, but the log is forked: what was checked may rest on the fork.
+    /// No secret is destroyed, but the log is forked, and the checks may have relied on the fork.
     Log,
 }
 
-/// What the driver is to do. What becomes of it is the next event.
+/// The action that the driver must take. Its result is the next event.
 #[derive(Debug)]
 pub enum ReleaseAction {
     /// Make the checks that come before the intent.
     Check,
     /// Post the intent.
     PostIntent,
-    /// Look for the own leaf under a checkpoint that others have cosigned.
+    /// Look for the member's release leaf under a cosigned checkpoint.
     FindLeaf,
-    /// Write down what must be on the disk before anything leaves, and carry the order out.
+    /// Persist everything that must be durable before sending, and carry out the order.
     Seal {
-        /// The order, which is spent by it.
+        /// The order, which this consumes.
         order: Box<ReleaseOrder>,
-        /// Its records.
+        /// The number of records in the release.
         count: u32,
     },
     /// Send the next partial that the leader lacks.
     Send,
-    /// Wake it again in a moment.
+    /// Wake the release again shortly.
     WakeSoon,
-    /// Have the refusal logged, and say so.
+    /// Submit the refusal to the log, and report it.
     Refuse(ReleaseRefusal),
-    /// Say something, once.
+    /// Report something once.
     Say(ReleaseNews),
 }
 
-/// What is worth a line in the member's own log.
+/// An event that the driver reports in the member's own diagnostic log.
 #[derive(Debug)]
 pub enum ReleaseNews {
-    /// It waits: this day's budget has no room for it.
+    /// The release waits, because the day's budget has no room for it.
     OverBudget(ReleaseRefusal),
-    /// It waits for sessions that others have to re-supply.
+    /// The release waits for other members to re-supply sessions.
     Unsupplied,
-    /// What was released before is not sent again.
+    /// Partials that were sent before will not be sent again.
     NotSentAgain(ReleaseRefusal),
-    /// What is sealed for it will never be sent.
+    /// The sealed partials will never be sent.
     Withheld(ReleaseRefusal),
 }
 
-/// The next state, and what the driver is to do. Without a state there is nothing to keep of the request.
+/// The next state and the driver's next action. If there is no state, the driver forgets the
+/// request.
 pub type Next<Fetched> = (Option<ReleaseState<Fetched>>, Option<ReleaseAction>);
 
 impl RequestEnd {
-    /// What the log says of a request.
+    /// Returns how a request ended according to its history, if it has ended.
     pub fn of(history: Option<&RequestHistory>) -> Option<Self> {
         match history? {
             history if history.delivery().is_some() => Some(Self::Acknowledged),
@@ -276,14 +284,14 @@ impl RequestEnd {
 }
 
 impl<Fetched: Default> Default for ReleaseState<Fetched> {
-    /// A release that is to be checked.
+    /// Returns a release that is ready to be checked.
     fn default() -> Self {
         Self::Due(DueRelease::default())
     }
 }
 
 impl<Fetched: Default> ReleaseState<Fetched> {
-    /// What follows from an event.
+    /// Applies an event, and returns the next state and action.
     pub fn on(self, event: ReleaseEvent) -> Next<Fetched> {
         match self {
             Self::Foreseen(fetched) => match event {
@@ -294,7 +302,7 @@ impl<Fetched: Default> ReleaseState<Fetched> {
                     };
                     (Some(Self::Due(due)), None)
                 }
-                // The leader had the time to name it.
+                // The leader has had time to announce it.
                 ReleaseEvent::Woken { .. } | ReleaseEvent::LeaderChanged { .. } => (None, None),
                 _ => (Some(Self::Foreseen(fetched)), None),
             },
@@ -307,14 +315,14 @@ impl<Fetched: Default> ReleaseState<Fetched> {
                 ReleaseEvent::LeaderChanged { is_over, .. } => {
                     ((!is_over).then(Self::default), None)
                 }
-                // It may have been refused because of that decision.
+                // The refusal may have been caused by that decision.
                 ReleaseEvent::TakenBack => (Some(Self::default()), None),
                 _ => (Some(Self::Refused), None),
             },
         }
     }
 
-    /// What is fetched for the checks, while there are any to come.
+    /// Returns the data fetched for the checks, if the checks are still to come.
     pub fn fetched(&self) -> Option<&Fetched> {
         match self {
             Self::Foreseen(fetched) => Some(fetched),
@@ -323,7 +331,7 @@ impl<Fetched: Default> ReleaseState<Fetched> {
         }
     }
 
-    /// The same, to add to it.
+    /// Returns the data fetched for the checks, so that the driver can add to it.
     pub fn fetched_mut(&mut self) -> Option<&mut Fetched> {
         match self {
             Self::Foreseen(fetched) => Some(fetched),
@@ -332,7 +340,7 @@ impl<Fetched: Default> ReleaseState<Fetched> {
         }
     }
 
-    /// What has passed all checks, while its intent is on its way.
+    /// Returns the checked release while its intent is being logged.
     pub fn approvable(&self) -> Option<&Approvable> {
         match self {
             Self::Intended(intended) => Some(&intended.approvable),
@@ -340,7 +348,7 @@ impl<Fetched: Default> ReleaseState<Fetched> {
         }
     }
 
-    /// Whether it waits until this day's budget has room.
+    /// Returns whether the release is waiting for room in the day's budget.
     pub fn is_over_budget(&self) -> bool {
         match self {
             Self::Due(due) => due.said.is_over_budget,
@@ -349,18 +357,18 @@ impl<Fetched: Default> ReleaseState<Fetched> {
         }
     }
 
-    /// Whether it waits until old sessions are re-supplied.
+    /// Returns whether the release is waiting for old sessions to be re-supplied.
     pub fn is_unsupplied(&self) -> bool {
         matches!(self, Self::Due(due) if due.said.is_unsupplied)
     }
 
-    /// Whether the next of its partials is to be sent, once what has come of the log meanwhile is folded: a large release takes
-    /// longer to leave than a recall to come.
+    /// Returns whether the next partial is ready to be sent. The driver should fold any new leaves
+    /// first, because a recall can arrive while a large release is being sent.
     pub fn is_under_way(&self) -> bool {
         matches!(self, Self::Sealed(outbox) if outbox.is_under_way)
     }
 
-    /// Whether what is sealed for it is too old to be sent again.
+    /// Returns whether the sealed partials are too old to be sent again.
     pub fn is_over(&self, now: Timestamp) -> bool {
         match self {
             Self::Sealed(outbox) | Self::Delivered(outbox) => outbox.sealed.is_over(now),
@@ -368,7 +376,7 @@ impl<Fetched: Default> ReleaseState<Fetched> {
         }
     }
 
-    /// Whether the leader did not take a partial of it.
+    /// Returns whether the leader refused one of the partials.
     pub fn is_refused_by_leader(&self) -> bool {
         matches!(self, Self::Sealed(outbox) if outbox.refused_at.is_some())
     }
@@ -424,7 +432,7 @@ impl<Fetched: Default> DueRelease<Fetched> {
         (Some(ReleaseState::Due(self)), action)
     }
 
-    /// The same release, to be checked from the beginning.
+    /// Restarts the release's checks from the beginning.
     fn again(said: ReportedDelays) -> ReleaseState<Fetched> {
         ReleaseState::Due(Self {
             said,
@@ -432,7 +440,7 @@ impl<Fetched: Default> DueRelease<Fetched> {
         })
     }
 
-    /// A check before the intent has failed.
+    /// Handles a check that failed before the intent.
     fn refused(
         mut self,
         refusal: ReleaseRefusal,
@@ -443,8 +451,8 @@ impl<Fetched: Default> DueRelease<Fetched> {
         self.follow_refusal(refusal, is_final, is_released)
     }
 
-    /// What is not final is waited for. What was released before has left: that it is not sent once more nobody has to be
-    /// told.
+    /// Waits if the refusal is not final, and otherwise refuses. If partials were already sent, no
+    /// refusal is logged, and they are just not sent again.
     fn follow_refusal(
         mut self,
         refusal: ReleaseRefusal,
@@ -465,26 +473,29 @@ impl<Fetched: Default> DueRelease<Fetched> {
         (Some(ReleaseState::Refused), Some(action))
     }
 
-    /// This day's budget has room for it after all.
+    /// Records that the day's budget has room for the release after all.
     pub fn note_room(&mut self) {
         self.said.is_over_budget = false;
     }
 
-    /// Whether voters have frozen different lists for it.
+    /// Returns whether voters have frozen different lists for the request.
     pub fn is_disputed(&self) -> bool {
         self.said.is_disputed
     }
 
-    /// Notes that they have; says whether that is new.
+    /// Records that voters have frozen different lists, and returns whether this is new.
     pub fn note_dispute(&mut self) -> bool {
         !std::mem::replace(&mut self.said.is_disputed, true)
     }
 }
 
 impl ProvisionalRefusal {
-    /// Whether a check that fails has failed for good: it cannot pass later, and its refusal rests on nothing but what others
-    /// have cosigned. Checks also read what this member has folded since, such as a recall, and one voter alone could have it
-    /// fold that. A log that grows all the time does not put the refusal off: while the same check fails, the first time counts.
+    /// Returns whether a refusal is final: the check cannot pass later, and all leaves that it
+    /// relied on are cosigned.
+    ///
+    /// Checks also read leaves that are not cosigned yet, such as a recall, and a single voter
+    /// could forge those. While the same check keeps failing, the log size at its first failure
+    /// counts, so a log that keeps growing does not postpone the refusal.
     fn is_final(&mut self, refusal: &ReleaseRefusal, sizes: LogSizes) -> bool {
         if refusal.may_pass_later() {
             return false;
@@ -499,7 +510,7 @@ impl ProvisionalRefusal {
         first <= sizes.cosigned
     }
 
-    /// A check has failed after the intent was posted. Nothing of this release has left yet.
+    /// Handles a check that failed after the intent was posted. No partial has been sent yet.
     fn refuse_late<Fetched: Default>(
         mut self,
         said: ReportedDelays,
@@ -511,7 +522,7 @@ impl ProvisionalRefusal {
             .follow_refusal(refusal, is_final, false)
     }
 
-    /// The same release, to be checked from the beginning.
+    /// Restarts the release's checks from the beginning, keeping this refusal.
     fn checked_again<Fetched: Default>(self, said: ReportedDelays) -> DueRelease<Fetched> {
         DueRelease {
             said,
@@ -567,7 +578,7 @@ impl IntendedRelease {
             ReleaseEvent::IntentRefused | ReleaseEvent::Interrupted => {
                 (Some(due(self.refused_late)), None)
             }
-            // What was refused may rest on what is no more.
+            // The earlier refusal may have depended on state that no longer exists.
             ReleaseEvent::LeaderChanged { is_over, .. } => {
                 ((!is_over).then(|| due(ProvisionalRefusal::default())), None)
             }
@@ -599,18 +610,20 @@ impl SealingRelease {
                 self.refused_late
                     .refuse_late(ReportedDelays::default(), refusal, sizes)
             }
-            // The order is spent.
+            // The order has been consumed, so start again.
             _ => (Some(ReleaseState::default()), None),
         }
     }
 }
 
 impl Outbox {
-    /// Its partials, if they may leave now. `register` is the current digest of this member's register of authorities.
+    /// Returns the partials if they may be sent now. `register` is the current digest of this
+    /// member's register of authorities.
     ///
     /// # Errors
-    /// What the log says against it; or [`ReleaseLoggedRefusal::Outdated`] if people have changed the register, so that
-    /// everything is checked anew.
+    /// Returns the refusal if the log forbids the release. Returns
+    /// [`ReleaseLoggedRefusal::Outdated`] if the register has changed, in which case everything
+    /// must be checked again.
     pub fn partials(
         &self,
         register: Option<Digest>,
@@ -639,7 +652,7 @@ impl Outbox {
                     let news = ReleaseNews::Withheld(refusal);
                     return (None, Some(ReleaseAction::Say(news)));
                 }
-                // The log will say when.
+                // Wait for the log to advance.
                 (self.refused_at, self.is_under_way) = (None, false);
                 None
             }
@@ -661,7 +674,8 @@ impl Outbox {
         (Some(ReleaseState::Sealed(self)), action)
     }
 
-    /// What is delivered is kept for the next leader, until the request has ended or its time is over.
+    /// Handles an event after delivery. The partials are kept for the next leader until the request
+    /// ends or they expire.
     fn delivered<Fetched: Default>(self, event: ReleaseEvent) -> Next<Fetched> {
         let state = match event {
             ReleaseEvent::Woken { end, now, .. } if end.is_some() || self.sealed.is_over(now) => {
@@ -676,7 +690,8 @@ impl Outbox {
         (Some(state), None)
     }
 
-    /// A new leader's spool is empty, as is one whose clock was ahead: everything is sent again.
+    /// Sends all partials again. A new leader's spool is empty, and so is that of a leader whose
+    /// clock was ahead.
     fn handed_over<Fetched>(self, is_over: bool) -> Next<Fetched> {
         let all = Self {
             taken: 0,

@@ -1,8 +1,8 @@
-//! A release that was carried out, on its way to its recipient. The leader that took its partials may be lost with
-//! them, and they are sent again, hours later perhaps. Whatever leaves a member is checked at that moment, also the
-//! second time.
+//! The sealed partials of a release that is on its way to the recipient. A leader may fail and lose
+//! the partials, so they may be sent again hours later. They are checked each time just before they
+//! are sent.
 //!
-//! Not here: what must hold before there are any partials ([`crate::checks`]).
+//! The checks that come before any partial is made are in [`crate::checks`].
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,7 +14,7 @@ use bailiwick_types::{HoldId, KeyId, Timestamp};
 use crate::checks::{FrozenRefusal, PolicyPassed, ReleaseLoggedRefusal, check_alive};
 use crate::follower::LogFollower;
 
-/// What a release rests on, as far as it may change while its partials wait.
+/// The facts that a release relies on and that can change while its partials wait.
 #[derive(Debug)]
 pub(crate) struct SealedUnder {
     pub(crate) request: DisclosureRequest,
@@ -24,7 +24,7 @@ pub(crate) struct SealedUnder {
     pub(crate) leaf_index: u64,
     /// When the keys of each period involved are due for erasure.
     pub(crate) ends: BTreeMap<KeyId, Timestamp>,
-    /// The periods whose keys were used. Of the others there were capsules.
+    /// The periods whose keys were used. The other periods' values came from capsules.
     pub(crate) opened: BTreeSet<KeyId>,
     /// The holds whose capsules were used, each with the period of the records.
     pub(crate) capsules: BTreeSet<(HoldId, KeyId)>,
@@ -43,18 +43,21 @@ impl SealedRelease {
         Self { under, partials }
     }
 
-    /// The partials, if they may leave now: the request is alive and the jurisdiction not frozen, the keys that they
-    /// were made with are not destroyed, the holds whose capsules gave values stand, and the rules would be told the same.
+    /// Returns the partials if they may be sent now. The request must be live, the jurisdiction
+    /// must not be frozen, and the keys used must not be destroyed. Any holds whose capsules were
+    /// used must still be active, and the rules' inputs must be unchanged.
     ///
     /// # Errors
-    /// [`ReleaseLoggedRefusal::Outdated`] when everything has to be checked anew, since the case, a key or a hold has
-    /// changed, or the partials are older than [`SPOOL_LIFETIME`]. Other refusals name what forbids the release.
+    /// Returns [`ReleaseLoggedRefusal::Outdated`] if everything must be checked again, because the
+    /// case, a key or a hold has changed or the partials are older than [`SPOOL_LIFETIME`]. Other
+    /// refusals give the reason that the release is forbidden.
     pub fn partials(
         &self,
         follower: &LogFollower,
         now: Timestamp,
     ) -> Result<&[SealedPartial], ReleaseLoggedRefusal> {
-        // While a log is folded anew nothing is known of what it forbids.
+        // A follower that is catching up after a fork cannot tell whether the log forbids the
+        // release.
         if follower.is_catching_up() {
             return Err(ReleaseLoggedRefusal::Checkpoint);
         }
@@ -91,17 +94,18 @@ impl SealedRelease {
         }
     }
 
-    /// How many partials there are.
+    /// Returns the number of partials.
     pub(crate) fn count(&self) -> usize {
         self.partials.len()
     }
 
-    /// What was logged before there were any.
+    /// Returns the intent that was logged before the partials were made.
     pub fn intent(&self) -> &ReleaseIntent {
         &self.under.intent
     }
 
-    /// Whether time alone has ended them: the request has lapsed, or they are older than any spool keeps them.
+    /// Returns whether the partials have expired, because the request has lapsed or they are older
+    /// than a spool would keep them.
     pub fn is_over(&self, now: Timestamp) -> bool {
         self.under.request.not_after <= now || self.is_old(now)
     }
@@ -110,12 +114,12 @@ impl SealedRelease {
         now.since(self.under.at) > SPOOL_LIFETIME
     }
 
-    /// Whether a period's keys were used for them.
+    /// Returns whether a period's keys were used to make the partials.
     pub fn rests_on(&self, kid: KeyId) -> bool {
         self.under.opened.contains(&kid)
     }
 
-    /// Whether a hold's capsules of a period's records were used for them.
+    /// Returns whether a hold's capsules for a period were used to make the partials.
     pub fn rests_on_capsules(&self, place: (HoldId, KeyId)) -> bool {
         self.under.capsules.contains(&place)
     }
