@@ -157,6 +157,11 @@ impl Answer {
         });
         let now = bailiwick_client::now();
         let only_for = match (&options.encrypt_to, &order.certificates) {
+            // A clerk's upload must not replace the authority's usable certificate with the clerk's own.
+            (Some(file), Some(given)) if options.is_served => Some(
+                AuthorityCertificate::of_order(given, now)
+                    .or_else(|_| AuthorityCertificate::load(file, now))?,
+            ),
             (Some(file), _) => Some(AuthorityCertificate::load(file, now)?),
             (None, Some(given)) if !options.unencrypted => {
                 Some(AuthorityCertificate::of_order(given, now)?)
@@ -689,7 +694,25 @@ mod tests {
         let zip = String::from_utf8_lossy(&zip);
         assert!(zip.contains("records.csv.p7m") && !zip.contains("192.0.2.7"));
 
+        let upload = folder.join("clerk.pem");
+        let clerks_key = rcgen::KeyPair::generate().unwrap();
+        let clerks = rcgen::CertificateParams::default()
+            .self_signed(&clerks_key)
+            .unwrap();
+        std::fs::write(&upload, clerks.pem()).unwrap();
+        let uploaded = AnswerOptions {
+            encrypt_to: Some(upload),
+            is_served: true,
+            ..options.clone()
+        };
+        let chosen = || {
+            let answer = Answer::prepare(&profile, &view, &uploaded).unwrap();
+            answer.only_for().unwrap().fingerprint
+        };
+        assert_eq!(chosen(), sha256(certificate.der()));
+
         std::fs::write(&order, order_with_certificate("AAAA")).unwrap();
+        assert_eq!(chosen(), sha256(clerks.der()));
         let stopped = Answer::prepare(&profile, &view, &options).err().unwrap();
         assert!(stopped.why.contains("no X.509 certificate"), "{stopped}");
         options.unencrypted = true;
