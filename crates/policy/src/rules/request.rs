@@ -176,11 +176,10 @@ pub(super) fn subjects_and_records(context: &Context<'_>) -> Ruling {
     let limits = policy.limits();
     let request = facts.request;
     let subjects: BTreeSet<_> = request.scope.iter().map(|line| line.subject).collect();
-    // A search has a line for each form of a number, and all of them stand for one subject of the order.
     let named = facts
         .case
-        .filter(|_| request.purpose == Purpose::Search)
-        .map_or(usize::MAX, |case| case.order.scope.subjects.len());
+        .and_then(|case| named_subjects(&case.order.scope.subjects, request.purpose))
+        .unwrap_or(usize::MAX);
     let count = subjects.len().min(named);
     let most = context
         .terms()?
@@ -213,6 +212,20 @@ pub(super) fn subjects_and_records(context: &Context<'_>) -> Ruling {
         return passed(evidence);
     };
     failed(Code::Overbroad, reason, evidence)
+}
+
+/// How many subjects an order names, if its request may have several lines for one of them: for each spelling of an account,
+/// or in a search for each form of a number.
+fn named_subjects(subjects: &[String], purpose: Purpose) -> Option<usize> {
+    if purpose == Purpose::Search {
+        return Some(subjects.len());
+    }
+    // A number or an address is no account, and may stand for several people.
+    let accounts = subjects
+        .iter()
+        .map(|one| bailiwick_types::account::canonical(one).ok())
+        .collect::<Option<BTreeSet<_>>>()?;
+    (accounts.len() < subjects.len()).then_some(accounts.len())
 }
 
 /// A number or an address that stands for more people than the custody jurisdiction's policy allows: the authority can say more
