@@ -3,7 +3,7 @@
 //! A gap is as precise as the statistics of a key period: some records of that time were not searched, perhaps not all.
 
 use bailiwick_envelope::request::{DisclosureRequest, Purpose};
-use bailiwick_envelope::search::{GapCause, SearchGap};
+use bailiwick_envelope::search::{GapCause, LATE_HOURS, SearchGap, hour_of};
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Category, Minute, RequestId};
 
@@ -73,14 +73,41 @@ fn gap(
     }
     let with_tokens =
         |from, to| tokens::count_between(store, period, tokens::session_bounds(category, from, to));
+    let is_out_of_reach = match category {
+        Category::Phone => with_tokens(window.0, Minute(u32::MAX))? < records,
+        Category::Ip => misses_late_addresses(store, period, window.0, to)?,
+    };
     let cause = if certificates::period(store, period)?.erase_by < request.kept_until() {
         GapCause::KeysDue
     } else if with_tokens(Minute(0), Minute(u32::MAX))? < records {
         GapCause::NoTokens
-    } else if category == Category::Phone && with_tokens(window.0, Minute(u32::MAX))? < records {
+    } else if is_out_of_reach {
         GapCause::OutOfReach
     } else {
         return Ok(None);
     };
     Ok(Some(SearchGap::new(category, cause, from, to)))
+}
+
+/// Whether a period that has records of the minutes from `from` until before `to` may have late addresses that a search of
+/// these minutes does not find.
+fn misses_late_addresses(
+    store: &dyn ReadStore,
+    period: u32,
+    from: Minute,
+    to: Minute,
+) -> Result<bool, StoreError> {
+    let listed = |first: Minute, end: Minute| {
+        let [start, _] = tokens::late_bounds(first);
+        let [end, _] = tokens::late_bounds(end);
+        tokens::count_between(store, period, [start, end])
+    };
+    let reach = Minute(hour_of(from).0.saturating_add(60 * u32::from(LATE_HOURS)));
+    if reach < to && listed(reach, to)? > 0 {
+        return Ok(true);
+    }
+    // Before version 14, late addresses were not listed. Records that are older than all sessions may be such addresses.
+    let earlier_sessions = tokens::session_bounds(Category::Ip, Minute(0), to);
+    Ok(tokens::count_between(store, period, earlier_sessions)? == 0
+        && listed(Minute(0), Minute(u32::MAX))? == 0)
 }
