@@ -16,7 +16,7 @@ pub struct DeskConfig {
     pub name: Name,
     /// The trust domain that all certificates of the cluster share.
     pub trust_domain: Name,
-    /// The data folder, which records the reminders that were sent and the letters that are due.
+    /// The data folder. It records sent reminders and due letters, and holds the encrypted inbox of orders.
     pub data: PathBuf,
     /// The `host:port` of the HTTPS API.
     pub listen: String,
