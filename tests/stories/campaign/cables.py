@@ -43,7 +43,10 @@ def main():
         for key, _ in selector.select(under_way[0][0] - time.monotonic() if under_way else None):
             if (target := key.data) is None:
                 return
-            packet = os.read(key.fd, 65536)
+            try:
+                packet = os.read(key.fd, 65536)
+            except OSError:
+                return  # The device has gone with its namespace: the campaign is over.
             if random.random() >= LOSS_PER_CABLE:
                 # Packets do not overtake each other.
                 arrival = time.monotonic() + crossing * random.uniform(0.8, 1.2)

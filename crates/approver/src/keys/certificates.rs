@@ -10,6 +10,7 @@ use bailiwick_envelope::certificate::{KeyCertificate, VerifiedCertificate};
 use bailiwick_envelope::schedule::{DAY, check_begin};
 use bailiwick_service::clock;
 use bailiwick_service::exposition::JurisdictionGauge;
+use bailiwick_service::failure::chain;
 use bailiwick_transport::Operation;
 use bailiwick_types::limits::CERTIFICATE_PERIODS;
 use bailiwick_types::{CertificateId, Digest, KeyId, ShardId, Timestamp};
@@ -245,7 +246,7 @@ impl JurisdictionFollower {
             None => {
                 let offered = keys.offer(digest, &self.trust, &kept);
                 drop(keys);
-                let refusal = offered.as_ref().err().map(ToString::to_string);
+                let refusal = offered.as_ref().err().map(|error| chain(error));
                 self.approver.reasons.note_keys(shard.jurisdiction, refusal);
                 let Ok(offer) = offered else { return Ok(()) };
                 let message = OfferKeys {
@@ -269,7 +270,7 @@ impl JurisdictionFollower {
                     Err(error) => Err(error),
                 };
                 drop(keys);
-                let refusal = signed.as_ref().err().map(ToString::to_string);
+                let refusal = signed.as_ref().err().map(|error| chain(error));
                 self.approver.reasons.note_keys(shard.jurisdiction, refusal);
                 let signature = match signed {
                     Ok(signature) => signature,
