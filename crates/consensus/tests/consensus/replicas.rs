@@ -200,6 +200,11 @@ async fn two_that_differ_name_each_other_until_the_third_decides() {
         (agreement(&cluster, 2) == Agreement::Agrees).then_some(())
     })
     .await;
+    until("the one that differs to hand over the lead", || {
+        let leader = cluster.host(2).leader(GROUP)?;
+        (leader.id != NodeId(1)).then_some(())
+    })
+    .await;
     assert_eq!(cluster.propose(b"on").await, 10);
 }
 
