@@ -197,11 +197,11 @@ impl Draft {
 
     /// The first value of a field, if it has any.
     pub fn value(&self, key: &str) -> Option<&str> {
-        self.values(key).first().map(String::as_str)
+        self.texts(key).first().map(String::as_str)
     }
 
     /// All values of a field.
-    pub fn values(&self, key: &str) -> &[String] {
+    pub fn texts(&self, key: &str) -> &[String] {
         self.entries.get(key).map_or(&[], |entry| &entry.values)
     }
 

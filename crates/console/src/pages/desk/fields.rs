@@ -314,7 +314,7 @@ impl OrderForm<'_> {
         let value = if typed.is_empty()
             && (assumption.is_some() || ["priority", "instrument"].contains(&key))
         {
-            self.stand.filled.values(key).join("\n")
+            self.stand.filled.texts(key).join("\n")
         } else {
             typed.join("\n")
         };

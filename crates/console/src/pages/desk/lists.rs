@@ -122,7 +122,7 @@ impl Lists {
 }
 
 pub(super) fn asks_for_numbers_only(order: &Draft) -> bool {
-    order.values("scope.kinds") == ["phone"]
+    order.texts("scope.kinds") == ["phone"]
 }
 
 /// A value that the field does not accept is left out, and the form then asks for it.

@@ -39,9 +39,9 @@ fn hold(order: &Draft, instrument: &str, arrival: Digest, days: u32) -> Result<P
         priority: TicketPriority::Routine,
         signature: None,
     };
-    let kinds = order.values("scope.kinds").iter().map(|kind| parsed(kind));
+    let kinds = order.texts("scope.kinds").iter().map(|kind| parsed(kind));
     Ok(PlaceHold {
-        subjects: order.values("scope.subjects").to_vec(),
+        subjects: order.texts("scope.subjects").to_vec(),
         kinds: Some(kinds.collect::<Result<_, _>>()?),
         basis: format!("{} ({})", value("legal_basis")?, value("reference")?),
         days,
