@@ -14,7 +14,7 @@ use bailiwick_types::{Digest, HoldId, RequestId, SubjectPseudonym, Timestamp};
 
 use crate::machine::Machine;
 use crate::query::SHORT_PAGE;
-use crate::records::numbers::with_carried;
+use crate::records::numbers::with_preserved;
 use crate::retention::partitioned;
 use crate::state::clock_jump::deletion_time;
 use crate::state::rows::{RequestRow, array, corrupt, demand, rows_after, rows_between, tail_u32};
@@ -169,7 +169,7 @@ impl<'a> Guard<'a> {
             let about = self.standing(place)?.iter();
             lines.extend(about.filter(|line| line.subject == *subject).cloned());
         }
-        with_carried(self.store, &lines)
+        with_preserved(self.store, &lines)
     }
 
     /// What the index names for a subject.

@@ -15,7 +15,7 @@ use bailiwick_types::{Category, Digest, RequestId, ShardId};
 use super::searches;
 use crate::machine::{Machine, Stop};
 use crate::period_end::{Spent, is_dropped};
-use crate::records::numbers::with_carried;
+use crate::records::numbers::{with_carried, with_preserved};
 use crate::rejection::RequestRejection;
 use crate::state::rows::{ManifestRow, SessionRow, corrupt, demand, rows_between, statistics};
 use crate::state::tables::{
@@ -166,7 +166,7 @@ pub(crate) fn positions_in_period(
     scope: &[ScopeLine],
 ) -> Result<Vec<(u32, Position)>, StoreError> {
     let mut search = Search::new(store, shard);
-    for line in &with_carried(store, scope)? {
+    for line in &with_preserved(store, scope)? {
         search.line(period, line)?;
     }
     Ok(search.positions.into_values().collect())

@@ -224,7 +224,12 @@ fn erase(world: &mut World) {
 }
 
 fn shorten_retention(world: &mut World) {
-    let next = Change::Policy(policy(2, 30));
+    keep_for(world, 30);
+}
+
+/// Keeps addresses for so many days, and phone numbers for twice as many.
+fn keep_for(world: &mut World, days: u32) {
+    let next = Change::Policy(policy(2, days));
     changes::propose(world, "operator-1", &next);
     changes::confirm(world, "operator-2", &next);
     world.wait(2 * 86_400);
@@ -274,6 +279,30 @@ fn an_ended_number_is_in_force_until_its_end() {
         endings: vec![(subject(1), ago(10))],
     };
     assert!(matches!(world.by("edge-9", body), Outcome::Rejected(_)));
+}
+
+#[test]
+fn a_backdated_ending_does_not_take_a_number_out_of_a_hold() {
+    for delete in [erase, shorten_retention] {
+        let mut world = ready();
+        confirm(&mut world, &[(1, 300)]);
+        hold(&mut world, 150, 140);
+        assert_eq!(end(&mut world, &[ago(200)]), [EndingOutcome::Ended]);
+        delete(&mut world);
+        assert_eq!(kept(&world, 1), 1);
+    }
+}
+
+#[test]
+fn an_ending_outlives_the_record_that_had_it() {
+    let mut world = ready();
+    confirm(&mut world, &[(1, 300)]);
+    assert_eq!(end(&mut world, &[ago(200)]), [EndingOutcome::Ended]);
+    confirm(&mut world, &[(2, 250)]);
+    keep_for(&mut world, 140);
+    assert_eq!(kept(&world, 1), 1);
+    assert_eq!(selected(&world, 240, 230), [250]);
+    assert_eq!(selected(&world, 150, 140), [0; 0]);
 }
 
 #[test]

@@ -20,7 +20,7 @@ use crate::outcome::Outcome;
 use crate::partitions::count;
 use crate::rejection::{BlockRejection, HoldRejection, Rejection, RetentionRejection};
 use crate::retention::Placed;
-use crate::state::rows::write;
+use crate::state::rows::{read, write};
 use crate::state::tables::{ENDINGS, numbers, subject_key};
 use crate::version::adopted;
 
@@ -99,6 +99,36 @@ fn check(
         .any(|(subject, _)| partition_of(subject, partitions) != shard.partition)
     {
         return Err(RetentionRejection::OtherPartition.into());
+    }
+    Ok(())
+}
+
+/// Copies the endings of records that are about to be erased to the numbers that were confirmed between such a record and
+/// its ending. Those numbers arrived after the ending, and would otherwise be in force again.
+pub(super) fn pass_on(
+    machine: &mut Machine<'_>,
+    period: u32,
+    gone: &[Placed],
+) -> Result<(), StoreError> {
+    for (position, record) in gone {
+        if record.category != Category::Phone {
+            continue;
+        }
+        let key = subject_key(&record.subject, record.minute, Category::Phone, *position);
+        let row: Option<NumberRow> = read(machine.reader(), numbers(period), &key)?;
+        let Some(NumberEnd::At(end)) = row.map(|row| row.end) else {
+            continue;
+        };
+        let periods = periods(machine.reader())?;
+        let history = History::read(machine.reader(), &periods, &record.subject, end)?;
+        let heirs: Vec<Confirmation> = history
+            .last_before(end)
+            .iter()
+            .filter(|one| one.minute >= record.minute)
+            .filter(|one| one.row().end.minute().is_none_or(|own| end < own))
+            .copied()
+            .collect();
+        record_end(machine, &record.subject, &heirs, NumberEnd::At(end))?;
     }
     Ok(())
 }

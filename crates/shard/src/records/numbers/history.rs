@@ -104,6 +104,14 @@ impl History {
         end.is_none_or(|end| minute < end).then_some(confirmed)
     }
 
+    /// Like [`Self::in_force`], but only a later record ends a number. A backend's ending does not.
+    pub(super) fn in_force_despite_endings(&self, minute: Minute) -> Option<Minute> {
+        let confirmed = self.0.iter().rfind(|one| one.minute <= minute)?.minute;
+        let is_replaced =
+            matches!(self.end_after(confirmed), NumberEnd::NotBefore(end) if end <= minute);
+        (!is_replaced).then_some(confirmed)
+    }
+
     /// The span of each record, by its key period and position. Confirmations of the same number that follow each other
     /// share one span.
     pub(super) fn spans(&self) -> BTreeMap<(u32, Position), NumberSpan> {

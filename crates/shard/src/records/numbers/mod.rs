@@ -129,6 +129,7 @@ pub(crate) fn erase(
     period: u32,
     gone: &[Placed],
 ) -> Result<(), StoreError> {
+    endings::pass_on(machine, period, gone)?;
     let mut removed = 0;
     for (position, record) in gone
         .iter()
@@ -156,6 +157,23 @@ pub(crate) fn with_carried(
     store: &dyn ReadStore,
     scope: &[ScopeLine],
 ) -> Result<Vec<ScopeLine>, StoreError> {
+    carry(store, scope, History::in_force)
+}
+
+/// Like [`with_carried`], but also carries numbers that a backend has ended. Holds and open requests keep these, because a
+/// backend must not be able to have a preserved number deleted by backdating its end.
+pub(crate) fn with_preserved(
+    store: &dyn ReadStore,
+    scope: &[ScopeLine],
+) -> Result<Vec<ScopeLine>, StoreError> {
+    carry(store, scope, History::in_force_despite_endings)
+}
+
+fn carry(
+    store: &dyn ReadStore,
+    scope: &[ScopeLine],
+    in_force: fn(&History, Minute) -> Option<Minute>,
+) -> Result<Vec<ScopeLine>, StoreError> {
     let mut lines = scope.to_vec();
     let mut asking = scope
         .iter()
@@ -167,7 +185,7 @@ pub(crate) fn with_carried(
     let periods = periods(store)?;
     for line in asking {
         let history = History::read(store, &periods, &line.subject, line.from)?;
-        let confirmed = history.in_force(line.from);
+        let confirmed = in_force(&history, line.from);
         let carried = confirmed.filter(|confirmed| *confirmed < line.from);
         lines.extend(carried.map(|confirmed| line.carried_from(confirmed)));
     }
