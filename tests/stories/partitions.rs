@@ -112,7 +112,6 @@ async fn records_of_every_partition_open_when_both_quorums_act() -> anyhow::Resu
     a_vault_that_shows_an_unlogged_block_is_refused(&mut cluster).await?;
     new_sessions_after_restarts(&mut cluster).await?;
     the_log_commits_to_the_partitions(&cluster).await?;
-    approvers_share_their_connections(&cluster)?;
     leaders_of_partitions_hand_over(&cluster, binary).await?;
     a_revoked_edge_stores_nothing_anywhere(&cluster, binary).await
 }
@@ -347,7 +346,14 @@ async fn the_log_commits_to_the_partitions(cluster: &Running) -> anyhow::Result<
 
 /// Five groups are led by the three nodes of their region and one of another: an approver attends each of
 /// them, over one connection to each node. A second one carries its reports.
-fn approvers_share_their_connections(cluster: &Running) -> anyhow::Result<()> {
+///
+/// Only root can list an approver's sockets, because the approver hides its process from its own user.
+#[cfg(feature = "tools")]
+#[tokio::test(flavor = "multi_thread")]
+async fn approvers_share_their_connections() -> anyhow::Result<()> {
+    let cluster = partitioned_cluster(env!("CARGO_BIN_EXE_bailiwick-process"), COUNT).await?;
+    fill(&cluster).await?;
+    subjects_of_all_partitions(&cluster).await?;
     for approver in ["workflow-1", "legal-1"] {
         let counts = cluster.connections(approver)?;
         ensure!(!counts.is_empty(), "{approver} attends nobody");
