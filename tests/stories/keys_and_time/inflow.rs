@@ -169,9 +169,13 @@ async fn import_all(
             break;
         };
         write(&file, code, &now, port)?;
-        import(&sink, &file)
+        let is_stored = import(&sink, &file)
             .await
             .with_context(|| format!("records of chapter {}", now.number))?;
+        if !is_stored {
+            tokio::time::sleep(PAUSE).await;
+            continue;
+        }
         stored.send_modify(|stored| {
             stored.resize(stored.len().max(now.number + 1), 0);
             stored[now.number] += LINES;
@@ -195,8 +199,9 @@ fn write(file: &Path, code: &str, now: &Chapter, first_port: u32) -> anyhow::Res
     Ok(())
 }
 
-/// Imports a file to its end, however often the edge is away meanwhile.
-async fn import(sink: &Arc<EdgeSink>, file: &Path) -> anyhow::Result<()> {
+/// Imports a file to its end, however often the edge is away meanwhile. Returns false if the clocks have jumped past the
+/// records' retention, so that the edge refuses them.
+async fn import(sink: &Arc<EdgeSink>, file: &Path) -> anyhow::Result<bool> {
     let digest = digest(file)?;
     let until = Instant::now() + ENDS;
     loop {
@@ -207,9 +212,18 @@ async fn import(sink: &Arc<EdgeSink>, file: &Path) -> anyhow::Result<()> {
         let moved = transfer(sink.clone(), source, digest, kept, PACE, |_| {}).await;
         let why = match moved {
             Ok(summary) if summary.refused > 0 => {
-                anyhow::bail!("{:?}", summary.reasons)
+                let mut codes = summary
+                    .reasons
+                    .iter()
+                    .map(|reason| reason.error.code.as_str());
+                ensure!(
+                    codes.all(|code| code == "past_retention"),
+                    "{:?}",
+                    summary.reasons
+                );
+                return Ok(false);
             }
-            Ok(summary) if summary.unknown == 0 => return Ok(()),
+            Ok(summary) if summary.unknown == 0 => return Ok(true),
             Ok(_) => "the edge gives no definite answer".to_owned(),
             Err(failure) if failure.kind == FailureKind::Unreachable => failure.to_string(),
             Err(failure) => return Err(failed(failure)),
