@@ -265,7 +265,9 @@ class Printer:
         sys.exit(f"rustdoc describes a type as {kind}, which .ci/library.py does not know yet")
 
     def path(self, path):
-        name = self.library.name(self.crate, path["id"])
+        # rustdoc has no entry for a private type, which can appear in the arguments of an implemented trait.
+        is_known = self.library.find(self.crate, path["id"]) or str(path["id"]) in self.library.crates[self.crate]["paths"]
+        name = self.library.name(self.crate, path["id"]) if is_known else path["path"]
         kind, inner = variant(path["args"] or "none")
         if kind == "parenthesized":
             return f"{name}({self.types(inner['inputs'])}){self.result(inner['output'])}"
