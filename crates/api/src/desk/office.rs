@@ -2,7 +2,7 @@
 
 use bailiwick_envelope::case::{Awaited, Correction};
 use bailiwick_envelope::request::Purpose;
-use bailiwick_types::{Category, Jurisdiction, Name, RequestId, Slot, worded_enum};
+use bailiwick_types::{Category, Jurisdiction, Name, RequestId, Slot};
 use serde::{Deserialize, Serialize};
 
 use super::redacted_debug;
@@ -10,33 +10,69 @@ use crate::moment::Moment;
 use crate::request::RequestState;
 use crate::schema::{enumerations, shapes};
 
-worded_enum! {
-    /// What somebody has to do about a request.
-    #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-    #[serde(rename_all = "kebab-case")]
-    pub enum TaskKind {
-        /// Call the authority back, at the contact in the register.
-        CallBack => "call-back",
-        /// Ask the authority to correct its order.
-        Correction => "correction",
-        /// Ask the authority for the order with its officer's signature.
-        Signature => "signature",
-        /// Notify the enforcing authority.
-        Notification => "notification",
-        /// Find out whether the enforcing authority objects.
-        Clearance => "clearance",
-        /// Have the rights panel decide.
-        Panel => "panel",
-        /// Ask for the validation of an emergency order.
-        Validation => "validation",
-        /// Tell the authority that it gets nothing.
-        Letter => "letter",
-        /// Sign that the order says what its original says.
-        Transcription => "transcription",
-    }
+/// What somebody has to do about a request.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum TaskKind {
+    /// Call the authority back, at the contact in the register.
+    CallBack,
+    /// Ask the authority to correct its order.
+    Correction,
+    /// Ask the authority for the order with its officer's signature.
+    Signature,
+    /// Notify the enforcing authority.
+    Notification,
+    /// Find out whether the enforcing authority objects.
+    Clearance,
+    /// Have the rights panel decide.
+    Panel,
+    /// Ask for the validation of an emergency order.
+    Validation,
+    /// Tell the authority that it gets nothing.
+    Letter,
+    /// Sign that the order says what its original says.
+    Transcription,
 }
 
 impl TaskKind {
+    /// The kinds that release 05093598 had. Programs rely on the length of this array, so later kinds are only in
+    /// [`Self::all`].
+    pub const ALL: [Self; 8] = [
+        Self::CallBack,
+        Self::Correction,
+        Self::Signature,
+        Self::Notification,
+        Self::Clearance,
+        Self::Panel,
+        Self::Validation,
+        Self::Letter,
+    ];
+
+    /// Returns every kind, in declaration order.
+    pub fn all() -> impl Iterator<Item = Self> {
+        Self::ALL.into_iter().chain([Self::Transcription])
+    }
+
+    /// Returns the kind's name.
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::CallBack => "call-back",
+            Self::Correction => "correction",
+            Self::Signature => "signature",
+            Self::Notification => "notification",
+            Self::Clearance => "clearance",
+            Self::Panel => "panel",
+            Self::Validation => "validation",
+            Self::Letter => "letter",
+            Self::Transcription => "transcription",
+        }
+    }
+
+    /// Returns the kind with this name.
+    pub fn from_word(word: &str) -> Option<Self> {
+        Self::all().find(|kind| kind.as_str() == word)
+    }
+
     /// What follows from one entry of `waits_for`, and until when it has to be done, if that is said there. `None` where
     /// members, reviewers or the recipient act next.
     pub fn awaited(waits_for: &str) -> Option<(Self, Option<Moment>)> {
@@ -71,7 +107,7 @@ pub enum LetterKind {
 }
 
 enumerations! {
-    TaskKind: TaskKind::ALL;
+    TaskKind: TaskKind::all().collect::<Vec<_>>();
     LetterKind: [LetterKind::Letter, LetterKind::AnnexIii];
 }
 

@@ -138,7 +138,7 @@ fn tasks() -> TaskList {
         emergency: Some(request == OPENED),
     };
     TaskList {
-        tasks: TaskKind::ALL.map(task).into(),
+        tasks: TaskKind::all().map(task).collect(),
         more: true,
         more_panel: false,
         missing: vec!["FR".parse().expect("a state")],
