@@ -58,7 +58,7 @@ pub fn print(text: &str, title: &str) -> Printed {
     document.finish(title)
 }
 
-/// Prints plain text as [`print`] does, and returns only the file.
+/// Prints plain text as [`print()`] does, and returns only the file.
 pub fn on_pages(text: &str, title: &str) -> Vec<u8> {
     print(text, title).bytes
 }

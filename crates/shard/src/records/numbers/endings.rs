@@ -26,7 +26,7 @@ use crate::version::adopted;
 
 /// Most endings of one command.
 const ENDINGS_PER_COMMAND: usize = 1_000;
-/// A group accepts this many endings a day, or one for every [`NUMBERS_PER_ENDING`] phone records if that is more. An
+/// A group accepts this many endings a day, or one for every 100 phone records if that is more. An
 /// ended number is hidden from orders about later times, so a faulty or stolen backend must not end all of them at once.
 pub const ENDINGS_A_DAY: u32 = 1_000;
 /// See [`ENDINGS_A_DAY`].
