@@ -191,7 +191,10 @@ async fn ask<Question: serde::Serialize, Answer: serde::de::DeserializeOwned>(
         Ok(answer) => Ok(Some(codec::decode(&answer)?)),
         Err(CallError::Refused { message, .. }) => match codec::decode(&message)? {
             // A look at labels is logged first, and an old leader cannot know whether it was.
-            Refusal::NotLeader { .. } | Refusal::Unavailable | Refusal::Store => Ok(None),
+            Refusal::NotLeader { .. }
+            | Refusal::Unavailable
+            | Refusal::Store
+            | Refusal::Unknown => Ok(None),
             other => Err(other).context("another refusal than that it does not lead"),
         },
         Err(error) => Err(error).context("no answer"),
