@@ -96,6 +96,8 @@ pub(crate) const NEWER_PASSKEYS: CommandVersion = CommandVersion(15);
 ///     partitions, holds and requests also keep the periods of numbers from before their windows.
 ///   - Edges can report deleted accounts. An erasure leaves a tombstone, has a daily budget, and
 ///     needs no retention in the policy.
+/// - **16**:
+///   - Other partitions verify the signatures behind the home group's messages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct CommandVersion(pub u16);
 
@@ -103,7 +105,7 @@ impl CommandVersion {
     /// The first version, which every build supports.
     pub const FIRST: Self = Self(1);
     /// The newest version that this build supports.
-    pub const NEWEST: Self = Self(15);
+    pub const NEWEST: Self = Self(16);
 }
 
 impl fmt::Display for CommandVersion {

@@ -8,7 +8,7 @@ resources:
   - network.yaml
 images:
   - name: bailiwick
-    newTag: 0.1.0
+    newTag: 1.0.0
 configMapGenerator:
   - name: drill-configuration
     files:

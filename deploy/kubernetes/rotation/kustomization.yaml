@@ -7,7 +7,7 @@ resources:
   - network.yaml
 images:
   - name: bailiwick
-    newTag: 0.1.0
+    newTag: 1.0.0
 configMapGenerator:
   - name: key-rotate-configuration
     files:

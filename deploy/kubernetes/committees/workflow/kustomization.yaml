@@ -16,7 +16,7 @@ resources:
   - network.yaml
 images:
   - name: bailiwick
-    newTag: 0.1.0
+    newTag: 1.0.0
 patches:
   - target: {kind: Namespace}
     patch: |-

@@ -15,7 +15,7 @@ resources:
   - vault-6
 images:
   - name: bailiwick
-    newTag: 0.1.0
+    newTag: 1.0.0
 patches:
   - target: {kind: StatefulSet}
     patch: |-
