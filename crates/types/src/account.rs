@@ -92,7 +92,7 @@ pub fn canonical(text: &str) -> Result<Cow<'_, str>, AccountError> {
 /// [`AccountError`] if the id is empty or too long, or has control or invisible characters.
 pub fn stored(text: &str) -> Result<Cow<'_, str>, AccountError> {
     let text = plain(text);
-    let account = if is_nfc(text) {
+    let account = if text.is_ascii() || is_nfc(text) {
         Cow::Borrowed(text)
     } else {
         Cow::Owned(text.nfc().collect())
@@ -249,7 +249,7 @@ fn fault(account: &str) -> Option<AccountError> {
     if account.chars().any(char::is_control) {
         return Some(AccountError::ControlCharacter);
     }
-    has_invisible(account).then_some(AccountError::Invisible)
+    (!account.is_ascii() && has_invisible(account)).then_some(AccountError::Invisible)
 }
 
 /// Returns an error if an id looks like a pattern, a range, a phone number or an IP address.

@@ -5,6 +5,8 @@
 use std::fmt;
 use std::str::FromStr;
 
+use serde::de::{Deserializer, Error, SeqAccess, Visitor};
+
 /// Declares a fixed-length byte id that prints as lower-case hexadecimal.
 macro_rules! byte_id {
     ($(#[$doc:meta])* $name:ident, $length:literal) => {
@@ -87,11 +89,44 @@ macro_rules! hex_serde {
                     let text = <String as serde::Deserialize>::deserialize(deserializer)?;
                     text.parse().map_err(serde::de::Error::custom)
                 } else {
-                    <[u8; $length] as serde::Deserialize>::deserialize(deserializer).map(Self)
+                    $crate::digest::deserialize_array::<D, $length>(deserializer).map(Self)
                 }
             }
         }
     };
+}
+
+/// Deserialises a byte array in the same format as serde does, but in one loop. serde's own code
+/// makes a separate call for every byte, which is slow for Merkle proofs. Used by [`hex_serde!`].
+///
+/// # Errors
+/// Returns the deserializer's error.
+#[doc(hidden)]
+pub fn deserialize_array<'de, D: Deserializer<'de>, const N: usize>(
+    deserializer: D,
+) -> Result<[u8; N], D::Error> {
+    struct Array<const N: usize>;
+
+    impl<'de, const N: usize> Visitor<'de> for Array<N> {
+        type Value = [u8; N];
+
+        fn expecting(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+            write!(formatter, "an array of length {N}")
+        }
+
+        #[inline]
+        fn visit_seq<A: SeqAccess<'de>>(self, mut items: A) -> Result<[u8; N], A::Error> {
+            let mut bytes = [0; N];
+            for (at, byte) in bytes.iter_mut().enumerate() {
+                *byte = items
+                    .next_element()?
+                    .ok_or_else(|| A::Error::invalid_length(at, &self))?;
+            }
+            Ok(bytes)
+        }
+    }
+
+    deserializer.deserialize_tuple(N, Array::<N>)
 }
 
 /// The text is not the expected number of lower-case hexadecimal digits.
@@ -125,6 +160,16 @@ pub fn parse_hex<const N: usize>(text: &str) -> Result<[u8; N], ParseHexError> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_digest_is_encoded_as_its_bytes() {
+        let bytes: [u8; 32] = std::array::from_fn(|at| at as u8);
+        let encoded = crate::codec::encode(&Digest(bytes)).expect("encodes");
+        assert_eq!(encoded, bytes);
+        let decoded: Digest = crate::codec::decode(&bytes).expect("decodes");
+        assert_eq!(decoded, Digest(bytes));
+        assert!(crate::codec::decode::<Digest>(&bytes[..31]).is_err());
+    }
 
     #[test]
     fn digest_text_round_trips_and_rejects_other_spellings() {
