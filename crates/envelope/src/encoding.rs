@@ -35,6 +35,7 @@ impl Encoder {
     ///
     /// # Panics
     /// Panics if the field is 4 GiB or longer. Bailiwick's size limits rule this out.
+    #[inline]
     pub fn bytes(&mut self, bytes: &[u8]) -> &mut Self {
         let length = u32::try_from(bytes.len()).expect("limits keep every field under 4 GiB");
         self.buffer.extend_from_slice(&length.to_be_bytes());
@@ -183,12 +184,12 @@ impl<'a> Decoder<'a> {
     ///
     /// # Errors
     /// [`DecodeError::Truncated`].
+    #[inline]
     pub fn bytes(&mut self, field: &'static str) -> Result<&'a [u8], DecodeError> {
         let truncated = DecodeError::Truncated { field };
-        let (length, rest) = self
-            .rest
-            .split_first_chunk::<4>()
-            .ok_or(truncated.clone())?;
+        let Some((length, rest)) = self.rest.split_first_chunk::<4>() else {
+            return Err(truncated);
+        };
         let length = u32::from_be_bytes(*length) as usize;
         if rest.len() < length {
             return Err(truncated);
@@ -356,7 +357,8 @@ pub trait Canonical: Sized {
 
     /// Returns this value's encoding.
     fn to_bytes(&self) -> Vec<u8> {
-        let mut encoder = Encoder::new();
+        // Most values fit, so that the buffer does not have to grow several times.
+        let mut encoder = Encoder::with_capacity(192);
         self.encode(&mut encoder);
         encoder.finish()
     }

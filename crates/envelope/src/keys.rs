@@ -1,6 +1,7 @@
 //! Public keys and signatures as they appear in signed objects. Signatures are Ed25519 with strict
 //! verification.
 
+use std::cell::Cell;
 use std::fmt;
 use std::str::FromStr;
 
@@ -37,13 +38,32 @@ impl IdentityKey {
         fill: impl FnOnce(&mut Encoder),
         signature: &Signature,
     ) -> Result<(), SignatureError> {
-        let key = VerifyingKey::from_bytes(&self.0).map_err(|_| SignatureError { tag })?;
+        let key = self.decompressed().ok_or(SignatureError { tag })?;
         let digest = signature_hash(tag, fill);
         key.verify_strict(
             &digest.0,
             &ed25519_dalek::Signature::from_bytes(&signature.0),
         )
         .map_err(|_| SignatureError { tag })
+    }
+
+    /// Returns the key as a curve point, or `None` if it is not one. Decompressing takes a tenth of
+    /// a verification, and a few keys sign nearly everything, so each thread caches recent keys.
+    fn decompressed(&self) -> Option<VerifyingKey> {
+        const SLOTS: usize = 16;
+        thread_local! {
+            static RECENT: [Cell<Option<VerifyingKey>>; SLOTS] =
+                const { [const { Cell::new(None) }; SLOTS] };
+        }
+        RECENT.with(|recent| {
+            let slot = &recent[usize::from(self.0[0]) % SLOTS];
+            let key = slot
+                .get()
+                .filter(|key| *key.as_bytes() == self.0)
+                .or_else(|| VerifyingKey::from_bytes(&self.0).ok());
+            slot.set(key);
+            key
+        })
     }
 }
 
@@ -186,6 +206,19 @@ mod tests {
         assert_eq!(check(SignatureTag::Header, 1), Ok(()));
         assert!(check(SignatureTag::Header, 2).is_err());
         assert!(check(SignatureTag::Manifest, 1).is_err());
+    }
+
+    /// There are more keys than the cache has slots, so some keys share a slot.
+    #[test]
+    fn a_cached_key_never_stands_in_for_another() {
+        let keys: Vec<_> = (0..17).map(|n| SigningKey::from_bytes(&[n; 32])).collect();
+        for signer in &keys {
+            let signature = sign(signer, SignatureTag::Header, |_| {});
+            for key in &keys {
+                let verified = IdentityKey::of(key).verify(SignatureTag::Header, |_| {}, &signature);
+                assert_eq!(verified.is_ok(), key == signer);
+            }
+        }
     }
 
     #[test]

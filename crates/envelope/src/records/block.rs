@@ -15,7 +15,6 @@
 //! from the session. Signatures and hashes cover the manifest, not the wire form.
 
 use bailiwick_tlog::{Hash, MerkleTree, VerifyError, verify_inclusion};
-use bailiwick_types::limits::BLOCK_RECORDS;
 use bailiwick_types::{
     Category, Digest, Jurisdiction, Minute, Name, RecordId, SessionId, SubjectPseudonym, Timestamp,
 };
@@ -23,26 +22,23 @@ use bailiwick_types::{
 use crate::encoding::{Canonical, DecodeError};
 use crate::keys::{IdentityKey, Signature, SignatureError, SigningKey, sign};
 use crate::label::Label;
-use crate::search::{SearchToken, TOKEN_BYTES};
+use crate::search::SearchToken;
 use crate::tags::{HashTag, SignatureTag, hash};
 use crate::{canonical_fields, canonical_serde};
+
+pub use super::borrowed::{BorrowedBlock, BorrowedRecord};
+pub use super::leaf_hasher::LeafHasher;
 
 /// The number of bytes that sealing adds to a padded plaintext: the random value `rho` and the AEAD
 /// tag.
 pub const SEAL_OVERHEAD: usize = 32 + 16;
 /// The size in bytes of the fields that precede a record's ciphertext in an encoded block.
-const ROW_HEAD: usize = 1 + 16 + 16 + 4 + 32;
+pub(super) const ROW_HEAD: usize = 1 + 16 + 16 + 4 + 32;
 /// The flag that is added to a record's category byte in an encoded block if a search token follows
 /// the record's ciphertext.
-const HAS_TOKEN: u8 = 0x80;
-/// The error for an encoded record whose first byte is not a known category.
-const UNKNOWN_CATEGORY: DecodeError = DecodeError::Value {
-    field: "row.category",
-    reason: "neither phone nor ip",
-};
-
+pub(super) const HAS_TOKEN: u8 = 0x80;
 /// The size in bytes of the fields that precede the records in an encoded block.
-const BLOCK_HEAD: usize = 32 + 2 + 2 + 32 + 32 + 8 + 64 + 2;
+pub(super) const BLOCK_HEAD: usize = 32 + 2 + 2 + 32 + 32 + 8 + 64 + 2;
 
 /// A sealed record as it is stored, without the label fields that its whole block shares.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -98,50 +94,15 @@ impl SealedRecord {
     /// # Errors
     /// [`DecodeError`] for an unknown category or too few bytes.
     pub fn read_row(rest: &mut &[u8]) -> Result<Self, DecodeError> {
-        let code = *rest.first().ok_or(DecodeError::Truncated {
-            field: "row.category",
-        })?;
-        let category = Category::from_code(code & !HAS_TOKEN).ok_or(UNKNOWN_CATEGORY)?;
-        let token = match code & HAS_TOKEN {
-            0 => 0,
-            _ => TOKEN_BYTES,
-        };
-        let length = ROW_HEAD + Self::ciphertext_length(category) + token;
-        if rest.len() < length {
-            return Err(DecodeError::Truncated { field: "row" });
-        }
-        let (row, tail) = rest.split_at(length);
-        *rest = tail;
-        Ok(Self {
-            record: RecordId(fixed(row, 1)),
-            subject: SubjectPseudonym(fixed(row, 17)),
-            category,
-            minute: Minute(u32::from_be_bytes(fixed(row, 33))),
-            alpha: Digest(fixed(row, 37)),
-            ciphertext: row[ROW_HEAD..].to_vec(),
-        })
-    }
-
-    /// Reads one encoded record as builds without search tokens do. They reject a record that has a
-    /// search token, because its category byte is unknown to them.
-    fn read_plain_row(rest: &mut &[u8]) -> Result<Self, DecodeError> {
-        match rest.first() {
-            Some(code) if code & HAS_TOKEN != 0 => Err(UNKNOWN_CATEGORY),
-            _ => Self::read_row(rest),
-        }
+        BorrowedRecord::read_row(rest).map(|record| record.to_sealed())
     }
 
     /// Decodes a record from exactly one row.
     ///
     /// # Errors
     /// Returns [`DecodeError`] if the row is invalid or has trailing bytes.
-    pub fn from_row(mut row: &[u8]) -> Result<Self, DecodeError> {
-        let record = Self::read_row(&mut row)?;
-        if row.is_empty() {
-            Ok(record)
-        } else {
-            Err(DecodeError::Trailing(row.len()))
-        }
+    pub fn from_row(row: &[u8]) -> Result<Self, DecodeError> {
+        BorrowedRecord::from_row(row).map(|record| record.to_sealed())
     }
 
     /// Builds the record's label from its block's shared fields and its index in the block.
@@ -159,12 +120,6 @@ impl SealedRecord {
             minute: self.minute,
         }
     }
-}
-
-fn fixed<const N: usize>(bytes: &[u8], at: usize) -> [u8; N] {
-    let mut array = [0; N];
-    array.copy_from_slice(&bytes[at..at + N]);
-    array
 }
 
 /// The label fields that all records in a block share.
@@ -270,7 +225,7 @@ impl SealedBlock {
     /// # Errors
     /// [`DecodeError`] names what is wrong.
     pub fn from_wire(bytes: &[u8]) -> Result<Self, DecodeError> {
-        Self::read(bytes, SealedRecord::read_row)
+        BorrowedBlock::from_wire(bytes).map(|block| block.to_sealed())
     }
 
     /// Decodes a block that must have no search tokens. A block with tokens gets the same error as
@@ -279,42 +234,7 @@ impl SealedBlock {
     /// # Errors
     /// [`DecodeError`] names what is wrong.
     pub fn from_plain_wire(bytes: &[u8]) -> Result<Self, DecodeError> {
-        Self::read(bytes, SealedRecord::read_plain_row)
-    }
-
-    fn read(
-        bytes: &[u8],
-        read_row: impl Fn(&mut &[u8]) -> Result<SealedRecord, DecodeError>,
-    ) -> Result<Self, DecodeError> {
-        if bytes.len() < BLOCK_HEAD {
-            return Err(DecodeError::Truncated { field: "block" });
-        }
-        let (head, mut rows) = bytes.split_at(BLOCK_HEAD);
-        let count = u16::from_be_bytes(fixed(head, 34));
-        if count == 0 || usize::from(count) > BLOCK_RECORDS {
-            return Err(DecodeError::value("block.count", "outside 1 to 4096"));
-        }
-        let manifest = BatchManifest {
-            sid: SessionId(fixed(head, 0)),
-            block: u16::from_be_bytes(fixed(head, 32)),
-            count,
-            root: Digest(fixed(head, 36)),
-            previous: Digest(fixed(head, 68)),
-            edge_time: Timestamp(u64::from_be_bytes(fixed(head, 100))),
-        };
-        let mut records = Vec::with_capacity(usize::from(count));
-        for _ in 0..count {
-            records.push(read_row(&mut rows)?);
-        }
-        if !rows.is_empty() {
-            return Err(DecodeError::Trailing(rows.len()));
-        }
-        Ok(Self {
-            manifest,
-            signature: Signature(fixed(head, 108)),
-            pseudonym_version: u16::from_be_bytes(fixed(head, 172)),
-            records,
-        })
+        BorrowedBlock::from_plain_wire(bytes).map(|block| block.to_sealed())
     }
 
     /// Returns the record count that a wire form claims, without validating it. Use it only for
@@ -368,10 +288,8 @@ impl SealedBlock {
 
 /// Computes the records' Merkle leaves, in order.
 pub fn block_leaves(place: &BlockPlace, records: &[SealedRecord]) -> Vec<[u8; 32]> {
-    let leaf = |(index, record): (usize, &SealedRecord)| {
-        let label = record.label(place, index as u16);
-        label.manifest_leaf_of(&record.alpha, &record.ciphertext).0
-    };
+    let mut hasher = LeafHasher::new(place);
+    let leaf = |(index, record): (usize, &SealedRecord)| hasher.leaf_of_sealed(index as u16, record);
     records.iter().enumerate().map(leaf).collect()
 }
 

@@ -2,8 +2,10 @@
 
 pub mod acknowledgement;
 pub mod block;
+mod borrowed;
 pub mod header;
 pub mod label;
+mod leaf_hasher;
 pub mod numbers;
 pub mod partition;
 pub mod record;
