@@ -39,6 +39,7 @@ pub use partial::PreparedPartial as BegunPartial;
 pub use partial::{
     OpenPartialError, PreparedPartial, SignedPartial, VerifiedPartial, open_partial, seal_partial,
 };
+pub use prf::Prf;
 pub use pseudonym::{Identifier, PseudonymKey, named_pseudonym, pseudonym};
 pub use resupply::{Resupplied, ResupplyError, ResupplyRefusal, resupply};
 pub use search::{FoundToken, SearchedSession, find_tokens};

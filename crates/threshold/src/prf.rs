@@ -17,14 +17,14 @@ const BLOCK: usize = 64;
 
 /// An HMAC-SHA256 key of 32 bytes, ready to use.
 #[derive(Zeroize, ZeroizeOnDrop)]
-pub(crate) struct Prf {
+pub struct Prf {
     inner: [u32; 8],
     outer: [u32; 8],
 }
 
 impl Prf {
     /// Creates the PRF for `key`.
-    pub(crate) fn new(key: &[u8; 32]) -> Self {
+    pub fn new(key: &[u8; 32]) -> Self {
         let absorbed = |pad: u8| {
             let mut block = [pad; BLOCK];
             for at in 0..key.len() {
@@ -51,13 +51,30 @@ impl Prf {
 
     /// Computes `mac(k, t, x) = HMAC-SHA256(k, t || x)`.
     #[inline]
-    pub(crate) fn mac(&self, tag: MacTag, input: &[u8; 32]) -> [u8; 32] {
+    pub fn mac(&self, tag: MacTag, input: &[u8; 32]) -> [u8; 32] {
         const LENGTH: usize = 8 + 32;
         let mut block = [0; BLOCK];
         block[..8].copy_from_slice(&tag.bytes());
         block[8..LENGTH].copy_from_slice(input);
         let mut state = self.inner;
         finish(&mut state, &mut block, LENGTH, BLOCK + LENGTH);
+        self.close(state)
+    }
+
+    /// Computes the HMAC-SHA256 of the concatenation of `parts`.
+    pub(crate) fn of_parts(&self, parts: &[&[u8]]) -> [u8; 32] {
+        let mut state = self.inner;
+        let mut block = [0; BLOCK];
+        let mut length = 0;
+        for byte in parts.iter().copied().flatten() {
+            block[length % BLOCK] = *byte;
+            length += 1;
+            if length % BLOCK == 0 {
+                compress256(&mut state, &[block]);
+                block = [0; BLOCK];
+            }
+        }
+        finish(&mut state, &mut block, length % BLOCK, BLOCK + length);
         self.close(state)
     }
 
@@ -163,6 +180,7 @@ fn bytes_of(state: [u32; 8]) -> [u8; 32] {
 #[cfg(test)]
 mod tests {
     use hkdf::Hkdf;
+    use hmac::{Hmac, KeyInit, Mac};
     use proptest::prelude::*;
     use sha2::Sha256;
 
@@ -179,6 +197,11 @@ mod tests {
                 let expected = bailiwick_envelope::mac(&key, *tag, &input);
                 prop_assert_eq!(Prf::new(&key).mac(*tag, &input), expected);
             }
+            let mut reference = <Hmac<Sha256> as KeyInit>::new_from_slice(&key).expect("any length");
+            reference.update(&message);
+            let expected: [u8; 32] = reference.finalize().into_bytes().into();
+            let (head, tail) = message.split_at(message.len() / 3);
+            prop_assert_eq!(Prf::new(&key).of_parts(&[head, tail]), expected);
             prop_assert_eq!(sha256(&message), bailiwick_envelope::sha256(&message).0);
             let mut buffer = [&key[..], &message].concat();
             prop_assert_eq!(sha256_padding(&mut buffer, 32), sha256(&message));

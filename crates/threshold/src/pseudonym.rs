@@ -14,22 +14,22 @@ use bailiwick_envelope::record::Plaintext;
 use bailiwick_types::account::{number_or_address, unmarked};
 use bailiwick_types::number_forms::other_form;
 use bailiwick_types::{Category, SubjectPseudonym};
-use hmac::{Hmac, KeyInit, Mac};
-use sha2::Sha256;
 use zeroize::Zeroizing;
+
+use crate::prf::Prf;
 
 /// A jurisdiction's pseudonym key. It is zeroed on drop and is not `Clone`, and its `Debug` output
 /// is redacted.
 pub struct PseudonymKey {
     /// The key's version, which is stored in every label.
     pub version: u16,
-    key: Zeroizing<[u8; 32]>,
+    key: Prf,
 }
 
 impl PseudonymKey {
     /// Creates a key from its version and bytes.
     pub fn new(version: u16, key: [u8; 32]) -> Self {
-        let key = Zeroizing::new(key);
+        let key = Prf::new(&Zeroizing::new(key));
         Self { version, key }
     }
 }
@@ -121,12 +121,7 @@ impl fmt::Debug for Identifier {
 }
 
 fn first_bytes(key: &PseudonymKey, message: &[&[u8]]) -> SubjectPseudonym {
-    let mut mac = <Hmac<Sha256> as KeyInit>::new_from_slice(key.key.as_ref())
-        .expect("HMAC takes a key of any length");
-    for part in message {
-        mac.update(part);
-    }
-    let digest: [u8; 32] = mac.finalize().into_bytes().into();
+    let digest = key.key.of_parts(message);
     let mut first = [0; 16];
     first.copy_from_slice(&digest[..16]);
     SubjectPseudonym(first)

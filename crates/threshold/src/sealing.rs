@@ -10,16 +10,22 @@
 //! that differ. A test checks that every hash equals the one from
 //! [`bailiwick_envelope::label::Label`].
 
+use aes_gcm::aead::consts::U12;
 use aes_gcm::aead::{AeadInOut, Nonce};
-use aes_gcm::{Aes256Gcm, KeyInit};
+use aes_gcm::aes::Aes256Enc;
+use aes_gcm::{AesGcm, KeyInit};
 use bailiwick_envelope::block::{SEAL_OVERHEAD, SealedRecord};
 use bailiwick_envelope::label::Label;
-use bailiwick_envelope::search::SearchToken;
+use bailiwick_envelope::search::{SearchToken, TOKEN_BYTES};
 use bailiwick_envelope::{Canonical, HashTag, MacTag};
 use bailiwick_types::{Category, Digest, Minute, RecordId, SubjectPseudonym};
 use zeroize::Zeroizing;
 
 use crate::prf::{Prf, RecordKdf, sha256, sha256_padding};
+
+/// AES-256-GCM. GCM only ever runs AES forwards, so this type skips the round keys for decryption,
+/// which matters when every record has its own key.
+type Aes256Gcm = AesGcm<Aes256Enc, U12>;
 
 /// The size in bytes of rho, the secret value that blinds the commitment to a record's plaintext.
 /// It is encrypted in front of the plaintext.
@@ -185,7 +191,7 @@ impl<'a> BlockSealer<'a> {
 /// key seals only one record: the key is derived from `x`, which commits to the label and the
 /// plaintext.
 pub(crate) fn encrypt(key: &[u8; 32], x: &Digest, rho: &[u8], padded: &[u8]) -> Vec<u8> {
-    let mut sealed = Vec::with_capacity(padded.len() + SEAL_OVERHEAD);
+    let mut sealed = Vec::with_capacity(padded.len() + SEAL_OVERHEAD + TOKEN_BYTES);
     sealed.extend_from_slice(rho);
     sealed.extend_from_slice(padded);
     let tag = Aes256Gcm::new(key.into())
