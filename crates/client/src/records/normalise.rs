@@ -158,9 +158,9 @@ pub fn identify(
     key: &RecordKey,
 ) -> Result<(NormalisedRecord, ContentTag), FieldError> {
     let (id, mut record) = read(input, rules, now)?;
-    record.id = id.unwrap_or_else(|| key.id_of(&record));
-    let tag = key.tag_of(&record);
-    Ok((record, tag))
+    let derived = key.id_of(&record);
+    record.id = id.unwrap_or(derived);
+    Ok((record, ContentTag::of(&derived)))
 }
 
 /// Validates the input. Returns the caller's id, if any, and the record with an all-zero
@@ -332,13 +332,14 @@ pub fn parse_record_id(text: &str) -> Result<RecordId, FieldError> {
 
 /// Formats a record id as the UUID text that [`parse_record_id`] accepts.
 pub fn format_record_id(id: &RecordId) -> String {
-    let hex = hex::encode(id.0);
-    let parts = [
-        &hex[..8],
-        &hex[8..12],
-        &hex[12..16],
-        &hex[16..20],
-        &hex[20..],
-    ];
-    parts.join("-")
+    const DIGITS: &[u8; 16] = b"0123456789abcdef";
+    let mut text = String::with_capacity(36);
+    for (at, byte) in id.0.into_iter().enumerate() {
+        if matches!(at, 4 | 6 | 8 | 10) {
+            text.push('-');
+        }
+        text.push(char::from(DIGITS[usize::from(byte >> 4)]));
+        text.push(char::from(DIGITS[usize::from(byte & 0xf)]));
+    }
+    text
 }

@@ -50,8 +50,9 @@ pub(super) fn is_rounded(account: &str) -> bool {
         return false;
     };
     let is_digits = |text: &str| !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
+    if !power.strip_prefix('+').is_some_and(is_digits) {
+        return false;
+    }
     let whole = number.replacen([',', '.'], "", 1);
-    whole.len() < number.len()
-        && is_digits(&whole)
-        && power.strip_prefix('+').is_some_and(is_digits)
+    whole.len() < number.len() && is_digits(&whole)
 }

@@ -16,7 +16,8 @@
 
 use bailiwick_envelope::numbers::NumberTag;
 use bailiwick_envelope::record::{IpRecord, PhoneRecord, Plaintext};
-use bailiwick_envelope::{Encoder, HashTag, MacTag, hash, mac};
+use bailiwick_envelope::{Encoder, HashTag, MacTag, hash};
+use bailiwick_threshold::Prf;
 use bailiwick_types::RecordId;
 use std::net::IpAddr;
 use zeroize::Zeroizing;
@@ -30,7 +31,7 @@ const TAG_BYTES: usize = 4;
 
 /// The key that derives records' ids from their content. All edges of a service share it, and no
 /// other party has it. It is zeroed on drop, is hidden from `Debug`, and cannot be cloned.
-pub struct RecordKey(Zeroizing<[u8; 32]>);
+pub struct RecordKey(Prf);
 
 /// A short keyed hash of a record's content, stored next to its id. Two records with the same id
 /// but different tags are different records.
@@ -40,6 +41,13 @@ pub struct ContentTag(pub [u8; TAG_BYTES]);
 impl ContentTag {
     /// The tag of a record for which the edge supplied no tag.
     pub const NONE: Self = Self([0; TAG_BYTES]);
+
+    /// Returns the tag of the content from which `derived` was derived.
+    pub(super) fn of(derived: &RecordId) -> Self {
+        let mut tag = [0; TAG_BYTES];
+        tag.copy_from_slice(&derived.0[..TAG_BYTES]);
+        Self(tag)
+    }
 }
 
 bailiwick_types::debug_as!(RecordKey: "RecordKey(redacted)");
@@ -47,7 +55,7 @@ bailiwick_types::debug_as!(RecordKey: "RecordKey(redacted)");
 impl RecordKey {
     /// Creates a key from its bytes.
     pub fn new(key: [u8; 32]) -> Self {
-        Self(Zeroizing::new(key))
+        Self(Prf::new(&Zeroizing::new(key)))
     }
 
     /// Derives a record's id from its content.
@@ -57,15 +65,13 @@ impl RecordKey {
             self.encode(&record.plaintext, e);
         });
         let mut id = [0; 16];
-        id.copy_from_slice(&mac(&self.0, MacTag::Record, &content.0)[..16]);
+        id.copy_from_slice(&self.0.mac(MacTag::Record, &content.0)[..16]);
         RecordId(id)
     }
 
     /// Computes the tag of a record's content.
     pub fn tag_of(&self, record: &NormalisedRecord) -> ContentTag {
-        let mut tag = [0; TAG_BYTES];
-        tag.copy_from_slice(&self.id_of(record).0[..TAG_BYTES]);
-        ContentTag(tag)
+        ContentTag::of(&self.id_of(record))
     }
 
     /// Computes a tag that lets a vault see that an account has confirmed the same phone number
@@ -82,7 +88,7 @@ impl RecordKey {
             let input = hash(HashTag::Record, |e| {
                 e.text(account).text(purpose);
             });
-            mac(&self.0, MacTag::Record, &input.0)
+            self.0.mac(MacTag::Record, &input.0)
         };
         let key = derive("", "key");
         let pad = derive(&record.account, "number");
@@ -111,9 +117,9 @@ impl RecordKey {
                 seen_at,
                 accuracy_ms,
             }) => {
-                let octets = match address {
-                    IpAddr::V4(v4) => v4.octets().to_vec(),
-                    IpAddr::V6(v6) => v6.octets().to_vec(),
+                let octets: &[u8] = match address {
+                    IpAddr::V4(v4) => &v4.octets(),
+                    IpAddr::V6(v6) => &v6.octets(),
                 };
                 encoder
                     .u8(octets.len() as u8)
@@ -122,7 +128,7 @@ impl RecordKey {
                     .u8(*event as u8)
                     .u64(seen_at.0)
                     .u32(*accuracy_ms)
-                    .bytes(&self.shortened(&octets));
+                    .bytes(&self.shortened(octets));
             }
         }
     }
@@ -131,7 +137,7 @@ impl RecordKey {
         let identifier = hash(HashTag::Identifier, |e| {
             e.bytes(identifier);
         });
-        let [first, second, ..] = mac(&self.0, MacTag::Record, &identifier.0);
+        let [first, second, ..] = self.0.mac(MacTag::Record, &identifier.0);
         [first, second]
     }
 }

@@ -8,6 +8,7 @@
 //! The parser never guesses. It refuses a time without an offset, and a date in which the day and
 //! month could be swapped.
 
+use std::borrow::Cow;
 use std::time::Duration;
 
 use bailiwick_api::edge::FieldError;
@@ -117,18 +118,22 @@ fn form(text: &str) -> (Code, String) {
 }
 
 /// Rewrites a timestamp as PostgreSQL, MySQL, BigQuery or Python write it into RFC 3339.
-fn rfc3339(text: &str) -> String {
+fn rfc3339(text: &str) -> Cow<'_, str> {
     let Some((date, rest)) = text.split_at_checked(DATE_TIME_LENGTH) else {
-        return text.to_owned();
+        return text.into();
     };
-    let mut date = date.to_owned();
-    if date.as_bytes()[10] == b' ' {
-        date.replace_range(10..11, "T");
-    }
     let end = rest
         .find(|c: char| c != '.' && !c.is_ascii_digit())
         .unwrap_or(rest.len());
     let (fraction, offset) = rest.split_at(end);
+    let has_space = date.as_bytes()[10] == b' ';
+    if !has_space && matches!(offset.as_bytes(), b"Z" | [b'+' | b'-', _, _, b':', _, _]) {
+        return text.into();
+    }
+    let mut date = date.to_owned();
+    if has_space {
+        date.replace_range(10..11, "T");
+    }
     let offset = offset.trim_start();
     let offset = match (offset, offset.len()) {
         ("UTC" | "GMT" | "utc" | "z", _) => "Z".to_owned(),
@@ -140,7 +145,7 @@ fn rfc3339(text: &str) -> String {
         },
         _ => offset.to_owned(),
     };
-    format!("{date}{fraction}{offset}")
+    format!("{date}{fraction}{offset}").into()
 }
 
 /// Parses a Unix time in seconds (10 digits) or milliseconds (13 digits). These lengths cover the

@@ -26,7 +26,45 @@ type Parsed = Result<RecordInput, FieldError>;
 /// [`FieldError`] of field `body` or `records` when it is not JSON of the call's form, or has no or
 /// too many records.
 pub fn parse_batch(body: &[u8]) -> Result<Vec<Parsed>, FieldError> {
-    Ok(batch(body)?.into_iter().map(record).collect())
+    match well_formed_batch(body) {
+        Some(records) => Ok(records),
+        None => Ok(batch(body)?.into_iter().map(record).collect()),
+    }
+}
+
+/// Parses the usual body, in which every record has exactly the API's types, in a single pass.
+/// Returns `None` for any other body, which [`batch`] then splits in order to report each fault.
+fn well_formed_batch(body: &[u8]) -> Option<Vec<Parsed>> {
+    if body.len() > BODY_BYTES {
+        return None;
+    }
+    let mut rest = skip_space(std::str::from_utf8(body).ok()?);
+    for token in ["{", "\"records\"", ":", "["] {
+        rest = after(rest, token)?;
+    }
+    let mut records = Vec::new();
+    while records.len() < BATCH_RECORDS {
+        let mut values = serde_json::Deserializer::from_str(rest).into_iter::<RecordInput>();
+        records.push(Ok(values.next()?.ok()?));
+        if values.byte_offset() > RECORD_BYTES {
+            return None;
+        }
+        rest = skip_space(&rest[values.byte_offset()..]);
+        match after(rest, ",") {
+            Some(next) => rest = next,
+            None => return after(after(rest, "]")?, "}")?.is_empty().then_some(records),
+        }
+    }
+    None
+}
+
+/// Returns the text after `token` and the white space that follows it.
+fn after<'a>(text: &'a str, token: &str) -> Option<&'a str> {
+    text.strip_prefix(token).map(skip_space)
+}
+
+fn skip_space(text: &str) -> &str {
+    text.trim_start_matches([' ', '\t', '\n', '\r'])
 }
 
 /// Parses the body of `POST /v1/endings`.
@@ -146,5 +184,47 @@ impl<'de: 'a, 'a> Deserialize<'de> for Records<'a> {
             }
         }
         deserializer.deserialize_seq(Found)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const RECORD: &str = r#"{"account":"4711","phone":{"number":"+33612345678","confirmed_at":"2026-11-24T07:00:00Z"}}"#;
+
+    fn body(records: &[&str]) -> String {
+        format!("{{\"records\":[{}]}}", records.join(","))
+    }
+
+    #[test]
+    fn the_single_pass_accepts_usual_bodies_and_changes_no_result() {
+        let padded = |length: usize| {
+            let space = " ".repeat(length - RECORD.len());
+            RECORD.replacen('{', &format!("{{{space}"), 1)
+        };
+        let one = body(&[RECORD]);
+        for (body, is_usual) in [
+            (one.clone(), true),
+            (body(&[RECORD; BATCH_RECORDS]), true),
+            (format!(" {{\r\n\t\"records\" : [ {RECORD} ,\n{RECORD} ] }}\n"), true),
+            (body(&[&padded(RECORD_BYTES)]), true),
+            (body(&[&padded(RECORD_BYTES + 1)]), false),
+            (body(&[RECORD; BATCH_RECORDS + 1]), false),
+            (body(&[]), false),
+            (body(&[RECORD, ""]), false),
+            (body(&[RECORD, "{}", RECORD]), false),
+            (body(&[&RECORD.repeat(2)]), false),
+            (format!("{one}{one}"), false),
+            (format!("\u{a0}{one}"), false),
+            (one.replace("]}", "],\"more\":1}"), false),
+            (one.replace("]}", "]"), false),
+        ] {
+            let general = batch(body.as_bytes())
+                .map(|records| records.into_iter().map(record).collect::<Vec<_>>());
+            assert_eq!(parse_batch(body.as_bytes()), general, "{body}");
+            let fast = well_formed_batch(body.as_bytes());
+            assert_eq!(fast.is_some(), is_usual, "{body}");
+        }
     }
 }

@@ -35,7 +35,8 @@ const NAMIBIA: &str = "NA";
 /// Returns whether a text is a placeholder for a missing value. `NA` is one only if the value is
 /// not a country.
 pub fn is_placeholder(text: &str, is_country: bool) -> bool {
-    let is = |word: &str| text.trim().eq_ignore_ascii_case(word);
+    let text = text.trim();
+    let is = |word: &str| text.eq_ignore_ascii_case(word);
     MISSING.into_iter().any(is) || (!is_country && is(NAMIBIA))
 }
 
