@@ -34,6 +34,9 @@ const OPEN_ATTEMPTS: u32 = 3;
 /// A brief freeze then costs no session, and callers learn of a lasting freeze within seconds.
 const FROZEN_PAUSE: Duration = Duration::from_millis(500);
 const FROZEN_PATIENCE: Duration = Duration::from_secs(2);
+/// The largest block that is sealed on the lane's own thread. That takes under a millisecond, and
+/// changing threads would add a noticeable share.
+const SEALED_IN_PLACE: usize = 256;
 
 pub(super) struct Lane {
     shared: Arc<Shared>,
@@ -105,7 +108,7 @@ impl Lane {
                     continue;
                 }
             };
-            let Some(jobs) = taken else { return };
+            let Some((jobs, _in_flight)) = taken else { return };
             self.serve(jobs).await;
         }
     }
@@ -358,12 +361,13 @@ fn outcome(count: usize, stored: &RecordsStored) -> Vec<Appended> {
     results
 }
 
-/// Seals a block on a blocking thread, because sealing can take milliseconds.
+/// Seals a block. A large one is sealed on a blocking thread, because that can take milliseconds.
 async fn seal(
     mut session: Session,
     unsealed: Arc<UnsealedBlock>,
     now: Timestamp,
 ) -> Result<(Session, Result<SentBlock, SealError>), SealingError> {
+    let is_small = unsealed.records.len() <= SEALED_IN_PLACE;
     let work = move || {
         let records = &unsealed.records;
         let identifiers = unsealed.identifiers_in(session.opened_at);
@@ -374,6 +378,9 @@ async fn seal(
             .map(|block| SentBlock::new(&block, unsealed.contents.clone(), &unsealed.numbers));
         (session, sent)
     };
+    if is_small {
+        return Ok(work());
+    }
     tokio::task::spawn_blocking(work)
         .await
         .map_err(|_| SealingError::Stopped)

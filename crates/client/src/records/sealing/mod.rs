@@ -7,7 +7,7 @@
 //! ```
 //!
 //! Each lane has one session, and one block in flight. It takes all queued records that fit in a
-//! block, and never waits for more, so batches form while the previous block is being written. The
+//! block, so batches form while the previous block is being written (see the `queue` module). The
 //! next session is opened in advance, so callers do not wait when a session runs out of time or
 //! block numbers.
 //!
@@ -18,6 +18,7 @@
 mod lane;
 mod numbers;
 mod opening;
+mod queue;
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, OnceLock};
@@ -45,6 +46,7 @@ use crate::trust::TrustFile;
 use lane::Lane;
 use numbers::Batch;
 use opening::FailedOpening;
+use queue::Queue;
 
 pub use crate::records::high_water::{HighWater, MemoryHighWater};
 
@@ -157,10 +159,7 @@ pub struct Sealing {
 /// Starts `lanes` lanes, and returns their queue.
 fn start_lanes(shared: &Arc<Shared>, lanes: usize) -> mpsc::Sender<Job> {
     let (jobs, queue) = mpsc::channel(QUEUED_RECORDS);
-    let queue = Arc::new(tokio::sync::Mutex::new(Queue {
-        receiver: queue,
-        left: None,
-    }));
+    let queue = Arc::new(tokio::sync::Mutex::new(Queue::new(queue)));
     for _ in 0..lanes {
         tokio::spawn(Lane::new(shared.clone(), queue.clone()).run());
     }
@@ -368,36 +367,6 @@ impl Sealing {
     /// confirm it.
     pub fn unconfirmed(&self) -> Duration {
         self.shared.unconfirmed.waiting()
-    }
-}
-
-/// The batches of records that wait for a lane to seal them. Each batch holds a semaphore permit
-/// for every record, so at most [`QUEUED_RECORDS`] records are queued.
-struct Queue {
-    receiver: mpsc::Receiver<Job>,
-    left: Option<Job>,
-}
-
-impl Queue {
-    /// Waits for a queued batch of records, and returns it with as many further batches as fit in
-    /// one block. Returns `None` when the queue is closed.
-    async fn take(&mut self) -> Option<Vec<Job>> {
-        let first = match self.left.take() {
-            Some(job) => job,
-            None => self.receiver.recv().await?,
-        };
-        let mut count = first.records.len();
-        let version = first.pseudonym_version;
-        let mut jobs = vec![first];
-        while let Ok(job) = self.receiver.try_recv() {
-            if count + job.records.len() > BLOCK_RECORDS || job.pseudonym_version != version {
-                self.left = Some(job);
-                break;
-            }
-            count += job.records.len();
-            jobs.push(job);
-        }
-        Some(jobs)
     }
 }
 
