@@ -215,7 +215,8 @@ mod tests {
         for signer in &keys {
             let signature = sign(signer, SignatureTag::Header, |_| {});
             for key in &keys {
-                let verified = IdentityKey::of(key).verify(SignatureTag::Header, |_| {}, &signature);
+                let verified =
+                    IdentityKey::of(key).verify(SignatureTag::Header, |_| {}, &signature);
                 assert_eq!(verified.is_ok(), key == signer);
             }
         }

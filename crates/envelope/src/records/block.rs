@@ -289,7 +289,8 @@ impl SealedBlock {
 /// Computes the records' Merkle leaves, in order.
 pub fn block_leaves(place: &BlockPlace, records: &[SealedRecord]) -> Vec<[u8; 32]> {
     let mut hasher = LeafHasher::new(place);
-    let leaf = |(index, record): (usize, &SealedRecord)| hasher.leaf_of_sealed(index as u16, record);
+    let leaf =
+        |(index, record): (usize, &SealedRecord)| hasher.leaf_of_sealed(index as u16, record);
     records.iter().enumerate().map(leaf).collect()
 }
 

@@ -42,6 +42,12 @@ const FROZEN_PAUSE: HeaderValue = HeaderValue::from_static("10");
 /// How long a dry run waits for the cluster to report its id.
 const DESCRIBED_WITHIN: Duration = Duration::from_secs(2);
 
+/// The most records that a call processes on its own thread. Each step then takes well under a
+/// millisecond.
+const RECORDS_IN_PLACE: usize = 256;
+/// The usual size of a record's JSON, for estimating the number of records in a body.
+const USUAL_RECORD_BYTES: usize = 160;
+
 /// Returns all of the edge's routes.
 fn routes() -> Vec<Route<Arc<Edge>>> {
     vec![
@@ -130,6 +136,19 @@ pub(super) fn stopping(_: JoinError) -> Response {
     )
 }
 
+/// Runs `work` on a call's `records`. Work on many records takes milliseconds, so it moves off the
+/// async workers. For a few records, changing threads would cost more than the work.
+async fn compute<T: Send + 'static>(
+    records: usize,
+    work: impl FnOnce() -> T + Send + 'static,
+) -> Result<T, Response> {
+    if records <= RECORDS_IN_PLACE {
+        Ok(work())
+    } else {
+        tokio::task::spawn_blocking(work).await.map_err(stopping)
+    }
+}
+
 fn unreadable(error: FieldError) -> Response {
     (StatusCode::BAD_REQUEST, Json(ErrorBody { error })).into_response()
 }
@@ -155,10 +174,8 @@ async fn put_batch(
     State(edge): State<Arc<Edge>>,
     body: Bytes,
 ) -> Result<Json<PutRecordsReply>, Response> {
-    // Parsing a thousand records takes milliseconds, so keep it off the async workers.
-    let records = tokio::task::spawn_blocking(move || parse_batch(&body))
-        .await
-        .map_err(stopping)?
+    let records = compute(body.len() / USUAL_RECORD_BYTES, move || parse_batch(&body))
+        .await?
         .map_err(unreadable)?;
     let results = edge.put(records).await?;
     edge.metrics.refusals.report(&Tally::of(&results));
@@ -273,7 +290,7 @@ impl Edge {
     ) -> Result<Vec<Admitted>, Response> {
         let now = clock::now();
         let edge = self.clone();
-        let mut records: Vec<Admitted> = tokio::task::spawn_blocking(move || {
+        let mut records: Vec<Admitted> = compute(inputs.len(), move || {
             let read = |input| {
                 let (record, tag) = identify(input, &edge.rules, now, &edge.record_key)?;
                 super::accounts::check(&record.account, edge.config.opaque_accounts)?;
@@ -284,8 +301,7 @@ impl Edge {
                 .map(|input| input.and_then(read))
                 .collect()
         })
-        .await
-        .map_err(stopping)?;
+        .await?;
         let with_old_records: BTreeSet<Jurisdiction> = records
             .iter()
             .flatten()
@@ -330,9 +346,7 @@ impl Edge {
         let begun = Instant::now();
         let records = self.admit(inputs).await?;
         let edge = self.clone();
-        let (mut results, groups) = tokio::task::spawn_blocking(move || edge.prepare(records))
-            .await
-            .map_err(stopping)?;
+        let (mut results, groups) = compute(records.len(), move || edge.prepare(records)).await?;
         let stored = groups
             .into_iter()
             .map(|(shard, group)| self.store(shard, group));
@@ -389,9 +403,7 @@ impl Edge {
                         call again later";
             return Err(unavailable("frozen", text, FROZEN_PAUSE));
         }
-        for result in &results {
-            self.metrics.record(result.status);
-        }
+        self.metrics.records(&results);
         Ok(results)
     }
 
@@ -403,7 +415,6 @@ impl Edge {
             match normalised {
                 Ok((record, content)) => {
                     let custody = record.custody;
-                    self.metrics.custody(record.basis);
                     if record.is_unplanned {
                         self.metrics.unplanned(RecordStatus::Stored);
                     }
@@ -449,6 +460,7 @@ impl Edge {
                 }
             }
         }
+        self.metrics.custody(&results);
         (results, groups)
     }
 

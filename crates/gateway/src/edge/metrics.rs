@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use bailiwick_api::edge::{CustodyBasis, RecordStatus};
+use bailiwick_api::edge::{CustodyBasis, RecordResult, RecordStatus};
 use bailiwick_service::exposition::{OfJurisdiction, WordLabel, measured, registered};
 use prometheus_client::metrics::counter::Counter;
 use prometheus_client::metrics::family::Family;
@@ -113,15 +113,25 @@ impl EdgeMetrics {
         metrics
     }
 
-    /// Counts one record.
-    pub(super) fn record(&self, status: RecordStatus) {
-        self.records.get_or_create(&by_status(status)).inc();
+    /// Counts a call's records by their status.
+    pub(super) fn records(&self, results: &[RecordResult]) {
+        for run in results.chunk_by(|one, next| one.status == next.status) {
+            self.records
+                .get_or_create(&by_status(run[0].status))
+                .inc_by(run.len() as u64);
+        }
     }
 
-    /// Counts an accepted record, labelled with how its jurisdiction was chosen, such as by the
-    /// user's residence.
-    pub(super) fn custody(&self, basis: CustodyBasis) {
-        self.custody.get_or_create(&by_basis(basis)).inc();
+    /// Counts a call's accepted records, labelled with how their jurisdiction was chosen, such as by
+    /// the user's residence.
+    pub(super) fn custody(&self, results: &[RecordResult]) {
+        for run in results.chunk_by(|one, next| one.basis == next.basis) {
+            if let Some(basis) = run[0].basis {
+                self.custody
+                    .get_or_create(&by_basis(basis))
+                    .inc_by(run.len() as u64);
+            }
+        }
     }
 
     /// Counts a phone number that is in no numbering plan, by whether it was accepted or refused.

@@ -207,7 +207,10 @@ mod tests {
         for (body, is_usual) in [
             (one.clone(), true),
             (body(&[RECORD; BATCH_RECORDS]), true),
-            (format!(" {{\r\n\t\"records\" : [ {RECORD} ,\n{RECORD} ] }}\n"), true),
+            (
+                format!(" {{\r\n\t\"records\" : [ {RECORD} ,\n{RECORD} ] }}\n"),
+                true,
+            ),
             (body(&[&padded(RECORD_BYTES)]), true),
             (body(&[&padded(RECORD_BYTES + 1)]), false),
             (body(&[RECORD; BATCH_RECORDS + 1]), false),

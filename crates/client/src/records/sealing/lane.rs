@@ -108,7 +108,9 @@ impl Lane {
                     continue;
                 }
             };
-            let Some((jobs, _in_flight)) = taken else { return };
+            let Some((jobs, _in_flight)) = taken else {
+                return;
+            };
             self.serve(jobs).await;
         }
     }

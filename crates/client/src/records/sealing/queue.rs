@@ -125,7 +125,9 @@ mod tests {
             pseudonym_version: 1,
             reply: oneshot::channel().0,
             claim: Claim::default(),
-            _room: Arc::new(Semaphore::new(1)).try_acquire_owned().expect("a permit"),
+            _room: Arc::new(Semaphore::new(1))
+                .try_acquire_owned()
+                .expect("a permit"),
         }
     }
 
@@ -138,7 +140,10 @@ mod tests {
             assert!(sender.try_send(job(*size)).is_ok());
         }
         let (jobs, in_flight) = queue.take().now_or_never()??;
-        Some((jobs.iter().map(|job| job.records.len()).collect(), in_flight))
+        Some((
+            jobs.iter().map(|job| job.records.len()).collect(),
+            in_flight,
+        ))
     }
 
     #[tokio::test]
