@@ -203,6 +203,7 @@ fn dispatch(
         Body::Unfreeze => consents::unfreeze(machine),
         Body::PublishSigners(roster) => root::publish(machine, *roster),
         Body::CopyRosterUpdate(update) => rosters::copy(machine, *update),
+        Body::ProveHome(proof) => partitions::proofs::accept(machine, proof),
         Body::ConsentToDeletion => consents::consent_to_deletion(machine),
         // `signed::check` has removed the only wrapper that a command may have.
         Body::Signed { .. } => Err(Rejection::Malformed.into()),

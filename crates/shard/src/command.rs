@@ -548,6 +548,8 @@ pub enum CommandBody {
     PurgeErased,
     /// Copies a roster update from the home group's log to another partition.
     CopyRosterUpdate(Box<LoggedUpdate>),
+    /// Gives another partition the signatures behind a decision of the home group.
+    ProveHome(crate::HomeProof),
 }
 
 /// The empty payload of a command number that no release has ever written. The number stays
@@ -703,6 +705,7 @@ impl CommandBody {
                 | Self::PublishSigners(_)
                 | Self::ConsentToDeletion
                 | Self::CopyRosterUpdate(_)
+                | Self::ProveHome(_)
         )
     }
 

@@ -50,6 +50,8 @@ pub use keys::rosters;
 pub use log::padding::{PADDING_STEP, PaddedLog};
 pub use log::tiles;
 pub use outcome::{BlockStored, Outcome};
+pub use partitions::proofs::HomeProof;
+pub use partitions::signed_holds::SignedHold;
 pub use period_end::OverdueKeys;
 pub use records::duplicates::CONTENT_BYTES;
 pub use records::lookups::LOOKUPS_A_DAY;

@@ -47,6 +47,9 @@ pub(crate) const NUMBERS_IN_USE: CommandVersion = CommandVersion(15);
 /// The first command version in which each replica verifies the signature on a command that
 /// destroys or unlocks data, and does not trust the leader.
 pub const SIGNED_COMMANDS: CommandVersion = CommandVersion(15);
+/// The first command version in which further partitions verify the signatures behind an unfreeze,
+/// a new retention and the release of a hold.
+pub const HOME_PROOFS_SINCE: CommandVersion = CommandVersion(16);
 /// The first command version that accepts RSA passkeys, and unusual spellings of the JSON (WebAuthn
 /// client data) that a browser has a passkey sign.
 pub(crate) const NEWER_PASSKEYS: CommandVersion = CommandVersion(15);
@@ -242,6 +245,7 @@ impl CommandBody {
                 SIGNED_COMMANDS
             }
             Self::CopyRosterUpdate(_) => SIGNED_COMMANDS,
+            Self::ProveHome(_) => HOME_PROOFS_SINCE,
             Self::KeepFilePart { .. } | Self::AppendNumbers { .. } | Self::EndNumbers { .. } => {
                 CommandVersion(14)
             }

@@ -118,6 +118,24 @@ pub(crate) fn occupant(
     Ok(found.map(|member| member.identity))
 }
 
+/// Returns the keys of the reviewers who now decide for a slot of the newest certificate.
+pub(crate) fn reviewers(
+    machine: &Machine<'_>,
+    role: Role,
+    slot: Slot,
+) -> Result<Vec<IdentityKey>, StoreError> {
+    let copied = copies_of_slot(machine, role, slot)?
+        .into_iter()
+        .rfind(|update| update.in_force_at() <= machine.stamp);
+    if let Some(last) = copied {
+        let successor = last.signed.update.successor;
+        return Ok(successor.map_or_else(Vec::new, |member| member.reviewers));
+    }
+    let newest = machine.state.certificates;
+    let found = member(machine.reader(), newest, role, slot, machine.stamp)?;
+    Ok(found.map_or_else(Vec::new, |member| member.reviewers))
+}
+
 /// Returns the list of accepted signers that was sent for a slot, unless the approver that signed
 /// it has left the slot.
 fn current(

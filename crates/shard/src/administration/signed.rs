@@ -6,7 +6,7 @@ use bailiwick_envelope::consent::{ChangeConsent, ChangeStep};
 use bailiwick_envelope::signers::{Right, Root};
 use bailiwick_envelope::{IdentityKey, Signature, sha256};
 use bailiwick_types::store::StoreError;
-use bailiwick_types::{Name, Timestamp, codec};
+use bailiwick_types::{Name, ShardId, Timestamp, codec};
 use serde::{Deserialize, Serialize};
 
 use super::changes::CONFIRM_WITHIN;
@@ -14,6 +14,7 @@ use super::enrolment::{Kind, edge_key, find, seat_of};
 use super::root::root;
 use crate::command::CommandBody;
 use crate::machine::{Machine, Stop};
+use crate::partitions::proofs;
 use crate::rejection::{Rejection, SignerRejection};
 use crate::state::tables::USED_SIGNATURES;
 use crate::view::Enrolled;
@@ -28,6 +29,39 @@ pub enum Proof {
     Signature(Authorisation),
     /// A person's consent to a change, which an intake desk has forwarded.
     Consent(ChangeConsent),
+}
+
+impl Proof {
+    /// Returns the signer's key.
+    pub(crate) fn key(&self) -> IdentityKey {
+        match self {
+            Self::Signature(it) => it.key,
+            Self::Consent(it) => it.key,
+        }
+    }
+
+    /// Returns the time of signing, according to the signer.
+    pub(crate) fn signed_at(&self) -> Timestamp {
+        match self {
+            Self::Signature(it) => it.signed_at,
+            Self::Consent(it) => it.at,
+        }
+    }
+
+    /// Returns whether the signature is valid for this action in a group, which is given by its
+    /// log's origin and its shard.
+    pub(crate) fn is_for(&self, group: (&str, ShardId), action: &Action) -> bool {
+        match self {
+            Self::Signature(it) => it.verify(group, action).is_ok(),
+            Self::Consent(it) => {
+                let signed = match it.step {
+                    ChangeStep::Propose => Action::Propose(it.change),
+                    ChangeStep::Confirm => Action::Confirm(it.change),
+                };
+                signed == *action && it.jurisdiction == group.1.jurisdiction && it.verify().is_ok()
+            }
+        }
+    }
 }
 
 impl CommandBody {
@@ -105,11 +139,14 @@ impl CommandBody {
 pub(crate) struct Verified {
     /// The key in the table of used signatures: `expiry u64 | SHA-256 of the signature`.
     key: Vec<u8>,
+    action: Action,
+    proof: Proof,
 }
 
 impl Verified {
     /// Records the signature as used, and deletes some that have expired.
     pub(crate) fn spend(self, machine: &mut Machine<'_>) -> Result<(), StoreError> {
+        proofs::remember(machine, &self.action, &self.proof)?;
         let now = machine.stamp.0.to_be_bytes();
         let oldest = machine
             .reader()
@@ -147,9 +184,10 @@ pub(crate) fn check(
     let Some(proof) = proof else {
         return Err(SignerRejection::Unsigned { signer }.into());
     };
-    let (key, verified) = verify(machine, &proof, &action)?;
-    machine.by = owner(machine, &root, rights, &key)?.ok_or(SignerRejection::Unknown { signer })?;
-    Ok((body, Some(verified)))
+    let key = verify(machine, &proof, &action)?;
+    let owner = owner(machine, &root, rights, &proof.key())?;
+    machine.by = owner.ok_or(SignerRejection::Unknown { signer })?;
+    Ok((body, Some(Verified { key, action, proof })))
 }
 
 /// Names the possible signers for a message, such as "an operator or intake".
@@ -165,32 +203,21 @@ fn describe(rights: &[Right]) -> String {
 }
 
 /// Verifies that a proof is for this action and group, is current, and has not been used. Returns
-/// the key that signed it.
+/// its key in the table of used signatures.
 fn verify(
     machine: &Machine<'_>,
     proof: &Proof,
     action: &Action,
-) -> Result<(IdentityKey, Verified), Stop> {
+) -> Result<Vec<u8>, Stop> {
     let state = &machine.state;
-    let (is_valid, key, signature, at, lifetime) = match proof {
-        Proof::Signature(it) => {
-            let is_valid = it.verify((&state.origin, state.shard), action).is_ok();
-            (is_valid, it.key, it.signature, it.signed_at, VALID_FOR)
-        }
-        Proof::Consent(it) => {
-            let signed = match it.step {
-                ChangeStep::Propose => Action::Propose(it.change),
-                ChangeStep::Confirm => Action::Confirm(it.change),
-            };
-            let is_valid = signed == *action
-                && it.jurisdiction == state.shard.jurisdiction
-                && it.verify().is_ok();
-            (is_valid, it.key, it.signature, it.at, CONFIRM_WITHIN)
-        }
-    };
-    if !is_valid {
+    if !proof.is_for((&state.origin, state.shard), action) {
         return Err(SignerRejection::Invalid.into());
     }
+    let (signature, lifetime) = match proof {
+        Proof::Signature(it) => (it.signature, VALID_FOR),
+        Proof::Consent(it) => (it.signature, CONFIRM_WITHIN),
+    };
+    let at = proof.signed_at();
     let stamp = machine.stamp;
     let expiry = at.plus(lifetime);
     if at > stamp.plus(VALID_FOR) || expiry < stamp {
@@ -200,7 +227,7 @@ fn verify(
     if machine.reader().get(USED_SIGNATURES, &used)?.is_some() {
         return Err(SignerRejection::Used.into());
     }
-    Ok((key, Verified { key: used }))
+    Ok(used)
 }
 
 fn used_key(expiry: Timestamp, signature: &Signature) -> Vec<u8> {

@@ -6,6 +6,8 @@
 
 pub(crate) mod part_evidence;
 pub(crate) mod parts;
+pub(crate) mod proofs;
+pub(crate) mod signed_holds;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -124,6 +126,9 @@ pub(crate) fn mirror(machine: &mut Machine<'_>, home: HomeState) -> Result<Outco
     if adopted(machine.reader())? >= SIGNED_COMMANDS {
         let copied_at: Option<Timestamp> = read(machine.reader(), MIRRORED_AT, &[])?;
         is_outdated &= copied_at.is_none_or(|at| machine.stamp < at.plus(OUTRANKS_FOR));
+        if !is_outdated && home.frozen.is_none() {
+            proofs::spend_unfreeze(machine)?;
+        }
         // A copy from before this version has no time, so its ten minutes start now.
         if !is_outdated || copied_at.is_none() {
             write(machine.store, MIRRORED_AT, &[], &machine.stamp)?;
@@ -160,6 +165,7 @@ pub(crate) fn mirror(machine: &mut Machine<'_>, home: HomeState) -> Result<Outco
     match home.frozen {
         Some((reason, by)) => {
             machine.by = by;
+            proofs::note_freeze(machine)?;
             freeze::freeze(machine, reason)
         }
         None => freeze::unfreeze(machine),

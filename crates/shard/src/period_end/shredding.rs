@@ -12,7 +12,7 @@ use crate::holds::guard::request_holds;
 use crate::keys::live_periods::{self, Stage};
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
-use crate::partitions::count;
+use crate::partitions::{count, signed_holds};
 use crate::records::{indexes, numbers, tokens};
 use crate::rejection::{ErasureRejection, RetentionRejection};
 use crate::retention;
@@ -49,7 +49,7 @@ pub(crate) fn shred(
         return Ok(step(0, false));
     }
     // Approvers attest in the home group's log. Other partitions rely on the home group for this,
-    // as they do for all deletions.
+    // and check only that the period is due and that no signed hold has records in it.
     let is_home = machine.state.shard.partition == 0;
     if is_home && !row.is_unreadable(&period) {
         return Err(ErasureRejection::KeysRemain.into());
@@ -60,6 +60,7 @@ pub(crate) fn shred(
     if row.dropped.is_some() {
         return forget_sessions(machine, number, &period, row);
     }
+    signed_holds::check_period(machine, number)?;
     let (needed, more) = if has_version_8(machine.reader())? {
         (is_home && is_held(machine.reader(), number)?, false)
     } else {

@@ -50,6 +50,8 @@ pub use crate::administration::root::{root, rosters as signer_rosters};
 pub use crate::holds::guard::kept_by_requests;
 pub use crate::holds::{count_ending as holds_ending, load as hold, open_count as open_holds};
 pub use crate::log::padding::padded;
+pub use crate::partitions::proofs::{policy_proof, unfreeze_proof};
+pub use crate::partitions::signed_holds::{signed_hold, signed_holds};
 pub use crate::partitions::{count as partitions, sizes as partition_sizes};
 pub use crate::period_end::{
     closing, dropped as dropped_periods, has_dropped as is_dropped, next as next_erasure,

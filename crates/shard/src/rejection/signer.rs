@@ -83,5 +83,17 @@ reasons! {
         /// The leader proposed a command version that this build does not have.
         #[error("command version {0} is not known")]
         Version(CommandVersion) => Malformed,
+        /// A further partition has not seen the signatures that end its freeze.
+        #[error(
+            "this partition has not seen enough operators' signatures since it was frozen: they \
+             must unfreeze the jurisdiction again"
+        )]
+        UnprovenUnfreeze => SignatureNeeded,
+        /// A partition has not seen the signatures behind a change of its retention.
+        #[error(
+            "this partition has not seen two people's signatures on this retention from a day \
+             ago: if that does not change, propose the policy again with a higher version"
+        )]
+        UnprovenPolicy => SignatureNeeded,
     }
 }

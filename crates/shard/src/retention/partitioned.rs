@@ -8,7 +8,7 @@
 //! ```
 //! A partition that does not hear from the home group deletes nothing. The instruction to keep
 //! records lasts longer than the permission to delete, so that no held record is lost between two
-//! updates.
+//! updates. Both commands are unsigned, so `crate::partitions::proofs` limits what they can do.
 
 use std::time::Duration;
 
@@ -19,15 +19,15 @@ use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{ShardId, Timestamp};
 use serde::{Deserialize, Serialize};
 
-use crate::administration::changes::terms;
+use crate::administration::changes::{statement, terms};
 use crate::holds::guard::BY_HOME;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
-use crate::partitions::{OUTRANKS_FOR, count};
-use crate::rejection::{HoldRejection, RetentionRejection};
+use crate::partitions::{OUTRANKS_FOR, count, proofs, signed_holds};
+use crate::rejection::{HoldRejection, RetentionRejection, SignerRejection};
 use crate::state::rows::{array, parse, read, write};
-use crate::state::tables::{DELETION, HELD, KEPT, held_key};
-use crate::version::{SIGNED_COMMANDS, adopted};
+use crate::state::tables::{DELETION, HELD, KEPT, SIGNED_HOLDS, held_key};
+use crate::version::{HOME_PROOFS_SINCE, SIGNED_COMMANDS, adopted};
 
 /// How long a partition protects records after the home group has listed them.
 const KEEP_FOR: Duration = Duration::from_secs(48 * 3600);
@@ -69,19 +69,55 @@ pub(crate) fn keep(
     kept: Vec<KeptScope>,
 ) -> Result<Outcome, Stop> {
     check_here(machine, shard)?;
-    let count = count(machine.reader())?;
     let until = machine.stamp.plus(KEEP_FOR);
-    for KeptScope { id, mut scope } in kept {
-        scope.retain(|line| partition_of(&line.subject, count) == shard.partition);
-        for line in &scope {
-            let key = held_key(&line.subject, BY_HOME, &id.0);
-            machine.store.put(HELD, &key, &[])?;
-        }
-        if !scope.is_empty() {
-            write(machine.store, KEPT, &id.0, &KeptRow { scope, until })?;
-        }
+    for KeptScope { id, scope: given } in kept {
+        // An unsigned list can make a signed hold last longer, but cannot shorten or narrow it.
+        let signed_end = signed_holds::known_end(machine.reader(), &id.0)?;
+        let now = machine.deletion_time();
+        let lines = if now < signed_end {
+            scope(machine.reader(), &id.0, now)?
+        } else {
+            given
+        };
+        protect(machine, id.0, lines, until.max(signed_end))?;
     }
     Ok(Outcome::Accepted)
+}
+
+/// Protects the part of a scope whose subjects belong to this partition, and returns whether there
+/// is such a part.
+pub(crate) fn protect(
+    machine: &mut Machine<'_>,
+    id: [u8; 32],
+    mut scope: Vec<ScopeLine>,
+    until: Timestamp,
+) -> Result<bool, StoreError> {
+    let count = count(machine.reader())?;
+    let here = machine.state.shard.partition;
+    scope.retain(|line| partition_of(&line.subject, count) == here);
+    if scope.is_empty() {
+        return Ok(false);
+    }
+    for line in &scope {
+        let key = held_key(&line.subject, BY_HOME, &id);
+        machine.store.put(HELD, &key, &[])?;
+    }
+    let until = until.max(machine.stamp.plus(KEEP_FOR));
+    write(machine.store, KEPT, &id, &KeptRow { scope, until })?;
+    Ok(true)
+}
+
+/// Ends the protection by one hold or request, and deletes its scope.
+pub(crate) fn release(machine: &mut Machine<'_>, id: &[u8; 32]) -> Result<(), StoreError> {
+    let row: Option<KeptRow> = read(machine.reader(), KEPT, id)?;
+    for line in row.iter().flat_map(|row| &row.scope) {
+        let key = held_key(&line.subject, BY_HOME, id);
+        machine.store.delete(HELD, &key)?;
+    }
+    if machine.reader().get(SIGNED_HOLDS, id)?.is_some() {
+        machine.store.delete(SIGNED_HOLDS, id)?;
+    }
+    machine.store.delete(KEPT, id)
 }
 
 /// Returns the scope that a hold or request protects in this partition at `now`. It is empty once
@@ -115,6 +151,7 @@ pub(crate) fn allow(
     if known.is_some_and(outranks) {
         return Ok(Outcome::Accepted);
     }
+    let policy = proven_policy(machine, known, policy)?;
     let until = machine.stamp.plus(MAY_DELETE_FOR);
     let row = DeletionRow {
         leaves,
@@ -126,19 +163,50 @@ pub(crate) fn allow(
     Ok(Outcome::Accepted)
 }
 
+/// Returns the policy to store with a permission to delete. Where signatures are required, the
+/// permission cannot change the retention. The home group knows the policy itself, and another
+/// partition keeps the first one that it was given until [`change_policy`] replaces it.
+fn proven_policy(
+    machine: &Machine<'_>,
+    known: Option<DeletionRow>,
+    given: PolicyStatement,
+) -> Result<PolicyStatement, Stop> {
+    if proofs::demanding_root(machine.reader())?.is_none() {
+        return Ok(given);
+    }
+    let proven = if machine.state.shard.partition == 0 {
+        statement(machine.reader())?
+    } else {
+        Some(known.map_or(given, |known| known.policy))
+    };
+    let proven = proven.filter(|proven| proven.terms.retention == given.terms.retention);
+    Ok(proven.ok_or(SignerRejection::UnprovenPolicy)?)
+}
+
+/// Replaces a further partition's policy with a newer one that two people have signed.
+pub(crate) fn change_policy(
+    machine: &mut Machine<'_>,
+    policy: PolicyStatement,
+) -> Result<(), StoreError> {
+    let known: Option<DeletionRow> = read(machine.reader(), DELETION, &[])?;
+    match known.filter(|known| known.policy.version < policy.version) {
+        Some(row) => write(machine.store, DELETION, &[], &DeletionRow { policy, ..row }),
+        None => Ok(()),
+    }
+}
+
 /// Deletes the protected scopes that have expired, because they name subjects.
 fn forget(machine: &mut Machine<'_>) -> Result<(), StoreError> {
+    let now = if adopted(machine.reader())? >= HOME_PROOFS_SINCE {
+        machine.deletion_time()
+    } else {
+        machine.stamp
+    };
     for (key, value) in machine.reader().scan_prefix(KEPT, &[], usize::MAX)? {
         let row: KeptRow = parse(KEPT, &value)?;
-        if machine.stamp < row.until {
-            continue;
+        if row.until <= now {
+            release(machine, &array(KEPT, &key)?)?;
         }
-        let id = array(KEPT, &key)?;
-        for line in &row.scope {
-            let key = held_key(&line.subject, BY_HOME, &id);
-            machine.store.delete(HELD, &key)?;
-        }
-        machine.store.delete(KEPT, &key)?;
     }
     Ok(())
 }

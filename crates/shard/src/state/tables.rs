@@ -109,6 +109,10 @@
 //! 133   -    CONSENTS          topic                                        names with log times
 //! 134   -    COPIED_ROSTERS    certificate u32 | update u32                 LoggedUpdate
 //! 135   -    MIRRORED_AT       (empty)                                      Timestamp
+//! 136   -    HOME_PROOFS       "u" | operator's name                        Proof, or UnfreezeRow in a further partition
+//!                              "p" or "c" | change 32                       the Proof that proposed or confirmed a policy
+//!                              "f"                                          when a further partition was frozen
+//! 137   -    SIGNED_HOLDS      hold 32                                      its signed end, Timestamp
 //! 120   -    NUMBER_CHECKS     minute u32 | period u32 | position 8         when it was scheduled, Timestamp
 //!                              (empty)                                      (empty), once the table is in use
 //!
@@ -211,6 +215,8 @@ pub(crate) const USED_SIGNATURES: Table = Table::new(132);
 pub(crate) const CONSENTS: Table = Table::new(133);
 pub(crate) const COPIED_ROSTERS: Table = Table::new(134);
 pub(crate) const MIRRORED_AT: Table = Table::new(135);
+pub(crate) const HOME_PROOFS: Table = Table::new(136);
+pub(crate) const SIGNED_HOLDS: Table = Table::new(137);
 pub(crate) const NUMBER_CHECKS: Table = Table::new(120);
 
 pub(crate) const fn sessions(period: u32) -> Table {

@@ -312,6 +312,7 @@ fn stories() -> Vec<World> {
         people_with_passkeys::signed(),
         searches::searched().0,
         crate::signed::history(),
+        crate::home_proofs::history(),
     ];
     worlds.extend(partitions());
     for world in &mut worlds {

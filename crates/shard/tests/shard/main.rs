@@ -20,6 +20,7 @@ mod entries;
 mod erasures;
 mod held_model;
 mod holds;
+mod home_proofs;
 mod indexes;
 mod kept;
 mod lapse;

@@ -30,7 +30,7 @@ pub fn grant(right: Right, who: &str) -> Grant {
 }
 
 /// Returns the signers of an honest trust file.
-fn staff() -> BTreeSet<Grant> {
+pub fn staff() -> BTreeSet<Grant> {
     let edge = IdentityKey::of(&edge_key("edge-1"));
     BTreeSet::from([
         grant(Right::Operator, "olga"),
@@ -46,12 +46,12 @@ fn roster(world: &World, seat: (Role, Slot), signers: Signers) -> SignerRoster {
     SignerRoster::sign((jurisdiction(), ORIGIN), seat, world.now, signers, &key)
 }
 
-fn publishing(roster: SignerRoster) -> CommandBody {
+pub fn publishing(roster: SignerRoster) -> CommandBody {
     CommandBody::PublishSigners(Box::new(roster))
 }
 
 /// Has the approvers in `seats` send a new roster.
-fn publish(world: &mut World, seats: &[(Role, Slot)], signers: &Signers) {
+pub fn publish(world: &mut World, seats: &[(Role, Slot)], signers: &Signers) {
     world.wait(1);
     for seat in seats {
         let body = publishing(roster(world, *seat, signers.clone()));
@@ -84,13 +84,13 @@ fn signed(world: &World, who: &str, body: CommandBody) -> CommandBody {
     body.with_proof(proof)
 }
 
-fn send(world: &mut World, who: &str, body: CommandBody) -> Outcome {
+pub fn send(world: &mut World, who: &str, body: CommandBody) -> Outcome {
     let body = signed(world, who, body);
     world.by(who, body)
 }
 
 /// Proposes a command that must be rejected without changing a byte, and returns the reason.
-fn refused(world: &mut World, by: &str, body: CommandBody) -> Rejection {
+pub fn refused(world: &mut World, by: &str, body: CommandBody) -> Rejection {
     world.catch_up();
     let before = world.store.clone();
     let outcome = world.by(by, body.clone());
@@ -101,7 +101,7 @@ fn refused(world: &mut World, by: &str, body: CommandBody) -> Rejection {
     rejection
 }
 
-fn freeze(world: &mut World) {
+pub fn freeze(world: &mut World) {
     let reason = "a suspicion".to_owned();
     assert_eq!(
         world.by("olga", CommandBody::Freeze { reason }),
@@ -109,7 +109,7 @@ fn freeze(world: &mut World) {
     );
 }
 
-fn is_frozen(world: &World) -> bool {
+pub fn is_frozen(world: &World) -> bool {
     query::shard_info(&world.store)
         .unwrap()
         .unwrap()

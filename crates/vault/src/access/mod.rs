@@ -3,6 +3,6 @@
 
 pub(super) mod authorities;
 mod enrolments;
-mod root;
+pub(super) mod root;
 pub(super) mod seats;
 mod signers;

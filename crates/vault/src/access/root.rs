@@ -8,7 +8,7 @@ use bailiwick_envelope::offer::LoggedUpdate;
 use bailiwick_envelope::signers::SignerRoster;
 use bailiwick_service::clock;
 use bailiwick_shard::version::SIGNED_COMMANDS;
-use bailiwick_shard::{CommandBody, Proof, query, rosters};
+use bailiwick_shard::{CommandBody, HomeProof, Proof, query, rosters};
 use bailiwick_transport::Operation;
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{
@@ -28,6 +28,8 @@ pub(crate) enum Copied {
     Signers(Box<SignerRoster>),
     /// An update that replaces an approver.
     Update(Box<LoggedUpdate>),
+    /// The signatures behind a decision of the home group.
+    Proof(HomeProof),
 }
 
 impl Vault {
@@ -50,7 +52,7 @@ impl Vault {
         Ok(Accepted)
     }
 
-    /// Stores a roster or a roster update that the home group passes on to this partition.
+    /// Stores a roster, a roster update or a proof that the home group passes on to this partition.
     pub(crate) async fn copy_signers(
         &self,
         peer: &Identity,
@@ -68,6 +70,7 @@ impl Vault {
                         let is_new = !rosters::is_copied(store, &update)?;
                         is_new.then_some(CommandBody::CopyRosterUpdate(update))
                     }
+                    Copied::Proof(proof) => Some(CommandBody::ProveHome(proof)),
                 })
             })
             .await?;

@@ -13,7 +13,7 @@ use bailiwick_envelope::partition::PartitionRoot;
 use bailiwick_envelope::signers::Root;
 use bailiwick_shard::{CommandBody, HomeState, query};
 use bailiwick_transport::Operation;
-use bailiwick_types::{CertificateId, GroupId, Identity, ShardId};
+use bailiwick_types::{CertificateId, GroupId, Identity, RejectionCode, ShardId};
 use tokio::time::Instant;
 
 use crate::Vault;
@@ -174,18 +174,27 @@ impl Vault {
         known: u64,
     ) -> Result<Option<PartitionRoot>, Refusal> {
         let home = ShardId::home(shard.jurisdiction);
-        let (state, certificates) = self
+        let (state, certificates, unfreeze) = self
             .query(home, |store| {
                 let certificates = query::certificates(store)?;
-                Ok((query::home_state(store)?, certificates))
+                let unfreeze = query::unfreeze_proof(store)?;
+                Ok((query::home_state(store)?, certificates, unfreeze))
             })
             .await?;
         let state = state.ok_or(Refusal::Unavailable)?;
         let what = Mirror::Settings(state);
         let message = MirrorHome { shard, what, known };
-        let mut mirrored: Mirrored = self
-            .call_group(shard, Operation::MirrorHome, &message)
-            .await?;
+        let send = || self.call_group(shard, Operation::MirrorHome, &message);
+        let mut mirrored: Mirrored = match send().await {
+            // The partition wants the signatures that end its freeze. The operators may have changed
+            // during the freeze, so it gets their list first.
+            Err(Refusal::Rejected { code: RejectionCode::SignatureNeeded, .. }) => {
+                self.mirror_signers(shard).await?;
+                self.send_proof(shard, unfreeze).await?;
+                send().await?
+            }
+            answer => answer?,
+        };
         let has: BTreeSet<CertificateId> = mirrored.certificates.iter().copied().collect();
         let missing: Vec<KeyCertificate> = certificates
             .into_iter()

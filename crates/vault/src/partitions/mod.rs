@@ -8,6 +8,7 @@
 
 mod mirror;
 pub(super) mod notices;
+mod proofs;
 mod retention;
 mod selection;
 

@@ -92,6 +92,7 @@ impl Vault {
             query::kept_by_requests(store, after.unwrap_or(0), PAGE, now)
         })
         .await?;
+        self.prove_retention((home, count), &mut waiting).await?;
         let leaves = state.leaves;
         for partition in asked {
             let shard = ShardId { partition, ..home };
@@ -261,7 +262,11 @@ impl Vault {
         let hold = match decide.await {
             Ok(hold) if hold.phase.holds() => hold,
             unheld @ (Ok(_) | Err(Refusal::Rejected { .. })) => {
-                pending.unreached.clear();
+                let mut all = std::mem::take(&mut pending.unreached);
+                if let Ok(hold) = &unheld {
+                    // A partition that misses a release hears of it with the next full list.
+                    let _ = self.prove_hold((home, count), hold.id, &mut all).await;
+                }
                 return unheld;
             }
             Err(refusal) => return Err(refusal),
@@ -273,6 +278,7 @@ impl Vault {
         let mut reached = pending.unreached.clone();
         self.keep_in_partitions(home, count, &[kept], &mut reached)
             .await;
+        self.prove_hold((home, count), hold.id, &mut reached).await?;
         pending
             .unreached
             .retain(|partition| !reached.contains(partition));

@@ -1,0 +1,241 @@
+//! Lets a further partition check the home group's decisions for itself (docs/cryptography.md
+//! section 17). The home group keeps the signatures behind an unfreeze and a new policy, and its
+//! leader passes them on together with the reviewers' decisions about holds.
+//!
+//! Without these checks, one vault could end a partition's freeze, shorten its retention, or stop
+//! repeating a hold until the partition deletes the held records.
+
+use std::collections::BTreeMap;
+
+use bailiwick_envelope::authorisation::{Action, VALID_FOR};
+use bailiwick_envelope::proposal::{Change, PolicyStatement};
+use bailiwick_envelope::signers::{Right, Root};
+use bailiwick_types::store::{ReadStore, StoreError};
+use bailiwick_types::{Digest, Name, ShardId, Timestamp};
+use serde::{Deserialize, Serialize};
+
+use super::signed_holds::{self, SignedHold};
+use super::{check_not_home, count};
+use crate::administration::changes::{self, CONFIRM_WITHIN, COOL_DOWN, ChangeRow};
+use crate::administration::root::{root, rosters};
+use crate::administration::signed::Proof;
+use crate::machine::{Machine, Stop};
+use crate::outcome::Outcome;
+use crate::rejection::{Rejection, SignerRejection};
+use crate::retention::partitioned;
+use crate::state::rows::{parse, read, write};
+use crate::state::tables::{CHANGES, HOME_PROOFS};
+use crate::version::{HOME_PROOFS_SINCE, adopted};
+
+/// The key prefix of each operator's latest signature on an unfreeze.
+const UNFREEZE: &[u8] = b"u";
+/// The key prefix of the signature that proposed a policy.
+const PROPOSED: &[u8] = b"p";
+/// The key prefix of the signature that confirmed a policy.
+const CONFIRMED: &[u8] = b"c";
+/// The key of the log time at which a further partition was last frozen.
+const FROZEN_AT: &[u8] = b"f";
+/// The maximum number of signatures on an unfreeze that one command carries.
+const UNFREEZE_PROOFS: usize = 64;
+
+/// A decision of the home group, with the signatures behind it.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub enum HomeProof {
+    /// The operators' latest signatures on an unfreeze.
+    Unfreeze(Vec<Proof>),
+    /// The policy in force, with the signatures that proposed and confirmed it.
+    Policy(Box<(PolicyStatement, [Proof; 2])>),
+    /// Holds that have been placed, extended or released.
+    Holds(Vec<SignedHold>),
+}
+
+/// An operator's latest signature on an unfreeze, as a further partition remembers it.
+#[derive(Serialize, Deserialize)]
+struct UnfreezeRow {
+    signed_at: Timestamp,
+    /// Whether the signature has already ended a freeze of this partition.
+    is_spent: bool,
+}
+
+/// Returns the root if this group demands signatures for the home group's decisions.
+pub(crate) fn demanding_root(store: &dyn ReadStore) -> Result<Option<Root>, StoreError> {
+    if adopted(store)? < HOME_PROOFS_SINCE {
+        return Ok(None);
+    }
+    Ok(root(store)?.filter(|root| root.requires_signatures))
+}
+
+/// Keeps the signature of a command that the home group has applied, if partitions will need it.
+pub(crate) fn remember(
+    machine: &mut Machine<'_>,
+    action: &Action,
+    proof: &Proof,
+) -> Result<(), StoreError> {
+    let store = machine.reader();
+    if adopted(store)? < HOME_PROOFS_SINCE || count(store)? == 1 {
+        return Ok(());
+    }
+    let is_policy = |id: &Digest| -> Result<bool, StoreError> {
+        let row: Option<ChangeRow> = read(store, CHANGES, &id.0)?;
+        Ok(row.is_some_and(|row| matches!(row.change, Change::Policy(_))))
+    };
+    let key = match action {
+        Action::Unfreeze => [UNFREEZE, machine.by.as_str().as_bytes()].concat(),
+        Action::Propose(id) if is_policy(id)? => [PROPOSED, &id.0].concat(),
+        Action::Confirm(id) if is_policy(id)? => [CONFIRMED, &id.0].concat(),
+        _ => return Ok(()),
+    };
+    // Partitions count the cool-down from the confirmation, so a repeated one must not restart it.
+    if key.starts_with(CONFIRMED) && store.get(HOME_PROOFS, &key)?.is_some() {
+        return Ok(());
+    }
+    write(machine.store, HOME_PROOFS, &key, proof)
+}
+
+/// Returns the operators' latest signatures on an unfreeze of the home group, if there are any.
+///
+/// # Errors
+/// [`StoreError`] when the disk fails.
+pub fn unfreeze_proof(store: &dyn ReadStore) -> Result<Option<HomeProof>, StoreError> {
+    let mut proofs = store
+        .scan_prefix(HOME_PROOFS, UNFREEZE, usize::MAX)?
+        .iter()
+        .map(|(_, row)| parse::<Proof>(HOME_PROOFS, row))
+        .collect::<Result<Vec<_>, _>>()?;
+    proofs.sort_by_key(|proof| std::cmp::Reverse(proof.signed_at()));
+    proofs.truncate(UNFREEZE_PROOFS);
+    Ok((!proofs.is_empty()).then_some(HomeProof::Unfreeze(proofs)))
+}
+
+/// Returns the home group's policy with its two signatures, if the group has them.
+///
+/// # Errors
+/// [`StoreError`] when the disk fails.
+pub fn policy_proof(store: &dyn ReadStore) -> Result<Option<HomeProof>, StoreError> {
+    let Some(policy) = changes::statement(store)? else {
+        return Ok(None);
+    };
+    let id = Change::Policy(policy).id();
+    let signature = |step: &[u8]| read::<Proof>(store, HOME_PROOFS, &[step, &id.0].concat());
+    let both = signature(PROPOSED)?.zip(signature(CONFIRMED)?);
+    Ok(both.map(|both| HomeProof::Policy(Box::new((policy, both.into())))))
+}
+
+/// Verifies a decision of the home group in a further partition, and records it there.
+pub(crate) fn accept(machine: &mut Machine<'_>, proof: HomeProof) -> Result<Outcome, Stop> {
+    check_not_home(machine)?;
+    let Some(root) = demanding_root(machine.reader())? else {
+        return Ok(Outcome::Accepted);
+    };
+    match proof {
+        HomeProof::Unfreeze(proofs) => accept_unfreeze(machine, &root, &proofs)?,
+        HomeProof::Policy(signed) => accept_policy(machine, &root, *signed)?,
+        HomeProof::Holds(holds) => signed_holds::accept(machine, holds)?,
+    }
+    Ok(Outcome::Accepted)
+}
+
+/// Returns the person with one of these rights who signed `action` for the home group. A partition
+/// knows the origin of the home group's log only from the approvers' rosters.
+fn signer(
+    machine: &Machine<'_>,
+    (root, rights): (&Root, &[Right]),
+    action: &Action,
+    proof: &Proof,
+) -> Result<Option<Name>, StoreError> {
+    let home = ShardId::home(machine.state.shard.jurisdiction);
+    let mut origins: Vec<String> = rosters(machine.reader())?
+        .into_iter()
+        .map(|roster| roster.origin)
+        .collect();
+    origins.dedup();
+    let is_valid = proof.signed_at() <= machine.stamp.plus(VALID_FOR)
+        && origins
+            .iter()
+            .any(|origin| proof.is_for((origin, home), action));
+    let owner = rights
+        .iter()
+        .find_map(|right| root.signers.owner(*right, &proof.key()));
+    Ok(owner.filter(|_| is_valid).cloned())
+}
+
+fn accept_unfreeze(machine: &mut Machine<'_>, root: &Root, proofs: &[Proof]) -> Result<(), Stop> {
+    if proofs.len() > UNFREEZE_PROOFS {
+        return Err(Rejection::Malformed.into());
+    }
+    for proof in proofs {
+        // The home group also keeps the signatures of operators who have left.
+        let Some(name) = signer(machine, (root, &[Right::Operator]), &Action::Unfreeze, proof)?
+        else {
+            continue;
+        };
+        let key = [UNFREEZE, name.as_str().as_bytes()].concat();
+        let known: Option<UnfreezeRow> = read(machine.reader(), HOME_PROOFS, &key)?;
+        let signed_at = proof.signed_at();
+        if known.is_none_or(|known| known.signed_at < signed_at) {
+            let row = UnfreezeRow {
+                signed_at,
+                is_spent: false,
+            };
+            write(machine.store, HOME_PROOFS, &key, &row)?;
+        }
+    }
+    Ok(())
+}
+
+fn accept_policy(
+    machine: &mut Machine<'_>,
+    root: &Root,
+    (policy, [proposal, confirmation]): (PolicyStatement, [Proof; 2]),
+) -> Result<(), Stop> {
+    let id = Change::Policy(policy).id();
+    let people = (root, &[Right::Operator, Right::Panel][..]);
+    let proposer = signer(machine, people, &Action::Propose(id), &proposal)?;
+    let confirmer = signer(machine, people, &Action::Confirm(id), &confirmation)?;
+    let has_waited = confirmation.signed_at().plus(COOL_DOWN) <= machine.stamp.plus(VALID_FOR);
+    if !has_waited || proposer.zip(confirmer).is_none_or(|(a, b)| a == b) {
+        return Err(SignerRejection::UnprovenPolicy.into());
+    }
+    Ok(partitioned::change_policy(machine, policy)?)
+}
+
+/// Records when a further partition was frozen, so that no earlier signature can end this freeze.
+pub(super) fn note_freeze(machine: &mut Machine<'_>) -> Result<(), StoreError> {
+    if machine.state.frozen.is_some() || adopted(machine.reader())? < HOME_PROOFS_SINCE {
+        return Ok(());
+    }
+    write(machine.store, HOME_PROOFS, FROZEN_AT, &machine.stamp)
+}
+
+/// Checks that enough operators have signed the end of a further partition's freeze, and uses up
+/// their signatures.
+pub(super) fn spend_unfreeze(machine: &mut Machine<'_>) -> Result<(), Stop> {
+    let store = machine.reader();
+    let Some(root) = demanding_root(store)?.filter(|_| machine.state.frozen.is_some()) else {
+        return Ok(());
+    };
+    let frozen_at: Timestamp = read(store, HOME_PROOFS, FROZEN_AT)?.unwrap_or_default();
+    let mut unspent = BTreeMap::new();
+    for (key, row) in store.scan_prefix(HOME_PROOFS, UNFREEZE, usize::MAX)? {
+        let row: UnfreezeRow = parse(HOME_PROOFS, &row)?;
+        if !row.is_spent {
+            unspent.insert(key, row.signed_at);
+        }
+    }
+    // Only the last signature must follow the freeze, because this partition may have heard of the
+    // freeze after the first operator had signed.
+    let last = unspent.values().copied().max().unwrap_or_default();
+    let is_recent = |at: &&Timestamp| last <= at.plus(CONFIRM_WITHIN).plus(VALID_FOR * 2);
+    let needed = usize::from(root.signers.unfreeze_signers).max(1);
+    if last.plus(VALID_FOR) < frozen_at || unspent.values().filter(is_recent).count() < needed {
+        return Err(SignerRejection::UnprovenUnfreeze.into());
+    }
+    for (key, signed_at) in unspent {
+        let row = UnfreezeRow {
+            signed_at,
+            is_spent: true,
+        };
+        write(machine.store, HOME_PROOFS, &key, &row)?;
+    }
+    Ok(())
+}

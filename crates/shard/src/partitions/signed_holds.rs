@@ -1,0 +1,164 @@
+//! Protects held records in a further partition for as long as reviewers have signed for. The
+//! home group's unsigned list protects them for only two days at a time. A signed hold lasts until
+//! its end, unless a reviewer of each committee has signed its release.
+
+use bailiwick_envelope::change::PreservationPhase;
+use bailiwick_envelope::hold::{HoldAction, HoldDecision, HoldOrder};
+use bailiwick_envelope::partition::partition_of;
+use bailiwick_types::store::{ReadStore, StoreError};
+use bailiwick_types::{HoldId, Role, Timestamp};
+use serde::{Deserialize, Serialize};
+
+use crate::administration::root::reviewers;
+use crate::holds::{self, HoldRow};
+use crate::machine::{Machine, Stop};
+use crate::records::numbers::with_preserved;
+use crate::rejection::{ErasureRejection, Rejection};
+use crate::report::tally;
+use crate::retention::partitioned;
+use crate::state::clock_jump::deletion_time;
+use crate::state::rows::{identified, read, write};
+use crate::state::tables::SIGNED_HOLDS;
+
+/// The maximum number of holds in one command.
+const PAGE: usize = 64;
+/// The maximum number of decisions that come with one hold.
+const DECISIONS: usize = 32;
+
+/// A hold with the reviewers' decisions that give it its present end, or that released it.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct SignedHold {
+    /// The hold. The decisions name it by its hash.
+    pub order: HoldOrder,
+    /// The decisions.
+    pub decisions: Vec<HoldDecision>,
+}
+
+impl SignedHold {
+    /// Returns the proof that partitions need of a hold at `now`. There is none if the hold was
+    /// never placed, or if the time that reviewers signed for has passed.
+    fn of(row: HoldRow, now: Timestamp) -> Option<Self> {
+        let is_released = row.phase == PreservationPhase::Released;
+        let logged = row.decisions.iter().map(|logged| logged.decision);
+        let end = logged
+            .clone()
+            .filter_map(|decision| signed_end(&decision))
+            .filter(|until| is_released || *until <= row.until)
+            .max()?;
+        let decisions = logged
+            .filter(|decision| match signed_end(decision) {
+                Some(until) => !is_released && until == end,
+                None => is_released && decision.statement.action == HoldAction::Release,
+            })
+            .rev()
+            .take(DECISIONS)
+            .collect();
+        let order = row.order;
+        (now < end && (is_released || row.phase.holds())).then_some(Self { order, decisions })
+    }
+
+    /// Returns whether one of the hold's subjects belongs to `partition` of `count`.
+    pub fn concerns(&self, partition: u16, count: u16) -> bool {
+        let mut lines = self.order.scope.iter();
+        lines.any(|line| partition_of(&line.subject, count) == partition)
+    }
+}
+
+/// Returns the time until which a decision protects records, or `None` if it protects none.
+fn signed_end(decision: &HoldDecision) -> Option<Timestamp> {
+    let statement = decision.statement;
+    matches!(statement.action, HoldAction::Place | HoldAction::Extend).then_some(statement.until)
+}
+
+/// Returns the proof that partitions need of one hold, if they need any.
+///
+/// # Errors
+/// [`StoreError`] when the disk fails.
+pub fn signed_hold(
+    store: &dyn ReadStore,
+    id: HoldId,
+    now: Timestamp,
+) -> Result<Option<SignedHold>, StoreError> {
+    let now = deletion_time(store, now)?;
+    Ok(holds::load(store, id)?.and_then(|row| SignedHold::of(row, now)))
+}
+
+/// Returns the proofs that partitions need of the holds whose ids follow `after`, and the id from
+/// which to continue if there are more.
+///
+/// # Errors
+/// [`StoreError`] when the disk fails.
+pub fn signed_holds(
+    store: &dyn ReadStore,
+    after: Option<HoldId>,
+    now: Timestamp,
+) -> Result<(Vec<SignedHold>, Option<HoldId>), StoreError> {
+    let now = deletion_time(store, now)?;
+    let (rows, has_more) = holds::page(store, after, PAGE)?;
+    let next = rows.last().filter(|_| has_more).map(|(id, _)| *id);
+    let signed = rows
+        .into_iter()
+        .filter_map(|(_, row)| SignedHold::of(row, now));
+    Ok((signed.collect(), next))
+}
+
+/// Returns the end of a hold as far as this partition has seen it signed.
+pub(crate) fn known_end(store: &dyn ReadStore, id: &[u8; 32]) -> Result<Timestamp, StoreError> {
+    Ok(read(store, SIGNED_HOLDS, id)?.unwrap_or_default())
+}
+
+/// Protects or releases the records of these holds. A decision that no present reviewer has signed
+/// is ignored.
+pub(super) fn accept(machine: &mut Machine<'_>, holds: Vec<SignedHold>) -> Result<(), Stop> {
+    if holds.len() > PAGE || holds.iter().any(|hold| hold.decisions.len() > DECISIONS) {
+        return Err(Rejection::Malformed.into());
+    }
+    for SignedHold { order, decisions } in holds {
+        let id = order.id();
+        let known = known_end(machine.reader(), &id.0)?;
+        let mut until = known;
+        let mut released_by = Vec::new();
+        for decision in decisions {
+            let end = signed_end(&decision);
+            let is_release = decision.statement.action == HoldAction::Release;
+            // Signatures are the costly part, and most holds are repeated without a change.
+            let is_news = end.is_some_and(|end| end > until) || (is_release && known.0 > 0);
+            if is_news && is_genuine(machine, id, &decision)? {
+                until = end.unwrap_or(until);
+                released_by.extend(is_release.then_some(decision.role));
+            }
+        }
+        if Role::ALL.iter().all(|role| released_by.contains(role)) {
+            partitioned::release(machine, &id.0)?;
+        } else if until > known && partitioned::protect(machine, id.0, order.scope, until)? {
+            write(machine.store, SIGNED_HOLDS, &id.0, &until)?;
+        }
+    }
+    Ok(())
+}
+
+fn is_genuine(
+    machine: &Machine<'_>,
+    id: HoldId,
+    decision: &HoldDecision,
+) -> Result<bool, StoreError> {
+    Ok(decision.statement.hold == id
+        && reviewers(machine, decision.role, decision.slot)?.contains(&decision.reviewer)
+        && decision.verify().is_ok())
+}
+
+/// Refuses to delete a key period in which a signed hold has records.
+pub(crate) fn check_period(machine: &Machine<'_>, period: u32) -> Result<(), Stop> {
+    let store = machine.reader();
+    let now = machine.deletion_time();
+    let rows = store.scan_prefix(SIGNED_HOLDS, &[], usize::MAX)?;
+    let ends: Vec<(HoldId, Timestamp)> = identified(SIGNED_HOLDS, &rows, HoldId)?;
+    for (id, _) in ends.into_iter().filter(|(_, until)| now < *until) {
+        for line in with_preserved(store, &partitioned::scope(store, &id.0, now)?)? {
+            if tally::has_record(store, period, &line)? {
+                return Err(ErasureRejection::Held(id).into());
+            }
+        }
+    }
+    Ok(())
+}
