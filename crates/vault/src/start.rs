@@ -97,6 +97,7 @@ pub fn run(
             relays: Relays::default(),
             cosigning: Mutex::default(),
             notices: Mutex::default(),
+            leaving: ArcSwap::default(),
             groups: ArcSwap::default(),
             metrics: VaultMetrics::register(&mut registry),
             snapshots: Snapshots::register(&mut registry),

@@ -27,7 +27,8 @@ impl Vault {
                 leader: status.leader,
                 term: status.term,
                 last_log: status.last_log,
-                applied: status.applied,
+                // Two vaults must not each delete their replica because the other still has one.
+                applied: if self.leaving.load().contains(&status.id) { 0 } else { status.applied },
                 voters: status
                     .members
                     .iter()

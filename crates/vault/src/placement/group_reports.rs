@@ -2,19 +2,21 @@
 //! vaults delete their replicas. A vault's report counts only for groups that it leads and that the
 //! directory places on it. A replica is deleted only once enough other vaults have all its data.
 //!
-//! This does not protect against the directory's leader, which can claim that a group has moved
-//! (docs/threat-model.md).
+//! The directory's leader can invent a move, or order a real one to itself alone. A group with a
+//! root therefore also needs two other vaults, whatever the directory says. One of them is honest.
 
 use std::collections::BTreeMap;
 
 use bailiwick_api::cluster::NodeStatus;
 use bailiwick_consensus::GroupReport;
 use bailiwick_shard::directory::{ClusterView, GroupEntry};
+use bailiwick_shard::query;
 use bailiwick_transport::Operation;
 use bailiwick_types::{GroupId, NodeId};
 use futures::future::join_all;
 
 use crate::Vault;
+use crate::queries::read_inline;
 
 /// Keeps only the reports about groups that `node` claims to lead and that the directory places on
 /// it.
@@ -35,11 +37,12 @@ pub(super) fn credible_reports(
 /// Returns whether enough other vaults have applied a group's Raft log up to `upto`. That takes
 /// more than half of its current members, and more than half of its intended voters. Both are
 /// needed because the members come from the leader's report, which could name only the leader,
-/// whereas the voters follow from the directory's rules.
-fn is_safe(group: &GroupEntry, upto: u64, applied: &BTreeMap<NodeId, u64>) -> bool {
+/// whereas the voters follow from the directory's rules. It takes at least `fewest` vaults.
+fn is_safe(group: &GroupEntry, upto: u64, applied: &BTreeMap<NodeId, u64>, fewest: usize) -> bool {
     let has = |node: &&NodeId| applied.get(*node).is_some_and(|index| *index >= upto);
     let most_have = |nodes: &[NodeId]| 2 * nodes.iter().filter(has).count() > nodes.len();
     most_have(&group.members) && most_have(&group.voters)
+        && applied.keys().filter(has).count() >= fewest
 }
 
 impl Vault {
@@ -62,7 +65,17 @@ impl Vault {
             Some((node, known.applied))
         });
         let applied = join_all(asked).await.into_iter().flatten().collect();
-        is_safe(group, upto, &applied)
+        is_safe(group, upto, &applied, self.fewest_copies(id))
+    }
+
+    /// Returns the number of other vaults that must have a group before this vault gives up its
+    /// copy. Only this vault's own replica can say that the group has no root.
+    fn fewest_copies(&self, id: GroupId) -> usize {
+        let root = self.host.inspect(id).ok().map(|store| read_inline(|| query::root(&store)));
+        match root {
+            Some(Ok(root)) if root.as_ref().is_none_or(|root| !root.requires_signatures) => 1,
+            _ => 2,
+        }
     }
 
     /// Returns whether this vault may delete its replica of a group that is no longer placed on it.
@@ -162,12 +175,26 @@ mod tests {
         let mut said = BTreeMap::from([(NodeId(7), u64::MAX), (NodeId(8), 0)]);
         for members in [&[7, 8, 9][..], &[7], &[]] {
             group.members = nodes(members);
-            assert!(!is_safe(&group, 40, &said), "{members:?}");
+            assert!(!is_safe(&group, 40, &said, 1), "{members:?}");
         }
         group.members = nodes(&[7, 8, 9]);
         said.insert(NodeId(8), 39);
-        assert!(!is_safe(&group, 40, &said), "an entry is missing");
+        assert!(!is_safe(&group, 40, &said, 1), "an entry is missing");
         said.insert(NodeId(8), 40);
-        assert!(is_safe(&group, 40, &said), "two of three have it all");
+        assert!(is_safe(&group, 40, &said, 2), "two of three have it all");
+    }
+
+    /// Attack: the directory's leader, node 7, says that the group has moved to it alone, and that
+    /// it has the whole log.
+    #[test]
+    fn the_directorys_leader_alone_cannot_have_a_group_deleted() {
+        let group = GroupEntry {
+            voters: nodes(&[7]),
+            members: nodes(&[7]),
+            ..moving()
+        };
+        let said = BTreeMap::from([(NodeId(7), u64::MAX)]);
+        assert!(!is_safe(&group, 40, &said, 2));
+        assert!(is_safe(&group, 40, &said, 1), "a group without a root");
     }
 }

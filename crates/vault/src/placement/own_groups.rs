@@ -83,11 +83,13 @@ impl Vault {
         }
         // Delete a group only if both the leader's answer and this vault's own replica say so.
         leaving.retain(|group| certain && !belongs(&view, *group, node));
+        self.leaving.store(Arc::new(leaving.clone()));
         for group in leaving {
             if self.may_delete(&view, group).await {
                 self.delete_group(group).await;
             }
         }
+        self.leaving.store(Arc::default());
     }
 
     /// Returns whether this vault must create the group: it was chosen to, has no data of the
