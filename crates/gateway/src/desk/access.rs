@@ -7,8 +7,10 @@ use axum::http::StatusCode;
 use bailiwick_api::desk::OrderPackage;
 use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_client::intake::read_request;
+use bailiwick_client::register::read_register;
+use bailiwick_envelope::Canonical;
 use bailiwick_envelope::ticket::OrderTicket;
-use bailiwick_policy::Register;
+use bailiwick_policy::{AuthorityEntry, Register};
 use bailiwick_service::access::{AccessLog, AccessRole, Post, Service, Table, forbidden, table};
 use bailiwick_service::http::{Problem, canonical};
 use bailiwick_types::limits::TEXT_BYTES;
@@ -94,12 +96,12 @@ impl Desk {
     /// Refuses a clerk's order that was signed with a key other than its officer's. Any key makes a
     /// valid signature, and the desk would tell whether the order's accounts have records before
     /// an approver has seen the order.
-    pub(super) fn check_officer(
+    pub(super) async fn check_officer(
         &self,
         caller: &Identity,
         package: &OrderPackage,
     ) -> Result<(), Problem> {
-        let can_check = caller.role == PERSON && self.config.register.is_some();
+        let can_check = caller.role == PERSON;
         let Some(ticket) = package.ticket.as_deref().filter(|_| can_check) else {
             return Ok(());
         };
@@ -108,15 +110,43 @@ impl Desk {
         // again.
         if is_by_officer(&ticket, &self.register)
             || super::register(&self.config).is_ok_and(|now| is_by_officer(&ticket, &now))
+            || self.is_by_enrolled_officer(&ticket).await?
         {
             return Ok(());
         }
         let reason = format!(
-            "the desk's register does not have the signing key for {} of {}: the order is forged, \
+            "the register does not have the signing key for {} of {}: the order is forged, \
              or the register is out of date",
             ticket.officer, ticket.authority
         );
         Err(Problem::input("order.ticket", "authenticity", &reason))
+    }
+
+    /// Returns whether the vaults' register of one of the desk's jurisdictions has the key that
+    /// signed a ticket. A desk needs no register of its own for this check.
+    async fn is_by_enrolled_officer(&self, ticket: &OrderTicket) -> Result<bool, Problem> {
+        let Some(signed) = &ticket.signature else {
+            return Ok(false);
+        };
+        let mut failure = None;
+        for code in self.custodies.keys() {
+            let authorities = match read_register(&self.cluster, *code).await {
+                Ok(register) => register.authorities,
+                Err(error) => {
+                    failure = Some(error);
+                    continue;
+                }
+            };
+            let is_enrolled = authorities
+                .iter()
+                .filter_map(|known| AuthorityEntry::from_bytes(&known.entry).ok())
+                .filter(|entry| entry.name == ticket.authority)
+                .any(|entry| entry.officer(&ticket.officer).is_some_and(|it| it.key == signed.key));
+            if is_enrolled {
+                return Ok(true);
+            }
+        }
+        failure.map_or(Ok(false), |error| Err(error.into()))
     }
 }
 

@@ -47,7 +47,7 @@ pub(super) async fn check(
     package: OrderPackage,
 ) -> Result<OrderSummary, Problem> {
     let (order, signed) = read_package(&package)?;
-    desk.check_officer(&desk.caller, &package)?;
+    desk.check_officer(&desk.caller, &package).await?;
     let policies = desk.policies.values().map(|file| &file.policy);
     let mut search = search_places(&order, policies);
     search.retain(|code| desk.custodies.contains_key(code));
@@ -232,7 +232,7 @@ impl Desk {
         let policy = |code| self.policies.get(&code).map(|file| &file.policy);
         let own = policy(code).ok_or(missing("jurisdiction", "the desk has no policy of it"))?;
         let (order, _) = read_package(&ask.package)?;
-        self.check_officer(caller, &ask.package)?;
+        self.check_officer(caller, &ask.package).await?;
         let forum =
             policy(order.forum).ok_or(missing("order.forum", "the desk has no policy of it"))?;
         let recipient = self
