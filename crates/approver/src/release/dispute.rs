@@ -9,6 +9,7 @@ use bailiwick_disclosure::release::dispute::{Dispute, DisputedSession, Revelatio
 use bailiwick_envelope::EncapsulationKey;
 use bailiwick_envelope::header::SessionHeader;
 use bailiwick_envelope::partition::partition_of;
+use bailiwick_service::access::{ACCESS_LOG, Access, AccessLog};
 use bailiwick_service::data_lock::DataLock;
 use bailiwick_service::files;
 use bailiwick_transport::Operation;
@@ -92,5 +93,11 @@ pub fn reveal_disputed_key(
     };
     let follower = keystore.follower(of, trust.origin())?;
     let known = (trust, &follower);
-    Ok(keys.reveal(&mut rand::rng(), dispute, session, known, auditor)?)
+    let revelation = keys.reveal(&mut rand::rng(), dispute, session, known, auditor)?;
+    let request = dispute.selection.request;
+    let object = format!("{of}/{request} to {}", auditor.recipient_hash());
+    AccessLog::new(config.data.join(ACCESS_LOG))
+        .record(Access::by_login("reveal-key", &object))
+        .context("cannot write the access log")?;
+    Ok(revelation)
 }

@@ -13,7 +13,7 @@ use bailiwick_envelope::header::{HeaderError, SealedPart, SessionHeader, Verifie
 use bailiwick_envelope::label::Label;
 use bailiwick_envelope::selection::Selection;
 use bailiwick_envelope::{
-    Canonical, DecodeError, Decoder, EncapsulationKey, Encoder, Field, HpkeTag,
+    Canonical, DecodeError, Decoder, EncapsulationKey, Encoder, Field, HpkeTag, IdentityKey,
 };
 use bailiwick_threshold::adjudication::{Finding, adjudicate, session_key_of_part};
 use bailiwick_threshold::{
@@ -112,6 +112,12 @@ pub enum DisputeError {
     /// The revealed key is not the one that the header commits to.
     #[error("the member revealed a false key")]
     FalseKey,
+    /// The member's own copy of the log does not have the other member's release.
+    #[error("the release of {} {} is not in this member's copy of the cosigned log", .0.role, .0.slot)]
+    OtherNotLogged(Seat),
+    /// The request was recalled, or the jurisdiction is frozen.
+    #[error("the request was recalled, or the jurisdiction is frozen")]
+    Stopped,
 }
 
 /// Returns the share that a partial has for one record, computed from the session key that the
@@ -275,6 +281,43 @@ impl VerifiedDispute<'_> {
         })
     }
 
+    /// Checks that the member's copy of the log has both members' releases under a cosigned
+    /// checkpoint, and has no freeze or recall that forbids handing out a key.
+    fn check_log(
+        &self,
+        follower: &LogFollower,
+        (own, identity): (Seat, IdentityKey),
+    ) -> Result<(), DisputeError> {
+        let selection = &self.dispute.selection;
+        let facts = follower.facts();
+        let history = facts
+            .request(selection.request)
+            .ok_or(DisputeError::NotLogged)?;
+        let cosigned = follower.agreed().map_or(0, |(size, _)| size);
+        let has_released = |seat, member: &IdentityKey| {
+            history.releases_of(seat).any(|release| {
+                release.place.index < cosigned
+                    && release.intent.selection == selection.id()
+                    && release.intent.verify(member).is_ok()
+            })
+        };
+        if !has_released(own, &identity) {
+            return Err(DisputeError::NotLogged);
+        }
+        for answer in &self.dispute.answers {
+            let seat = seat_of(answer);
+            let mut members = self.certificate.speakers(seat.role, seat.slot);
+            if !members.any(|member| answer.verify(&member).is_ok() && has_released(seat, &member))
+            {
+                return Err(DisputeError::OtherNotLogged(seat));
+            }
+        }
+        if facts.freeze().is_some() || history.recall().is_some() {
+            return Err(DisputeError::Stopped);
+        }
+        Ok(())
+    }
+
     /// Checks the disputed share in one approver's partial against the revealed session key.
     fn judge(&self, answer: &SignedPartial, key: &[u8; 32]) -> Finding {
         let dispute = self.dispute;
@@ -308,8 +351,8 @@ impl MemberKeys {
     ///
     /// # Errors
     /// Returns [`DisputeError`] unless the dispute is genuine, this member gave one of the two
-    /// answers in a release that its own log has under a cosigned checkpoint, and that answer is
-    /// correct.
+    /// answers and that answer is correct, its own log has both releases under a cosigned
+    /// checkpoint, and it has seen no recall or freeze.
     ///
     /// # Security
     /// The key gives one holder set's value for every record of the session. It opens no record
@@ -330,20 +373,7 @@ impl MemberKeys {
             .iter()
             .find(|answer| seat_of(answer) == seat && answer.verify(&identity).is_ok())
             .ok_or(DisputeError::NotAParty)?;
-        let cosigned = follower.agreed().map_or(0, |(size, _)| size);
-        let is_logged = follower
-            .facts()
-            .request(dispute.selection.request)
-            .into_iter()
-            .flat_map(|history| history.releases_of(seat))
-            .any(|release| {
-                release.place.index < cosigned
-                    && release.intent.selection == dispute.selection.id()
-                    && release.intent.verify(&identity).is_ok()
-            });
-        if !is_logged {
-            return Err(DisputeError::NotLogged);
-        }
+        verified.check_log(follower, (seat, identity))?;
         let header = &verified.header;
         let kid = header.body().kid;
         let period_key = self

@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 
 use bailiwick_envelope::Canonical;
+use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::release::PartialBody;
 use bailiwick_threshold::{
     DecapsulationKey, SelectedRecord, SignedPartial, VerifiedPartial, open_partial, open_records,
@@ -32,6 +33,8 @@ struct Scene {
     /// The answers that the workflow members would give if all were honest.
     honest: Vec<SignedPartial>,
     dispute: Dispute,
+    /// The log at the time when only workflow members 1 and 2 had released.
+    early_log: LogFollower,
 }
 
 fn signed_by(world: &World, at: Seat, body: PartialBody) -> SignedPartial {
@@ -89,18 +92,24 @@ fn selected(world: &World, case: &Case) -> Vec<SelectedRecord> {
         .collect()
 }
 
+fn cosigned_log(world: &mut World) -> LogFollower {
+    let checkpoint = world.checkpoint();
+    let mut log = persist(world.follower.clone());
+    log.agree(&CommitteesCheckpoint::from(&checkpoint));
+    log.follower().clone()
+}
+
 impl Scene {
     fn new() -> Self {
         let mut world = World::new();
         let case = world.approved();
         world.approve(&case, workflow(3));
         let legal = [1, 2].map(|slot| seat(Role::LegalReview, slot));
-        let mut partials: Vec<VerifiedPartial> = [1, 2, 3]
-            .map(workflow)
-            .into_iter()
-            .chain(legal)
-            .map(|at| release(&mut world, &case, at))
-            .collect();
+        let mut partials = Vec::from([1, 2].map(|slot| release(&mut world, &case, workflow(slot))));
+        let early_log = cosigned_log(&mut world);
+        for at in [workflow(3)].into_iter().chain(legal) {
+            partials.push(release(&mut world, &case, at));
+        }
         let honest: Vec<SignedPartial> = partials[..3]
             .iter()
             .map(|partial| SignedPartial::clone(partial.signed()))
@@ -125,14 +134,12 @@ impl Scene {
         assert_eq!(disputes.len(), 1);
         let dispute = Dispute::from_bytes(&disputes[0].to_bytes()).unwrap();
 
-        let checkpoint = world.checkpoint();
-        let mut log = persist(world.follower.clone());
-        log.agree(&CommitteesCheckpoint::from(&checkpoint));
         Self {
-            log: log.follower().clone(),
+            log: cosigned_log(&mut world),
             world,
             honest,
             dispute,
+            early_log,
         }
     }
 
@@ -229,4 +236,45 @@ fn no_key_is_revealed_without_a_logged_and_contradicted_release() {
     let kid = scene.world.header.body.kid;
     assert!(scene.world.members[0].keys.erase(france(), kid));
     assert!(matches!(scene.refusal(|_, _| ()), DisputeError::Keys(_)));
+}
+
+/// A thief with only a member's identity key can sign a wrong answer, but leaves no release.
+#[test]
+fn no_key_is_revealed_against_a_member_that_logged_no_release() {
+    let mut scene = Scene::new();
+    scene.log = scene.early_log.clone();
+    let refusal = scene.refusal(|_, _| ());
+    assert_eq!(refusal, DisputeError::OtherNotLogged(workflow(3)));
+}
+
+#[test]
+fn no_key_is_revealed_during_a_freeze_or_after_a_recall() {
+    let mut scene = Scene::new();
+    let dispute = scene.dispute.clone();
+    let request = dispute.selection.request;
+    let by = || "operator".parse().unwrap();
+    let reason = || "a suspicion".to_owned();
+    let steps = [
+        (
+            LeafContent::Freeze {
+                reason: reason(),
+                by: by(),
+            },
+            Some(DisputeError::Stopped),
+        ),
+        (LeafContent::Unfreeze { by: by() }, None),
+        (
+            LeafContent::Recall {
+                request,
+                reason: reason(),
+                by: by(),
+            },
+            Some(DisputeError::Stopped),
+        ),
+    ];
+    for (leaf, expected) in steps {
+        scene.world.log(leaf);
+        scene.log = cosigned_log(&mut scene.world);
+        assert_eq!(scene.reveal(workflow(1), &dispute).err(), expected);
+    }
 }

@@ -141,7 +141,11 @@ impl Desk {
                 .iter()
                 .filter_map(|known| AuthorityEntry::from_bytes(&known.entry).ok())
                 .filter(|entry| entry.name == ticket.authority)
-                .any(|entry| entry.officer(&ticket.officer).is_some_and(|it| it.key == signed.key));
+                .any(|entry| {
+                    entry
+                        .officer(&ticket.officer)
+                        .is_some_and(|it| it.key == signed.key)
+                });
             if is_enrolled {
                 return Ok(true);
             }

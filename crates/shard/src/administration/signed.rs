@@ -204,11 +204,7 @@ fn describe(rights: &[Right]) -> String {
 
 /// Verifies that a proof is for this action and group, is current, and has not been used. Returns
 /// its key in the table of used signatures.
-fn verify(
-    machine: &Machine<'_>,
-    proof: &Proof,
-    action: &Action,
-) -> Result<Vec<u8>, Stop> {
+fn verify(machine: &Machine<'_>, proof: &Proof, action: &Action) -> Result<Vec<u8>, Stop> {
     let state = &machine.state;
     if !proof.is_for((&state.origin, state.shard), action) {
         return Err(SignerRejection::Invalid.into());

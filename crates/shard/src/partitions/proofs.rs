@@ -165,7 +165,12 @@ fn accept_unfreeze(machine: &mut Machine<'_>, root: &Root, proofs: &[Proof]) -> 
     }
     for proof in proofs {
         // The home group also keeps the signatures of operators who have left.
-        let Some(name) = signer(machine, (root, &[Right::Operator]), &Action::Unfreeze, proof)?
+        let Some(name) = signer(
+            machine,
+            (root, &[Right::Operator]),
+            &Action::Unfreeze,
+            proof,
+        )?
         else {
             continue;
         };

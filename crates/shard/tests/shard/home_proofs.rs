@@ -27,7 +27,11 @@ fn groups(unfreeze_signers: u8) -> (World, World) {
     home.furnish();
     let mut further = World::further(&home, 1);
     write(&mut further, &[of(1), others_of(1)], 1);
-    publish(&mut home, &members(), &Signers::new(staff(), unfreeze_signers));
+    publish(
+        &mut home,
+        &members(),
+        &Signers::new(staff(), unfreeze_signers),
+    );
     for roster in query::signer_rosters(&home.store).unwrap() {
         assert_eq!(further.by("vault-1", publishing(roster)), Outcome::Accepted);
     }
@@ -60,7 +64,10 @@ fn permission(world: &World, version: u32, max_days: u32) -> CommandBody {
 pub fn history() -> World {
     let (mut home, mut further) = groups(1);
     let order = placed(&mut home);
-    prove(&mut further, Some(HomeProof::Holds(vec![signed(&home, &order)])));
+    prove(
+        &mut further,
+        Some(HomeProof::Holds(vec![signed(&home, &order)])),
+    );
     further
 }
 
@@ -110,7 +117,11 @@ fn a_partitions_retention_changes_only_with_two_signatures_and_a_day() {
         assert_eq!(refused(group, "liar", shorter), unproven);
     }
     let change = Change::Policy(policy(2, 31));
-    send(&mut home, "olga", CommandBody::propose_change(change.clone()));
+    send(
+        &mut home,
+        "olga",
+        CommandBody::propose_change(change.clone()),
+    );
     let change = change.id();
     send(&mut home, "omar", CommandBody::ConfirmChange { change });
     home.now = home.now.plus(DAY * 2);
@@ -165,8 +176,14 @@ fn survivors(further: &mut World) -> usize {
     let key = crate::orders::person("intake-1");
     let group = (origin.as_str(), further.shard);
     let signature = Authorisation::sign(group, &action, further.now, nonce, &key);
-    let outcome = further.by("intake-1", body.with_proof(Some(Proof::Signature(signature))));
-    assert!(matches!(outcome, Outcome::SubjectErased { .. }), "{outcome:?}");
+    let outcome = further.by(
+        "intake-1",
+        body.with_proof(Some(Proof::Signature(signature))),
+    );
+    assert!(
+        matches!(outcome, Outcome::SubjectErased { .. }),
+        "{outcome:?}"
+    );
     kept(further, of(1))
 }
 
@@ -201,7 +218,10 @@ fn a_partition_keeps_held_records_until_both_committees_have_signed_the_release(
     assert_eq!(survivors(&mut further), 6);
 
     decide(&mut home, order.id(), release, (Role::LegalReview, 2));
-    prove(&mut further, Some(HomeProof::Holds(vec![signed(&home, &order)])));
+    prove(
+        &mut further,
+        Some(HomeProof::Holds(vec![signed(&home, &order)])),
+    );
     assert_eq!(survivors(&mut further), 0);
 }
 
@@ -212,7 +232,10 @@ fn a_partition_does_not_drop_a_key_period_with_held_records() {
     home.now = period.erase_by.minus(DAY);
     let order = placed(&mut home);
     further.now = home.now;
-    prove(&mut further, Some(HomeProof::Holds(vec![signed(&home, &order)])));
+    prove(
+        &mut further,
+        Some(HomeProof::Holds(vec![signed(&home, &order)])),
+    );
 
     let end = CommandBody::EndPeriod { kid: period.kid };
     further.now = period.erase_by.plus(DAY * 5);

@@ -28,7 +28,11 @@ impl Vault {
                 term: status.term,
                 last_log: status.last_log,
                 // Two vaults must not each delete their replica because the other still has one.
-                applied: if self.leaving.load().contains(&status.id) { 0 } else { status.applied },
+                applied: if self.leaving.load().contains(&status.id) {
+                    0
+                } else {
+                    status.applied
+                },
                 voters: status
                     .members
                     .iter()

@@ -188,7 +188,10 @@ impl Vault {
         let mut mirrored: Mirrored = match send().await {
             // The partition wants the signatures that end its freeze. The operators may have changed
             // during the freeze, so it gets their list first.
-            Err(Refusal::Rejected { code: RejectionCode::SignatureNeeded, .. }) => {
+            Err(Refusal::Rejected {
+                code: RejectionCode::SignatureNeeded,
+                ..
+            }) => {
                 self.mirror_signers(shard).await?;
                 self.send_proof(shard, unfreeze).await?;
                 send().await?

@@ -278,7 +278,8 @@ impl Vault {
         let mut reached = pending.unreached.clone();
         self.keep_in_partitions(home, count, &[kept], &mut reached)
             .await;
-        self.prove_hold((home, count), hold.id, &mut reached).await?;
+        self.prove_hold((home, count), hold.id, &mut reached)
+            .await?;
         pending
             .unreached
             .retain(|partition| !reached.contains(partition));

@@ -41,7 +41,8 @@ pub(super) fn credible_reports(
 fn is_safe(group: &GroupEntry, upto: u64, applied: &BTreeMap<NodeId, u64>, fewest: usize) -> bool {
     let has = |node: &&NodeId| applied.get(*node).is_some_and(|index| *index >= upto);
     let most_have = |nodes: &[NodeId]| 2 * nodes.iter().filter(has).count() > nodes.len();
-    most_have(&group.members) && most_have(&group.voters)
+    most_have(&group.members)
+        && most_have(&group.voters)
         && applied.keys().filter(has).count() >= fewest
 }
 
@@ -71,7 +72,11 @@ impl Vault {
     /// Returns the number of other vaults that must have a group before this vault gives up its
     /// copy. Only this vault's own replica can say that the group has no root.
     fn fewest_copies(&self, id: GroupId) -> usize {
-        let root = self.host.inspect(id).ok().map(|store| read_inline(|| query::root(&store)));
+        let root = self
+            .host
+            .inspect(id)
+            .ok()
+            .map(|store| read_inline(|| query::root(&store)));
         match root {
             Some(Ok(root)) if root.as_ref().is_none_or(|root| !root.requires_signatures) => 1,
             _ => 2,
