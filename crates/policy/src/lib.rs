@@ -42,7 +42,7 @@ pub use policy::{Limits, Policy, PolicyError, Quorum, Reach, Search, describe_to
 pub use reason::Reason;
 pub use register::{AuthorityEntry, OfficerEntry, Register, RegisterError};
 pub use rule::{Outcome, RuleId};
-pub use rules::is_same_reference;
+pub use rules::{is_same_reference, searchable};
 
 #[cfg(test)]
 mod tests;

@@ -10,6 +10,7 @@ use bailiwick_types::{Name, Timestamp};
 
 use crate::log::append_hash;
 use crate::rejection::{Rejection, TextField};
+use crate::requests::history;
 use crate::state::clock_jump::ClockJump;
 use crate::state::rows::ShardState;
 use crate::state::tables::{LEAVES, LOG_NODES};
@@ -69,6 +70,7 @@ impl Machine<'_> {
     pub(crate) fn log(&mut self, content: LeafContent) -> Result<u64, StoreError> {
         let leaf = OpenedLeaf::new(self.stamp, content, &self.salt, self.logged);
         let index = self.state.leaves;
+        history::note(self.store, &leaf.content, index)?;
         append_hash(self.store, LOG_NODES, index, leaf_hash(&leaf.data()))?;
         self.store
             .put(LEAVES, &index.to_be_bytes(), &leaf.to_bytes())?;

@@ -100,6 +100,7 @@ pub(crate) const NEWER_PASSKEYS: CommandVersion = CommandVersion(15);
 ///   - Edges can report deleted accounts. An erasure leaves a tombstone, has a daily budget, and
 ///     needs no retention in the policy.
 /// - **16**:
+///   - The leaves that decide or end a request are listed under it, for its history.
 ///   - Other partitions verify the signatures behind the home group's messages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct CommandVersion(pub u16);

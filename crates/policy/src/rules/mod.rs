@@ -10,7 +10,7 @@ mod process;
 mod request;
 mod safeguards;
 
-pub use process::is_same_reference;
+pub use process::{is_same_reference, searchable};
 
 use std::collections::BTreeSet;
 

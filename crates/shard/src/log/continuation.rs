@@ -26,7 +26,7 @@ use crate::records::{indexes, stored_blocks};
 use crate::rejection::{ContinuationRejection, TextField};
 use crate::state::rows::{CertificateRow, ShardState, numbered, parse, read, write};
 use crate::state::tables::{
-    AWAITING, CASES, CERTIFICATES, CONTINUATION, DOCUMENTS, DRAFT_OF, DRAFTS, FILES, LEAVES,
+    AWAITING, CASE_LEAVES, CASES, CERTIFICATES, CONTINUATION, DOCUMENTS, DRAFT_OF, DRAFTS, FILES, LEAVES,
     LOG_NODES, NOTICES, OPEN_CASES, OPEN_REQUESTS, ORDERS, PADDED, PARTITION_ROOTS, PARTS,
     REMEMBERED, REMEMBERED_ORDER, REPORT_PERIOD, REPORT_STEPS, REPORT_USERS, REQUEST_NUMBERS,
     REQUESTS, SECOND_LOOKS, SELECTIONS, TALLIES, TIMERS, TRIAGE, UNCOUNTED,
@@ -35,7 +35,7 @@ use crate::{partitions, period_end, retention};
 
 /// The tables of the old log that are dropped. Its leaves stay until the new log begins, because
 /// certificates are served with them.
-const OLD_LOG_TABLES: [Table; 26] = [
+const OLD_LOG_TABLES: [Table; 27] = [
     DRAFTS,
     DRAFT_OF,
     PARTITION_ROOTS,
@@ -48,6 +48,7 @@ const OLD_LOG_TABLES: [Table; 26] = [
     FILES,
     SELECTIONS,
     SECOND_LOOKS,
+    CASE_LEAVES,
     PARTS,
     CASES,
     NOTICES,

@@ -5,6 +5,7 @@
 //! under longer names. For example, `next_erasure` is `period_end::next`. The vault's authorisation
 //! decides who may run which query.
 
+mod cases;
 mod holds;
 mod labels;
 mod numbers;
@@ -72,6 +73,7 @@ pub use crate::retention::purge::is_due as must_purge;
 pub use crate::retention::subject_records::kept_by_policy;
 pub use crate::retention::view as retention;
 pub use crate::version::adopted as adopted_version;
+pub use cases::{CasePage, CaseQuery, search_cases};
 pub use holds::{held_evidence, holds, kept_by_holds};
 pub use labels::{labels, lines_with_records};
 pub use numbers::number_spans;
@@ -83,6 +85,7 @@ pub use requests::{
 };
 
 pub use crate::requests::file_parts::cover_note_part;
+pub use crate::requests::history::history;
 pub use crate::requests::search_gaps::search_gaps;
 
 /// The maximum number of requests, labels or leaves in one page, regardless of the caller's limit.

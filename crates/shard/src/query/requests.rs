@@ -40,7 +40,7 @@ const PROOF_BYTES: usize = 4096;
 /// The estimated size in bytes of a record or an entry in an index, which is less than two hashes.
 const RECORD_BYTES: usize = 48;
 /// The minimum number of leading digits by which a request's id may be abbreviated.
-const MIN_ID_PREFIX_DIGITS: usize = 8;
+pub(super) const MIN_ID_PREFIX_DIGITS: usize = 8;
 /// The approximate maximum number of rows read for one query about the periods' indexes.
 const MAX_INDEX_ROWS_READ: usize = 100_000;
 
@@ -99,7 +99,7 @@ pub fn release_quorum(
     }))
 }
 
-fn request_view(
+pub(super) fn request_view(
     store: &dyn ReadStore,
     id: RequestId,
     mut row: RequestRow,
@@ -361,7 +361,7 @@ pub fn requests_named(
 
 /// Iterates over all rows of a table that is keyed by request id. One scan is several times as fast
 /// as a lookup for each request.
-fn by_request<T: DeserializeOwned>(
+pub(super) fn by_request<T: DeserializeOwned>(
     store: &dyn ReadStore,
     table: Table,
 ) -> impl Iterator<Item = Result<(RequestId, T), StoreError>> {

@@ -8,6 +8,7 @@ pub(crate) mod delivery;
 pub(crate) mod entry;
 pub(crate) mod evidence;
 pub(crate) mod file_parts;
+pub(crate) mod history;
 pub mod office_queue;
 pub mod queue;
 pub(crate) mod recall;

@@ -34,7 +34,7 @@ use crate::state::rows::{
     RequestRow, ShardState, array, corrupt, demand, read, rows_after, tail_u32, write,
 };
 use crate::state::tables::{
-    AWAITING, DOCUMENTS, ENTERED_FOR, FILES, FORGETTING, HELD, HOLD_OF_ORDER, HOLDS, OLD_NONCES,
+    AWAITING, CASE_LEAVES, DOCUMENTS, ENTERED_FOR, FILES, FORGETTING, HELD, HOLD_OF_ORDER, HOLDS, OLD_NONCES,
     ORDERS, OUTDATED, PARTS, REQUEST_NUMBERS, REQUESTS, SECOND_LOOKS, SELECTIONS, STATE, TALLIES,
     held_key, member_key,
 };
@@ -375,6 +375,7 @@ fn forget_request(machine: &mut Machine<'_>, rd: &RequestId) -> Result<(usize, b
     machine.store.delete(REQUEST_NUMBERS, &number)?;
     triage_row::forget(machine, rd, &row)?;
     delete_prefix(machine, SECOND_LOOKS, &rd.0, usize::MAX)?;
+    delete_prefix(machine, CASE_LEAVES, &rd.0, usize::MAX)?;
     for table in [ENTERED_FOR, TALLIES, REQUESTS] {
         machine.store.delete(table, &rd.0)?;
     }

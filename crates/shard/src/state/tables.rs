@@ -60,6 +60,7 @@
 //!                              rd 32 | 0x80                                 bytes of all its parts, u64
 //!                              rd 32 | 0x80 | number u8 | part u8           a part of a large sealed file
 //! 54    -    SECOND_LOOKS      rd 32                                        second looks at decisions, as logged
+//! 150   -    CASE_LEAVES       rd 32 | leaf index u64                       leaf index u64
 //! 55    p    NUMBERS           as SUBJECTS, of phone records                NumberRow
 //!                              (empty)                                      how many, u64
 //! 56    -    ENDINGS           (empty)                                      SpentRow
@@ -172,6 +173,7 @@ pub(crate) const REMEMBERED_ORDER: Table = Table::new(51);
 pub(crate) const ANSWERED: Table = Table::new(52);
 pub(crate) const FILES: Table = Table::new(53);
 pub(crate) const SECOND_LOOKS: Table = Table::new(54);
+pub(crate) const CASE_LEAVES: Table = Table::new(150);
 pub(crate) const ENDINGS: Table = Table::new(56);
 pub(crate) const DIRECTORY: Table = Table::new(60);
 pub(crate) const COMMAND_VERSIONS: Table = Table::new(61);

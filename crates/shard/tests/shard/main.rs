@@ -18,6 +18,7 @@ mod deletions;
 mod directory;
 mod entries;
 mod erasures;
+mod finding;
 mod held_model;
 mod holds;
 mod home_proofs;

@@ -1,0 +1,151 @@
+//! Tests the search of all requests, and the history of one.
+
+use std::time::{Duration, Instant};
+
+use bailiwick_envelope::leaf::LeafKind;
+use bailiwick_shard::query::{CasePage, CaseQuery, history, search_cases};
+use bailiwick_shard::{CommandBody, Outcome, RequestState};
+use bailiwick_types::RequestId;
+use bailiwick_types::store::{ReadStore, Table, WriteStore};
+
+use crate::world::*;
+
+fn filled() -> World {
+    let mut world = World::ready();
+    let mut session = world.open("edge-1", 1);
+    let records = world.records_of(1, 3);
+    world.append(&mut session, records);
+    world
+}
+
+fn entered(world: &mut World, salt: u8, reference: &str) -> RequestId {
+    world.wait(1);
+    let mut request = world.request(1, salt);
+    request.reference = reference.to_owned();
+    match world.submit(&request) {
+        Outcome::RequestLogged { request, .. } => request,
+        other => panic!("{other:?}"),
+    }
+}
+
+fn words(text: &str) -> CaseQuery {
+    let words = text.split_whitespace();
+    CaseQuery {
+        words: words.map(|word| (word.to_owned(), Vec::new())).collect(),
+        limit: 50,
+        ..CaseQuery::default()
+    }
+}
+
+fn search(world: &World, query: &CaseQuery) -> CasePage {
+    search_cases(&world.store, query, world.now).unwrap()
+}
+
+fn ids(world: &World, query: &CaseQuery) -> Vec<RequestId> {
+    let page = search(world, query);
+    page.requests.iter().map(|view| view.id).collect()
+}
+
+fn deliver(world: &mut World, request: RequestId) {
+    world.approve(request);
+    world.disclose(request);
+    world.by("desk", CommandBody::RecordDelivery { request, count: 3 });
+    assert_eq!(world.view(request).state, RequestState::Delivered);
+}
+
+#[test]
+fn a_case_is_found_by_number_reference_or_authority_after_it_has_ended() {
+    let mut world = filled();
+    let german = entered(&mut world, 1, "412 Js 3345/26");
+    let greek = entered(&mut world, 2, "ΑΒΜ 12/Дело-7");
+    deliver(&mut world, german);
+    let number = german.to_string();
+    for (text, found) in [
+        ("", vec![greek, german]),
+        ("412js3345-26", vec![german]),
+        ("Js 3345", vec![german]),
+        ("αβμ дело", vec![greek]),
+        (&number[..8], vec![german]),
+        ("Parquet Paris, 3345/26", vec![german]),
+        ("intake-1", vec![greek, german]),
+        ("Berlin 3345/26", vec![]),
+        (&subject(1).to_string(), vec![]),
+    ] {
+        assert_eq!(ids(&world, &words(text)), found, "{text}");
+    }
+    let mut by_title = words("procureur");
+    by_title.words[0].1.push(name("parquet-paris"));
+    assert_eq!(ids(&world, &by_title), [greek, german]);
+
+    let closed = CaseQuery {
+        states: vec![RequestState::Delivered],
+        ..words("")
+    };
+    assert_eq!(ids(&world, &closed), [german]);
+    let totals = [(RequestState::InReview, 1), (RequestState::Delivered, 1)];
+    assert_eq!(search(&world, &closed).totals, totals);
+}
+
+#[test]
+fn a_page_lies_on_either_side_of_a_position() {
+    let mut world = filled();
+    let all = [1, 2, 3, 4, 5, 6].map(|salt| entered(&mut world, salt, &format!("case-{salt}")));
+    let mut query = CaseQuery {
+        from: Some((world.view(all[2]).logged_at, all[2])),
+        limit: 2,
+        ..words("case")
+    };
+    assert_eq!(ids(&world, &query), [all[1], all[0]]);
+    assert_eq!(search(&world, &query).passed, 4);
+    query.newer = true;
+    assert_eq!(ids(&world, &query), [all[4], all[3]]);
+    assert_eq!(search(&world, &query).passed, 3);
+}
+
+/// The rows are copies of one delivered request, with its decisions and releases.
+#[test]
+#[allow(clippy::print_stderr, reason = "the figure is the point")]
+fn twenty_thousand_cases_are_searched_within_a_second() {
+    let mut world = filled();
+    let id = entered(&mut world, 1, "412 Js 3345/26");
+    deliver(&mut world, id);
+    let requests = Table::new(30);
+    let row = world.store.get(requests, &id.0).unwrap().unwrap();
+    for number in 1..20_000_u64 {
+        let key = number.to_be_bytes().repeat(4);
+        world.store.put(requests, &key, &row).unwrap();
+    }
+    let timed = || {
+        let begun = Instant::now();
+        let page = search(&world, &words("paris 3345"));
+        assert_eq!(page.totals, [(RequestState::Delivered, 20_000)]);
+        assert_eq!(page.requests.len(), 50);
+        eprintln!("20,000 cases: {:?}", begun.elapsed());
+        begun.elapsed()
+    };
+    // Other processes may share the machine, so one quick run is enough.
+    assert!((0..5).any(|_| timed() < Duration::from_secs(1)));
+}
+
+#[test]
+fn a_history_has_the_leaves_of_its_own_request_up_to_the_delivery() {
+    let mut world = filled();
+    let [old, new] = [1, 2].map(|salt| entered(&mut world, salt, &format!("case-{salt}")));
+    deliver(&mut world, old);
+    world.adopt();
+    deliver(&mut world, new);
+    let kinds = |id| -> Vec<LeafKind> {
+        let leaves = history(&world.store, id).unwrap().unwrap();
+        leaves.iter().map(|leaf| leaf.content.kind()).collect()
+    };
+    let mut expected = [
+        &[LeafKind::Request][..],
+        &[LeafKind::Decision; 4],
+        &[LeafKind::Release; 4],
+    ]
+    .concat();
+    assert_eq!(kinds(old), expected, "earlier versions list no delivery");
+    expected.push(LeafKind::Delivery);
+    assert_eq!(kinds(new), expected);
+    assert_eq!(history(&world.store, RequestId([9; 32])).unwrap(), None);
+}
