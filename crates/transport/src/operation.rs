@@ -282,6 +282,10 @@ operations! {
     ReviewQueue = 0x0630, "review-queue", DESKS => Vault;
     /// Read an intake desk's view of the queue of waiting requests.
     OfficeQueue = 0x0631, "office-queue", &[Intake] => Vault;
+    /// Search all requests by id, case reference, authority and state.
+    SearchCases = 0x063a, "search-cases", DESKS => Vault;
+    /// Read the audit log's leaves about one request.
+    ReadHistory = 0x063b, "read-history", DESKS => Vault;
     /// List the labels of a subject's records.
     ListLabels = 0x0700, "list-labels", &[Intake, Auditor] => Vault;
     /// Log an approver's release.

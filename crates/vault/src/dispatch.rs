@@ -232,6 +232,8 @@ impl Vault {
             Operation::HandInChange => answer(payload, |m| self.hand_in_change(call, m)).await,
             Operation::ReviewQueue => answer(payload, |m| self.review_queue(peer, m)).await,
             Operation::OfficeQueue => answer(payload, |m| self.office_queue(peer, m)).await,
+            Operation::SearchCases => answer(payload, |m| self.search_cases(peer, m)).await,
+            Operation::ReadHistory => answer(payload, |m| self.read_history(peer, m)).await,
             Operation::ConfirmSelection => answer(payload, |m| self.confirm_selection(m)).await,
             Operation::CompareReplica => answer(payload, |m| self.compare_replica(m)).await,
             Operation::ReadFrozen => answer(payload, |m| self.read_frozen(peer, m)).await,

@@ -321,8 +321,8 @@ shapes! {
         /// request.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub entered_before: Option<bool>,
-        /// Whether the answer or refusal has yet to be marked as sent. Present only in the desk's
-        /// reply to reading a request.
+        /// True while the answer or refusal has yet to be marked as sent, and false afterwards.
+        /// Present only when a desk that handles the reply reads the request.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub unsent: Option<bool>,
     }

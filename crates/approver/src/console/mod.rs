@@ -8,6 +8,7 @@
 
 mod case;
 mod decisions;
+mod finding;
 mod original;
 mod possible;
 mod routes;

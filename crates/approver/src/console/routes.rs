@@ -10,7 +10,7 @@ use bailiwick_service::access::forbidden;
 use bailiwick_service::http::{Call, Problem, Route, get, post};
 use bailiwick_types::Digest;
 
-use super::{Console, case, decisions, original, second_look};
+use super::{Console, case, decisions, finding, original, second_look};
 use crate::read_register;
 
 /// Returns all routes.
@@ -33,6 +33,18 @@ pub(super) fn routes() -> Vec<Route<Arc<Console>>> {
             "readQueue",
             "What waits for people, the most urgent first.",
             queue,
+        ),
+        get(
+            "/v1/cases",
+            "searchCases",
+            "Search all requests by case number, reference, authority and state, the newest first.",
+            finding::search,
+        ),
+        get(
+            "/v1/cases/{jurisdiction}/{request}/history",
+            "readHistory",
+            "List who did what with a request, the oldest event first.",
+            finding::read_history,
         ),
         get(
             "/v1/cases/{jurisdiction}/{request}",
@@ -98,7 +110,10 @@ async fn seat(console: Call<Console>, _asked: Nothing) -> Result<SeatDetail, Pro
     })
 }
 
-async fn authorities(console: Call<Console>, _asked: Nothing) -> Result<AuthorityTitles, Problem> {
+pub(super) async fn authorities(
+    console: Call<Console>,
+    _asked: Nothing,
+) -> Result<AuthorityTitles, Problem> {
     let config = &console.approver.config;
     let mut authorities = Vec::new();
     for jurisdiction in &config.jurisdictions {

@@ -1,4 +1,6 @@
 //! Lists and describes requests under review, for both the intake desk and the reviewers' console.
 
+pub mod cases;
+pub mod history;
 pub mod queue;
 pub mod views;

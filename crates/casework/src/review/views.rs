@@ -163,3 +163,16 @@ pub fn detail(view: &RequestView) -> RequestDetail {
         unsent: None,
     }
 }
+
+/// Converts a request for a list. It lacks the objects to sign, which contain the subjects'
+/// pseudonyms.
+pub fn unsignable(view: &RequestView) -> RequestDetail {
+    RequestDetail {
+        to_sign: ToSign {
+            request: String::new(),
+            selection: String::new(),
+            rosters: Vec::new(),
+        },
+        ..detail(view)
+    }
+}

@@ -137,7 +137,7 @@ impl Desk {
         self.contact(order.forum, &order.validator?.authority)
     }
 
-    fn detail(&self, id: Digest, arrival: Arrival) -> ArrivalDetail {
+    pub(super) fn detail(&self, id: Digest, arrival: Arrival) -> ArrivalDetail {
         let due = self.due(&arrival).into();
         let mut detail = ArrivalDetail::new(
             id,

@@ -8,6 +8,7 @@
 mod access;
 mod arrivals;
 mod authorities;
+mod cases;
 pub mod config;
 mod holds;
 mod inbox;
@@ -18,6 +19,7 @@ mod others_requests;
 pub mod reminders;
 mod requests;
 mod routes;
+mod sent;
 mod signers;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -52,6 +54,7 @@ use zeroize::Zeroizing;
 use inbox::Inbox;
 use letters_due::LettersDue;
 use others_requests::OthersRequests;
+use sent::SentReplies;
 
 pub use config::DeskConfig;
 
@@ -85,6 +88,7 @@ struct Desk {
     register: Register,
     inbox: Arc<Inbox>,
     letters: LettersDue,
+    sent: SentReplies,
     others: OthersRequests,
     /// Whether all vaults are known to support passkey signatures on statements and panel
     /// decisions.
@@ -247,6 +251,7 @@ impl Desk {
             custodies,
             register: register(&config)?,
             letters: LettersDue::open(&config.data),
+            sent: SentReplies::open(&config.data),
             others: OthersRequests::default(),
             has_passkeys: AtomicBool::new(false),
             console_fault: OnceLock::new(),

@@ -22,7 +22,7 @@ use bailiwick_client::intake::{Intake, read_request, scope_line};
 use bailiwick_client::office_queue::office_queue;
 use bailiwick_client::related::is_for_part;
 use bailiwick_client::search::search_gaps;
-use bailiwick_envelope::request::ScopeLine;
+use bailiwick_envelope::request::{Purpose, ScopeLine};
 use bailiwick_policy::Register;
 use bailiwick_service::access::Post;
 use bailiwick_service::clock;
@@ -316,6 +316,12 @@ pub(super) async fn sent(
     let is_early =
         view.state.is_open() || records_wait(view.state, view.request.not_after, clock::now());
     if !is_early && desk.letters.settle(asked.jurisdiction, asked.request) {
+        // A request that must be entered again has no reply, and neither has a finished search.
+        let is_searched = view.request.purpose == Purpose::Search && view.state.is_disclosed();
+        if !is_searched && !is_wrongly_entered(&view) {
+            let request = (asked.jurisdiction, asked.request);
+            desk.sent.note(request, &desk.caller.id, clock::now());
+        }
         Ok(Nothing {})
     } else {
         Err(Problem::missing("request", "no letter about it is due"))

@@ -114,10 +114,7 @@ pub(super) async fn read(desk: Call<Desk>, asked: WatchRequest) -> Result<Reques
     } else {
         desk.contact(view.request.forum, &view.request.authority)
     };
-    if let Some(due) = detail.case.as_mut().and_then(|case| case.due.as_mut()) {
-        *due = desk.due_since_arrival(code, request, due.0).into();
-    }
-    detail.unsent = desk.letters.has(code, request).then_some(true);
+    desk.add_own_facts(&mut detail);
     Ok(detail)
 }
 

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use bailiwick_service::http::{Route, get, post};
 
 use super::Desk;
-use super::{arrivals, authorities, holds, office, orders, requests, signers};
+use super::{arrivals, authorities, cases, holds, office, orders, requests, signers};
 
 /// Returns all of the desk's routes.
 pub(super) fn routes() -> Vec<Route<Arc<Desk>>> {
@@ -16,6 +16,24 @@ pub(super) fn routes() -> Vec<Route<Arc<Desk>>> {
             "readQueue",
             "What waits for people, the most urgent first.",
             requests::queue,
+        ),
+        get(
+            "/v1/cases",
+            "searchCases",
+            "Search all requests by case number, reference, authority and state, the newest first.",
+            cases::search,
+        ),
+        post(
+            "/v1/cases/read",
+            "readRequests",
+            "Read several requests at once.",
+            cases::read_several,
+        ),
+        get(
+            "/v1/requests/{jurisdiction}/{request}/history",
+            "readHistory",
+            "List who did what with a request, the oldest event first.",
+            cases::read_history,
         ),
         post(
             "/v1/arrivals",

@@ -54,6 +54,9 @@ table! {
     "GET /v1/office", Program | Clerk | Panel, Jurisdiction;
     "GET /v1/tasks", Program | Clerk | Panel, Jurisdiction;
     "GET /v1/queue", Program, Always;
+    "GET /v1/cases", Program | Clerk, Jurisdiction;
+    "POST /v1/cases/read", Program | Clerk | Panel, Jurisdiction;
+    "GET /v1/requests/{jurisdiction}/{request}/history", Program | Clerk | Panel, Jurisdiction;
     "GET /v1/signers/{jurisdiction}", Program | Clerk | Panel, Jurisdiction;
     "GET /v1/register", Program | Clerk, Always;
     "GET /v1/policies", Program | Clerk, Always;
@@ -96,6 +99,8 @@ table! {
     "GET /v1/seat", Reviewer, Always;
     "GET /v1/authorities", Reviewer, Always;
     "GET /v1/queue", Reviewer, Jurisdiction;
+    "GET /v1/cases", Reviewer, Jurisdiction;
+    "GET /v1/cases/{jurisdiction}/{request}/history", Reviewer, Jurisdiction;
     "GET /v1/cases/{jurisdiction}/{request}", Reviewer, Jurisdiction, "read-order";
     "GET /v1/cases/{jurisdiction}/{request}/files/{file}", Reviewer, Jurisdiction, "read-original";
     "POST /v1/cases/{jurisdiction}/{request}/prepared", Reviewer, Jurisdiction;

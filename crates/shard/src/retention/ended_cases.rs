@@ -34,9 +34,9 @@ use crate::state::rows::{
     RequestRow, ShardState, array, corrupt, demand, read, rows_after, tail_u32, write,
 };
 use crate::state::tables::{
-    AWAITING, CASE_LEAVES, DOCUMENTS, ENTERED_FOR, FILES, FORGETTING, HELD, HOLD_OF_ORDER, HOLDS, OLD_NONCES,
-    ORDERS, OUTDATED, PARTS, REQUEST_NUMBERS, REQUESTS, SECOND_LOOKS, SELECTIONS, STATE, TALLIES,
-    held_key, member_key,
+    AWAITING, CASE_LEAVES, DOCUMENTS, ENTERED_FOR, FILES, FORGETTING, HELD, HOLD_OF_ORDER, HOLDS,
+    OLD_NONCES, ORDERS, OUTDATED, PARTS, REQUEST_NUMBERS, REQUESTS, SECOND_LOOKS, SELECTIONS,
+    STATE, TALLIES, held_key, member_key,
 };
 use crate::version::{adopted, has_version_8};
 use crate::{holds, period_end};

@@ -3,6 +3,7 @@
 
 mod cases;
 mod evidence;
+mod finding;
 mod reading;
 mod release;
 mod review_queue;

@@ -1,0 +1,37 @@
+//! Lets an approver's reviewers search all cases of their jurisdictions, and read the history of
+//! one. Neither call opens an order.
+
+use std::collections::BTreeMap;
+
+use bailiwick_api::cases::{CaseHistory, CaseList, CaseSearch};
+use bailiwick_api::desk::{Nothing, OfRequest};
+use bailiwick_casework::review::cases::Search;
+use bailiwick_casework::review::history::{self, Signers};
+use bailiwick_service::http::{Call, Problem};
+
+use super::{Console, routes};
+
+pub(super) async fn search(console: Call<Console>, asked: CaseSearch) -> Result<CaseList, Problem> {
+    let search = Search::new(&asked)?;
+    let places = console.places(&console.caller.id)?;
+    let cluster = console.cluster.clone();
+    let titles: BTreeMap<_, _> = routes::authorities(console, Nothing {})
+        .await?
+        .authorities
+        .into_iter()
+        .map(|one| (one.authority, one.title))
+        .collect();
+    Ok(search.run(&cluster, &places, &titles).await)
+}
+
+pub(super) async fn read_history(
+    console: Call<Console>,
+    of: OfRequest,
+) -> Result<CaseHistory, Problem> {
+    let (trust, _) = console.custody(of.jurisdiction)?;
+    let signers = Signers::new(trust.roster(), trust.panel());
+    let events = history::events(&console.cluster, of, &signers).await?;
+    let mut history = CaseHistory::default();
+    history.events = events;
+    Ok(history)
+}

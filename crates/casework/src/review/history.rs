@@ -1,0 +1,201 @@
+//! Turns the audit log's leaves about a request into a history of who did what. Leaves name
+//! reviewers and members of the rights panel by key, and the reader's trust file gives their names.
+
+use bailiwick_api::cases::{CaseEvent, ReadHistory};
+use bailiwick_api::desk::OfRequest;
+use bailiwick_api::request::{RequestState, RequestView};
+use bailiwick_client::intake::read_request;
+use bailiwick_client::{CallFailure, Cluster};
+use bailiwick_envelope::IdentityKey;
+use bailiwick_envelope::certificate::TrustRoster;
+use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
+use bailiwick_envelope::people::PanelMember;
+use bailiwick_envelope::statement::Stated;
+use bailiwick_policy::RuleId;
+use bailiwick_transport::Operation;
+use bailiwick_types::{Name, Role, Slot, Timestamp};
+
+/// The names of the people who sign decisions, by their keys.
+#[derive(Debug, Default)]
+pub struct Signers(Vec<(IdentityKey, Name)>);
+
+impl Signers {
+    /// Collects the reviewers and the members of the rights panel that a trust file lists.
+    pub fn new(roster: &TrustRoster, panel: &[PanelMember]) -> Self {
+        let reviewers = Role::ALL
+            .into_iter()
+            .flat_map(|role| &roster.committee(role).members)
+            .flat_map(|member| &member.reviewers)
+            .map(|one| (one.key, one.person.clone()));
+        let panel = panel.iter().map(|one| (one.key, one.person.clone()));
+        Self(reviewers.chain(panel).collect())
+    }
+
+    fn name(&self, key: &IdentityKey) -> Option<Name> {
+        let (_, name) = self.0.iter().find(|(known, _)| known == key)?;
+        Some(name.clone())
+    }
+}
+
+/// Reads the events of a request, the oldest first.
+///
+/// # Errors
+/// Returns [`CallFailure`] if the request is unknown, or the vaults do not answer.
+pub async fn events(
+    cluster: &Cluster,
+    of: OfRequest,
+    signers: &Signers,
+) -> Result<Vec<CaseEvent>, CallFailure> {
+    let ask = ReadHistory::new(of.jurisdiction, of.request);
+    let leaves: Vec<OpenedLeaf> = cluster
+        .call(Some(ask.shard), Operation::ReadHistory, &ask)
+        .await?;
+    let view = read_request(cluster, of.jurisdiction, of.request).await?;
+    Ok(of_leaves(&view, &leaves, signers))
+}
+
+fn of_leaves(view: &RequestView, leaves: &[OpenedLeaf], signers: &Signers) -> Vec<CaseEvent> {
+    let entered_by = Some(view.request.entered_by.clone());
+    std::iter::once(CaseEvent::new(view.logged_at, "entered", entered_by))
+        .chain(leaves.iter().filter_map(|leaf| event(view, leaf, signers)))
+        .collect()
+}
+
+fn event(view: &RequestView, leaf: &OpenedLeaf, signers: &Signers) -> Option<CaseEvent> {
+    let at = leaf.logged_at;
+    let of_seat = |what: &str, by: Option<Name>, role: Role, slot: Slot| {
+        let mut event = CaseEvent::new(at, what, by);
+        event.role = Some(role);
+        event.slot = Some(slot);
+        event
+    };
+    let with_outcome = |mut event: CaseEvent, outcome: &str| {
+        event.outcome = Some(outcome.to_owned());
+        event
+    };
+    Some(match &leaf.content {
+        LeafContent::Assessment(said) => {
+            let mut event = of_seat("assessed", None, said.role, said.slot);
+            event.rule = RuleId::behind(said.disposition).map(|rule| rule.to_string());
+            with_outcome(event, said.disposition.as_str())
+        }
+        LeafContent::Statement(said) => {
+            let event = CaseEvent::new(at, "stated", Some(said.by.clone()));
+            with_outcome(event, said.what.as_str())
+        }
+        LeafContent::Panel(decided) => {
+            let mut event = CaseEvent::new(at, "panel-decided", signers.name(&decided.key));
+            event.slot = Some(decided.seat);
+            with_outcome(event, decided.decision.as_str())
+        }
+        LeafContent::Decision(approval) => {
+            let said = &approval.statement;
+            let event = of_seat(
+                "decided",
+                signers.name(&approval.reviewer),
+                said.role,
+                said.slot,
+            );
+            with_outcome(event, said.decision.as_str())
+        }
+        LeafContent::SecondLook(look) => {
+            let said = &look.statement;
+            let what = if look.takes_back() {
+                "taken-back"
+            } else {
+                "confirmed"
+            };
+            of_seat(what, signers.name(&look.reviewer), said.role, said.slot)
+        }
+        LeafContent::Release(intent) => of_seat("released", None, intent.role, intent.slot),
+        LeafContent::MemberRefusal(refusal) => {
+            let mut event = of_seat("not-released", None, refusal.role, refusal.slot);
+            event.note = Some(refusal.reason.clone());
+            event
+        }
+        LeafContent::Refusal { code, .. } => {
+            with_outcome(CaseEvent::new(at, "refused", None), code.as_str())
+        }
+        LeafContent::Recall { reason, by, .. } => return stop(view, at, reason, by),
+        LeafContent::Delivery { .. } => {
+            CaseEvent::new(at, "opened", Some(view.request.recipient.name.clone()))
+        }
+        _ => return None,
+    })
+}
+
+/// Describes the leaf that ended a request early. Returns `None` if a statement ended it, because
+/// the statement is an event of its own.
+fn stop(view: &RequestView, at: Timestamp, reason: &str, by: &Name) -> Option<CaseEvent> {
+    let is_stated = |what: &Stated| what.as_str() == reason;
+    let statements = view.case.iter().flat_map(|case| &case.statements);
+    if statements.map(|said| &said.what).any(is_stated) {
+        return None;
+    }
+    if view.state == RequestState::Lapsed || reason == "not validated in time" {
+        return Some(CaseEvent::new(at, "lapsed", None));
+    }
+    if reason.starts_with("superseded by generation ") && !reason.ends_with(']') {
+        return Some(CaseEvent::new(at, "replaced", None));
+    }
+    let mut event = CaseEvent::new(at, "stopped", Some(by.clone()));
+    event.note = Some(reason.to_owned());
+    Some(event)
+}
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_envelope::approval::RefusalCode;
+    use bailiwick_envelope::case::Awaited;
+    use bailiwick_testkit::requests::{in_review, request};
+
+    use super::*;
+
+    #[test]
+    fn a_history_says_how_a_request_ended() {
+        let mut view = in_review(request("DE"), Awaited::Recipient);
+        let request = view.id;
+        let recall = |reason: &str| LeafContent::Recall {
+            request,
+            reason: reason.to_owned(),
+            by: "intake-1".parse().expect("a name"),
+        };
+        let code = RefusalCode::Overbroad;
+        for (state, content, what, by) in [
+            (
+                RequestState::Refused,
+                LeafContent::Refusal { request, code },
+                "refused",
+                None,
+            ),
+            (
+                RequestState::Withdrawn,
+                recall("entered twice [by mila]"),
+                "stopped",
+                Some("intake-1"),
+            ),
+            (
+                RequestState::Recalled,
+                recall("superseded by generation 2"),
+                "replaced",
+                None,
+            ),
+            (
+                RequestState::Lapsed,
+                recall("the request expired"),
+                "lapsed",
+                None,
+            ),
+        ] {
+            view.state = state;
+            let leaves = [LeafContent::Request { request }, content]
+                .map(|content| OpenedLeaf::new(Timestamp(9), content, &[0; 32], 0));
+            let [entered, end] = &of_leaves(&view, &leaves, &Signers::default())[..] else {
+                panic!("{state}: expected two events");
+            };
+            assert_eq!(entered.by.as_ref(), Some(&view.request.entered_by));
+            assert_eq!(end.what, what);
+            assert_eq!(end.by.as_ref().map(Name::as_str), by);
+        }
+    }
+}

@@ -1,0 +1,135 @@
+//! The desk's HTTP handlers that search all cases, read several requests at once, and read the
+//! history of one. They show no order, and leave out the jurisdictions that the caller may not see.
+
+use bailiwick_api::cases::{
+    CaseEvent, CaseHistory, CaseList, CaseSearch, REQUESTS_AT_ONCE, ReadRequests, WantedRequests,
+};
+use bailiwick_api::desk::{ArrivalDetail, Nothing, OfRequest, RequestDetail};
+use bailiwick_casework::review::cases::Search;
+use bailiwick_casework::review::history::{self, Signers};
+use bailiwick_casework::review::views;
+use bailiwick_client::intake::read_request;
+use bailiwick_service::access::Post;
+use bailiwick_service::http::{Call, Problem};
+use bailiwick_types::Jurisdiction;
+use futures::future::join_all;
+
+use super::Desk;
+use super::inbox::Arrival;
+
+/// The maximum number of waiting arrivals, and of closed ones, that a search returns.
+const MAX_ARRIVALS: usize = 50;
+/// The number of requests that are read from the vaults at the same time.
+const PARALLEL_READS: usize = 50;
+
+impl Desk {
+    /// Adds the facts that only the desk knows to a request: its deadline since the order arrived,
+    /// and whether its reply has been sent.
+    pub(super) fn add_own_facts(&self, detail: &mut RequestDetail) {
+        let code = detail.jurisdiction;
+        let request = detail.id;
+        if let Some(due) = detail.case.as_mut().and_then(|case| case.due.as_mut()) {
+            *due = self.due_since_arrival(code, request, due.0).into();
+        }
+        detail.unsent = if self.letters.has(code, request) {
+            Some(true)
+        } else {
+            self.sent.get((code, request)).map(|_| false)
+        };
+    }
+
+    /// Returns the newest arrivals without a request whose title or typed reference or authority
+    /// matches a search.
+    fn arrivals_found(&self, search: &Search, is_waiting: bool) -> Vec<ArrivalDetail> {
+        let is_found = |arrival: &Arrival| {
+            let typed = arrival
+                .notes
+                .typed
+                .iter()
+                .filter(|field| matches!(field.name.as_str(), "reference" | "authority"));
+            let text = typed.fold(arrival.title.clone(), |text, field| text + &field.value);
+            search.finds(&text)
+        };
+        let mut found = self.inbox.select(|arrival| {
+            arrival.entries.is_empty() && arrival.is_waiting() == is_waiting && is_found(arrival)
+        });
+        found.sort_by_key(|(_, arrival)| std::cmp::Reverse(arrival.received_at));
+        found
+            .into_iter()
+            .take(MAX_ARRIVALS)
+            .map(|(id, mut arrival)| {
+                arrival.notes.typed.clear();
+                self.detail(id, arrival)
+            })
+            .collect()
+    }
+}
+
+pub(super) async fn search(desk: Call<Desk>, asked: CaseSearch) -> Result<CaseList, Problem> {
+    let search = Search::new(&asked)?;
+    let as_clerk = desk.reach(&desk.caller, Post::Clerk)?;
+    let mut places: Vec<Jurisdiction> = desk.cluster.describe().await?.jurisdictions();
+    places.retain(|code| as_clerk.covers(*code) && desk.custodies.contains_key(code));
+    let titles = desk.register.titles().clone();
+    let mut list = search.run(&desk.cluster, &places, &titles).await;
+    for detail in &mut list.requests {
+        desk.add_own_facts(detail);
+    }
+    list.waiting_arrivals = desk.arrivals_found(&search, true);
+    list.closed_arrivals = desk.arrivals_found(&search, false);
+    Ok(list)
+}
+
+pub(super) async fn read_several(
+    desk: Call<Desk>,
+    _: Nothing,
+    wanted: WantedRequests,
+) -> Result<ReadRequests, Problem> {
+    let mut wanted = wanted.requests;
+    if wanted.len() > REQUESTS_AT_ONCE {
+        return Err(Problem::input("requests", "length", "more than 400"));
+    }
+    let as_clerk = desk.reach(&desk.caller, Post::Clerk)?;
+    let on_panel = desk.reach(&desk.caller, Post::Panel)?;
+    let served = desk.cluster.describe().await?.jurisdictions();
+    wanted.retain(|of| {
+        let code = of.jurisdiction;
+        served.contains(&code) && (as_clerk.covers(code) || on_panel.covers(code))
+    });
+    let mut read = ReadRequests::default();
+    for some in wanted.chunks(PARALLEL_READS) {
+        let reads: Vec<_> = some
+            .iter()
+            .map(|of| read_request(&desk.cluster, of.jurisdiction, of.request))
+            .collect();
+        for view in join_all(reads).await.into_iter().flatten() {
+            let mut detail = views::unsignable(&view);
+            desk.add_own_facts(&mut detail);
+            read.requests.push(detail);
+        }
+    }
+    Ok(read)
+}
+
+pub(super) async fn read_history(desk: Call<Desk>, of: OfRequest) -> Result<CaseHistory, Problem> {
+    let code = of.jurisdiction;
+    desk.home_shard(code).await?;
+    let signers = desk
+        .trust
+        .jurisdiction(code)
+        .map(|trust| Signers::new(&trust.roster, &trust.panel))
+        .unwrap_or_default();
+    let logged = history::events(&desk.cluster, of, &signers).await?;
+    let arrived = desk
+        .inbox
+        .of_request(code, of.request)
+        .map(|(_, arrival, _)| CaseEvent::new(arrival.received_at, "arrived", None));
+    let sent = desk
+        .sent
+        .get((code, of.request))
+        .map(|(at, by)| CaseEvent::new(at, "sent", Some(by)));
+    let mut history = CaseHistory::default();
+    history.events = arrived.into_iter().chain(logged).chain(sent).collect();
+    history.events.sort_by_key(|event| event.at);
+    Ok(history)
+}
