@@ -73,6 +73,7 @@ fn page(
     places: impl Iterator<Item = (u32, (u32, Position))>,
 ) -> Result<Evidence, StoreError> {
     let mut reader = RecordReader::new(store, shard);
+    let mut prover = Prover::default();
     let mut sessions = BTreeMap::new();
     let mut blocks = BTreeMap::new();
     let mut page = Vec::new();
@@ -86,7 +87,7 @@ fn page(
         let (manifest, place) = reader.block(period, at)?;
         blocks
             .entry((place.sid, place.block))
-            .or_insert(EvidenceBlock {
+            .or_insert_with(|| EvidenceBlock {
                 manifest: manifest.manifest.clone(),
                 signature: manifest.signature,
             });
@@ -96,7 +97,7 @@ fn page(
             headers.push(header);
         }
         bytes += RECORD_BYTES;
-        let proof = prove(store, period, at, manifest, place)?;
+        let proof = prover.prove(store, period, at, manifest, place)?;
         page.push(EvidenceRecord {
             index,
             label,
@@ -115,30 +116,76 @@ fn page(
     })
 }
 
-/// Builds a record's inclusion proof in its block's Merkle tree. The tree's leaves are grouped in
-/// chunks of 16. The lower part of the proof comes from rehashing the record's chunk, and the upper
-/// part from the chunks' stored roots.
-pub(super) fn prove(
-    store: &dyn ReadStore,
-    period: u32,
-    position: Position,
-    manifest: &ManifestRow,
-    place: &BlockPlace,
-) -> Result<Vec<Digest>, StoreError> {
-    let table = manifests(period);
-    let leaves = chunk_leaves(store, period, position, manifest, place)?;
-    let roots: Option<Vec<[u8; 32]>> = manifest
-        .chunks
-        .chunks_exact(32)
-        .map(|root| root.try_into().ok())
-        .collect();
-    let roots = MerkleTree::from_leaves(roots.ok_or_else(|| corrupt(table))?);
-    let within = MerkleTree::from_leaves(leaves).prove(u64::from(position.index % CHUNK));
-    let above = roots.prove(u64::from(position.index / CHUNK));
-    let (within, above) = within
-        .and_then(|within| Ok((within, above?)))
-        .map_err(|_| corrupt(table))?;
-    Ok(within.into_iter().chain(above).map(Digest).collect())
+/// Builds records' inclusion proofs in their blocks' Merkle trees.
+///
+/// A tree's leaves are grouped in chunks of 16. The lower part of a proof comes from rehashing the
+/// record's chunk, and the upper part from the chunks' stored roots. A selection is ordered by
+/// position, so keeping the last block's and the last chunk's tree builds each only once.
+#[derive(Default)]
+pub(super) struct Prover {
+    /// The last block, and the tree over the roots of its chunks.
+    block: Option<(BlockKey, MerkleTree)>,
+    chunk: Option<ProvenChunk>,
+}
+
+/// A block's key period, session and number.
+type BlockKey = (u32, u32, u16);
+
+/// The tree over one chunk's records, with the proof of its root.
+struct ProvenChunk {
+    /// The block, and the chunk's number in it.
+    key: (BlockKey, u16),
+    tree: MerkleTree,
+    above: Vec<[u8; 32]>,
+}
+
+impl Prover {
+    /// Builds the proof of the record at `position`. All calls must pass the same state of the
+    /// store.
+    pub(super) fn prove(
+        &mut self,
+        store: &dyn ReadStore,
+        period: u32,
+        position: Position,
+        manifest: &ManifestRow,
+        place: &BlockPlace,
+    ) -> Result<Vec<Digest>, StoreError> {
+        let block = (period, position.session, position.block);
+        let key = (block, position.index / CHUNK);
+        let chunk = match self.chunk.take() {
+            Some(chunk) if chunk.key == key => chunk,
+            _ => {
+                let leaves = chunk_leaves(store, period, position, manifest, place)?;
+                ProvenChunk {
+                    key,
+                    tree: MerkleTree::from_leaves(leaves),
+                    above: self.prove_chunk(key, manifest)?,
+                }
+            }
+        };
+        let chunk = self.chunk.insert(chunk);
+        let within = chunk
+            .tree
+            .prove(u64::from(position.index % CHUNK))
+            .map_err(|_| corrupt(manifests(period)))?;
+        let proof = within.iter().chain(&chunk.above);
+        Ok(proof.copied().map(Digest).collect())
+    }
+
+    /// Builds the proof of a chunk's root.
+    fn prove_chunk(
+        &mut self,
+        (block, chunk): (BlockKey, u16),
+        manifest: &ManifestRow,
+    ) -> Result<Vec<[u8; 32]>, StoreError> {
+        let roots = match self.block.take() {
+            Some((known, roots)) if known == block => roots,
+            _ => MerkleTree::from_leaves(manifest.chunks.as_chunks::<32>().0.to_vec()),
+        };
+        let proof = roots.prove(u64::from(chunk));
+        self.block = Some((block, roots));
+        proof.map_err(|_| corrupt(manifests(block.0)))
+    }
 }
 
 /// Returns, in order, the hashes of the 16 or fewer neighbouring records in a block's Merkle tree

@@ -29,7 +29,7 @@ use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Category, Digest, Minute, RequestId, SessionId, ShardId};
 use bytes::Bytes;
 
-use super::evidence::{PAGE_BYTES, RECORD_BYTES, prove};
+use super::evidence::{PAGE_BYTES, Prover, RECORD_BYTES};
 use super::load;
 use super::selection::{Found, RecordReader, SelectionEntry, check_cap};
 use crate::keys::certificates;
@@ -420,6 +420,6 @@ fn record_of(
         label,
         alpha: record.alpha,
         ciphertext: record.ciphertext.into(),
-        proof: prove(store, period, at, manifest, place)?,
+        proof: Prover::default().prove(store, period, at, manifest, place)?,
     })
 }
