@@ -11,7 +11,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use bailiwick_envelope::block::SealedRecord;
 use bailiwick_envelope::partition::KeptScope;
 use bailiwick_envelope::request::ScopeLine;
-use bailiwick_types::store::{ReadStore, StoreError};
+use bailiwick_types::store::{ALL_KEYS, ReadStore, StoreError};
 use bailiwick_types::{Digest, HoldId, RequestId, SubjectPseudonym, Timestamp};
 
 use crate::machine::Machine;
@@ -33,6 +33,12 @@ pub(crate) const BY_REQUEST: u8 = 2;
 pub(crate) const BY_HOME: u8 = 3;
 /// The number of rows read at a time.
 const PAGE: usize = 256;
+/// The number of records after which a [`Guard`] tries to read the whole `HELD` index, instead of
+/// looking up each further subject.
+const LOOKUPS_BEFORE_READING: usize = 64;
+/// The largest `HELD` index that a [`Guard`] reads as a whole. Reading this many rows costs less than
+/// the lookups for one step of a sweep.
+const WHOLE_INDEX_ROWS: usize = 8192;
 
 /// Returns the time from which a request no longer protects its records, regardless of its state.
 pub(crate) fn request_until(row: &RequestRow) -> Timestamp {
@@ -122,12 +128,22 @@ pub(crate) fn held_subjects(
     store: &dyn ReadStore,
 ) -> Result<BTreeSet<SubjectPseudonym>, StoreError> {
     rows_between(store, HELD, (Vec::new(), None), PAGE)
-        .map(|row| {
-            let (key, _) = row?;
-            let subject = key.first_chunk().ok_or_else(|| corrupt(HELD))?;
-            Ok(SubjectPseudonym(*subject))
-        })
+        .map(|row| subject_of(&row?.0))
         .collect()
+}
+
+/// Returns all subjects that the `HELD` index lists, or `None` if it has more than
+/// [`WHOLE_INDEX_ROWS`] rows.
+fn all_named(store: &dyn ReadStore) -> Result<Option<BTreeSet<SubjectPseudonym>>, StoreError> {
+    let rows = store.scan(HELD, ALL_KEYS, WHOLE_INDEX_ROWS + 1)?;
+    (rows.len() <= WHOLE_INDEX_ROWS)
+        .then(|| rows.iter().map(|(key, _)| subject_of(key)).collect())
+        .transpose()
+}
+
+fn subject_of(key: &[u8]) -> Result<SubjectPseudonym, StoreError> {
+    let subject = key.first_chunk().ok_or_else(|| corrupt(HELD))?;
+    Ok(SubjectPseudonym(*subject))
 }
 
 /// An entry of the `HELD` index: its kind (`BY_HOLD`, `BY_REQUEST` or `BY_HOME`) and the id of the
@@ -143,6 +159,10 @@ pub(crate) struct Guard<'a> {
     known: BTreeMap<Place, Vec<ScopeLine>>,
     /// Cached results of [`Guard::lines_about`], for subjects that have protected records.
     about: BTreeMap<SubjectPseudonym, Vec<ScopeLine>>,
+    /// The number of records whose subjects were looked up in the index.
+    lookups: usize,
+    /// Every subject in the index, if the index was read as a whole.
+    named: Option<BTreeSet<SubjectPseudonym>>,
 }
 
 impl<'a> Guard<'a> {
@@ -152,6 +172,8 @@ impl<'a> Guard<'a> {
             now,
             known: BTreeMap::new(),
             about: BTreeMap::new(),
+            lookups: 0,
+            named: None,
         }
     }
 
@@ -161,6 +183,15 @@ impl<'a> Guard<'a> {
             |line: &ScopeLine| line.covers(&record.subject, record.category, record.minute);
         if let Some(lines) = self.about.get(&record.subject) {
             return Ok(lines.iter().any(covers));
+        }
+        if let Some(named) = &self.named
+            && !named.contains(&record.subject)
+        {
+            return Ok(false);
+        }
+        self.lookups += 1;
+        if self.lookups == LOOKUPS_BEFORE_READING {
+            self.named = all_named(self.store)?;
         }
         let lines = self.lines_about(&record.subject)?;
         let is_kept = lines.iter().any(covers);
@@ -222,5 +253,28 @@ impl<'a> Guard<'a> {
         Ok(requests::load(self.store, &RequestId(id))?
             .filter(|row| request_holds(row, self.now))
             .map_or_else(Vec::new, |row| row.request.scope))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_types::store::{MemoryStore, WriteStore};
+
+    use super::*;
+
+    /// A partial list would let a sweep delete the records of the subjects that it lacks.
+    #[test]
+    fn an_index_is_read_whole_or_not_at_all() {
+        let mut store = MemoryStore::default();
+        let subject = |number: usize| SubjectPseudonym((number as u128).to_be_bytes());
+        let hold = |store: &mut MemoryStore, number| {
+            let key = held_key(&subject(number), BY_HOLD, &[1; 32]);
+            store.put(HELD, &key, &[]).expect("in memory");
+        };
+        (0..WHOLE_INDEX_ROWS).for_each(|number| hold(&mut store, number));
+        let all = (0..WHOLE_INDEX_ROWS).map(subject).collect();
+        assert_eq!(all_named(&store).expect("in memory"), Some(all));
+        hold(&mut store, WHOLE_INDEX_ROWS);
+        assert_eq!(all_named(&store).expect("in memory"), None);
     }
 }

@@ -10,15 +10,17 @@ use bailiwick_service::clock;
 use bailiwick_shard::{CommandBody, CommandVersion, Outcome, query};
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{GroupId, Quarter, ShardId, Timestamp};
+use futures::future::join_all;
 use tokio::time::Instant;
 
+use super::pace::Pace;
 use crate::Vault;
 use crate::proposals::unexpected_outcome;
 use crate::queries::{read_blocking, read_inline, read_refusal};
 
-/// The delay between two commands that each delete a batch of due records. This deletes 16,000
-/// records per second and group, twice the highest write rate.
-const STEP_PERIOD: Duration = Duration::from_millis(250);
+/// The length of one round of maintenance while work is due. A sweep fills the round with its steps,
+/// and every other task takes one step in it.
+const ROUND: Duration = Duration::from_millis(250);
 /// How often a leader checks whether any maintenance is due.
 const IDLE_PERIOD: Duration = Duration::from_secs(10);
 /// The delay before retrying to end a key period.
@@ -29,12 +31,13 @@ impl Vault {
     pub(crate) async fn run_maintenance(&self, shard: ShardId, group: GroupId) {
         let mut state = None;
         loop {
+            let begun = Instant::now();
             let more = self.maintain_once(shard, group, &mut state).await;
             if let Err(refusal) = &more {
                 tracing::debug!(%shard, %refusal, "maintenance is not finished yet");
             }
             let pause = match more {
-                Ok(true) => STEP_PERIOD,
+                Ok(true) => ROUND.saturating_sub(begun.elapsed()),
                 _ => IDLE_PERIOD,
             };
             tokio::time::sleep(pause).await;
@@ -62,6 +65,7 @@ impl Vault {
         let state = state.get_or_insert_with(|| LeaderState {
             allowed_before: due.may_delete_until,
             ends_after: Instant::now(),
+            pace: Pace::default(),
         });
         if due.count {
             self.open_report_period(shard).await;
@@ -90,12 +94,16 @@ impl Vault {
         let steps = [
             (due.index && indexes).then_some(CommandBody::IndexPeriods),
             due.forget.then_some(CommandBody::Forget),
-            (due.sweep && may_delete).then_some(CommandBody::SweepAndLog),
             (due.purge && may_delete).then_some(CommandBody::PurgeErased),
         ];
         let mut more = false;
         for step in steps.into_iter().flatten() {
             more |= self.propose_step(shard, step).await?;
+        }
+        if due.sweep && may_delete {
+            more |= self.sweep(shard, has_new_notice, &mut state.pace).await?;
+        } else {
+            state.pace = Pace::default();
         }
         // Both delete due records and end key periods in each round of maintenance, so that neither
         // starves the other.
@@ -111,6 +119,48 @@ impl Vault {
         match ended {
             Err(refusal) if !more => Err(refusal),
             ended => Ok(more || ended.unwrap_or(false)),
+        }
+    }
+
+    /// Deletes due records for one round, and returns whether more remain.
+    async fn sweep(
+        &self,
+        shard: ShardId,
+        has_new_notice: bool,
+        pace: &mut Pace,
+    ) -> Result<bool, Refusal> {
+        let until = Instant::now() + ROUND;
+        loop {
+            let begun = Instant::now();
+            let steps =
+                (0..pace.steps()).map(|_| self.propose_own(shard, CommandBody::SweepAndLog));
+            let mut deleted = 0;
+            let mut has_more = true;
+            for outcome in join_all(steps).await {
+                match outcome? {
+                    Outcome::Swept {
+                        deleted: records,
+                        more,
+                    } => {
+                        deleted += u64::from(records);
+                        has_more &= more;
+                    }
+                    outcome => return Err(unexpected_outcome(&outcome)),
+                }
+            }
+            if !has_more {
+                return Ok(false);
+            }
+            let store = self.local_view(shard)?;
+            let records = read_inline(|| query::shard_info(&store))?.map_or(0, |info| info.records);
+            drop(store);
+            let rest = pace.note(records, deleted, begun.elapsed());
+            if !rest.is_zero() {
+                tokio::time::sleep(rest).await;
+            }
+            if until <= Instant::now() || !self.knows_all_holds(shard, has_new_notice).await {
+                return Ok(true);
+            }
         }
     }
 
@@ -180,6 +230,7 @@ struct LeaderState {
     /// The earliest time at which to retry ending the key periods that are waiting for other
     /// partitions.
     ends_after: Instant,
+    pace: Pace,
 }
 
 impl LeaderState {

@@ -4,4 +4,5 @@
 mod compaction;
 mod holds;
 mod maintenance;
+mod pace;
 mod subjects;
