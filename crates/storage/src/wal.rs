@@ -64,18 +64,23 @@ pub struct WalOptions {
     /// copied from old segments to the newest, so that the old ones can be deleted. This happens
     /// only if at most half of all bytes are still needed.
     pub retained_bytes: u64,
+    /// The number of zeros that are written after a small batch that makes the file grow. The next
+    /// batches overwrite them, and their syncs take half as long because the file's size is
+    /// unchanged.
+    pub reserve_bytes: u64,
 }
 
 impl WalOptions {
-    /// Returns the defaults: 64 MiB segments in `wal`, a 64 MiB cache, and copying forward above
-    /// 512 MiB (8 segments).
+    /// Returns the defaults: 16 MiB segments in `wal`, an 8 MiB cache, copying forward above
+    /// 32 MiB, and a reserve of 1 MiB.
     pub fn new(node: NodeId) -> Self {
         Self {
             node,
             directory: "wal".to_owned(),
-            segment_bytes: 64 << 20,
-            cache_bytes: 64 << 20,
-            retained_bytes: 512 << 20,
+            segment_bytes: 16 << 20,
+            cache_bytes: 8 << 20,
+            retained_bytes: 32 << 20,
+            reserve_bytes: 1 << 20,
         }
     }
 }
@@ -349,6 +354,18 @@ impl GroupLog {
             records.push(LogRecord { index, payload });
         }
         Ok(records)
+    }
+
+    /// Works like [`GroupLog::read`], but never blocks. Returns `None` if one of the entries is not
+    /// in memory.
+    pub fn read_cached(&self, range: Range<u64>, max_bytes: usize) -> Option<Vec<LogRecord>> {
+        self.sources(range, max_bytes)
+            .into_iter()
+            .map(|(index, source)| match source {
+                Source::Memory(payload) => Some(LogRecord { index, payload }),
+                Source::Disk(..) => None,
+            })
+            .collect()
     }
 
     /// Locates the entries in `range`, in memory or on disk. The returned file handles stay

@@ -176,6 +176,7 @@ impl Node {
         options.wal.segment_bytes = 64 << 10;
         options.wal.cache_bytes = 32 << 10;
         options.wal.retained_bytes = 256 << 10;
+        options.wal.reserve_bytes = 4 << 10;
         options.store.cache_bytes = 4 << 20;
         let node = self.id.0;
         let history = cluster.history.clone();

@@ -115,15 +115,14 @@ impl LogStore {
         if range.is_empty() {
             return Ok(Vec::new());
         }
-        // Unapplied entries were written recently and are in the log's cache. Older ones may have
-        // to be read from disk, which must not block an async worker.
-        let records = if range.start > self.machine.applied_index() {
-            self.log.read(range, max_bytes)
-        } else {
-            let log = self.log.clone();
-            blocking(move || Ok(log.read(range, max_bytes))).await?
+        // Reading from the disk must not block an async worker.
+        let records = match self.log.read_cached(range.clone(), max_bytes) {
+            Some(records) => records,
+            None => {
+                let log = self.log.clone();
+                blocking(move || log.read(range, max_bytes).map_err(io::Error::other)).await?
+            }
         };
-        let records = records.map_err(io::Error::other)?;
         records
             .iter()
             .map(|record| entry(&record.payload))

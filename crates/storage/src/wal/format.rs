@@ -25,6 +25,8 @@
 //! A batch is the data that one write and one sync put on disk. Batch numbers are consecutive
 //! across all segments, so missing data in the middle is detected. A batch mark after a damaged
 //! record proves that the damaged record had been synced.
+//!
+//! The newest segment may end in zeros, which the writer has reserved for further batches.
 
 use bailiwick_types::{GroupId, NodeId};
 

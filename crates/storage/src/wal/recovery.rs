@@ -5,7 +5,8 @@
 //! was synced. So a bad record in an older segment is damage. In the last segment it is damage if a
 //! later batch follows, because its own batch was then synced and acknowledged. If only records of
 //! the same batch follow, it is a torn write only if a whole sector in between was never written.
-//! Such a sector reads as zeros, since segments only grow, and bit rot leaves no such hole.
+//! Such a sector reads as zeros, since a batch is written only over zeros or past the end of the
+//! file, and bit rot leaves no such hole.
 //!
 //! The node never repairs damage, because it would forget entries that it has acknowledged. It must
 //! be replaced instead.
@@ -128,7 +129,8 @@ impl Recovery<'_> {
         }
         self.check_header(&path, sequence, &bytes)?;
         let scanned = self.records(&path, sequence, &bytes)?;
-        if scanned.end < bytes.len() {
+        let is_reserve = is_last && bytes[scanned.end..].iter().all(|byte| *byte == 0);
+        if scanned.end < bytes.len() && !is_reserve {
             if !is_last {
                 return Err(damaged(&path, scanned.end, Damage::Record));
             }

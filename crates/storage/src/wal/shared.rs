@@ -166,6 +166,8 @@ pub(super) struct State {
     /// The first failure. Once it is set, the log stays closed.
     pub(super) failed: Option<WalError>,
     pub(super) closing: bool,
+    /// Whether the writer thread is waiting for work. Waking it is a system call even if it is not.
+    is_writer_asleep: bool,
     pub(super) next_serial: u64,
     pub(super) cache: Cache,
     pub(super) segments: BTreeMap<u64, Arc<dyn DiskFile>>,
@@ -245,8 +247,11 @@ impl Shared {
                 };
                 state.queued_bytes += command.bytes();
                 state.queue.push_back(command);
+                let wakes = std::mem::take(&mut state.is_writer_asleep);
                 drop(state);
-                self.work.notify_one();
+                if wakes {
+                    self.work.notify_one();
+                }
                 self.queued.notify_one();
             }
             Err(error) => {
@@ -268,11 +273,13 @@ impl Shared {
             if !wait {
                 return Some(Vec::new());
             }
+            state.is_writer_asleep = true;
             state = self
                 .work
                 .wait(state)
                 .unwrap_or_else(PoisonError::into_inner);
         }
+        let was_full = state.queued_bytes > MAXIMUM_QUEUED_BYTES;
         let mut batch = Vec::new();
         let mut bytes = 0;
         while bytes < limit
@@ -286,7 +293,9 @@ impl Shared {
             batch.extend(state.last_committed());
         }
         drop(state);
-        self.space.notify_all();
+        if was_full {
+            self.space.notify_all();
+        }
         Some(batch)
     }
 

@@ -26,6 +26,9 @@ pub(super) const BATCH_BYTES: usize = 4 << 20;
 /// The number of bytes that the writer copies out of an old segment file between two batches of new
 /// writes.
 const MOVE_BYTES: u64 = 4 << 20;
+/// The largest batch after which space is reserved. Reserving writes every byte twice, which costs a
+/// larger batch more than its faster sync saves.
+const SMALL_BATCH_BYTES: usize = 32 << 10;
 
 /// The writer's state.
 pub(super) struct Writer {
@@ -34,6 +37,8 @@ pub(super) struct Writer {
     durable: Durable,
     segments: BTreeMap<u64, Segment>,
     last_batch: u64,
+    /// The number of zeros after the last batch of the newest segment.
+    reserved: u64,
     /// The buffer in which batches are encoded, reused to avoid allocations.
     buffer: Vec<u8>,
     moved_records: u64,
@@ -49,6 +54,7 @@ impl Writer {
             durable: recovered.durable,
             segments: recovered.segments,
             last_batch: recovered.last_batch,
+            reserved: 0,
             buffer: Vec::new(),
             moved_records: 0,
             deleted_segments: 0,
@@ -93,10 +99,13 @@ impl Writer {
                 Err((error, batch)) => {
                     tracing::error!(%error, "the write-ahead log failed and is closed");
                     shared.latch(&error, batch);
-                    break;
+                    std::mem::forget(guard);
+                    return;
                 }
             }
         }
+        // If this fails, the next start removes the zeros.
+        let _ = self.release_reserve();
         std::mem::forget(guard);
     }
 
@@ -152,6 +161,17 @@ impl Writer {
             .get_mut(&current)
             .expect("the current segment is open");
         let start = segment.length;
+        let batch_bytes = bytes.len() as u64;
+        if batch_bytes > self.reserved && bytes.len() <= SMALL_BATCH_BYTES {
+            let room = self
+                .options
+                .segment_bytes
+                .saturating_sub(start + batch_bytes);
+            self.reserved = self.options.reserve_bytes.min(room);
+            bytes.resize(bytes.len() + self.reserved as usize, 0);
+        } else {
+            self.reserved = self.reserved.saturating_sub(batch_bytes);
+        }
         let io = |error| WalError::io("writing to", &path, error);
         segment.file.write_at(start, &bytes).map_err(io)?;
         let before = Instant::now();
@@ -160,7 +180,7 @@ impl Writer {
             .sync_data()
             .map_err(|error| WalError::io("syncing", &path, error))?;
         let took = before.elapsed();
-        segment.length += bytes.len() as u64;
+        segment.length += batch_bytes;
         self.last_batch += 1;
 
         let mut offset = start + mark as u64;
@@ -183,7 +203,7 @@ impl Writer {
         }
         state.statistics.record_sync(took);
         state.statistics.records += records.len() as u64;
-        state.statistics.bytes += bytes.len() as u64;
+        state.statistics.bytes += batch_bytes;
         drop(state);
         // Do not keep the buffer of an unusually large batch.
         if bytes.capacity() <= 2 * BATCH_BYTES {
@@ -225,8 +245,25 @@ impl Writer {
         Ok(self.newest())
     }
 
+    /// Durably cuts the reserved zeros off the newest segment. Recovery takes zeros at the end of any
+    /// older segment for lost records.
+    fn release_reserve(&mut self) -> Result<(), WalError> {
+        if std::mem::take(&mut self.reserved) > 0
+            && let Some((sequence, segment)) = self.segments.last_key_value()
+        {
+            let path = segment_path(&self.options.directory, *sequence);
+            segment
+                .file
+                .set_length(segment.length)
+                .and_then(|()| segment.file.sync_data())
+                .map_err(|error| WalError::io("truncating", &path, error))?;
+        }
+        Ok(())
+    }
+
     /// Begins a new segment, whose header and name are durable before any record is written to it.
     fn roll(&mut self, shared: &Shared) -> Result<(), WalError> {
+        self.release_reserve()?;
         let sequence = (self.newest() + 1).max(self.durable.floor);
         let path = segment_path(&self.options.directory, sequence);
         let header = format::encode_header(self.options.node, sequence);

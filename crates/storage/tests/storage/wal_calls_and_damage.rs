@@ -313,3 +313,38 @@ fn purged_entries_are_forgotten_and_the_others_stay() {
     let read = wal.group(GroupId(2)).read(0..2, usize::MAX).expect("read");
     assert_eq!(read, records(2, 0..2, 1));
 }
+
+/// Earlier releases refuse zeros at the end of any segment but the newest.
+#[test]
+fn small_batches_overwrite_zeros_that_only_the_newest_segment_has() {
+    let disk = SimulatedDisk::new(22);
+    let options = WalOptions {
+        segment_bytes: 2000,
+        ..WalOptions::new(NodeId(3))
+    };
+    let wal = Wal::open(disk.shared(), options.clone()).expect("new");
+    let log = wal.group(GroupId(1));
+    let content = |number: u8| {
+        let path = format!("wal/000000000000000{number}.wal");
+        disk.durable_content(&path).expect("a segment")
+    };
+    for index in 0..10 {
+        append(&log, index..index + 1, 1).expect("appended");
+        assert_eq!(content(1).len(), 2000, "the file does not grow");
+    }
+    append(&log, 10..20, 1).expect("appended to a second segment");
+    assert!(content(1).ends_with(&payload(1, 9, 1)));
+    assert!(content(2).ends_with(&[0; 500]));
+    disk.crash();
+    let wal = Wal::open(disk.shared(), options).expect("reopened");
+    let log = wal.group(GroupId(1));
+    assert_eq!(log.read_cached(0..20, usize::MAX), None);
+    assert_eq!(
+        log.read(0..20, usize::MAX).expect("read"),
+        records(1, 0..20, 1)
+    );
+    append(&log, 20..21, 1).expect("appended");
+    assert_eq!(log.read_cached(20..21, 0), Some(records(1, 20..21, 1)));
+    wal.close();
+    assert!(content(2).ends_with(&payload(1, 20, 1)));
+}

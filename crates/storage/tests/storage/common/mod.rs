@@ -12,6 +12,7 @@ pub(crate) fn options(segment_bytes: u64) -> WalOptions {
         segment_bytes,
         cache_bytes: 300,
         retained_bytes: 3 * segment_bytes,
+        reserve_bytes: 150,
         ..WalOptions::new(NodeId(3))
     }
 }
