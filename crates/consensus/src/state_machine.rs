@@ -12,9 +12,12 @@ use bailiwick_types::{Timestamp, codec};
 use crate::group::GroupKind;
 use crate::options::Machines;
 
-/// The maximum size in bytes of a command that may be applied directly on the async runtime. A
-/// reviewer's decision names at most 64 key certificates with their rosters, which fits.
-const BRIEF_BYTES: usize = 4 << 10;
+/// The maximum size in bytes of a step of a release that may be applied directly on the async
+/// runtime. A reviewer's decision names at most 64 key certificates with their rosters, which fits.
+const BRIEF_STEP_BYTES: usize = 4 << 10;
+/// The maximum size in bytes of a block that may be applied directly on the async runtime. It has
+/// about 170 records, which take less than a millisecond.
+const BRIEF_BLOCK_BYTES: usize = 32 << 10;
 
 /// The command version from which a record store may split one table into several redb tables. Once
 /// a cluster has adopted it, no vault can be downgraded to a release that cannot read such a file.
@@ -41,6 +44,12 @@ pub trait StateMachine: Send + Sync + 'static {
         false
     }
 
+    /// Returns whether the command is a small block of records. No caller waits for the followers to
+    /// apply a block, so the news of its commit may wait for the next one.
+    fn is_small_block(&self, _command: &[u8]) -> bool {
+        false
+    }
+
     /// Returns whether every node of the cluster can read stores with split tables, and can no
     /// longer be downgraded. See [`bailiwick_storage::RecordStore::split_tables`].
     ///
@@ -64,9 +73,9 @@ impl StateMachine for Shard {
         bailiwick_shard::apply(store, stamp, command)
     }
 
-    /// Treats only the commands between an approval and the release of shares as cheap enough to
-    /// apply on the async runtime, since a person is waiting for them. Size alone is no guide: a
-    /// short order can select 100,000 records.
+    /// Treats small blocks, and the commands between an approval and the release of shares, as cheap
+    /// enough to apply on the async runtime. Size alone is no guide: a short order can select
+    /// 100,000 records.
     fn is_brief(&self, command: &[u8]) -> bool {
         let is_step = |command: Command| {
             matches!(
@@ -77,7 +86,22 @@ impl StateMachine for Shard {
                     | CommandBody::RecordDelivery { .. }
             )
         };
-        command.len() <= BRIEF_BYTES && codec::decode::<Command>(command).is_ok_and(is_step)
+        self.is_small_block(command)
+            || (command.len() <= BRIEF_STEP_BYTES
+                && codec::decode::<Command>(command).is_ok_and(is_step))
+    }
+
+    fn is_small_block(&self, command: &[u8]) -> bool {
+        let is_block = |command: Command| {
+            matches!(
+                command.body,
+                CommandBody::AppendBlock { .. }
+                    | CommandBody::AppendRecords { .. }
+                    | CommandBody::AppendSearchable { .. }
+                    | CommandBody::AppendNumbers { .. }
+            )
+        };
+        command.len() <= BRIEF_BLOCK_BYTES && codec::decode::<Command>(command).is_ok_and(is_block)
     }
 
     fn splits_tables(&self, store: &dyn ReadStore) -> Result<bool, StoreError> {
@@ -143,6 +167,10 @@ impl StateMachine for EarlierBuild {
     fn is_brief(&self, command: &[u8]) -> bool {
         self.machine.is_brief(command)
     }
+
+    fn is_small_block(&self, command: &[u8]) -> bool {
+        self.machine.is_small_block(command)
+    }
 }
 
 #[cfg(test)]
@@ -205,7 +233,7 @@ mod tests {
     /// A small command is not necessarily cheap: a sweep is a few bytes long and deletes thousands
     /// of records.
     #[test]
-    fn only_the_steps_of_a_release_are_brief() {
+    fn only_small_blocks_and_the_steps_of_a_release_are_brief() {
         let home = ShardId::home("FR".parse().expect("a state"));
         let machine = shard_machines()(&GroupKind::Shard(home));
         let is_brief = |body| {
@@ -219,6 +247,10 @@ mod tests {
         };
         let request = RequestId([1; 32]);
         assert!(is_brief(CommandBody::RecordDelivery { request, count: 1 }));
+        let block = |bytes: usize| CommandBody::AppendBlock {
+            block: vec![0; bytes].into(),
+        };
+        assert!(is_brief(block(20_000)) && !is_brief(block(200_000)));
         assert!(!is_brief(CommandBody::SweepAndLog));
         assert!(!is_brief(CommandBody::PassTime));
         assert!(!machine.is_brief(b"no command"));

@@ -12,6 +12,7 @@ use std::time::Duration;
 use bailiwick_transport::{
     CallError, Operation, Purpose, StreamError, StreamReceiver, StreamSender,
 };
+use futures::stream::FusedStream;
 use futures::{Stream, StreamExt};
 use openraft::base::{BoxFuture, BoxStream};
 use openraft::errors::{NetworkError, RPCError, ReplicationClosed, StreamingError, Unreachable};
@@ -28,6 +29,7 @@ use tokio::sync::mpsc;
 use tokio::task::JoinHandle;
 
 use crate::membership::member_id::{KnownMembers, MemberId};
+use crate::network::commit_notices::CommitNotices;
 use crate::network::links::{LinkError, Links};
 use crate::network::snapshot_sender::send_snapshot;
 use crate::network::wire::{
@@ -250,7 +252,7 @@ impl RaftNetworkV2<Types> for Peer {
             return Box::pin(async move { Ok(Box::pin(stream) as BoxStream<'s, _>) });
         }
         let (answers, receiver) = mpsc::channel(APPENDS_UNDER_WAY);
-        let running = AbortOnDrop(tokio::spawn(self.clone().run(input, answers)));
+        let running = AbortOnDrop(tokio::spawn(self.clone().run(input.fuse(), answers)));
         let stream =
             futures::stream::unfold((receiver, running), |(mut receiver, running)| async {
                 let answer = receiver.recv().await?;
@@ -319,7 +321,7 @@ impl Peer {
     /// Sends the appends from `input` until it ends, opening a stream whenever one is needed.
     async fn run<S>(self, mut input: S, answers: Answers)
     where
-        S: Stream<Item = AppendEntriesRequest<Types>> + Send + Unpin,
+        S: FusedStream<Item = AppendEntriesRequest<Types>> + Send + Unpin,
     {
         while let Some(first) = input.next().await {
             let end = match self.open().await {
@@ -379,12 +381,15 @@ impl Peer {
         answers: &Answers,
     ) -> Result<StreamEnd, LinkError>
     where
-        S: Stream<Item = AppendEntriesRequest<Types>> + Send + Unpin,
+        S: FusedStream<Item = AppendEntriesRequest<Types>> + Send + Unpin,
     {
         // The channel holds one token per unanswered Raft append, so that the sending and the
         // receiving future both know how many are outstanding.
         let (under_way, mut outstanding) = mpsc::channel::<()>(APPENDS_UNDER_WAY);
+        let machine = &self.network.machine;
         let send = async move {
+            let mut notices = CommitNotices::new();
+            let mut follows_block = false;
             let mut next = Some(first);
             while let Some(request) = next {
                 let message = encode_append(&request).map_err(LinkError::Malformed)?;
@@ -392,7 +397,11 @@ impl Peer {
                     return Ok(StreamEnd::Closed);
                 }
                 sender.send(message).await?;
+                if let Some(last) = request.entries.last() {
+                    follows_block = machine.is_small_block(last);
+                }
                 next = match tokio::time::timeout(STREAM_IDLE, input.next()).await {
+                    Ok(Some(request)) if follows_block => Some(notices.merge(request, input).await),
                     Ok(Some(request)) => Some(request),
                     Ok(None) => {
                         finish(sender).await;

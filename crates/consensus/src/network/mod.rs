@@ -1,6 +1,7 @@
 //! Raft messages between vault nodes: how they are encoded, sent and served.
 
 pub(crate) mod client;
+mod commit_notices;
 pub(crate) mod links;
 pub(crate) mod server;
 pub(crate) mod snapshot_sender;

@@ -215,4 +215,8 @@ impl StateMachine for CheckedStateMachine {
     fn is_brief(&self, command: &[u8]) -> bool {
         self.machine.is_brief(command)
     }
+
+    fn is_small_block(&self, command: &[u8]) -> bool {
+        self.machine.is_small_block(command)
+    }
 }

@@ -54,6 +54,8 @@ const BATCH_BYTES: usize = 4 << 20;
 /// The maximum number of cheap Raft log entries that are applied directly on the async runtime in
 /// one batch. It is enough for the decisions, or the releases, of both committees.
 const MAX_BRIEF_ENTRIES: usize = 16;
+/// The maximum size in bytes of such a batch: a few blocks of 100 records.
+const MAX_BRIEF_BYTES: usize = 96 << 10;
 
 /// The size of the largest store file that is rewritten while the group is running. Copying it
 /// takes about a second.
@@ -423,8 +425,15 @@ impl GroupMachine {
             EntryPayload::Normal(proposal) => options.machine.is_brief(&proposal.command),
         };
         entries.len() <= MAX_BRIEF_ENTRIES
+            && entries.iter().map(record_length).sum::<usize>() <= MAX_BRIEF_BYTES
             && self.0.bytes_since.load(Ordering::Relaxed) < options.checkpoint_bytes
             && entries.iter().all(is_brief)
+    }
+
+    /// Returns whether an entry is a small block of records.
+    pub(crate) fn is_small_block(&self, entry: &Entry) -> bool {
+        let machine = &self.0.options.machine;
+        matches!(&entry.payload, EntryPayload::Normal(proposal) if machine.is_small_block(&proposal.command))
     }
 
     fn apply_and_respond(
