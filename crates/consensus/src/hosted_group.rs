@@ -288,8 +288,16 @@ impl HostedGroup {
     /// Triggers a snapshot when the Raft log has grown too large, and purges entries that are no
     /// longer needed.
     pub(crate) async fn trim_log(&self) {
+        let applied = self.machine.applied_index();
+        let everywhere = self
+            .raft
+            .voter_ids()
+            .chain(self.raft.learner_ids())
+            .filter(|member| *member != self.member.0)
+            .map(|member| self.comparison.last(MemberId(member).node()))
+            .fold(applied, u64::min);
         let (snapshot, purge) =
-            lock(&self.retention).tick(self.machine.applied_index(), self.machine.applied_bytes());
+            lock(&self.retention).tick(applied, self.machine.applied_bytes(), everywhere);
         // Both triggers fail only if the group has stopped, and then there is nothing to trim.
         if snapshot {
             let _ = self.raft.trigger().snapshot().await;

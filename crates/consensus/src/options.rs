@@ -66,7 +66,8 @@ pub struct RaftTimings {
     /// The number of entries that the log keeps before the latest snapshot, for followers that lag.
     pub keep_entries: u64,
     /// The log size in bytes above which entries are purged early, provided that a snapshot covers
-    /// them and no member is catching up.
+    /// them and no member is catching up. Of the entries that all members have applied, the log
+    /// keeps a sixteenth to an eighth of this.
     pub keep_bytes: u64,
     /// After records are deleted, how long the Raft log keeps entries that a replica still lacks. A
     /// vault that was only restarting can then catch up without a snapshot.
@@ -166,7 +167,7 @@ impl HostOptions {
             }),
             wal: WalOptions::new(node),
             store: RecordStoreOptions {
-                cache_bytes: 256 << 20,
+                cache_bytes: 64 << 20,
                 ..RecordStoreOptions::default()
             },
         }

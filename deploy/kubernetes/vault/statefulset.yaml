@@ -74,7 +74,7 @@ spec:
             failureThreshold: 2
           resources:
             requests: {cpu: 500m, memory: 512Mi}
-            # cache_mib is a quarter of it: raise both together.
+            # Keep cache_mib below a quarter of the limit.
             limits: {cpu: "4", memory: 1Gi}
           securityContext:
             allowPrivilegeEscalation: false

@@ -246,10 +246,9 @@ pub struct WitnessSection {
     pub every_checkpoint: bool,
 }
 
-/// Returns the default cache size, which is a quarter of the memory that the shipped manifests
-/// allow a vault.
+/// Returns the default cache size, with which all caches of a vault fit into 128 MB.
 pub fn default_cache_mib() -> u16 {
-    256
+    64
 }
 
 /// The name of the file in a vault's data folder that has the key with which it signs checkpoints.
