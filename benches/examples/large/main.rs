@@ -17,6 +17,7 @@
 mod account;
 mod filling;
 mod inflow;
+mod orders;
 mod replica;
 mod slowed;
 
@@ -31,6 +32,7 @@ use bailiwick_tests::scrape::Scrape;
 
 /// The default number of records in the replica that is lost.
 const RECORDS: u64 = 20_000_000;
+const DAY: Duration = Duration::from_secs(86_400);
 
 fn main() -> ExitCode {
     let arguments: Vec<OsString> = std::env::args_os().collect();
