@@ -30,6 +30,7 @@ const AGO: u32 = 10;
 const MIN_DAY_REMAINING: Duration = Duration::from_secs(10 * 60);
 /// The timeout for each step.
 const PATIENCE: Duration = Duration::from_secs(30 * 60);
+
 /// The cluster that stores the account, the program that runs people's commands against it, and the
 /// minute of the oldest record.
 struct Busy {

@@ -24,6 +24,13 @@ const PATIENCE: Duration = Duration::from_secs(60);
 /// The number of records between two progress messages.
 const PROGRESS_RECORDS: u64 = 1_000_000;
 
+/// Returns an id or pseudonym for `number`. Those of consecutive numbers lie far apart, as real ones
+/// do.
+pub(crate) fn scattered(number: u64) -> [u8; 16] {
+    let odd = 0x9e37_79b9_7f4a_7c15_f39c_c060_5ced_c835;
+    (u128::from(number) + 1).wrapping_mul(odd).to_be_bytes()
+}
+
 /// Returns a login record whose IP address is derived from `number`.
 pub(crate) fn login(
     number: u64,
@@ -51,8 +58,22 @@ pub(crate) async fn fill<Make>(edge: ActingEdge, count: u64, record: Make) -> an
 where
     Make: Fn(u64) -> RecordToSeal + Clone + Send + Sync + 'static,
 {
+    fill_in_blocks(edge, count, BATCH, record).await
+}
+
+/// Works like [`fill`], with `block_records` records in each block.
+pub(crate) async fn fill_in_blocks<Make>(
+    edge: ActingEdge,
+    count: u64,
+    block_records: usize,
+    record: Make,
+) -> anyhow::Result<()>
+where
+    Make: Fn(u64) -> RecordToSeal + Clone + Send + Sync + 'static,
+{
     let filling = Arc::new(Filling {
         edge,
+        block_records,
         stored: AtomicU64::new(0),
         begun: Instant::now(),
     });
@@ -70,6 +91,7 @@ where
 /// The state that the lanes share while they fill the group.
 struct Filling {
     edge: ActingEdge,
+    block_records: usize,
     stored: AtomicU64,
     begun: Instant,
 }
@@ -83,11 +105,11 @@ impl Filling {
     ) -> anyhow::Result<()> {
         let mut session = self.edge.open(now()).await?;
         let mut under_way: Option<JoinHandle<anyhow::Result<()>>> = None;
-        for first in numbers.clone().step_by(BATCH) {
+        for first in numbers.clone().step_by(self.block_records) {
             if session.is_exhausted(now()) {
                 session = self.edge.open(now()).await?;
             }
-            let end = numbers.end.min(first + BATCH as u64);
+            let end = numbers.end.min(first + self.block_records as u64);
             let records: Vec<_> = (first..end).map(&record).collect();
             let block = session.seal(&records, now())?;
             if let Some(before) = under_way.take() {

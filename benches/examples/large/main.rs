@@ -2,23 +2,34 @@
 //!
 //! ```text
 //! cargo run --release -p bailiwick-benches --example large -- account
+//! cargo run --release -p bailiwick-benches --example large -- disclosure [RECORDS]
+//! cargo run --release -p bailiwick-benches --example large -- retention [RECORDS]
 //! cargo run --release -p bailiwick-benches --example large -- replica [RECORDS]
+//! cargo run --release -p bailiwick-benches --example large -- slow-replica [RECORDS]
 //! ```
 //! `account` stores a million records of one account and one day, and then discloses, holds and
 //! erases them. It moves the clocks with a library that `bash .ci/tools` unpacks.
 //!
-//! `replica` loses a replica of 20 million records and replaces it while new records arrive. It
-//! then repeats this with a machine that is ten times slower. It needs 60 GB in the temporary
-//! folder.
+//! `disclosure` measures the processor time per disclosed record, with 50,000 records in full blocks
+//! and 10,000 in a block each.
+//!
+//! `retention` measures how fast two million due records are deleted.
+//!
+//! `replica` stores ten million records, compares the replicas and erases an account. It then loses
+//! a replica and replaces it while new records arrive. It needs 14 GB in the temporary folder.
+//! `slow-replica` also repeats the replacement with a machine that is ten times slower.
 //!
 //! The program exits with an error if a check fails or a step times out.
 #![allow(clippy::print_stdout, reason = "a measurement prints its figures")]
 
 mod account;
+mod at_rest;
+mod disclosure;
 mod filling;
 mod inflow;
 mod orders;
 mod replica;
+mod retention;
 mod slowed;
 
 use std::ffi::OsString;
@@ -30,22 +41,39 @@ use bailiwick_benches::measured::measured;
 use bailiwick_tests::http::get;
 use bailiwick_tests::scrape::Scrape;
 
-/// The default number of records in the replica that is lost.
-const RECORDS: u64 = 20_000_000;
 const DAY: Duration = Duration::from_secs(86_400);
 
 fn main() -> ExitCode {
     let arguments: Vec<OsString> = std::env::args_os().collect();
     let word = |place: usize| arguments.get(place).and_then(|word| word.to_str());
+    let records = |usual: u64| {
+        let records = word(2).map_or(Ok(usual), str::parse).ok();
+        records
+            .filter(|records| *records > 0)
+            .context("how many records?")
+    };
     match word(1) {
         Some("account") => measured(account::measure()),
-        Some("replica") => measured(async {
-            let records = word(2).map_or(Ok(RECORDS), str::parse);
-            Box::pin(replica::measure(records.context("how many records?")?)).await
+        Some("disclosure") => {
+            measured(async { Box::pin(disclosure::measure(records(50_000)?)).await })
+        }
+        Some("retention") => {
+            measured(async { Box::pin(retention::measure(records(2_000_000)?)).await })
+        }
+        Some(name @ ("replica" | "slow-replica")) => measured(async {
+            Box::pin(replica::measure(
+                records(10_000_000)?,
+                name == "slow-replica",
+            ))
+            .await
         }),
         // The cluster's servers run as subcommands of this same executable.
         Some(_) => bailiwick_cli::main_with(arguments),
-        None => measured(async { anyhow::bail!("say what to measure: `account` or `replica`") }),
+        None => measured(async {
+            anyhow::bail!(
+                "say what to measure: `account`, `disclosure`, `retention`, `replica` or `slow-replica`"
+            )
+        }),
     }
 }
 

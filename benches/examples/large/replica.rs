@@ -1,6 +1,8 @@
 //! Destroys one replica of a large group together with its disk, and replaces it with a new vault
 //! while records keep arriving, following docs/operations.md. The first replacement is as fast as
 //! the other vaults, and the second is ten times slower.
+//!
+//! Before that, it takes the measurements of [`crate::at_rest`].
 
 use std::path::Path;
 use std::time::{Duration, Instant};
@@ -14,21 +16,23 @@ use bailiwick_node::files::create_private_folder;
 use bailiwick_node::vault::NOTE_KEY;
 use bailiwick_tests::joiner::{Joiner, operated};
 use bailiwick_tests::sealing::ActingEdge;
-use bailiwick_tests::{Running, cluster, eventually, failed, files, rewrite};
-use bailiwick_threshold::RecordToSeal;
+use bailiwick_tests::{Running, eventually, failed, files, prepared_cluster, rewrite};
 use bailiwick_types::SubjectPseudonym;
 use toml::Table;
 
-use crate::filling::{fill, login};
+use crate::at_rest::{self, folder_bytes};
+use crate::filling::{fill, login, scattered};
 use crate::inflow::Inflow;
+use crate::orders::prepare;
 use crate::slowed::{SLOWER, Slowed};
 use crate::{known, own_binary, step};
 
 /// The vault that is lost first.
 const LOST: &str = "vault-3";
-/// The disk space per record across three vaults, including their Raft logs and a snapshot in
-/// transfer. `SPARE_BYTES` is the additional space that must be free.
-const RECORD_BYTES: u64 = 2_800;
+/// The account that is erased.
+const ERASED: &str = "leaving";
+/// The disk space per record across three vaults, including their Raft logs. `SPARE_BYTES` is the additional space that must be free.
+const RECORD_BYTES: u64 = 1_000;
 const SPARE_BYTES: u64 = 4 << 30;
 /// The number of records per subject.
 const SUBJECT_RECORDS: u64 = 10;
@@ -41,8 +45,8 @@ const STORE_TIMEOUT: Duration = Duration::from_secs(2 * 3600);
 const REPLACE_TIMEOUT: Duration = Duration::from_secs(30 * 60);
 /// The number of Raft entries by which a replica may trail while records arrive.
 const LAG: u64 = 100;
-/// The timeout for comparing the replicas. It is long because each reads all its data, unhurriedly.
-const COMPARE_TIMEOUT: Duration = Duration::from_secs(2 * 3600);
+/// The time within which a vault that is ready must have every acknowledged record.
+const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(10 * 60);
 /// How often to print the new vault's progress.
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(30);
 
@@ -55,13 +59,27 @@ struct Region {
     records: u64,
 }
 
-pub(crate) async fn measure(records: u64) -> anyhow::Result<()> {
+pub(crate) async fn measure(records: u64, also_slowly: bool) -> anyhow::Result<()> {
     check_room(records)?;
     let binary = own_binary()?;
-    let cluster = step("start a cluster", SET_UP, cluster(&binary, &[])).await?;
+    let start = prepared_cluster(&binary, &[], prepare);
+    let cluster = step("start a cluster", SET_UP, start).await?;
     let edge = ActingEdge::of(&cluster, now()).await?;
-    let filled = fill(edge, records, move |number| record(number, records));
+    let erased = cluster.subject(ERASED)?;
+    let subjects = records.div_ceil(SUBJECT_RECORDS);
+    let seen_at = now().minus(Duration::from_secs(10 * 60));
+    let filled = fill(edge, records, move |number| {
+        let subject = match number % subjects {
+            0 => erased,
+            other => SubjectPseudonym(scattered(!other)),
+        };
+        login(number, scattered(number), subject, seen_at)
+    });
     step(&format!("store {records} records"), STORE_TIMEOUT, filled).await?;
+    at_rest::print_sizes(&cluster, records).await?;
+    Box::pin(at_rest::compare(&cluster, &binary, records)).await?;
+    let erasure = at_rest::erase(&cluster, &binary, ERASED, scattered(0));
+    let records = records - Box::pin(erasure).await?;
     let mut region = Region {
         inflow: Inflow::begin(&cluster)?,
         cluster,
@@ -70,8 +88,10 @@ pub(crate) async fn measure(records: u64) -> anyhow::Result<()> {
     };
     region.cluster.stage.kill(LOST).map_err(failed)?;
     let mut seventh = Box::pin(region.replace(LOST, 7, false)).await?;
-    seventh.kill();
-    Box::pin(region.replace(&seventh.name, 8, true)).await?;
+    if also_slowly {
+        seventh.kill();
+        Box::pin(region.replace(&seventh.name, 8, true)).await?;
+    }
     Ok(())
 }
 
@@ -88,14 +108,6 @@ fn check_room(records: u64) -> anyhow::Result<()> {
         needed >> 30,
     );
     Ok(())
-}
-
-/// Returns a record whose id and subject increase with `number`, because writing adjacent rows is
-/// cheapest for a large store.
-fn record(number: u64, records: u64) -> RecordToSeal {
-    let place = |number: u64| (u128::MAX / u128::from(records) * u128::from(number)).to_be_bytes();
-    let subject = SubjectPseudonym(place(number - number % SUBJECT_RECORDS));
-    login(number, place(number), subject, now())
 }
 
 impl Region {
@@ -121,7 +133,7 @@ impl Region {
             flow.acknowledged,
             flow.longest_pause.as_secs_f64(),
         );
-        step("compare all replicas", COMPARE_TIMEOUT, self.is_whole(&new)).await?;
+        Box::pin(self.is_whole(&new)).await?;
         Ok(new)
     }
 
@@ -182,17 +194,13 @@ impl Region {
     /// identical.
     async fn is_whole(&mut self, new: &Joiner) -> anyhow::Result<()> {
         let acknowledged = self.records + self.inflow.look().await?.acknowledged;
-        eventually("all records on the new vault", COMPARE_TIMEOUT, || async {
+        eventually("all records on the new vault", CATCH_UP_TIMEOUT, || async {
             let known = known(new.health()).await?;
             ensure!(known >= acknowledged, "{known} of {acknowledged} are there");
             Ok(Some(()))
         })
         .await?;
-        let seconds = COMPARE_TIMEOUT.as_secs().to_string();
-        let check = ["operator", "replicas", "check", "--jurisdiction", "FR"];
-        let check = [&check[..], &["--wait-seconds", &seconds]].concat();
-        let checked = operated(&self.cluster, &self.binary, &check).await?;
-        ensure!(checked["same"] == true, "{checked}");
+        at_rest::compare(&self.cluster, &self.binary, self.records).await?;
         // Reset the longest pause for the next replacement.
         self.inflow.look().await.map(drop)
     }
@@ -221,12 +229,7 @@ async fn with_progress<T>(folder: &Path, work: impl Future<Output = T>) -> T {
         tokio::select! {
             done = &mut work => return done,
             () = tokio::time::sleep(PROGRESS_INTERVAL) => {
-                // Files may appear and disappear during the count.
-                let bytes: u64 = files(folder)
-                    .unwrap_or_default()
-                    .iter()
-                    .filter_map(|file| Some(file.metadata().ok()?.len()))
-                    .sum();
+                let bytes = folder_bytes(folder);
                 let seconds = begun.elapsed().as_secs();
                 println!("  {} MB on its disk after {seconds} s", bytes >> 20);
             }

@@ -1,0 +1,75 @@
+//! Measures how fast due records are deleted, while new ones keep arriving.
+//!
+//! The records are IP records that are almost a year old, so that the French policy makes all of
+//! them due shortly after the last one is stored.
+
+use std::time::{Duration, Instant};
+
+use anyhow::{Context, ensure};
+use bailiwick_benches::processor::Reading;
+use bailiwick_client::now;
+use bailiwick_tests::cluster;
+use bailiwick_tests::sealing::ActingEdge;
+use bailiwick_types::SubjectPseudonym;
+
+use crate::filling::{fill, login, scattered};
+use crate::inflow::Inflow;
+use crate::{DAY, known, own_binary, step};
+
+/// The lowest expected rate of storing, in records a second.
+const STORED_PER_SECOND: u64 = 30_000;
+/// The number of records per subject.
+const SUBJECT_RECORDS: u64 = 10;
+const PATIENCE: Duration = Duration::from_secs(3600);
+/// How often to read the number of records.
+const POLL_PERIOD: Duration = Duration::from_millis(100);
+
+pub(crate) async fn measure(records: u64) -> anyhow::Result<()> {
+    let binary = own_binary()?;
+    let cluster = step("start a cluster", PATIENCE, cluster(&binary, &[])).await?;
+    let ahead = Duration::from_secs(records / STORED_PER_SECOND + 60);
+    let due = now().plus(ahead).minute().start();
+    let seen_at = due.minus(365 * DAY);
+    let subjects = records.div_ceil(SUBJECT_RECORDS);
+    let record = move |number: u64| {
+        let subject = SubjectPseudonym(scattered(number % subjects));
+        login(number, scattered(number), subject, seen_at)
+    };
+    let edge = ActingEdge::of(&cluster, now()).await?;
+    let what = format!("store {records} records");
+    step(&what, PATIENCE, fill(edge, records, record)).await?;
+    ensure!(now() < due, "the records were due before all were stored");
+    tokio::time::sleep(due.since(now())).await;
+    let leader = cluster
+        .stage
+        .leader()
+        .await
+        .map_err(bailiwick_tests::failed)?;
+    let health = cluster.health_port(&leader)?;
+    let mut inflow = Inflow::begin(&cluster)?;
+    let watch = async {
+        let mut first = None;
+        let mut longest_pause = Duration::ZERO;
+        loop {
+            let flow = inflow.look().await?;
+            let left = known(health).await?.saturating_sub(flow.acknowledged);
+            if first.is_some() {
+                longest_pause = longest_pause.max(flow.longest_pause);
+            } else if left < records {
+                first = Some((left, Instant::now(), Reading::take()));
+            }
+            if left == 0 {
+                return Ok((first.context("no records")?, longest_pause));
+            }
+            tokio::time::sleep(POLL_PERIOD).await;
+        }
+    };
+    let ((deleted, begun, before), longest_pause) = step("delete them", PATIENCE, watch).await?;
+    println!(
+        "{:.0} records deleted a second; no new record waited longer than {:.2} s",
+        deleted as f64 / begun.elapsed().as_secs_f64(),
+        longest_pause.as_secs_f64(),
+    );
+    Reading::take().print_since(&before, "deletion", (deleted as usize, "record"));
+    Ok(())
+}
