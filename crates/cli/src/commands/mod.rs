@@ -4,6 +4,7 @@
 //! are in `bailiwick-commands`.
 
 mod completions;
+mod manual_pages;
 pub mod config;
 pub mod console;
 #[cfg(test)]
@@ -175,6 +176,12 @@ pub enum Verb {
         /// The shell.
         shell: clap_complete::Shell,
     },
+    /// Write a manual page for every command.
+    #[command(hide = true)]
+    ManualPages {
+        /// The folder for the pages.
+        folder: std::path::PathBuf,
+    },
     /// Run a whole cluster on this machine, for development only.
     Dev(DevOptions),
     /// Run a demonstration from the first record to the receipt.
@@ -223,6 +230,7 @@ pub fn run(arguments: &Arguments) -> Result<(), Failure> {
         Verb::Hold(verb) => hold::run(verb, global),
         Verb::Erase(verb) => erase::run(verb, global),
         Verb::Roster(verb) => roster::run(verb, global),
+        Verb::ManualPages { folder } => manual_pages::run(folder),
         Verb::Completions { shell } => completions::run(*shell),
         Verb::Dev(options) => bailiwick_devcluster::run::run(options),
         Verb::Demo(options) => demo::run(options),
