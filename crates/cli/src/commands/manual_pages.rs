@@ -27,7 +27,11 @@ mod tests {
         let pages = folder.path().join("man1");
         run(&pages).expect("the pages are written");
         let page = |name: &str| std::fs::read_to_string(pages.join(name));
-        assert!(page("bailiwick.1").expect("a page").contains(r"bailiwick\-vault"));
+        assert!(
+            page("bailiwick.1")
+                .expect("a page")
+                .contains(r"bailiwick\-vault")
+        );
         let reveal = page("bailiwick-dispute-reveal.1").expect("a page");
         assert!(reveal.contains(r"\-\-config"), "{reveal}");
         assert!(page("bailiwick-manual-pages.1").is_err());

@@ -4,11 +4,11 @@
 //! are in `bailiwick-commands`.
 
 mod completions;
-mod manual_pages;
 pub mod config;
 pub mod console;
 #[cfg(test)]
 mod documented_options_tests;
+mod manual_pages;
 pub mod openapi;
 pub mod operator;
 pub mod service;
