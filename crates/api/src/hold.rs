@@ -1,7 +1,7 @@
 //! Messages about holds (preservations), and about erasure at a subject's request.
 
 use bailiwick_envelope::change::PreservationPhase;
-use bailiwick_envelope::hold::{HoldDecision, HoldOrder};
+use bailiwick_envelope::hold::{HoldDecision, HoldOrder, SignedHoldDecision};
 use bailiwick_envelope::preservation::{ErasureReceipt, HoldOrigin};
 use bailiwick_envelope::proposal::PreservationTerms;
 use bailiwick_types::{CommandKey, HoldId, Name, RequestId, ShardId, SubjectPseudonym, Timestamp};
@@ -52,6 +52,23 @@ pub struct DecideHold {
     pub decision: HoldDecision,
 }
 
+/// The arguments of `Operation::DecideHoldByPasskey`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct DecideHoldByPasskey {
+    /// The home shard.
+    pub shard: ShardId,
+    /// The decision, signed with a passkey.
+    pub decision: SignedHoldDecision,
+}
+
+impl DecideHoldByPasskey {
+    /// Creates the arguments.
+    pub fn new(shard: ShardId, decision: SignedHoldDecision) -> Self {
+        Self { shard, decision }
+    }
+}
+
 /// The arguments of `Operation::ReadHolds`, which returns one hold or a page of holds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ReadHolds {
@@ -100,7 +117,8 @@ pub struct HoldView {
     pub extensions: u32,
     /// The request that the hold is linked to, if any.
     pub request: Option<RequestId>,
-    /// The signed decisions, each with the name of its signer.
+    /// The signed decisions, each with the name of its signer. A passkey's signature is left out, and
+    /// is only in the audit log.
     pub decisions: Vec<(HoldDecision, Name)>,
 }
 

@@ -1,7 +1,7 @@
 //! Messages that read and change the register of authorities and the policy in force. Every change
 //! needs two people.
 
-use bailiwick_envelope::consent::ChangeConsent;
+use bailiwick_envelope::consent::{ChangeConsent, PasskeyConsent};
 use bailiwick_envelope::proposal::{CallBack, Change, PolicyTerms};
 use bailiwick_types::{CommandKey, Digest, Name, ShardId, Timestamp};
 use bytes::Bytes;
@@ -60,6 +60,30 @@ pub struct HandInChange {
     pub change: Option<Change>,
     /// The signature by which a person proposes or confirms the change of policy or register.
     pub consent: ChangeConsent,
+}
+
+/// The arguments of `Operation::ChangeByPasskey`, which works like `Operation::HandInChange` for a
+/// change of the register that is signed with a passkey.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct ChangeByPasskey {
+    /// The home shard.
+    pub shard: ShardId,
+    /// The change that is being proposed, or `None` for a confirmation.
+    pub change: Option<Change>,
+    /// The signed consent.
+    pub consent: PasskeyConsent,
+}
+
+impl ChangeByPasskey {
+    /// Creates the arguments.
+    pub fn new(shard: ShardId, change: Option<Change>, consent: PasskeyConsent) -> Self {
+        Self {
+            shard,
+            change,
+            consent,
+        }
+    }
 }
 
 /// The arguments of `Operation::ReadRegister`, which returns a page of authorities ordered by name.

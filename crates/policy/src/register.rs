@@ -227,6 +227,23 @@ impl AuthorityEntry {
             && (self.keys.contains(key) || self.officers.iter().any(officer))
     }
 
+    /// Returns whether this entry allows nothing that the authority's `old` entry did not.
+    pub fn restricts(&self, old: &Self) -> bool {
+        if self.status != AuthorityStatus::Active {
+            return true;
+        }
+        let known = |officer: &OfficerEntry| {
+            officer.status != AuthorityStatus::Active || old.officers.contains(officer)
+        };
+        old.status == AuthorityStatus::Active
+            && (old.forum, old.kind, &old.callback_contact)
+                == (self.forum, self.kind, &self.callback_contact)
+            && self.competences.is_subset(&old.competences)
+            && self.keys.is_subset(&old.keys)
+            && self.seals.is_subset(&old.seals)
+            && self.officers.iter().all(known)
+    }
+
     /// Validates this entry.
     ///
     /// # Errors

@@ -5,7 +5,7 @@ use bailiwick_types::store::{StoreError, WriteStore};
 use bailiwick_types::{Timestamp, codec};
 
 use crate::administration::enrolment::{self, Kind};
-use crate::administration::{changes, consents, freeze, genesis, root, signed};
+use crate::administration::{changes, consents, freeze, genesis, passkey_changes, root, signed};
 use crate::command::{Command, CommandBody, has_seals};
 use crate::holds;
 use crate::keys::{certificates, rosters};
@@ -232,7 +232,13 @@ fn dispatch(
         Body::ConfirmChange { change } => changes::confirm(machine, change),
         Body::StatePolicy(statement) => changes::state_policy(machine, statement),
         Body::Settle => changes::settle(machine),
-        Body::DecideHold { decision } => holds::decide(machine, decision),
+        Body::DecideHold { decision } => holds::decide(machine, decision.into()),
+        Body::DecideHoldByPasskey(decision) => {
+            holds::signers::decide_by_passkey(machine, *decision)
+        }
+        Body::ChangeByPasskey { change, consent } => {
+            passkey_changes::apply(machine, change.map(|change| *change), &consent)
+        }
         Body::LinkHold { hold, request } => holds::link(machine, hold, request),
         Body::CancelHold { hold } => holds::cancel(machine, hold),
         Body::EraseSubject { shard, subject } => {

@@ -9,10 +9,11 @@ use bailiwick_envelope::acknowledgement::SessionAcknowledgement;
 use bailiwick_envelope::approval::Approval;
 use bailiwick_envelope::assessment::Assessment;
 use bailiwick_envelope::certificate::{KeyCertificate, MemberSignature};
+use bailiwick_envelope::consent::PasskeyConsent;
 use bailiwick_envelope::continuation::Continuation;
 use bailiwick_envelope::erasure::ErasureStep;
 use bailiwick_envelope::header::SessionHeader;
-use bailiwick_envelope::hold::{HoldDecision, HoldOrder};
+use bailiwick_envelope::hold::{HoldDecision, HoldOrder, SignedHoldDecision};
 use bailiwick_envelope::keys::{SignatureError, SigningKey, sign};
 use bailiwick_envelope::numbers::NumberTag;
 use bailiwick_envelope::offer::{KeyOffer, LoggedUpdate};
@@ -550,6 +551,16 @@ pub enum CommandBody {
     CopyRosterUpdate(Box<LoggedUpdate>),
     /// Gives another partition the signatures behind a decision of the home group.
     ProveHome(crate::HomeProof),
+    /// Records a reviewer's decision about a hold that is signed with a passkey.
+    DecideHoldByPasskey(Box<SignedHoldDecision>),
+    /// Proposes or confirms a change of the register, as a member of the rights panel who has signed
+    /// with a passkey.
+    ChangeByPasskey {
+        /// The change that is proposed, or `None` for a confirmation.
+        change: Option<Box<Change>>,
+        /// The signed consent.
+        consent: Box<PasskeyConsent>,
+    },
 }
 
 /// The empty payload of a command number that no release has ever written. The number stays

@@ -53,6 +53,8 @@ pub const HOME_PROOFS_SINCE: CommandVersion = CommandVersion(16);
 /// The first command version that accepts RSA passkeys, and unusual spellings of the JSON (WebAuthn
 /// client data) that a browser has a passkey sign.
 pub(crate) const NEWER_PASSKEYS: CommandVersion = CommandVersion(15);
+/// The first command version in which passkeys sign decisions about holds and changes of the register.
+pub(crate) const OFFICE_PASSKEYS: CommandVersion = CommandVersion(16);
 
 /// The version of a command. Every build applies all commands up to its newest version. The first
 /// release (8ef5708) has version 7. Later versions add:
@@ -101,6 +103,8 @@ pub(crate) const NEWER_PASSKEYS: CommandVersion = CommandVersion(15);
 ///     needs no retention in the policy.
 /// - **16**:
 ///   - The leaves that decide or end a request are listed under it, for its history.
+///   - Passkeys can sign decisions about holds and changes of the register. The root says whether
+///     two keys that decide about a hold belong to one person.
 ///   - Other partitions verify the signatures behind the home group's messages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct CommandVersion(pub u16);
@@ -247,6 +251,7 @@ impl CommandBody {
             }
             Self::CopyRosterUpdate(_) => SIGNED_COMMANDS,
             Self::ProveHome(_) => HOME_PROOFS_SINCE,
+            Self::DecideHoldByPasskey(_) | Self::ChangeByPasskey { .. } => OFFICE_PASSKEYS,
             Self::KeepFilePart { .. } | Self::AppendNumbers { .. } | Self::EndNumbers { .. } => {
                 CommandVersion(14)
             }

@@ -278,6 +278,14 @@ operations! {
     /// Forward, from an intake desk, a person's signed proposal or confirmation of a change of
     /// policy or register.
     HandInChange = 0x0626, "hand-in-change", &[Intake] => Vault;
+    /// Forward, from an approver, a reviewer's decision on a hold that is signed with a passkey.
+    DecideHoldByPasskey = 0x0627, "decide-hold-by-passkey", APPROVERS => Vault;
+    /// Forward, from an intake desk, a proposal or confirmation of a change of the register that is
+    /// signed with a passkey.
+    ChangeByPasskey = 0x0628, "change-by-passkey", &[Intake] => Vault;
+    /// Read the most urgent of the holds that are active or waiting for agreement. The argument is
+    /// the home shard's id.
+    ReadOpenHolds = 0x0629, "read-open-holds", DESKS => Vault;
     /// Read the requests that are waiting for a person to act, ordered by deadline.
     ReviewQueue = 0x0630, "review-queue", DESKS => Vault;
     /// Read an intake desk's view of the queue of waiting requests.

@@ -251,6 +251,13 @@ impl Vault {
             Operation::Hold => answer(payload, |m| self.hold(call, m)).await,
             Operation::DecideHold => answer(payload, |m| self.decide_hold(call, m)).await,
             Operation::ReadHolds => answer(payload, |m| self.read_holds(peer, m)).await,
+            Operation::ReadOpenHolds => answer(payload, |m| self.read_open_holds(peer, m)).await,
+            Operation::DecideHoldByPasskey => {
+                answer(payload, |m| self.decide_hold_by_passkey(call, m)).await
+            }
+            Operation::ChangeByPasskey => {
+                answer(payload, |m| self.change_by_passkey(call, m)).await
+            }
             Operation::EraseSubject => {
                 answer_signed(payload, |m, p| self.erase_subject(call, m, p)).await
             }

@@ -336,6 +336,11 @@ fn describe(content: &LeafContent) -> String {
             let word = decision.statement.action.as_str();
             format!("{} {} {word}", decision.role, decision.slot)
         }
+        LeafContent::HoldPasskey(decision) => {
+            let word = decision.statement.action.as_str();
+            let how = how_signed(decision.is_by_passkey());
+            format!("{} {} {word}{how}", decision.role, decision.slot)
+        }
         LeafContent::Statement(stated) => {
             let what = stated.what.as_str();
             let how = how_signed(stated.is_by_passkey());

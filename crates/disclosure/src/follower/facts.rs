@@ -311,6 +311,7 @@ impl LogFacts {
             | LeafContent::Erased(_)
             | LeafContent::Hold(_)
             | LeafContent::HoldDecision(_)
+            | LeafContent::HoldPasskey(_)
             | LeafContent::PeriodClosed(_)
             | LeafContent::Shredded { .. }
             | LeafContent::Swept { .. }

@@ -14,7 +14,7 @@ use bailiwick_envelope::closing::{HeldInPeriod, PeriodClosed};
 use bailiwick_envelope::erasure::{
     EraseDecision, ErasureAttestation, HoldCoverage, decide_erasure,
 };
-use bailiwick_envelope::hold::{CapsuleStatement, HoldDecision, HoldOrder};
+use bailiwick_envelope::hold::{CapsuleStatement, HoldOrder, SignedHoldDecision};
 use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
 use bailiwick_envelope::roster::{
     ROSTER_DELAY, ROSTER_UPDATES, Roster, RosterError, SignedRosterUpdate,
@@ -68,7 +68,7 @@ pub struct KeyLifecycle {
 }
 
 /// A hold's order, with the decisions about it in log order.
-type HoldHistory = (HoldOrder, Vec<HoldDecision>);
+type HoldHistory = (HoldOrder, Vec<SignedHoldDecision>);
 
 /// The periods that are past their erasure time but are kept for a logged hold or request, so that
 /// their records may still be released. Only [`KeyLifecycle::kept`] creates a non-empty value.
@@ -204,13 +204,18 @@ impl KeyLifecycle {
                     entry.or_insert_with(|| Arc::new((HoldOrder::clone(order), Vec::new())));
                 }
             }
-            LeafContent::HoldDecision(decision) => {
-                let hold = Arc::make_mut(&mut self.holds).get_mut(&decision.statement.hold);
-                if let Some(hold) = hold.filter(|hold| hold.1.len() < HOLD_DECISIONS) {
-                    Arc::make_mut(hold).1.push(*decision);
-                }
+            LeafContent::HoldDecision(decision) => self.keep_hold_decision((*decision).into()),
+            LeafContent::HoldPasskey(decision) => {
+                self.keep_hold_decision(SignedHoldDecision::clone(decision));
             }
             _ => {}
+        }
+    }
+
+    fn keep_hold_decision(&mut self, decision: SignedHoldDecision) {
+        let hold = Arc::make_mut(&mut self.holds).get_mut(&decision.statement.hold);
+        if let Some(hold) = hold.filter(|hold| hold.1.len() < HOLD_DECISIONS) {
+            Arc::make_mut(hold).1.push(decision);
         }
     }
 
@@ -423,7 +428,7 @@ impl KeyLifecycle {
     }
 
     /// Returns a logged hold and the decisions about it, unverified.
-    pub fn hold(&self, id: HoldId) -> Option<(&HoldOrder, &[HoldDecision])> {
+    pub fn hold(&self, id: HoldId) -> Option<(&HoldOrder, &[SignedHoldDecision])> {
         let (order, decisions) = &**self.holds.get(&id)?;
         Some((order, decisions))
     }

@@ -18,7 +18,8 @@ use bailiwick_envelope::certificate::VerifiedCertificate;
 use bailiwick_envelope::closing::HeldInPeriod;
 use bailiwick_envelope::header::{HeaderError, SealedPart, SessionHeader, VerifiedHeader};
 use bailiwick_envelope::hold::{
-    Capsule, CapsuleStatement, HoldAction, HoldError, HoldQuorum, HoldStatement, VerifiedHold,
+    Capsule, CapsuleStatement, HoldAction, HoldError, HoldQuorum, HoldStatement,
+    SignedHoldDecision, VerifiedHold,
 };
 use bailiwick_envelope::keys::SignatureError;
 use bailiwick_envelope::label::Label;
@@ -141,14 +142,23 @@ impl LoggedHold {
         }
         let (order, decisions) = life.hold(id).ok_or(HeldRefusal::NotLogged(id))?;
         let roster = trust.roster();
-        let mut hold = VerifiedHold::place(order.clone(), root, decisions, roster, quorum)?;
+        // A passkey of a page without TLS counts only in a development cluster.
+        let decisions: Vec<SignedHoldDecision> = decisions
+            .iter()
+            .filter(|one| !one.is_by_passkey() || one.verify_in(trust.origin()).is_ok())
+            .cloned()
+            .collect();
+        let mut hold = VerifiedHold::place_signed(order.clone(), root, &decisions, roster, quorum)?;
         let mut followed: Vec<HoldStatement> = Vec::new();
-        for decision in decisions {
+        for decision in &decisions {
             let statement = decision.statement;
             let later = statement.action != HoldAction::Place;
             if later && !followed.contains(&statement) {
                 // If too few reviewers have signed this statement, the hold stays unchanged.
-                if hold.follow(&statement, decisions, roster, quorum).is_ok() {
+                if hold
+                    .follow_signed(&statement, &decisions, roster, quorum)
+                    .is_ok()
+                {
                     followed.push(statement);
                 }
             }

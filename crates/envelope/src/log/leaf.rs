@@ -20,7 +20,7 @@ use crate::closing::PeriodClosed;
 use crate::continuation::SignedContinuation;
 use crate::encoding::{Canonical, DecodeError, Decoder, Encoder};
 use crate::erasure::{EraseIntent, ErasureAttestation};
-use crate::hold::{CapsuleStatement, HoldDecision, HoldOrder};
+use crate::hold::{CapsuleStatement, HoldDecision, HoldOrder, SignedHoldDecision};
 use crate::index::{PeriodIndex, Tombstones};
 use crate::panel::PanelDecision;
 use crate::partition::{PARTITIONS, PartitionRoot};
@@ -286,6 +286,8 @@ leaves! {
     },
     /// A reviewer confirmed or took back a decision that was signed with a passkey.
     SecondLook = 75 "second-look" (second_look: Box<SecondLook>),
+    /// A reviewer decided about a hold with a passkey.
+    HoldPasskey = 80 "hold-passkey" (hold_passkey: Box<SignedHoldDecision>),
 }
 
 nested_field!(Assessment, LeafContent, QuarterTotal);
@@ -322,6 +324,7 @@ impl LeafContent {
             | Self::Erased(_)
             | Self::Hold(_)
             | Self::HoldDecision(_)
+            | Self::HoldPasskey(_)
             | Self::AuthorityChange(_)
             | Self::PolicyChange(_)
             | Self::SubjectErasure(_)

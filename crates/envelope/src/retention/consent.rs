@@ -10,7 +10,9 @@
 
 use bailiwick_types::{Digest, Jurisdiction, Timestamp};
 
+use crate::approval::DecisionSignature;
 use crate::keys::{IdentityKey, Signature, SignatureError, SigningKey, sign};
+use crate::passkey::{self, Assertion};
 use crate::tags::SignatureTag;
 use crate::{canonical_fields, canonical_serde};
 
@@ -76,7 +78,73 @@ impl ChangeConsent {
 
 canonical_fields!(ChangeConsent as "consent": jurisdiction, change, step, at | key, signature);
 
-canonical_serde!(ChangeConsent);
+/// A consent that a member of the rights panel signs with a passkey. It covers the same fields as a
+/// [`ChangeConsent`], and counts only for changes of the register of authorities.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct PasskeyConsent {
+    /// The jurisdiction whose register changes.
+    pub jurisdiction: Jurisdiction,
+    /// The id of the change.
+    pub change: Digest,
+    /// Whether the person proposes or confirms the change.
+    pub step: ChangeStep,
+    /// The time of signing.
+    pub at: Timestamp,
+    /// The identity of the passkey.
+    pub key: IdentityKey,
+    /// The passkey's assertion.
+    pub signature: DecisionSignature,
+}
+
+impl PasskeyConsent {
+    /// Creates a consent that a passkey has yet to sign.
+    pub fn unsigned(
+        jurisdiction: Jurisdiction,
+        change: Digest,
+        step: ChangeStep,
+        at: Timestamp,
+    ) -> Self {
+        Self {
+            jurisdiction,
+            change,
+            step,
+            at,
+            key: IdentityKey([0; 32]),
+            signature: DecisionSignature::MISSING,
+        }
+    }
+
+    /// Computes the challenge that a passkey must sign to give this consent.
+    pub fn challenge(&self) -> Digest {
+        passkey::challenge(SignatureTag::Change, |e| self.signed(e))
+    }
+
+    /// Completes the consent with a passkey's response to [`PasskeyConsent::challenge`].
+    #[must_use]
+    pub fn by_passkey(mut self, assertion: Assertion) -> Self {
+        self.key = assertion.credential().identity();
+        self.signature = DecisionSignature::Passkey(Box::new(assertion));
+        self
+    }
+
+    /// Verifies that the named passkey signed the consent, for use in the log with origin line `log`.
+    ///
+    /// # Errors
+    /// [`SignatureError`] when it did not, or when a key file made the signature.
+    pub fn verify_in(&self, log: &str) -> Result<(), SignatureError> {
+        let tag = SignatureTag::Change;
+        if !self.signature.is_by_passkey() {
+            return Err(SignatureError { tag });
+        }
+        self.signature
+            .verify_in(log, &self.key, tag, |e| self.signed(e))
+    }
+}
+
+canonical_fields!(PasskeyConsent as "consent": jurisdiction, change, step, at | key, signature);
+
+canonical_serde!(ChangeConsent, PasskeyConsent);
 
 #[cfg(test)]
 mod tests {

@@ -16,6 +16,7 @@ use bailiwick_types::{
     Digest, HoldId, Jurisdiction, KeyId, Name, Role, Slot, Timestamp, worded_enum,
 };
 
+pub use super::hold_signature::SignedHoldDecision;
 use crate::certificate::TrustRoster;
 use crate::encoding::Canonical;
 use crate::keys::{IdentityKey, Signature, SignatureError, SigningKey, sign};
@@ -250,6 +251,20 @@ impl VerifiedHold {
         trust: &TrustRoster,
         quorum: HoldQuorum,
     ) -> Result<Self, HoldError> {
+        Self::place_signed(order, root, &by_key_files(decisions), trust, quorum)
+    }
+
+    /// Works like [`VerifiedHold::place`], and also counts decisions by passkey.
+    ///
+    /// # Errors
+    /// [`HoldError`] names the first check that fails.
+    pub fn place_signed(
+        order: HoldOrder,
+        root: Digest,
+        decisions: &[SignedHoldDecision],
+        trust: &TrustRoster,
+        quorum: HoldQuorum,
+    ) -> Result<Self, HoldError> {
         let id = order.id();
         let until = order.expires_at;
         check_lifetime(order.placed_at, until)?;
@@ -277,6 +292,20 @@ impl VerifiedHold {
         &mut self,
         statement: &HoldStatement,
         decisions: &[HoldDecision],
+        trust: &TrustRoster,
+        quorum: HoldQuorum,
+    ) -> Result<(), HoldError> {
+        self.follow_signed(statement, &by_key_files(decisions), trust, quorum)
+    }
+
+    /// Works like [`VerifiedHold::follow`], and also counts decisions by passkey.
+    ///
+    /// # Errors
+    /// Returns [`HoldError`], and leaves the hold unchanged.
+    pub fn follow_signed(
+        &mut self,
+        statement: &HoldStatement,
+        decisions: &[SignedHoldDecision],
         trust: &TrustRoster,
         quorum: HoldQuorum,
     ) -> Result<(), HoldError> {
@@ -336,6 +365,10 @@ impl VerifiedHold {
     }
 }
 
+fn by_key_files(decisions: &[HoldDecision]) -> Vec<SignedHoldDecision> {
+    decisions.iter().copied().map(Into::into).collect()
+}
+
 fn check_lifetime(from: Timestamp, until: Timestamp) -> Result<(), HoldError> {
     if from < until && until.since(from) <= HOLD_LIFETIME {
         Ok(())
@@ -347,7 +380,7 @@ fn check_lifetime(from: Timestamp, until: Timestamp) -> Result<(), HoldError> {
 fn count(
     statement: &HoldStatement,
     entered_by: &Name,
-    decisions: &[HoldDecision],
+    decisions: &[SignedHoldDecision],
     trust: &TrustRoster,
     quorum: HoldQuorum,
 ) -> Result<(), HoldError> {

@@ -5,6 +5,7 @@ pub mod closing;
 pub mod consent;
 pub mod erasure;
 pub mod hold;
+mod hold_signature;
 pub mod index;
 pub mod preservation;
 pub mod proposal;

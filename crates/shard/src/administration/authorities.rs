@@ -8,7 +8,7 @@ use bailiwick_envelope::Canonical;
 use bailiwick_envelope::change::AuthorityChange;
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::proposal::{AuthorityStatement, CallBack};
-use bailiwick_policy::register::{AUTHORITIES as MOST, AuthorityEntry, OfficerEntry, Register};
+use bailiwick_policy::register::{AUTHORITIES as MOST, AuthorityEntry, Register};
 use bailiwick_policy::vocabulary::AuthorityStatus;
 use bailiwick_types::limits::HEADER_CLOCK_SKEW;
 use bailiwick_types::store::{ReadStore, StoreError};
@@ -110,7 +110,7 @@ pub(crate) fn check(machine: &Machine<'_>, statement: &AuthorityStatement) -> Re
         if row.entry == entry {
             return Err(ChangeRejection::Unchanged.into());
         }
-        if restricts(&row.entry, &entry) {
+        if entry.restricts(&row.entry) {
             return Ok(true);
         }
     }
@@ -147,24 +147,6 @@ fn check_callback(
         return Err(wrong("in the future, or more than 30 days ago"));
     }
     Ok(())
-}
-
-/// Returns whether an authority's `new` entry in the register allows nothing that its `old` entry
-/// did not.
-fn restricts(old: &AuthorityEntry, new: &AuthorityEntry) -> bool {
-    if new.status != AuthorityStatus::Active {
-        return true;
-    }
-    let known = |officer: &OfficerEntry| {
-        officer.status != AuthorityStatus::Active || old.officers.contains(officer)
-    };
-    old.status == AuthorityStatus::Active
-        && (old.forum, old.kind, &old.callback_contact)
-            == (new.forum, new.kind, &new.callback_contact)
-        && new.competences.is_subset(&old.competences)
-        && new.keys.is_subset(&old.keys)
-        && new.seals.is_subset(&old.seals)
-        && new.officers.iter().all(known)
 }
 
 /// Stores an authority's entry that two people have agreed on, and logs the change.

@@ -8,5 +8,6 @@ pub(crate) mod consents;
 pub(crate) mod enrolment;
 pub(crate) mod freeze;
 pub(crate) mod genesis;
+pub(crate) mod passkey_changes;
 pub(crate) mod root;
 pub(crate) mod signed;

@@ -1,10 +1,12 @@
 //! Decides which commands need a signature and whose, and verifies it against the root. A shard
 //! whose root requires no signatures takes the leader's word for the caller, as before version 15.
 
+use std::time::Duration;
+
 use bailiwick_envelope::authorisation::{Action, Authorisation, VALID_FOR};
 use bailiwick_envelope::consent::{ChangeConsent, ChangeStep};
 use bailiwick_envelope::signers::{Right, Root};
-use bailiwick_envelope::{IdentityKey, Signature, sha256};
+use bailiwick_envelope::{IdentityKey, sha256};
 use bailiwick_types::store::StoreError;
 use bailiwick_types::{Name, ShardId, Timestamp, codec};
 use serde::{Deserialize, Serialize};
@@ -147,15 +149,20 @@ impl Verified {
     /// Records the signature as used, and deletes some that have expired.
     pub(crate) fn spend(self, machine: &mut Machine<'_>) -> Result<(), StoreError> {
         proofs::remember(machine, &self.action, &self.proof)?;
-        let now = machine.stamp.0.to_be_bytes();
-        let oldest = machine
-            .reader()
-            .scan_prefix(USED_SIGNATURES, &[], FORGOTTEN_PER_COMMAND)?;
-        for (key, _) in oldest.iter().filter(|(key, _)| key[..] < now[..]) {
-            machine.store.delete(USED_SIGNATURES, key)?;
-        }
-        machine.store.put(USED_SIGNATURES, &self.key, &[])
+        mark_used(machine, &self.key)
     }
+}
+
+/// Adds a key to the table of used signatures, and deletes some that have expired.
+pub(super) fn mark_used(machine: &mut Machine<'_>, used: &[u8]) -> Result<(), StoreError> {
+    let now = machine.stamp.0.to_be_bytes();
+    let oldest = machine
+        .reader()
+        .scan_prefix(USED_SIGNATURES, &[], FORGOTTEN_PER_COMMAND)?;
+    for (key, _) in oldest.iter().filter(|(key, _)| key[..] < now[..]) {
+        machine.store.delete(USED_SIGNATURES, key)?;
+    }
+    machine.store.put(USED_SIGNATURES, used, &[])
 }
 
 /// Checks that a command has the signature that it needs, and returns it without its wrapper. The
@@ -213,26 +220,32 @@ fn verify(machine: &Machine<'_>, proof: &Proof, action: &Action) -> Result<Vec<u
         Proof::Signature(it) => (it.signature, VALID_FOR),
         Proof::Consent(it) => (it.signature, CONFIRM_WITHIN),
     };
-    let at = proof.signed_at();
+    check_unused(machine, proof.signed_at(), lifetime, &signature.0)
+}
+
+/// Checks that a signature from the time `at` is current and has not been used. `unique` identifies
+/// the signature. Returns its key for [`mark_used`].
+pub(super) fn check_unused(
+    machine: &Machine<'_>,
+    at: Timestamp,
+    lifetime: Duration,
+    unique: &[u8],
+) -> Result<Vec<u8>, Stop> {
     let stamp = machine.stamp;
     let expiry = at.plus(lifetime);
     if at > stamp.plus(VALID_FOR) || expiry < stamp {
         return Err(SignerRejection::Expired { stamp }.into());
     }
-    let used = used_key(expiry, &signature);
+    let used = [&expiry.0.to_be_bytes()[..], &sha256(unique).0].concat();
     if machine.reader().get(USED_SIGNATURES, &used)?.is_some() {
         return Err(SignerRejection::Used.into());
     }
     Ok(used)
 }
 
-fn used_key(expiry: Timestamp, signature: &Signature) -> Vec<u8> {
-    [&expiry.0.to_be_bytes()[..], &sha256(&signature.0).0].concat()
-}
-
 /// Finds the person or service for which the root gives `key` one of these rights. An enrolment
 /// grants no right, but a revocation takes it away at once.
-fn owner(
+pub(super) fn owner(
     machine: &Machine<'_>,
     root: &Root,
     rights: &[Right],

@@ -13,12 +13,15 @@
 //! own keys.
 
 pub(crate) mod guard;
+pub(crate) mod signers;
 
 use std::ops::Bound;
 use std::time::Duration;
 
 use bailiwick_envelope::change::{PreservationChange, PreservationPhase as Phase};
-use bailiwick_envelope::hold::{HoldAction, HoldDecision, HoldOrder, HoldStatement};
+use bailiwick_envelope::hold::{
+    HoldAction, HoldDecision, HoldOrder, HoldStatement, SignedHoldDecision,
+};
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::preservation::HoldOrigin;
 use bailiwick_envelope::proposal::PreservationTerms;
@@ -33,7 +36,6 @@ use serde::{Deserialize, Serialize};
 
 use crate::administration::authorities;
 use crate::administration::changes::terms;
-use crate::keys::certificates::member;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::records::numbers::with_carried;
@@ -62,7 +64,7 @@ const DAY: Duration = Duration::from_secs(24 * 3600);
 /// A reviewer's decision about a hold, with the identity that submitted it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LoggedHoldDecision {
-    /// The signed decision.
+    /// The signed decision. A passkey's signature is left out, and is stored separately.
     pub decision: HoldDecision,
     /// The authenticated caller that submitted the decision.
     pub by: Name,
@@ -105,6 +107,17 @@ impl HoldRow {
     /// Returns whether the hold protects its records at log time `now`.
     pub(crate) fn holds_at(&self, now: Timestamp) -> bool {
         self.phase_at(now).holds()
+    }
+
+    /// Returns whether an open hold waits for agreement, or has an extension or a release that too
+    /// few reviewers have signed so far.
+    pub(crate) fn awaits_decision(&self) -> bool {
+        let is_begun = |known: &LoggedHoldDecision| {
+            let statement = known.decision.statement;
+            statement.action == HoldAction::Release
+                || (statement.action == HoldAction::Extend && statement.until > self.until)
+        };
+        self.phase == Phase::Received || self.decisions.iter().any(is_begun)
     }
 
     /// Returns the latest time at which the hold could end, if it got every extension that its
@@ -388,7 +401,11 @@ fn check_officer(
 
 /// Records a reviewer's signed decision about a hold, and carries out that step once the policy's
 /// quorum has signed it.
-pub(crate) fn decide(machine: &mut Machine<'_>, decision: HoldDecision) -> Result<Outcome, Stop> {
+pub(crate) fn decide(
+    machine: &mut Machine<'_>,
+    signed: SignedHoldDecision,
+) -> Result<Outcome, Stop> {
+    let decision = signed.listed();
     let statement = decision.statement;
     let id = statement.hold;
     let before = known(machine, &id)?;
@@ -400,8 +417,13 @@ pub(crate) fn decide(machine: &mut Machine<'_>, decision: HoldDecision) -> Resul
         return Ok(changed(&before));
     }
     check_step(&before, machine.deletion_time(), &statement)?;
-    check_person(machine, &before, &decision)?;
-    machine.log(LeafContent::HoldDecision(decision))?;
+    signers::check_person(machine, &before, &signed)?;
+    if signed.is_by_passkey() {
+        signers::keep(machine, &signed)?;
+        machine.log(LeafContent::HoldPasskey(Box::new(signed)))?;
+    } else {
+        machine.log(LeafContent::HoldDecision(decision))?;
+    }
     let mut row = before.clone();
     let by = machine.by.clone();
     row.decisions.push(LoggedHoldDecision { decision, by });
@@ -466,46 +488,6 @@ fn check_step(
         }
         _ => Ok(()),
     }
-}
-
-/// Checks that the signer of a decision about a hold is a reviewer in the newest key certificate,
-/// has not already signed the same decision, and did not enter the hold.
-fn check_person(machine: &Machine<'_>, row: &HoldRow, decision: &HoldDecision) -> Result<(), Stop> {
-    let role = decision.role;
-    let slot = decision.slot;
-    let newest = machine.state.certificates;
-    let member = member(machine.reader(), newest, role, slot, machine.stamp)?;
-    if !member.is_some_and(|member| member.reviewers.contains(&decision.reviewer)) {
-        return Err(HoldRejection::NotReviewer { role, slot }.into());
-    }
-    decision.verify().map_err(|_| HoldRejection::Signature)?;
-    let by = machine.by.clone();
-    let same = |known: &LoggedHoldDecision| {
-        let twice = known.by == by || known.decision.reviewer == decision.reviewer;
-        let before = known.decision.statement;
-        let now = decision.statement;
-        // A reviewer cannot both agree to a hold and refuse it.
-        let contradicts = begins_or_refuses(before.action, now.action);
-        twice && (before == now || contradicts)
-    };
-    let id = row.order.id().0;
-    let entered = has_entered(machine.reader(), &id, &row.order.entered_by, &by)?;
-    if entered || row.decisions.iter().any(same) {
-        return Err(HoldRejection::SamePerson(by).into());
-    }
-    if row.decisions.len() < DECISION_LIMIT {
-        Ok(())
-    } else {
-        Err(HoldRejection::TooMany {
-            limit: DECISION_LIMIT,
-        }
-        .into())
-    }
-}
-
-fn begins_or_refuses(one: HoldAction, other: HoldAction) -> bool {
-    use HoldAction::{Place, Refuse};
-    matches!((one, other), (Place, Refuse) | (Refuse, Place))
 }
 
 /// Links a hold to a request about the same subject. The hold then lasts for as long as the request

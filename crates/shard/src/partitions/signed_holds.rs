@@ -3,7 +3,7 @@
 //! its end, unless a reviewer of each committee has signed its release.
 
 use bailiwick_envelope::change::PreservationPhase;
-use bailiwick_envelope::hold::{HoldAction, HoldDecision, HoldOrder};
+use bailiwick_envelope::hold::{HoldAction, HoldOrder, SignedHoldDecision};
 use bailiwick_envelope::partition::partition_of;
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{HoldId, Role, Timestamp};
@@ -31,21 +31,21 @@ pub struct SignedHold {
     /// The hold. The decisions name it by its hash.
     pub order: HoldOrder,
     /// The decisions.
-    pub decisions: Vec<HoldDecision>,
+    pub decisions: Vec<SignedHoldDecision>,
 }
 
 impl SignedHold {
     /// Returns the proof that partitions need of a hold at `now`. There is none if the hold was
     /// never placed, or if the time that reviewers signed for has passed.
-    fn of(row: HoldRow, now: Timestamp) -> Option<Self> {
+    fn of(row: HoldRow, logged: Vec<SignedHoldDecision>, now: Timestamp) -> Option<Self> {
         let is_released = row.phase == PreservationPhase::Released;
-        let logged = row.decisions.iter().map(|logged| logged.decision);
         let end = logged
-            .clone()
-            .filter_map(|decision| signed_end(&decision))
+            .iter()
+            .filter_map(signed_end)
             .filter(|until| is_released || *until <= row.until)
             .max()?;
         let decisions = logged
+            .into_iter()
             .filter(|decision| match signed_end(decision) {
                 Some(until) => !is_released && until == end,
                 None => is_released && decision.statement.action == HoldAction::Release,
@@ -65,7 +65,7 @@ impl SignedHold {
 }
 
 /// Returns the time until which a decision protects records, or `None` if it protects none.
-fn signed_end(decision: &HoldDecision) -> Option<Timestamp> {
+fn signed_end(decision: &SignedHoldDecision) -> Option<Timestamp> {
     let statement = decision.statement;
     matches!(statement.action, HoldAction::Place | HoldAction::Extend).then_some(statement.until)
 }
@@ -80,7 +80,11 @@ pub fn signed_hold(
     now: Timestamp,
 ) -> Result<Option<SignedHold>, StoreError> {
     let now = deletion_time(store, now)?;
-    Ok(holds::load(store, id)?.and_then(|row| SignedHold::of(row, now)))
+    let Some(row) = holds::load(store, id)? else {
+        return Ok(None);
+    };
+    let logged = holds::signers::signed(store, &row)?;
+    Ok(SignedHold::of(row, logged, now))
 }
 
 /// Returns the proofs that partitions need of the holds whose ids follow `after`, and the id from
@@ -96,10 +100,12 @@ pub fn signed_holds(
     let now = deletion_time(store, now)?;
     let (rows, has_more) = holds::page(store, after, PAGE)?;
     let next = rows.last().filter(|_| has_more).map(|(id, _)| *id);
-    let signed = rows
-        .into_iter()
-        .filter_map(|(_, row)| SignedHold::of(row, now));
-    Ok((signed.collect(), next))
+    let mut signed = Vec::new();
+    for (_, row) in rows {
+        let logged = holds::signers::signed(store, &row)?;
+        signed.extend(SignedHold::of(row, logged, now));
+    }
+    Ok((signed, next))
 }
 
 /// Returns the end of a hold as far as this partition has seen it signed.
@@ -140,11 +146,11 @@ pub(super) fn accept(machine: &mut Machine<'_>, holds: Vec<SignedHold>) -> Resul
 fn is_genuine(
     machine: &Machine<'_>,
     id: HoldId,
-    decision: &HoldDecision,
+    decision: &SignedHoldDecision,
 ) -> Result<bool, StoreError> {
     Ok(decision.statement.hold == id
         && reviewers(machine, decision.role, decision.slot)?.contains(&decision.reviewer)
-        && decision.verify().is_ok())
+        && decision.verify_in(&machine.state.origin).is_ok())
 }
 
 /// Refuses to delete a key period in which a signed hold has records.

@@ -24,6 +24,36 @@ pub fn holds(
     holds::page(store, after, limit.clamp(1, SHORT_PAGE))
 }
 
+/// Returns up to `limit` holds that are active or waiting for agreement, and whether there are more.
+/// Those with a decision outstanding come first, and then those that end soonest.
+///
+/// # Errors
+/// [`StoreError`] when the disk fails.
+pub fn urgent_holds(
+    store: &dyn ReadStore,
+    limit: usize,
+) -> Result<(Vec<(HoldId, HoldRow)>, bool), StoreError> {
+    let mut waiting = Vec::new();
+    let mut others = Vec::new();
+    let open = holds::open(store)?;
+    for id in &open {
+        let Some(row) = holds::load(store, *id)? else {
+            continue;
+        };
+        let list = if row.awaits_decision() {
+            &mut waiting
+        } else {
+            &mut others
+        };
+        if list.len() < limit {
+            list.push((*id, row));
+        }
+    }
+    waiting.append(&mut others);
+    waiting.truncate(limit);
+    Ok((waiting, open.len() > limit))
+}
+
 /// Returns the scopes that are protected at `now` by up to `limit` holds whose ids follow `after`.
 /// If there are more holds, it also returns the last id as a cursor.
 ///

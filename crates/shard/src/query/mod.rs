@@ -74,7 +74,7 @@ pub use crate::retention::subject_records::kept_by_policy;
 pub use crate::retention::view as retention;
 pub use crate::version::adopted as adopted_version;
 pub use cases::{CasePage, CaseQuery, search_cases};
-pub use holds::{held_evidence, holds, kept_by_holds};
+pub use holds::{held_evidence, holds, kept_by_holds, urgent_holds};
 pub use labels::{labels, lines_with_records};
 pub use numbers::number_spans;
 pub use overview::{ShardOverview, overview};

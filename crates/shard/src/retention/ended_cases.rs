@@ -34,9 +34,9 @@ use crate::state::rows::{
     RequestRow, ShardState, array, corrupt, demand, read, rows_after, tail_u32, write,
 };
 use crate::state::tables::{
-    AWAITING, CASE_LEAVES, DOCUMENTS, ENTERED_FOR, FILES, FORGETTING, HELD, HOLD_OF_ORDER, HOLDS,
-    OLD_NONCES, ORDERS, OUTDATED, PARTS, REQUEST_NUMBERS, REQUESTS, SECOND_LOOKS, SELECTIONS,
-    STATE, TALLIES, held_key, member_key,
+    AWAITING, CASE_LEAVES, DOCUMENTS, ENTERED_FOR, FILES, FORGETTING, HELD, HOLD_OF_ORDER,
+    HOLD_PASSKEYS, HOLDS, OLD_NONCES, ORDERS, OUTDATED, PARTS, REQUEST_NUMBERS, REQUESTS,
+    SECOND_LOOKS, SELECTIONS, STATE, TALLIES, held_key, member_key,
 };
 use crate::version::{adopted, has_version_8};
 use crate::{holds, period_end};
@@ -393,6 +393,9 @@ fn forget_hold(machine: &mut Machine<'_>, id: &HoldId) -> Result<(usize, bool), 
         if machine.store.get(HOLD_OF_ORDER, order)?.as_deref() == Some(&id.0[..]) {
             machine.store.delete(HOLD_OF_ORDER, order)?;
         }
+    }
+    if machine.store.get(HOLD_PASSKEYS, &id.0)?.is_some() {
+        machine.store.delete(HOLD_PASSKEYS, &id.0)?;
     }
     for table in [ENTERED_FOR, TALLIES, HOLDS] {
         machine.store.delete(table, &id.0)?;

@@ -315,6 +315,7 @@ fn stories() -> Vec<World> {
         crate::home_proofs::history(),
     ];
     worlds.extend(partitions());
+    worlds.extend(crate::office_passkeys::histories());
     for world in &mut worlds {
         let before = world.clone();
         for (by, body) in simple(&before) {

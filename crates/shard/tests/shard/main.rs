@@ -32,6 +32,7 @@ mod lookups;
 mod notices;
 mod numbers;
 mod numbers_in_use;
+mod office_passkeys;
 mod orders;
 mod padding;
 mod partitions;

@@ -4,8 +4,8 @@
 use bailiwick_api::Refusal;
 use bailiwick_api::cluster::{Accepted, ChangePolicy};
 use bailiwick_api::register::{
-    ChangeConfirmed, ChangeProposed, ConfirmChange, HandInChange, ProposeChange, ReadRegister,
-    RegisterPage, RegisteredAuthority, WaitingChange,
+    ChangeByPasskey, ChangeConfirmed, ChangeProposed, ConfirmChange, HandInChange, ProposeChange,
+    ReadRegister, RegisterPage, RegisteredAuthority, WaitingChange,
 };
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::consent::ChangeStep;
@@ -152,6 +152,25 @@ impl Vault {
                 RejectionCode::ChangeOther,
                 "the signature is for another step or change",
             )),
+        }
+    }
+
+    /// Accepts a change of the register that is signed with a passkey. The replicas verify the
+    /// signature, and find out who made it.
+    pub(crate) async fn change_by_passkey(
+        &self,
+        call: &CallContext<'_>,
+        message: ChangeByPasskey,
+    ) -> Result<Timestamp, Refusal> {
+        self.check_enrolled(call.peer, message.shard).await?;
+        let body = CommandBody::ChangeByPasskey {
+            change: message.change.map(Box::new),
+            consent: Box::new(message.consent),
+        };
+        match self.propose(call, message.shard, body).await? {
+            Outcome::ChangeProposed { confirm_before, .. } => Ok(confirm_before),
+            Outcome::ChangeConfirmed { takes_effect_at } => Ok(takes_effect_at),
+            outcome => Err(unexpected_outcome(&outcome)),
         }
     }
 

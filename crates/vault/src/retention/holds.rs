@@ -2,7 +2,9 @@
 //! request.
 
 use bailiwick_api::Refusal;
-use bailiwick_api::hold::{DecideHold, Hold, HoldPage, HoldStep, HoldView, ReadHolds, WhichHolds};
+use bailiwick_api::hold::{
+    DecideHold, DecideHoldByPasskey, Hold, HoldPage, HoldStep, HoldView, ReadHolds, WhichHolds,
+};
 use bailiwick_service::clock;
 use bailiwick_shard::{CommandBody, Entry, HoldRow, query};
 use bailiwick_types::{HoldId, Identity, ShardId, Timestamp};
@@ -13,6 +15,9 @@ use crate::proposals::CallContext;
 /// The number of holds per page. A hold's scope has at most 256 entries, and a message is limited
 /// to 4 MiB.
 const PAGE: usize = 16;
+/// The number of open holds that are returned for a list of tasks. The largest hold takes about
+/// 70 KiB.
+const OPEN_HOLDS: usize = 48;
 
 impl Vault {
     pub(crate) async fn hold(
@@ -42,13 +47,53 @@ impl Vault {
         let key = &decision.reviewer;
         let peer = &self.decision_author(call.peer, message.shard, key).await?;
         let body = CommandBody::DecideHold { decision };
-        let decide = async {
-            self.propose(&CallContext { peer, ..*call }, message.shard, body)
-                .await?;
-            self.read_hold(message.shard, decision.statement.hold).await
-        };
-        self.decide_in_partitions(message.shard, Box::pin(decide))
+        let call = &CallContext { peer, ..*call };
+        self.propose_hold_decision(call, message.shard, decision.statement.hold, body)
             .await
+    }
+
+    /// Accepts a decision by passkey from an approver. The replicas find out who signed it.
+    pub(crate) async fn decide_hold_by_passkey(
+        &self,
+        call: &CallContext<'_>,
+        message: DecideHoldByPasskey,
+    ) -> Result<HoldView, Refusal> {
+        self.check_enrolled(call.peer, message.shard).await?;
+        let hold = message.decision.statement.hold;
+        let body = CommandBody::DecideHoldByPasskey(Box::new(message.decision));
+        self.propose_hold_decision(call, message.shard, hold, body)
+            .await
+    }
+
+    async fn propose_hold_decision(
+        &self,
+        call: &CallContext<'_>,
+        shard: ShardId,
+        hold: HoldId,
+        body: CommandBody,
+    ) -> Result<HoldView, Refusal> {
+        let decide = async {
+            self.propose(call, shard, body).await?;
+            self.read_hold(shard, hold).await
+        };
+        self.decide_in_partitions(shard, Box::pin(decide)).await
+    }
+
+    pub(crate) async fn read_open_holds(
+        &self,
+        peer: &Identity,
+        shard: ShardId,
+    ) -> Result<HoldPage, Refusal> {
+        self.check_enrolled(peer, shard).await?;
+        let now = clock::now();
+        let (rows, more) = self
+            .query(shard, |store| query::urgent_holds(store, OPEN_HOLDS))
+            .await?;
+        let holds = rows
+            .into_iter()
+            .map(|(id, row)| hold_view(id, row, now))
+            .collect();
+        Ok(HoldPage { holds, more })
     }
 
     async fn read_hold(&self, shard: ShardId, id: HoldId) -> Result<HoldView, Refusal> {
