@@ -47,22 +47,11 @@ const POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// Returns the [`Failure`] of the first step that fails.
 pub async fn hold(layout: &Layout, tell: &mut dyn FnMut(String)) -> Result<(), Failure> {
     let caller = Caller::load(&layout.profile(OPERATOR))?;
-    let cluster = &caller.cluster;
     let operator = caller.operator();
     if layout.ceremony_mark().exists() {
         tell("the cluster continues with its data".to_owned());
     } else {
-        initialise(layout, cluster, &operator).await?;
-        tell("cluster initialised with 6 vault nodes".to_owned());
-        for (code, region, _) in JURISDICTIONS {
-            create(layout, cluster, &operator, code, region).await?;
-            enrol(layout, &operator, jurisdiction(code)).await?;
-        }
-        tell(
-            "jurisdictions FR, DE (region eu) and US (region us) created; edge, intake and \
-             recipient enrolled"
-                .to_owned(),
-        );
+        found(layout, &caller, tell).await?;
     }
     let now = bailiwick_client::now();
     let certifying = JURISDICTIONS
@@ -76,6 +65,29 @@ pub async fn hold(layout: &Layout, tell: &mut dyn FnMut(String)) -> Result<(), F
             "key certificates of {DAYS} days signed by all members of both committees"
         ));
     }
+    Ok(())
+}
+
+/// Initialises the cluster, creates its jurisdictions and enrols everybody. Calling this again changes
+/// nothing.
+pub(super) async fn found(
+    layout: &Layout,
+    caller: &Caller,
+    tell: &mut dyn FnMut(String),
+) -> Result<(), Failure> {
+    let cluster = &caller.cluster;
+    let operator = caller.operator();
+    initialise(layout, cluster, &operator).await?;
+    tell("cluster initialised with 6 vault nodes".to_owned());
+    for (code, region, _) in JURISDICTIONS {
+        create(layout, cluster, &operator, code, region).await?;
+        enrol(layout, &operator, jurisdiction(code)).await?;
+    }
+    tell(
+        "jurisdictions FR, DE (region eu) and US (region us) created; edge, intake and \
+             recipient enrolled"
+            .to_owned(),
+    );
     Ok(())
 }
 

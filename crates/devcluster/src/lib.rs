@@ -14,6 +14,7 @@ pub mod layout;
 pub mod mail;
 pub mod passkeys;
 pub mod people;
+mod police;
 pub mod policies;
 pub mod ports;
 pub mod renewal;

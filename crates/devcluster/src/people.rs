@@ -17,6 +17,9 @@ pub const PANEL: [(u8, &str); 3] = [(1, "gina"), (2, "hugo"), (3, "iris")];
 /// The phone number for call-backs, which is the same for every authority.
 pub const CALLBACK_CONTACT: &str = "+33 1 99 00 12 34";
 
+/// The police force that asks for records to be preserved. It has no key, and writes by e-mail.
+pub const POLICE: &str = "polizei-berlin";
+
 /// Returns the name of the officer who signs an authority's orders. The officer's key is stored in
 /// `keys/` under this name.
 pub fn officer(authority: &str) -> Name {
@@ -71,5 +74,19 @@ valid_until = "2036-01-01T00:00:00Z"
             title(authority)
         )?;
     }
+    write!(
+        text,
+        r#"[[authorities]]
+name = "{POLICE}"
+title = "{}"
+forum = "DE"
+kind = "police"
+competences = []
+status = "active"
+keys = []
+callback_contact = "{CALLBACK_CONTACT}"
+"#,
+        title(POLICE)
+    )?;
     Ok(text)
 }

@@ -1,0 +1,42 @@
+//! Enters the police in the vaults' register of a new development cluster, so that its requests to
+//! preserve records are accepted. Once keys are certified, such a change would take a day.
+
+use bailiwick_casework::{files, register::change};
+use bailiwick_client::register::{confirm_change, propose_change, read_register};
+use bailiwick_commands::caller::Caller;
+use bailiwick_policy::Register;
+use bailiwick_service::failure::{Failure, OrFail};
+
+use super::ceremony::found;
+use super::layout::{Layout, OPERATOR, SECOND_OPERATOR, name};
+use super::people::POLICE;
+
+/// Founds the cluster, and has both operators enter the police, unless that was done before.
+pub(super) async fn register(layout: &Layout) -> Result<(), Failure> {
+    let register = layout.root().join("register.toml");
+    if layout.ceremony_mark().exists() || !register.exists() {
+        return Ok(());
+    }
+    let register = files::parse(&register, Register::parse)?;
+    let Some(entry) = register.authority(&name(POLICE)) else {
+        return Ok(());
+    };
+    let first = Caller::load(&layout.profile(OPERATOR))?;
+    let second = Caller::load(&layout.profile(SECOND_OPERATOR))?;
+    found(layout, &first, &mut |_| {}).await?;
+    let code = entry.forum;
+    let what = "could not enter the police in the register";
+    let known = read_register(&first.cluster, code).await.or_fail(what)?;
+    if !known.authorities.is_empty() {
+        return Ok(());
+    }
+    let finding = "an invented authority".to_owned();
+    let call = (name(OPERATOR), bailiwick_client::now(), finding);
+    let proposed = propose_change(&first.cluster, code, change(entry, None, Some(call)))
+        .await
+        .or_fail(what)?;
+    confirm_change(&second.cluster, code, proposed.change)
+        .await
+        .or_fail(what)
+        .map(drop)
+}
