@@ -53,3 +53,13 @@ pub struct ToOpen {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub certificate: Option<String>,
 }
+
+/// The result of a search that the recipient's service has run.
+#[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct SearchOutcome {
+    /// The text of the result file, as `bailiwick disclose search` writes it.
+    pub found: String,
+    /// Whether more people may have used an address than the result shows.
+    pub has_more: bool,
+}

@@ -9,6 +9,9 @@
 //! custody         choosing the jurisdictions that have records of an account
 //! review          requests under review, as reviewers and clerks see them
 //! holds           preserving records from deletion
+//! erasure         erasing a user's records at their request
+//! register        changing an authority's entry in the register
+//! report          building a quarter's transparency report
 //! correspondence  the details that letters and answers share
 //! cover_note      what intake tells the recipient, who writes the answer
 //! letter          refusing an order, or asking about it
@@ -23,6 +26,7 @@ pub mod custody;
 pub mod disclose;
 pub mod entered_before;
 pub mod entry;
+pub mod erasure;
 pub mod files;
 pub mod found;
 pub mod holds;
@@ -30,6 +34,8 @@ pub mod keys;
 pub mod letter;
 pub mod order_file;
 pub mod profile;
+pub mod register;
+pub mod report;
 pub mod review;
 pub mod search;
 mod summary;

@@ -5,9 +5,10 @@ use std::path::PathBuf;
 
 use bailiwick_api::register::{RegisterPage, RegisteredAuthority, WaitingChange};
 use bailiwick_casework::files;
+use bailiwick_casework::register::change;
 use bailiwick_client::{Cluster, register};
 use bailiwick_envelope::Canonical;
-use bailiwick_envelope::proposal::{AuthorityStatement, CallBack, Change};
+use bailiwick_envelope::proposal::Change;
 use bailiwick_policy::register::{AuthorityEntry, Register};
 use bailiwick_policy::vocabulary::AuthorityStatus;
 use bailiwick_service::failure::{Failure, OrFail};
@@ -195,17 +196,12 @@ async fn propose_entry(caller: &Caller, options: &ProposeAuthority) -> Result<()
         Some(text) => instant("called-back-at", text)?,
         None => bailiwick_client::now(),
     };
-    let callback = options.called_back.as_ref().map(|finding| CallBack {
-        by: caller.profile.name.clone(),
-        at,
-        contact: entry.contact_digest(),
-        finding: finding.clone(),
-    });
+    let called_back = options
+        .called_back
+        .clone()
+        .map(|finding| (caller.profile.name.clone(), at, finding));
     let page = read(&caller.cluster, options.code).await?;
-    let replaces = match find(&page, &entry.name) {
-        Ok((_, before)) => Some(before.digest()),
-        Err(_) => None,
-    };
+    let before = find(&page, &entry.name).ok().map(|(_, before)| before);
     let consequences = format!(
         "a day after another person confirms it, {} {} may order {}, with {} keys, {} seals and {} officers",
         entry.kind.as_str(),
@@ -218,13 +214,12 @@ async fn propose_entry(caller: &Caller, options: &ProposeAuthority) -> Result<()
     if !confirm_or_fail(options.confirm, &consequences, caller.output)? {
         return Ok(());
     }
-    let statement = AuthorityStatement {
-        name: entry.name.clone(),
-        entry: entry.to_bytes(),
-        replaces,
-        callback,
-    };
-    propose(caller, options.code, Change::Authority(statement)).await
+    propose(
+        caller,
+        options.code,
+        change(entry, before.as_ref(), called_back),
+    )
+    .await
 }
 
 async fn suspend(
@@ -235,7 +230,7 @@ async fn suspend(
 ) -> Result<(), Failure> {
     let page = read(&caller.cluster, code).await?;
     let (_, mut entry) = find(&page, name)?;
-    let replaces = Some(entry.digest());
+    let before = entry.clone();
     let who = match officer {
         None => {
             entry.status = AuthorityStatus::Suspended;
@@ -255,13 +250,7 @@ async fn suspend(
     if !confirm_or_fail(confirm, &consequences, caller.output)? {
         return Ok(());
     }
-    let statement = AuthorityStatement {
-        name: name.clone(),
-        entry: entry.to_bytes(),
-        replaces,
-        callback: None,
-    };
-    propose(caller, code, Change::Authority(statement)).await
+    propose(caller, code, change(&entry, Some(&before), None)).await
 }
 
 /// Describes the effect of a pending change to the policy or the register.

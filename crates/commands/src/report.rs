@@ -5,8 +5,8 @@
 //! FOLDER/index.html  report.csv  report.json  short.csv  openings/FR.jsonl ..
 //! ```
 //!
-//! `bailiwick-report` does the counting and the layout. This module reads and writes the files,
-//! fetches the audit logs, and verifies them against the trust file.
+//! `bailiwick_casework::report` builds a report from the audit logs. This module reads and writes
+//! its files, and verifies them against the trust file.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -14,9 +14,8 @@ use std::path::{Path, PathBuf};
 use bailiwick_api::Refusal;
 use bailiwick_casework::files;
 use bailiwick_casework::profile::Profile;
-use bailiwick_client::auditor::read_log;
+use bailiwick_casework::report::{OPENINGS, assemble, display_rule, leaves, parts};
 use bailiwick_client::certificates::{needed, read_certificates};
-use bailiwick_client::checkpoint::VerifiedCheckpoint;
 use bailiwick_client::intake::read_request;
 use bailiwick_client::mirror::LogFolder;
 use bailiwick_client::{CallFailure, Cluster, TrustFile};
@@ -25,11 +24,10 @@ use bailiwick_envelope::leaf::OpenedLeaf;
 use bailiwick_envelope::release::ReleaseIntent;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_envelope::second_look::SecondLook;
-use bailiwick_report::tables::{Rules, hidden};
 use bailiwick_report::verify::Files;
 use bailiwick_report::{
-    Cell, Checked, DisplayRule, Openings, OpeningsError, Part, Tables, check,
-    check_all_disclosures, check_totals,
+    Cell, Checked, DisplayRule, Openings, OpeningsError, Tables, check, check_all_disclosures,
+    check_totals,
 };
 use bailiwick_service::failure::calls::verification_failure;
 use bailiwick_service::failure::{Failure, ForFile, OrFail, WithRemedy};
@@ -42,6 +40,8 @@ use futures::future::LocalBoxFuture;
 use crate::caller::Caller;
 use crate::options::GlobalOptions;
 use crate::output::{Output, listed, note};
+
+pub use bailiwick_casework::report::open;
 
 /// `bailiwick report`.
 #[derive(Debug, Subcommand)]
@@ -93,9 +93,6 @@ pub struct VerifyOptions {
 
 /// The file name of the report's web page.
 pub const PAGE: &str = "index.html";
-/// The name of the report's subfolder with the audit log leaves whose content is published, so that
-/// readers can recount the report.
-const OPENINGS: &str = "openings";
 
 /// The privacy warning for quarters that began before the audit logs contained totals.
 const USER_TAGS_WARNING: &str = "note: in this quarter the opened leaves identify users by tags. Anyone who \
@@ -413,50 +410,6 @@ fn compare_rules(profile: Option<&Profile>, tables: &Tables) -> Result<Vec<Strin
     Ok(unknown)
 }
 
-/// Reads all leaves of a jurisdiction's audit log, with the checkpoint that verifies them.
-async fn leaves(
-    cluster: &Cluster,
-    trust: &TrustFile,
-    code: Jurisdiction,
-) -> Result<(VerifiedCheckpoint, Vec<OpenedLeaf>), Failure> {
-    let what = format!("could not read the log of {code}");
-    let log = read_log(cluster, trust, code, 0).await.or_fail(what)?;
-    Ok((
-        log.checkpoint,
-        log.leaves.into_iter().map(|(_, leaf)| leaf).collect(),
-    ))
-}
-
-/// Collects the leaves whose content a quarter's report publishes, from the audit logs of the given
-/// jurisdictions.
-///
-/// # Errors
-/// [`Failure`] when a log is invalid or unreachable, or has no counts for that quarter.
-pub fn open<'a>(
-    cluster: &'a Cluster,
-    trust: &'a TrustFile,
-    codes: &'a [Jurisdiction],
-    period: Quarter,
-) -> LocalBoxFuture<'a, Result<Vec<Openings>, Failure>> {
-    Box::pin(async move {
-        let mut openings = Vec::new();
-        for code in codes {
-            let (checkpoint, log) = leaves(cluster, trust, *code).await?;
-            let origin = trust
-                .jurisdiction(*code)
-                .map_or("", |known| known.origin.as_str());
-            let opened = Openings::of_log((*code, period), (origin, checkpoint.note()), &log)
-                .or_refused(
-                    format!("cannot report {period} for {code}"),
-                    "the cases of this quarter were not counted: counting starts with the first \
-                     request after all nodes were upgraded",
-                )?;
-            openings.push(opened);
-        }
-        Ok(openings)
-    })
-}
-
 /// Builds a transparency report from a quarter's audit log leaves, and writes it to the output
 /// folder.
 ///
@@ -466,7 +419,7 @@ pub fn build(
     options: &BuildOptions,
     profile: &Profile,
     trust: &TrustFile,
-    mut openings: Vec<Openings>,
+    openings: Vec<Openings>,
 ) -> Result<Tables, Failure> {
     let period = options.period;
     let out = options.out.as_path();
@@ -484,12 +437,7 @@ pub fn build(
             ),
         ));
     }
-    let parts = parts(trust, &openings)?;
-    let rules = rules(profile, &parts)?;
-    let tables = Tables::of(period, &parts, &rules);
-    for (opened, part) in openings.iter_mut().zip(&parts) {
-        opened.withhold(&hidden(&part.counts, &rules));
-    }
+    let (tables, files) = assemble(period, trust, openings, |forum| rule_of(profile, forum))?;
     std::fs::create_dir_all(out).for_file(out)?;
     if std::fs::read_dir(out).for_file(out)?.next().is_some() {
         let what = format!("{} is not empty", out.display());
@@ -497,55 +445,10 @@ pub fn build(
         return Err(Failure::usage(what, why, "choose a new folder"));
     }
     std::fs::create_dir(out.join(OPENINGS)).for_file(out)?;
-    for opened in &openings {
-        let name = format!("{OPENINGS}/{}.jsonl", opened.heading.jurisdiction);
-        std::fs::write(out.join(name), opened.to_text()).for_file(out)?;
-    }
-    for (name, text) in tables.files() {
+    for (name, text) in files {
         std::fs::write(out.join(name), text).for_file(out)?;
     }
     Ok(tables)
-}
-
-/// Computes a report's counts from the audit log leaves that it publishes, after verifying them
-/// with their checkpoint and the reader's own trust file.
-fn parts(trust: &TrustFile, openings: &[Openings]) -> Result<Vec<Part>, Failure> {
-    let part = |opened: &Openings| {
-        let code = opened.heading.jurisdiction;
-        let what = format!("could not verify the opened leaves of {code}");
-        let known = trust.jurisdiction(code).ok_or_else(|| {
-            let why = format!("the trust file does not list {code}");
-            Failure::usage(
-                &what,
-                why,
-                "add it, with the keys that its members gave you in person",
-            )
-        })?;
-        let checkpoint = VerifiedCheckpoint::verify_past(&opened.heading.checkpoint, known)
-            .map_err(|error| verification_failure(&what, &error))?;
-        let ((log_size, log_root), counts) = opened
-            .tree(checkpoint.size(), &checkpoint.root())
-            .and_then(|tree| Ok((tree, opened.counts()?)))
-            .map_err(|error| verification_failure(&what, &error))?;
-        Ok(Part {
-            counts,
-            log_size,
-            log_root,
-        })
-    };
-    openings.iter().map(part).collect()
-}
-
-/// Returns each forum's rule for hiding small counts in the transparency report. A forum whose
-/// policy is not in the profile gets no rule, so its counts are shown exactly.
-fn rules(profile: &Profile, parts: &[Part]) -> Result<Rules, Failure> {
-    let mut rules = Rules::new();
-    for class in parts.iter().flat_map(|part| part.counts.classes.keys()) {
-        if let Some(rule) = rule_of(profile, class.forum)?.filter(|rule| rule.hides()) {
-            rules.insert(class.forum, rule);
-        }
-    }
-    Ok(rules)
 }
 
 /// Returns the rule for hiding small numbers from the reader's copy of a forum's policy, or `None`
@@ -558,15 +461,7 @@ fn rule_of(profile: &Profile, forum: Jurisdiction) -> Result<Option<DisplayRule>
     if !has_policy {
         return Ok(None);
     }
-    let rule = profile
-        .policy(forum, None)?
-        .law()
-        .map(|law| DisplayRule {
-            band: law.report.band,
-            suppress_below: law.report.suppress_below,
-        })
-        .unwrap_or_default();
-    Ok(Some(rule))
+    Ok(Some(display_rule(&profile.policy(forum, None)?)))
 }
 
 /// Reads the audit log leaves that are published in a report's folder, with one entry for each

@@ -10,6 +10,7 @@ mod authorities;
 mod found;
 mod holds;
 mod office;
+mod other_work;
 
 use bailiwick_envelope::request::Purpose;
 use bailiwick_types::{Category, Digest, Jurisdiction, Name, RequestId, Role, Slot, worded_enum};
@@ -33,6 +34,10 @@ pub use holds::{HoldDetail, HoldList, HoldPart, HoldSigned, OfHold, PlaceHold};
 pub use office::{
     AskedHoldings, AuthorityTitle, EnteredRequest, LetterKind, LetterPart, LetterText,
     OfficeDetail, SignerDetail, Task, TaskKind, TaskList,
+};
+pub use other_work::{
+    AuthorityRecord, ErasureReceipts, HoldCase, HoldCases, HoldLink, OfQuarter, Pending,
+    PendingChange, QuarterReport, RegisterDetail, ReportFile, SignedErasure,
 };
 
 /// The maximum size of an HTTP body. It allows for an order of 128 KiB as a JSON string, and for

@@ -9,6 +9,7 @@
 mod case;
 mod decisions;
 mod finding;
+mod holds;
 mod original;
 mod possible;
 mod routes;

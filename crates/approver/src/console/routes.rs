@@ -10,7 +10,7 @@ use bailiwick_service::access::forbidden;
 use bailiwick_service::http::{Call, Problem, Route, get, post};
 use bailiwick_types::Digest;
 
-use super::{Console, case, decisions, finding, original, second_look};
+use super::{Console, case, decisions, finding, holds, original, second_look};
 use crate::read_register;
 
 /// Returns all routes.
@@ -27,6 +27,30 @@ pub(super) fn routes() -> Vec<Route<Arc<Console>>> {
             "listAuthorities",
             "Say what this member calls authorities.",
             authorities,
+        ),
+        get(
+            "/v1/pending",
+            "listPending",
+            "List the preservations that may need attention.",
+            holds::pending,
+        ),
+        get(
+            "/v1/preservations",
+            "listPreservations",
+            "List the preservations of all the reviewer's jurisdictions.",
+            holds::list,
+        ),
+        get(
+            "/v1/preservations/{jurisdiction}/{hold}",
+            "readPreservation",
+            "Read a preservation, with the decisions that the reviewer can sign.",
+            holds::read,
+        ),
+        post(
+            "/v1/preservations/{jurisdiction}/{hold}/decisions",
+            "handInHoldDecision",
+            "Hand in a decision about a preservation that a reviewer signed with a passkey.",
+            holds::hand_in,
         ),
         get(
             "/v1/queue",

@@ -20,6 +20,8 @@ use super::deliveries::{RECEIVED, has_package, paths};
 pub(super) const ENCRYPTED: &str = "encrypted";
 /// The name of the file that holds a package's [`About`].
 pub(super) const ABOUT: &str = "about.json";
+/// The extension of a file with the result of a search. It is kept for as long as a package.
+pub const FOUND: &str = "found";
 
 /// Details of a package that are shown to the clerk.
 #[derive(Default, Serialize, Deserialize)]
@@ -72,12 +74,18 @@ pub fn delete_old(folder: &Path, kept: Duration, now: Timestamp) {
         let made_at = std::fs::metadata(path.join(MANIFEST))
             .or_else(|_| std::fs::metadata(path))
             .and_then(|metadata| metadata.modified());
-        name.is_some_and(|name| name.parse::<RequestId>().is_ok())
-            && path.is_dir()
+        let is_package =
+            name.is_some_and(|name| name.parse::<RequestId>().is_ok()) && path.is_dir();
+        (is_package || path.extension().is_some_and(|end| end == FOUND))
             && made_at.is_ok_and(|at| timestamp(at).plus(kept) <= now)
     };
     for path in paths(folder).filter(is_old) {
-        if let Err(error) = std::fs::remove_dir_all(&path) {
+        let deleted = if path.is_dir() {
+            std::fs::remove_dir_all(&path)
+        } else {
+            std::fs::remove_file(&path)
+        };
+        if let Err(error) = deleted {
             tracing::error!(%error, path = %path.display(), "an old answer is not deleted");
         }
     }

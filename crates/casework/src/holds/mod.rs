@@ -2,6 +2,7 @@
 //!
 //! The intake desk and the command line make their holds here. A hold discloses nothing.
 
+pub mod cases;
 pub mod named;
 
 use std::time::Duration;

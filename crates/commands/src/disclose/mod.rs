@@ -7,6 +7,7 @@
 mod access;
 pub mod search;
 pub mod serve;
+mod served_search;
 
 use std::path::{Path, PathBuf};
 use std::time::Duration;

@@ -7,12 +7,14 @@
 use std::path::PathBuf;
 
 use bailiwick_answer::{Language, unsearched};
+use bailiwick_api::request::RequestView;
 use bailiwick_casework::correspondence::found::{FoundFile, in_words};
 use bailiwick_casework::disclose::lapse::{patience, too_late};
 use bailiwick_casework::files::write_new;
 use bailiwick_casework::found::Searched;
 use bailiwick_client::named::RequestName;
-use bailiwick_client::search::search_gaps;
+use bailiwick_client::recipient::Recipient;
+use bailiwick_client::search::{SearchResult, search_gaps};
 use bailiwick_envelope::request::Purpose;
 use bailiwick_service::failure::calls::search_failure;
 use bailiwick_service::failure::{Failure, ForFile, OrFail};
@@ -39,10 +41,8 @@ pub struct SearchOptions {
     pub wait_seconds: u64,
 }
 
-/// Runs the search, and writes the result to a file before the approvers' shares are deleted.
-pub(super) async fn run(caller: &Caller, options: &SearchOptions) -> Result<(), Failure> {
-    let recipient = caller.recipient()?;
-    let view = read_named(caller, &options.request, options.jurisdiction).await?;
+/// Refuses a request that is not a search.
+pub(super) fn check_is_search(view: &RequestView) -> Result<(), Failure> {
     if view.request.purpose != Purpose::Search {
         return Err(Failure::usage(
             "nobody was searched for",
@@ -50,20 +50,24 @@ pub(super) async fn run(caller: &Caller, options: &SearchOptions) -> Result<(), 
             "open them with `bailiwick disclose open`",
         ));
     }
-    let code = view.request.jurisdiction;
-    let wait = options.wait_seconds;
-    let gaps = search_gaps(&caller.cluster, &view)
-        .await
-        .or_fail("could not find out which records the search covers")?;
+    Ok(())
+}
+
+/// Runs an approved search, waiting up to `wait` seconds for the approvers. The search is not
+/// acknowledged yet, so it can be run again.
+pub(super) async fn search(
+    recipient: &Recipient,
+    view: &RequestView,
+    wait: u64,
+) -> Result<(SearchResult, FoundFile), Failure> {
     let result = recipient
-        .search(code, view.id, patience(&view, wait))
+        .search(view.request.jurisdiction, view.id, patience(view, wait))
         .await
         .map_err(|error| {
             let remedy = "enter the search again: `bailiwick request search --again`";
-            too_late(&view, &error, ["nobody was searched for", remedy])
+            too_late(view, &error, ["nobody was searched for", remedy])
                 .unwrap_or_else(|| search_failure(&error))
         })?;
-    super::access::record(&caller.profile, "open-search", &view)?;
     let labels = result
         .findings
         .iter()
@@ -74,6 +78,20 @@ pub(super) async fn run(caller: &Caller, options: &SearchOptions) -> Result<(), 
         .await
         .or_fail("could not read when the accounts had the number")?;
     let found = FoundFile::new(&result).with_spans(&result, &spans);
+    Ok((result, found))
+}
+
+/// Runs the search, and writes the result to a file before the approvers' shares are deleted.
+pub(super) async fn run(caller: &Caller, options: &SearchOptions) -> Result<(), Failure> {
+    let recipient = caller.recipient()?;
+    let view = read_named(caller, &options.request, options.jurisdiction).await?;
+    check_is_search(&view)?;
+    let wait = options.wait_seconds;
+    let gaps = search_gaps(&caller.cluster, &view)
+        .await
+        .or_fail("could not find out which records the search covers")?;
+    let (result, found) = search(&recipient, &view, wait).await?;
+    super::access::record(&caller.profile, "open-search", &view)?;
     let text = serde_json::to_string_pretty(&found).for_file(&options.out)?;
     write_new(&options.out, (text + "\n").as_bytes())?;
 

@@ -5,12 +5,14 @@
 //! GET  /v1/packages              list the available answers
 //! POST /v1/packages              open a released request, and write its package
 //! GET  /v1/packages/{request}    download a package as one ZIP file
+//! POST /v1/searches/{jurisdiction}/{request}    run an approved search
 //!
 //! FOLDER/<request>/              a package, as `disclose open --package` writes it
 //! FOLDER/<request>.order         the request's order, while the request is being opened
 //! FOLDER/<request>.accounts      the account of each subject, likewise
 //! FOLDER/<request>.certificate   the encryption certificate that a clerk supplied, likewise
 //! FOLDER/<request>.received      marks a delivery that has yet to be acknowledged
+//! FOLDER/<request>.found         the result of a search, which names people only by pseudonym
 //! FOLDER/access-log/             who opened and who downloaded which answer
 //! ```
 //!
@@ -27,10 +29,11 @@ use axum::extract::{DefaultBodyLimit, Path as InPath, State};
 use axum::http::StatusCode;
 use axum::http::header::CONTENT_TYPE;
 use axum::response::{IntoResponse, Response};
-use axum::routing::get;
+use axum::routing::{get, post};
 use axum::{Extension, Json, Router};
 use bailiwick_answer::package::MANIFEST;
-use bailiwick_api::packages::{PackageLine, PackageList, ToOpen};
+use bailiwick_api::desk::OfRequest;
+use bailiwick_api::packages::{PackageLine, PackageList, SearchOutcome, ToOpen};
 use bailiwick_api::request::RequestView;
 use bailiwick_casework::disclose::answer::AnswerOptions;
 use bailiwick_casework::disclose::deliveries::{self, acknowledge_noted};
@@ -107,6 +110,8 @@ pub struct ServeOptions {
 
 /// A request to open, and the channel on which to report the result.
 type OpenJob = (ToOpen, oneshot::Sender<Result<(), Failure>>);
+/// A search to run, and the channel on which to report the result.
+type SearchJob = (OfRequest, oneshot::Sender<Result<SearchOutcome, Failure>>);
 
 /// The state that the HTTP handlers share. The future that opens a request is not `Send`, so
 /// handlers queue that work for a separate task.
@@ -118,6 +123,7 @@ struct ServerState {
     access_log: AccessLog,
     cluster: Cluster,
     asked: mpsc::Sender<OpenJob>,
+    searches: mpsc::Sender<SearchJob>,
 }
 
 /// Serves the console until `stop`.
@@ -154,6 +160,7 @@ pub async fn run(
     };
     create_private_folder(&options.folder).for_file(&options.folder)?;
     let (asked, mut waiting) = mpsc::channel(OPEN_QUEUE_CAPACITY);
+    let (searches, mut waiting_searches) = mpsc::channel(OPEN_QUEUE_CAPACITY);
     let state = ServerState {
         folder: options.folder.clone(),
         kept: DAY * u32::from(options.keep_days),
@@ -162,6 +169,7 @@ pub async fn run(
         access_log: AccessLog::new(options.folder.join(ACCESS_LOG)),
         cluster: caller.cluster.clone(),
         asked,
+        searches,
     };
     let kept = state.kept;
     let section = ConsoleSection {
@@ -190,6 +198,10 @@ pub async fn run(
                 // Sending the result fails if the clerk has closed the page. The package still
                 // appears in the console's list of answers.
                 let _ = done.send(opened);
+            }
+            Some((of, done)) = waiting_searches.recv() => {
+                let search = super::served_search::run(&caller, &options.folder, of, WAIT_SECONDS);
+                let _ = done.send(Box::pin(search).await);
             }
             _ = look.tick() => acknowledge_noted(&options.folder, &acknowledge).await,
             () = stop.cancelled() => return Ok(()),
@@ -261,7 +273,8 @@ async fn open(caller: &Caller, folder: &Path, asked: &ToOpen) -> Result<(), Fail
 fn router(state: Arc<ServerState>) -> Router {
     let routes = Router::new()
         .route("/v1/packages", get(list).post(ask))
-        .route("/v1/packages/{request}", get(download));
+        .route("/v1/packages/{request}", get(download))
+        .route("/v1/searches/{jurisdiction}/{request}", post(search));
     guard(routes, &state)
         .layer(DefaultBodyLimit::max(CALL_BYTES))
         .with_state(state)
@@ -402,10 +415,6 @@ async fn ask(
     let role = AccessRole::AnswerClerk.as_str();
     let access = Access::new(caller.id.as_str(), role, "open-answer", &object);
     state.access_log.record_call(access).await?;
-    let stopping = || {
-        let reason = "the service is stopping: try again in a minute";
-        Problem::new(StatusCode::SERVICE_UNAVAILABLE, "call", "stopping", reason)
-    };
     let (done, opened) = oneshot::channel();
     state
         .asked
@@ -417,6 +426,31 @@ async fn ask(
         .map_err(|_| stopping())?
         .map_err(|failure| problem(&failure, "not_opened"))?;
     list(State(state), Extension(caller)).await
+}
+
+async fn search(
+    State(state): State<Arc<ServerState>>,
+    InPath(of): InPath<OfRequest>,
+) -> Result<Json<SearchOutcome>, Problem> {
+    state
+        .check(&BTreeSet::from([of.jurisdiction]), of.request)
+        .await?;
+    let (done, searched) = oneshot::channel();
+    state
+        .searches
+        .send((of, done))
+        .await
+        .map_err(|_| stopping())?;
+    searched
+        .await
+        .map_err(|_| stopping())?
+        .map(Json)
+        .map_err(|failure| problem(&failure, "not_opened"))
+}
+
+fn stopping() -> Problem {
+    let reason = "the service is stopping: try again in a minute";
+    Problem::new(StatusCode::SERVICE_UNAVAILABLE, "call", "stopping", reason)
 }
 
 async fn download(

@@ -4,13 +4,12 @@
 mod status;
 
 use bailiwick_casework::custody::{self, custodies};
+use bailiwick_casework::erasure::{self, CASE};
 use bailiwick_casework::profile::pseudonym_key;
-use bailiwick_client::erasure;
 use bailiwick_client::holdings::AskedAccounts;
 use bailiwick_client::intake::scope_line;
 use bailiwick_envelope::preservation::ErasureReceipt;
 use bailiwick_service::failure::{Failure, OrFail};
-use bailiwick_threshold::pseudonym;
 use bailiwick_types::account::spellings;
 use bailiwick_types::{Category, Jurisdiction, SubjectPseudonym, Timestamp};
 use clap::{Args, Subcommand};
@@ -56,9 +55,6 @@ pub struct RequestOptions {
     #[command(flatten)]
     pub confirm: ConfirmOptions,
 }
-
-/// The case reference under which the audit logs record the lookup of the subject's records.
-const CASE: &str = "erasure at the subject's request";
 
 /// The receipt of an erasure, for the subject. The audit log contains its digest.
 #[derive(Serialize)]
@@ -129,12 +125,18 @@ async fn request(caller: &Caller, options: &RequestOptions) -> Result<(), Failur
     let mut outcomes = Vec::new();
     for code in codes {
         // A failure in one jurisdiction does not stop the erasure in the others.
-        outcomes.push((code, erase(caller, code, &accounts, &mut receipts).await));
+        outcomes.push((
+            code,
+            erase(caller, code, &options.subject, &mut receipts).await,
+        ));
     }
     let erased = summarise(outcomes);
     // Print the receipts even after a failure, because they cannot be obtained anywhere else.
     if erased.is_ok() || !receipts.is_empty() {
-        show(&receipts, caller.output);
+        show(
+            &receipts.iter().map(receipt).collect::<Vec<_>>(),
+            caller.output,
+        );
     }
     erased
 }
@@ -191,17 +193,13 @@ fn left_out(codes: &[Jurisdiction], home: Jurisdiction) -> Option<String> {
 async fn erase(
     caller: &Caller,
     code: Jurisdiction,
-    accounts: &[String],
-    receipts: &mut Vec<Receipt>,
+    account: &str,
+    receipts: &mut Vec<ErasureReceipt>,
 ) -> Result<(), Failure> {
     let key = pseudonym_key(&caller.profile, code)?;
-    for account in accounts {
-        let erased = erasure::erase_subject(&caller.cluster, code, pseudonym(&key, account))
-            .await
-            .or_fail(format!("could not erase the subject's records in {code}"))?;
-        receipts.extend(erased.iter().map(receipt));
-    }
-    Ok(())
+    erasure::erase(&caller.cluster, (code, &key), account, receipts)
+        .await
+        .or_fail(format!("could not erase the subject's records in {code}"))
 }
 
 fn show(receipts: &[Receipt], output: Output) {

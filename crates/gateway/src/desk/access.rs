@@ -75,6 +75,21 @@ impl Desk {
         Ok(Reach(Some(self.people.now()?.places(&caller.id, post))))
     }
 
+    /// Returns the desk's jurisdictions in which the caller has the given job.
+    pub(super) fn places(
+        &self,
+        caller: &Identity,
+        post: Post,
+    ) -> Result<Vec<Jurisdiction>, Problem> {
+        let reach = self.reach(caller, post)?;
+        Ok(self
+            .custodies
+            .keys()
+            .copied()
+            .filter(|code| reach.covers(*code))
+            .collect())
+    }
+
     /// Checks that the caller may read a request's order. A clerk always may, and a member of the
     /// rights panel only if the request has come before the panel.
     pub(super) async fn check_order_reader(

@@ -3,21 +3,22 @@
 //! their signatures.
 
 use bailiwick_api::desk::{
-    AuthorityDetail, AuthorityList, ChangeDetail, ChangeList, ChangeTaken, OfChange,
-    OfJurisdiction, ProposedChange, RegisterPart, SignedObject,
+    AuthorityDetail, AuthorityList, AuthorityRecord, ChangeDetail, ChangeList, ChangeTaken,
+    OfChange, OfJurisdiction, ProposedChange, RegisterDetail, RegisterPart, SignedObject,
 };
-use bailiwick_api::register::{HandInChange, RegisteredAuthority, WaitingChange};
+use bailiwick_api::register::{ChangeByPasskey, HandInChange, RegisteredAuthority, WaitingChange};
 use bailiwick_client::register;
 use bailiwick_envelope::Canonical;
-use bailiwick_envelope::consent::{ChangeConsent, ChangeStep};
+use bailiwick_envelope::consent::{ChangeConsent, ChangeStep, PasskeyConsent};
 use bailiwick_envelope::proposal::Change;
 use bailiwick_envelope::schedule::Retention;
 use bailiwick_policy::AuthorityEntry;
 use bailiwick_service::http::{Call, Problem, canonical, check_signature, signed};
 use bailiwick_transport::Operation;
-use bailiwick_types::{ShardId, Timestamp};
+use bailiwick_types::{Digest, Identity, ShardId, Timestamp};
 
 use super::Desk;
+use super::access::PERSON;
 
 fn authority(registered: RegisteredAuthority) -> Option<AuthorityDetail> {
     // Skip an entry in a newer format that this build cannot decode.
@@ -50,7 +51,7 @@ pub(super) async fn list_authorities(
     })
 }
 
-fn change(waiting: WaitingChange) -> ChangeDetail {
+pub(super) fn change(waiting: WaitingChange) -> ChangeDetail {
     let (authority, policy) = match &waiting.change {
         Change::Authority(statement) => (Some(statement.name.clone()), None),
         Change::Policy(statement) => (None, Some(statement.version)),
@@ -77,6 +78,29 @@ pub(super) async fn list_changes(
         policy: page.policy.map(|(_, version)| version),
         changes: page.changes.into_iter().map(change).collect(),
     })
+}
+
+pub(super) async fn read_register(
+    desk: Call<Desk>,
+    asked: OfJurisdiction,
+) -> Result<RegisterDetail, Problem> {
+    desk.home_shard(asked.jurisdiction).await?;
+    let page = register::read_register(&desk.cluster, asked.jurisdiction).await?;
+    let mut detail = RegisterDetail::default();
+    for one in page.authorities {
+        let entry = hex::encode(&one.entry);
+        let mut record =
+            AuthorityRecord::new(entry, one.proposed_by, one.confirmed_by, one.since.into());
+        record.call_back = one.callback.map(|call| call.finding);
+        detail.authorities.push(record);
+    }
+    detail.changes = page
+        .changes
+        .into_iter()
+        .map(change)
+        .filter(|one| one.authority.is_some())
+        .collect();
+    Ok(detail)
 }
 
 /// Refuses a policy whose retention times allow no valid key periods. Once the current keys ran
@@ -125,6 +149,46 @@ impl Desk {
             due: due.into(),
         })
     }
+
+    /// Forwards a consent that a person has signed in the console, after checking that the passkey
+    /// is their own. `change` is the proposed change, or `None` for a confirmation.
+    async fn hand_in_by_passkey(
+        &self,
+        (caller, shard): (&Identity, ShardId),
+        (id, change): (Digest, Option<Change>),
+        signed: &str,
+    ) -> Result<ChangeTaken, Problem> {
+        let consent: PasskeyConsent = canonical("signed", signed)?;
+        let origin = self
+            .trust
+            .jurisdiction(shard.jurisdiction)
+            .filter(|trust| {
+                trust
+                    .panel
+                    .iter()
+                    .any(|one| one.person == caller.id && one.key == consent.key)
+            })
+            .map(|trust| trust.origin.clone())
+            .ok_or_else(|| {
+                let reason =
+                    "the desk's trust file does not list this passkey for you on the rights panel";
+                Problem::input("signed.key", "other_key", reason)
+            })?;
+        check_signature(
+            consent.change == id,
+            "signed.change",
+            consent.verify_in(&origin),
+        )?;
+        let message = ChangeByPasskey::new(shard, change, consent);
+        let due: Timestamp = self
+            .cluster
+            .call(Some(shard), Operation::ChangeByPasskey, &message)
+            .await?;
+        Ok(ChangeTaken {
+            change: id,
+            due: due.into(),
+        })
+    }
 }
 
 pub(super) async fn propose(
@@ -134,6 +198,13 @@ pub(super) async fn propose(
 ) -> Result<ChangeTaken, Problem> {
     let change: Change = canonical("change", &body.change)?;
     check_retention(&change)?;
+    if desk.caller.role == PERSON {
+        let shard = desk.home_shard(asked.jurisdiction).await?;
+        let change = (change.id(), Some(change));
+        return desk
+            .hand_in_by_passkey((&*desk.caller, shard), change, &body.signed)
+            .await;
+    }
     let consent: ChangeConsent = canonical("signed", &body.signed)?;
     let shard = desk.home_shard(asked.jurisdiction).await?;
     let is_same = consent.step == ChangeStep::Propose && consent.change == change.id();
@@ -145,6 +216,13 @@ pub(super) async fn confirm(
     asked: OfChange,
     body: SignedObject,
 ) -> Result<ChangeTaken, Problem> {
+    if desk.caller.role == PERSON {
+        let shard = desk.home_shard(asked.jurisdiction).await?;
+        let change = (asked.change, None);
+        return desk
+            .hand_in_by_passkey((&*desk.caller, shard), change, &body.signed)
+            .await;
+    }
     let consent: ChangeConsent = signed(&body)?;
     let shard = desk.home_shard(asked.jurisdiction).await?;
     let is_same = consent.step == ChangeStep::Confirm && consent.change == asked.change;

@@ -4,17 +4,22 @@
 
 use std::time::Duration;
 
-use bailiwick_api::desk::{HoldDetail, HoldList, HoldPart, HoldSigned, OfHold, PlaceHold};
+use bailiwick_api::desk::{
+    HoldCase, HoldCases, HoldDetail, HoldLink, HoldList, HoldPart, Nothing, OfHold, PlaceHold,
+};
 use bailiwick_api::desk::{OfJurisdiction, SignedObject};
-use bailiwick_api::hold::{DecideHold, HoldStep, HoldView};
+use bailiwick_api::hold::{DecideHold, HoldStep};
 use bailiwick_casework::holds::NewHold;
+use bailiwick_casework::holds::cases::{self, Listing, detail as hold};
+use bailiwick_casework::review::views;
 use bailiwick_client::holds;
-use bailiwick_client::intake::{Intake, scope_line};
+use bailiwick_client::intake::{Intake, find_requests, scope_line};
 use bailiwick_client::normalise::may_be_phone;
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::hold::{HoldDecision, HoldOrder};
 use bailiwick_envelope::preservation::HoldOrigin;
 use bailiwick_policy::Law;
+use bailiwick_service::access::Post;
 use bailiwick_service::clock;
 use bailiwick_service::http::{Call, Problem, canonical, check_signature, signed};
 use bailiwick_threshold::named_pseudonym;
@@ -31,32 +36,6 @@ const HOUR: Duration = Duration::from_secs(3600);
 /// The range of a hold's duration in days. No policy may allow more.
 const DAYS: std::ops::RangeInclusive<u32> = 1..=366;
 
-/// Converts a hold to the desk's JSON form.
-fn hold(view: &HoldView) -> HoldDetail {
-    let order = &view.order;
-    let signed = view.decisions.iter().map(|(decision, _)| HoldSigned {
-        role: decision.role,
-        slot: decision.slot,
-        step: decision.statement.action.as_str().to_owned(),
-        until: decision.statement.until.into(),
-    });
-    HoldDetail {
-        id: view.id,
-        jurisdiction: order.jurisdiction,
-        state: view.phase.as_str().to_owned(),
-        authority: order.authority.clone(),
-        basis: order.basis.clone(),
-        entered_by: order.entered_by.clone(),
-        received_at: view.logged_at.into(),
-        until: view.until.into(),
-        extensions: view.extensions,
-        persons: view.terms.quorum,
-        signed: signed.collect(),
-        request: view.request,
-        to_sign: hex::encode(order.to_bytes()),
-    }
-}
-
 pub(super) async fn list(desk: Call<Desk>, part: HoldPart) -> Result<HoldList, Problem> {
     desk.home_shard(part.jurisdiction).await?;
     let page = holds::read_hold_page(&desk.cluster, part.jurisdiction, part.after).await?;
@@ -71,6 +50,49 @@ pub(super) async fn read(desk: Call<Desk>, asked: OfHold) -> Result<HoldDetail, 
     let found = holds::read_hold(&desk.cluster, asked.jurisdiction, asked.hold).await?;
     let missing = || Problem::missing("hold", "no hold has this id");
     found.as_ref().map(hold).ok_or_else(missing)
+}
+
+pub(super) async fn list_cases(desk: Call<Desk>, _: Nothing) -> Result<HoldCases, Problem> {
+    let codes = desk.places(&desk.caller, Post::Clerk)?;
+    Ok(cases::list(&desk.cluster, &codes, Listing::All, cases::case).await)
+}
+
+pub(super) async fn read_case(desk: Call<Desk>, asked: OfHold) -> Result<HoldCase, Problem> {
+    let code = asked.jurisdiction;
+    desk.home_shard(code).await?;
+    let view = cases::read(&desk.cluster, code, asked.hold).await?;
+    let subjects = view.order.scope.iter().map(|line| line.subject).collect();
+    let found = find_requests(&desk.cluster, code, subjects, None).await?;
+    let mut case = cases::case(&view);
+    case.requests = found.requests.into_iter().map(views::elsewhere).collect();
+    Ok(case)
+}
+
+pub(super) async fn link(
+    desk: Call<Desk>,
+    asked: OfHold,
+    body: HoldLink,
+) -> Result<HoldDetail, Problem> {
+    desk.home_shard(asked.jurisdiction).await?;
+    let step = HoldStep::Link {
+        hold: asked.hold,
+        request: body.request,
+    };
+    Ok(hold(
+        &holds::hold(&desk.cluster, asked.jurisdiction, step).await?,
+    ))
+}
+
+pub(super) async fn cancel(
+    desk: Call<Desk>,
+    asked: OfHold,
+    _: Nothing,
+) -> Result<HoldDetail, Problem> {
+    desk.home_shard(asked.jurisdiction).await?;
+    let step = HoldStep::Cancel { hold: asked.hold };
+    Ok(hold(
+        &holds::hold(&desk.cluster, asked.jurisdiction, step).await?,
+    ))
 }
 
 fn origin(ask: &PlaceHold) -> Result<HoldOrigin, Problem> {

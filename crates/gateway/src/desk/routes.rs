@@ -6,7 +6,7 @@ use std::sync::Arc;
 use bailiwick_service::http::{Route, get, post};
 
 use super::Desk;
-use super::{arrivals, authorities, cases, holds, office, orders, requests, signers};
+use super::{arrivals, authorities, cases, erasures, holds, office, orders, pending, reports, requests, signers};
 
 /// Returns all of the desk's routes.
 pub(super) fn routes() -> Vec<Route<Arc<Desk>>> {
@@ -220,6 +220,54 @@ pub(super) fn routes() -> Vec<Route<Arc<Desk>>> {
             "handInHoldDecision",
             "Hand in what a reviewer signed about a preservation: it begins or is refused, lasts longer, or ends.",
             holds::decide,
+        ),
+        post(
+            "/v1/holds/{jurisdiction}/{hold}/link",
+            "linkHold",
+            "Link a preservation to a request about the same accounts.",
+            holds::link,
+        ),
+        post(
+            "/v1/holds/{jurisdiction}/{hold}/cancellation",
+            "cancelHold",
+            "Cancel a preservation that reviewers have not agreed to yet.",
+            holds::cancel,
+        ),
+        get(
+            "/v1/preservations",
+            "listPreservations",
+            "List the preservations of all the clerk's jurisdictions.",
+            holds::list_cases,
+        ),
+        get(
+            "/v1/preservations/{jurisdiction}/{hold}",
+            "readPreservation",
+            "Read a preservation with the requests about its accounts.",
+            holds::read_case,
+        ),
+        get(
+            "/v1/pending",
+            "listPending",
+            "List the preservations and changes of a register that may need attention.",
+            pending::read,
+        ),
+        post(
+            "/v1/erasures/{jurisdiction}",
+            "eraseAccount",
+            "Erase a user's records, with the signature of the clerk's passkey.",
+            erasures::erase,
+        ),
+        get(
+            "/v1/reports/{quarter}",
+            "buildReport",
+            "Build a quarter's transparency report from the audit logs.",
+            reports::build,
+        ),
+        get(
+            "/v1/register/{jurisdiction}",
+            "readRegister",
+            "Read a jurisdiction's whole register, with the changes that wait.",
+            authorities::read_register,
         ),
         get(
             "/v1/authorities/{jurisdiction}",

@@ -86,10 +86,18 @@ table! {
     "POST /v1/holds/{jurisdiction}", Program | Clerk, Jurisdiction, "place-hold";
     "GET /v1/holds/{jurisdiction}/{hold}", Program | Clerk, Jurisdiction;
     "POST /v1/holds/{jurisdiction}/{hold}/decisions", Program, Always, "decide-hold";
+    "POST /v1/holds/{jurisdiction}/{hold}/link", Program | Clerk, Jurisdiction, "link-hold";
+    "POST /v1/holds/{jurisdiction}/{hold}/cancellation", Clerk, Jurisdiction, "cancel-hold";
+    "GET /v1/preservations", Clerk, Jurisdiction, "list-holds";
+    "GET /v1/preservations/{jurisdiction}/{hold}", Clerk, Jurisdiction, "read-hold";
+    "GET /v1/pending", Clerk | Panel, Jurisdiction;
+    "POST /v1/erasures/{jurisdiction}", Clerk, Jurisdiction, "erase";
+    "GET /v1/reports/{quarter}", Clerk, Jurisdiction, "build-report";
+    "GET /v1/register/{jurisdiction}", Clerk | Panel, Jurisdiction, "read-register";
     "GET /v1/authorities/{jurisdiction}", Program | Clerk, Jurisdiction;
     "GET /v1/changes/{jurisdiction}", Program, Always;
-    "POST /v1/changes/{jurisdiction}", Program, Always;
-    "POST /v1/changes/{jurisdiction}/{change}/confirmations", Program, Always;
+    "POST /v1/changes/{jurisdiction}", Program | Panel, Jurisdiction, "propose-change";
+    "POST /v1/changes/{jurisdiction}/{change}/confirmations", Program | Panel, Jurisdiction, "confirm-change";
 }
 
 table! {
@@ -107,6 +115,10 @@ table! {
     "POST /v1/cases/{jurisdiction}/{request}/decisions", Reviewer, Jurisdiction, "decide";
     "GET /v1/cases/{jurisdiction}/{request}/second-look", Reviewer, Jurisdiction;
     "POST /v1/cases/{jurisdiction}/{request}/second-look", Reviewer, Jurisdiction, "take-back";
+    "GET /v1/pending", Reviewer, Jurisdiction;
+    "GET /v1/preservations", Reviewer, Jurisdiction, "list-holds";
+    "GET /v1/preservations/{jurisdiction}/{hold}", Reviewer, Jurisdiction, "read-hold";
+    "POST /v1/preservations/{jurisdiction}/{hold}/decisions", Reviewer, Jurisdiction, "decide-hold";
 }
 
 table! {
@@ -116,6 +128,7 @@ table! {
     "GET /v1/packages", AnswerClerk, Jurisdiction;
     "POST /v1/packages", AnswerClerk, NotStopped;
     "GET /v1/packages/{request}", AnswerClerk, NotStopped, "download-answer";
+    "POST /v1/searches/{jurisdiction}/{request}", AnswerClerk, NotStopped, "open-search";
 }
 
 table! {

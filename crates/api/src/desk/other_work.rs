@@ -1,0 +1,213 @@
+//! The JSON types behind the consoles' pages for work other than requests: preservations, the
+//! register of authorities, erasures and the quarterly report.
+
+use bailiwick_types::{Jurisdiction, Name, RequestId};
+use serde::{Deserialize, Serialize};
+
+use super::{AskedElsewhere, ChangeDetail, HoldDetail, redacted_debug};
+use crate::moment::Moment;
+use crate::schema::shapes;
+
+shapes! {
+    /// A hold with the details that its page shows.
+    #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+    #[non_exhaustive]
+    pub struct HoldCase {
+        /// The hold.
+        pub hold: HoldDetail,
+        /// The reference of the provider's own case, if no authority asked for the hold.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub moderation_case: Option<String>,
+        /// The officer who signed the authority's order, if one did.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub officer: Option<Name>,
+        /// The number of extensions that the policy allows.
+        pub extensions_allowed: u32,
+        /// The name of the signer of each decision in `hold.signed`.
+        pub signers: Vec<Name>,
+        /// For a reviewer: the decisions that they can sign now, each as the canonical bytes of the
+        /// unsigned decision in hexadecimal.
+        pub offers: Vec<String>,
+        /// For a clerk: the latest requests about the same accounts.
+        pub requests: Vec<AskedElsewhere>,
+    }
+
+    /// The holds of all jurisdictions in which the caller works.
+    #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+    #[non_exhaustive]
+    pub struct HoldCases {
+        /// The holds.
+        pub holds: Vec<HoldCase>,
+        /// The jurisdictions that did not answer.
+        pub missing: Vec<Jurisdiction>,
+    }
+
+    /// The body that links a hold to a request.
+    #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+    #[serde(deny_unknown_fields)]
+    #[non_exhaustive]
+    pub struct HoldLink {
+        /// The request.
+        pub request: RequestId,
+    }
+
+    /// The holds and the changes of the register that may need the caller's attention.
+    #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+    #[non_exhaustive]
+    pub struct Pending {
+        /// The most urgent of the holds that are active or waiting for agreement.
+        pub holds: Vec<HoldCase>,
+        /// For a member of the rights panel: the changes of a register that wait for a second person.
+        pub changes: Vec<PendingChange>,
+        /// The jurisdictions in which the caller works.
+        pub jurisdictions: Vec<Jurisdiction>,
+    }
+
+    /// A change that waits for a second person.
+    #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+    #[non_exhaustive]
+    pub struct PendingChange {
+        /// The jurisdiction whose register changes.
+        pub jurisdiction: Jurisdiction,
+        /// The change.
+        pub change: ChangeDetail,
+    }
+
+    /// A jurisdiction's whole register of authorities.
+    #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+    #[non_exhaustive]
+    pub struct RegisterDetail {
+        /// The authorities, ordered by name.
+        pub authorities: Vec<AuthorityRecord>,
+        /// The changes of authorities that have not taken effect yet.
+        pub changes: Vec<ChangeDetail>,
+    }
+
+    /// An authority's whole entry, with the people who vouch for it.
+    #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+    #[non_exhaustive]
+    pub struct AuthorityRecord {
+        /// The entry: canonical bytes, hexadecimal.
+        pub entry: String,
+        /// The person who proposed the entry.
+        pub proposed_by: Name,
+        /// The person who confirmed the entry.
+        pub confirmed_by: Name,
+        /// When the entry took effect.
+        pub since: Moment,
+        /// The notes of the call that verified the authority.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub call_back: Option<String>,
+    }
+
+    /// A user's request for erasure, which a clerk has signed with a passkey.
+    #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+    #[serde(deny_unknown_fields)]
+    #[non_exhaustive]
+    pub struct SignedErasure {
+        /// The account's id.
+        pub account: String,
+        /// The time of signing, in minutes since 1970.
+        pub signed_at: u32,
+        /// The passkey's assertion: canonical bytes, hexadecimal.
+        pub assertion: String,
+    }
+
+    /// The receipts of an erasure in one jurisdiction.
+    #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+    #[non_exhaustive]
+    pub struct ErasureReceipts {
+        /// Each receipt: canonical bytes, hexadecimal.
+        pub receipts: Vec<String>,
+    }
+
+    /// Identifies a quarter.
+    #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+    #[serde(deny_unknown_fields)]
+    #[non_exhaustive]
+    pub struct OfQuarter {
+        /// The quarter, such as `2026-Q4`.
+        pub quarter: String,
+    }
+
+    /// A quarter's transparency report.
+    #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+    #[non_exhaustive]
+    pub struct QuarterReport {
+        /// Whether the quarter is over in every jurisdiction that the report covers.
+        pub closed: bool,
+        /// Whether the opened leaves identify users by tags, and so must not be published.
+        pub has_tags: bool,
+        /// The jurisdictions that the report covers.
+        pub jurisdictions: Vec<Jurisdiction>,
+        /// The jurisdictions that are left out, because their logs have no counts for the quarter or
+        /// the caller does not work there.
+        pub left_out: Vec<Jurisdiction>,
+        /// The report's files.
+        pub files: Vec<ReportFile>,
+    }
+
+    /// One file of a transparency report.
+    #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+    #[non_exhaustive]
+    pub struct ReportFile {
+        /// The file's path in the report's folder.
+        pub name: String,
+        /// The file's contents.
+        pub text: String,
+    }
+}
+
+redacted_debug!(SignedErasure, ErasureReceipts);
+
+impl HoldCase {
+    /// Creates the case of a hold, without further details.
+    pub fn new(hold: HoldDetail) -> Self {
+        Self {
+            hold,
+            moderation_case: None,
+            officer: None,
+            extensions_allowed: 0,
+            signers: Vec::new(),
+            offers: Vec::new(),
+            requests: Vec::new(),
+        }
+    }
+}
+
+impl HoldLink {
+    /// Creates the body for a request.
+    pub fn new(request: RequestId) -> Self {
+        Self { request }
+    }
+}
+
+impl PendingChange {
+    /// Creates the entry for a change in a jurisdiction.
+    pub fn new(jurisdiction: Jurisdiction, change: ChangeDetail) -> Self {
+        Self {
+            jurisdiction,
+            change,
+        }
+    }
+}
+
+impl AuthorityRecord {
+    /// Creates a record without notes of a call.
+    pub fn new(entry: String, proposed_by: Name, confirmed_by: Name, since: Moment) -> Self {
+        Self {
+            entry,
+            proposed_by,
+            confirmed_by,
+            since,
+            call_back: None,
+        }
+    }
+}
+
+impl ReportFile {
+    /// Creates a file with its contents.
+    pub fn new(name: String, text: String) -> Self {
+        Self { name, text }
+    }
+}

@@ -1,0 +1,69 @@
+//! Shows holds to this approver's reviewers, and forwards the decisions that they have signed with a
+//! passkey. The vaults and every approver check those decisions again.
+
+use bailiwick_api::desk::{HoldCase, HoldCases, Nothing, OfHold, Pending, SignedObject};
+use bailiwick_api::hold::{DecideHoldByPasskey, HoldView};
+use bailiwick_casework::holds::cases::{self, Listing};
+use bailiwick_envelope::hold::SignedHoldDecision;
+use bailiwick_service::http::{Call, Problem, check_signature, signed};
+use bailiwick_transport::Operation;
+use bailiwick_types::ShardId;
+
+use super::Console;
+use super::decisions::check_author;
+
+/// Converts a hold, with the decisions that the caller can sign.
+fn case(console: &Call<Console>, view: &HoldView) -> HoldCase {
+    let seat = console.seat();
+    cases::case_for(view, &console.caller.id, (seat.role, seat.slot))
+}
+
+async fn listed(console: &Call<Console>, listing: Listing) -> Result<HoldCases, Problem> {
+    let codes = console.places(&console.caller.id)?;
+    Ok(cases::list(&console.cluster, &codes, listing, |view| {
+        case(console, view)
+    })
+    .await)
+}
+
+pub(super) async fn list(console: Call<Console>, _: Nothing) -> Result<HoldCases, Problem> {
+    listed(&console, Listing::All).await
+}
+
+pub(super) async fn pending(console: Call<Console>, _: Nothing) -> Result<Pending, Problem> {
+    let mut pending = Pending::default();
+    pending.holds = listed(&console, Listing::Urgent).await?.holds;
+    pending.jurisdictions = console.places(&console.caller.id)?;
+    Ok(pending)
+}
+
+pub(super) async fn read(console: Call<Console>, asked: OfHold) -> Result<HoldCase, Problem> {
+    console.custody(asked.jurisdiction)?;
+    let view = cases::read(&console.cluster, asked.jurisdiction, asked.hold).await?;
+    Ok(case(&console, &view))
+}
+
+pub(super) async fn hand_in(
+    console: Call<Console>,
+    asked: OfHold,
+    body: SignedObject,
+) -> Result<HoldCase, Problem> {
+    let (trust, _) = console.custody(asked.jurisdiction)?;
+    let decision: SignedHoldDecision = signed(&body)?;
+    let at = (decision.role, decision.slot);
+    check_author(
+        at,
+        &decision.reviewer,
+        (trust, console.seat()),
+        &console.caller.id,
+    )?;
+    let is_same = decision.statement.hold == asked.hold;
+    check_signature(is_same, "signed.hold", decision.verify_in(trust.origin()))?;
+    let shard = ShardId::home(asked.jurisdiction);
+    let message = DecideHoldByPasskey::new(shard, decision);
+    let view: HoldView = console
+        .cluster
+        .call(Some(shard), Operation::DecideHoldByPasskey, &message)
+        .await?;
+    Ok(case(&console, &view))
+}

@@ -1,0 +1,39 @@
+//! Lists the holds and the changes of a register that may need a clerk or the rights panel.
+
+use bailiwick_api::desk::{Nothing, Pending, PendingChange};
+use bailiwick_casework::holds::cases::{self, Listing};
+use bailiwick_client::register::read_register_page;
+use bailiwick_service::access::Post;
+use bailiwick_service::http::{Call, Problem};
+use futures::future::join_all;
+
+use super::Desk;
+use super::authorities::change;
+
+/// A jurisdiction that does not answer is left out, and the list of tasks already reports it.
+pub(super) async fn read(desk: Call<Desk>, _: Nothing) -> Result<Pending, Problem> {
+    let as_clerk = desk.places(&desk.caller, Post::Clerk)?;
+    let on_panel = desk.places(&desk.caller, Post::Panel)?;
+    let mut pending = Pending::default();
+    pending.holds = cases::list(&desk.cluster, &as_clerk, Listing::Urgent, cases::case)
+        .await
+        .holds;
+    let reads: Vec<_> = on_panel
+        .iter()
+        .map(|code| read_register_page(&desk.cluster, *code, None))
+        .collect();
+    let pages = join_all(reads).await;
+    for (code, page) in on_panel.iter().zip(pages) {
+        pending.changes.extend(
+            page.into_iter()
+                .flat_map(|page| page.changes)
+                .map(change)
+                .filter(|one| one.authority.is_some() && one.confirmed_by.is_none())
+                .map(|one| PendingChange::new(*code, one)),
+        );
+    }
+    pending.jurisdictions = [as_clerk, on_panel].concat();
+    pending.jurisdictions.sort();
+    pending.jurisdictions.dedup();
+    Ok(pending)
+}
