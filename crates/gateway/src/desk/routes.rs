@@ -6,7 +6,10 @@ use std::sync::Arc;
 use bailiwick_service::http::{Route, get, post};
 
 use super::Desk;
-use super::{arrivals, authorities, cases, erasures, holds, office, orders, pending, reports, requests, signers};
+use super::{
+    arrivals, authorities, cases, erasures, holds, office, orders, pending, reports, requests,
+    signers,
+};
 
 /// Returns all of the desk's routes.
 pub(super) fn routes() -> Vec<Route<Arc<Desk>>> {

@@ -212,7 +212,7 @@ fn a_partition_keeps_held_records_until_both_committees_have_signed_the_release(
     forged.role = Role::LegalReview;
     let half = SignedHold {
         order: order.clone(),
-        decisions: vec![one, forged],
+        decisions: vec![one.into(), forged.into()],
     };
     prove(&mut further, Some(HomeProof::Holds(vec![half])));
     assert_eq!(survivors(&mut further), 6);

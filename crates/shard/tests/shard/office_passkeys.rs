@@ -130,8 +130,17 @@ fn a_passkey_agrees_to_a_hold_and_its_owner_counts_once() {
     let second = decide(&mut world, order.id(), placing, (Role::LegalReview, 1));
     assert_eq!(second, stands(Phase::Active, until));
     // Other partitions verify the decisions themselves, so they need the passkey's signature too.
-    let proof = query::signed_hold(&world.store, order.id(), world.now).unwrap().unwrap();
-    assert_eq!(proof.decisions.iter().filter(|one| one.verify().is_ok()).count(), 2);
+    let proof = query::signed_hold(&world.store, order.id(), world.now)
+        .unwrap()
+        .unwrap();
+    assert_eq!(
+        proof
+            .decisions
+            .iter()
+            .filter(|one| one.verify().is_ok())
+            .count(),
+        2
+    );
 }
 
 #[test]
