@@ -7,6 +7,7 @@ use std::collections::HashMap;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+use bailiwick_types::Name;
 use futures::future::BoxFuture;
 use tokio::time::Instant;
 
@@ -65,8 +66,9 @@ bailiwick_types::debug_as!(Pool: "Pool");
 #[derive(Default)]
 struct Slot {
     connection: Option<Connection>,
-    /// Whether the peer was ever reached. A peer that has not started yet is not logged as lost.
-    was_connected: bool,
+    /// The name of the peer that was reached last. A peer that has not started yet is not logged as
+    /// lost.
+    reached: Option<Name>,
     failures: u32,
     /// Why the last attempt failed.
     reason: String,
@@ -136,20 +138,21 @@ impl Pool {
         let options = self.options.connect.clone();
         match Connection::connect(address, &self.tls, expect, options).await {
             Ok(connection) => {
-                if slot.failures > 0 && slot.was_connected {
+                if slot.failures > 0 && slot.reached.is_some() {
                     tracing::info!(address, peer = %connection.peer().id, "a peer is back");
                 }
                 *slot = Slot {
                     connection: Some(connection.clone()),
-                    was_connected: true,
+                    reached: Some(connection.peer().id.clone()),
                     ..Slot::default()
                 };
                 Ok(connection)
             }
             Err(error) => {
-                if slot.failures == 0 && slot.was_connected {
+                if slot.failures == 0 && let Some(peer) = &slot.reached {
                     tracing::warn!(
                         address,
+                        %peer,
                         error = &error as &dyn std::error::Error,
                         "lost a peer"
                     );
