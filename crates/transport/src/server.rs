@@ -16,7 +16,6 @@ use futures::future::BoxFuture;
 use tokio::io::{AsyncWriteExt, split};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::time::{Instant, timeout};
-use tokio_rustls::TlsAcceptor;
 use tokio_rustls::server::TlsStream;
 use tokio_util::sync::CancellationToken;
 
@@ -25,6 +24,7 @@ use crate::duplex::lock;
 use crate::error::Refusal;
 use crate::frame::{ErrorClass, Frame, FrameError, Hello, Kind, error_frame};
 use crate::limits::{HEADER_BYTES, HELLO_BYTES};
+use crate::list_exchange;
 use crate::operation::Operation;
 use crate::session;
 use crate::stream::{StreamReceiver, StreamSender};
@@ -256,7 +256,8 @@ impl Context {
         };
         self.leave_handshake(number);
         match greeted {
-            Ok((stream, reader, place)) => {
+            Ok(None) => {}
+            Ok(Some((stream, reader, place))) => {
                 let peer = place.peer.clone();
                 if let Some(reason) = session::run(self.clone(), place, stream, reader).await {
                     self.refuse(reason, Some(&peer));
@@ -272,23 +273,26 @@ impl Context {
         tracing::debug!(reason = reason.as_str(), peer, "refused");
     }
 
-    /// Runs the TLS handshake, checks the connection limits, and exchanges hellos.
-    async fn greet(self: &Arc<Self>, socket: TcpStream) -> Result<Greeted, RefusalReason> {
+    /// Runs the TLS handshake, checks the connection limits, and exchanges hellos. Returns `None`
+    /// if the peer came only to exchange revocation lists.
+    async fn greet(self: &Arc<Self>, socket: TcpStream) -> Result<Option<Greeted>, RefusalReason> {
         // Failing to set `TCP_NODELAY` only affects latency, so it is no reason to refuse.
         let _ = socket.set_nodelay(true);
         let pending = PendingHandshake::new(&self.tls);
-        let stream = TlsAcceptor::from(self.tls.server_config())
-            .accept(socket)
+        let stream = list_exchange::accept(socket, &self.tls, self.tls.server_config())
             .await
             .map_err(|error| {
                 tracing::debug!(%error, "handshake failed");
                 RefusalReason::Handshake
             })?;
+        let Some(stream) = stream else {
+            return Ok(None);
+        };
         let peer = Self::peer_of(&stream, pending)?;
         let (read, mut write) = split(stream);
         let mut reader = FrameReader::new(read);
         match self.exchange_hellos(&mut reader, &mut write, peer).await {
-            Ok(place) => Ok((write, reader, place)),
+            Ok(place) => Ok(Some((write, reader, place))),
             Err((reason, answer)) => {
                 if let Some(frame) = answer {
                     // The peer may be gone; the refusal is counted anyway.

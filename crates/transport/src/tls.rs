@@ -7,11 +7,13 @@
 //! everything and swaps it in at once. Servers fetch the current configuration for each new
 //! connection, and check their open connections against it.
 
+mod lists;
+
 use std::collections::BTreeMap;
 use std::fs;
 use std::io::Read;
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
+use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant, SystemTime};
 
 use arc_swap::ArcSwap;
@@ -28,10 +30,14 @@ use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
 use x509_parser::prelude::{FromDer, X509Certificate};
 
+use crate::duplex::lock;
 use crate::limits::{EXPIRY_NOTICE, EXPIRY_REMINDER_PERIOD, TLS_FILE_BYTES};
+use crate::list_exchange::ALPN_LISTS;
 use crate::peer::{ExpectedPeer, IdentityError, peer_identity};
-use crate::revocations::{RevocationList, Revocations};
+use crate::revocations::{Authority, List, RevocationList, newest_first, newest_of_each};
 use crate::verifier::{ByRole, PeerVerifier, ServerChain, ServerVerifier};
+
+pub(crate) use lists::Editions;
 
 /// The ALPN protocol name of this crate's framed protocol.
 pub const ALPN_FRAMES: &[u8] = b"bailiwick/1";
@@ -52,7 +58,8 @@ pub struct TlsFiles {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub families: Vec<AuthorityFamily>,
     /// The PEM file with the revocation lists. If it is set, every certificate authority in use needs a current list in
-    /// it, because a certificate of unknown status is refused.
+    /// it, because a certificate of unknown status is refused. The process then also gets newer lists from the vaults,
+    /// and passes its own on.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub revocations: Option<PathBuf>,
 }
@@ -123,11 +130,35 @@ pub enum TlsError {
     Verifier(#[from] rustls::server::VerifierBuilderError),
 }
 
-/// The immutable configurations built from one load of the TLS files.
-struct Loaded {
+/// The content of the TLS files.
+struct Material {
     identity: Identity,
     not_after: Timestamp,
-    revocations: Vec<RevocationList>,
+    chain: Vec<CertificateDer<'static>>,
+    key: PrivateKeyDer<'static>,
+    roots: ByRole<Arc<RootCertStore>>,
+    authorities: Vec<Authority>,
+    /// The lists in the configured file. Without any, revocation is not checked.
+    lists: Vec<List>,
+}
+
+/// Whether a verifier refuses the certificates of an authority whose list has expired.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum ExpiredLists {
+    Refuse,
+    /// Only for connections that can carry nothing but newer lists.
+    Tolerate,
+}
+
+/// The immutable configurations built from one load of the TLS files, and from the kept lists.
+struct Loaded {
+    material: Arc<Material>,
+    /// The newest authentic list of each authority, which this process passes on to its peers.
+    kept: Vec<List>,
+    /// The list in force for each authority.
+    revocations: Vec<List>,
+    server_lists: Arc<ServerConfig>,
+    server_verifier_lists: ServerVerifier,
     server: Arc<ServerConfig>,
     server_http: Arc<ServerConfig>,
     client: ClientConfig,
@@ -140,7 +171,11 @@ struct Loaded {
 pub struct TlsIdentity {
     files: TlsFiles,
     trust_domain: Name,
+    /// The file in which the kept revocation lists survive a restart.
+    kept_file: Option<PathBuf>,
     current: ArcSwap<Loaded>,
+    /// Locked while `current` is replaced, so that a reload cannot undo the adoption of a list.
+    changing: Mutex<()>,
     generation: watch::Sender<u64>,
 }
 
@@ -153,48 +188,82 @@ impl TlsIdentity {
     /// # Errors
     /// [`TlsError`] names the file and what is wrong with it.
     pub fn load(files: TlsFiles, trust_domain: Name) -> Result<Arc<Self>, TlsError> {
-        let loaded = Loaded::from_files(&files, &trust_domain)?;
+        Self::load_from(files, trust_domain, None)
+    }
+
+    /// Works like [`TlsIdentity::load`], and also uses the revocation lists in the file `kept`, if
+    /// it exists. Newer lists from peers are saved there.
+    ///
+    /// # Errors
+    /// As [`TlsIdentity::load`].
+    pub fn load_with_kept_lists(
+        files: TlsFiles,
+        trust_domain: Name,
+        kept: PathBuf,
+    ) -> Result<Arc<Self>, TlsError> {
+        Self::load_from(files, trust_domain, Some(kept))
+    }
+
+    fn load_from(
+        files: TlsFiles,
+        trust_domain: Name,
+        kept_file: Option<PathBuf>,
+    ) -> Result<Arc<Self>, TlsError> {
+        let kept = kept_file.as_deref().map(lists::read).unwrap_or_default();
+        let loaded = Loaded::from_files(&files, &trust_domain, kept)?;
         Ok(Arc::new(Self {
             files,
             trust_domain,
+            kept_file,
+            changing: Mutex::default(),
             current: ArcSwap::from_pointee(loaded),
             generation: watch::Sender::new(0),
         }))
     }
 
     /// Loads the same files again and swaps everything at once. On an error the old
-    /// configuration stays in force.
+    /// configuration stays in force. A revocation list in force is never replaced by an older one.
     ///
     /// # Errors
     /// As [`TlsIdentity::load`], and [`TlsError::IdentityChanged`].
     pub fn reload(&self) -> Result<(), TlsError> {
-        let loaded = Loaded::from_files(&self.files, &self.trust_domain)?;
+        let _changing = lock(&self.changing);
+        let kept = self.kept_lists();
+        let loaded = Loaded::from_files(&self.files, &self.trust_domain, kept.clone())?;
         let expected = self.identity();
-        if loaded.identity != expected {
+        if loaded.material.identity != expected {
             return Err(TlsError::IdentityChanged {
                 expected: Box::new(expected),
-                found: Box::new(loaded.identity),
+                found: Box::new(loaded.material.identity.clone()),
             });
         }
-        self.current.store(Arc::new(loaded));
-        self.generation.send_modify(|generation| *generation += 1);
+        if loaded.kept != kept {
+            self.save(&loaded.kept);
+        }
+        self.install(Arc::new(loaded));
         Ok(())
+    }
+
+    fn install(&self, loaded: Arc<Loaded>) {
+        self.current.store(loaded);
+        self.generation.send_modify(|generation| *generation += 1);
     }
 
     /// Returns this process's identity, from its certificate.
     pub fn identity(&self) -> Identity {
-        self.current.load().identity.clone()
+        self.current.load().material.identity.clone()
     }
 
     /// Returns the last instant at which this process's certificate is valid.
     pub fn not_after(&self) -> Timestamp {
-        self.current.load().not_after
+        self.current.load().material.not_after
     }
 
     /// Returns the newest revocation list of each certificate authority that has one. The result is
     /// empty if no lists are configured.
     pub fn revocation_lists(&self) -> Vec<RevocationList> {
-        self.current.load().revocations.clone()
+        let loaded = self.current.load();
+        loaded.revocations.iter().map(|list| list.summary.clone()).collect()
     }
 
     /// Returns whether any authority's newest revocation list expired at least `time` ago.
@@ -204,7 +273,7 @@ impl TlsIdentity {
             .load()
             .revocations
             .iter()
-            .any(|list| list.ends <= since)
+            .any(|list| list.summary.ends <= since)
     }
 
     /// Returns the server configuration for the framed protocol, [`ALPN_FRAMES`].
@@ -217,11 +286,25 @@ impl TlsIdentity {
         self.current.load().server_http.clone()
     }
 
+    /// Returns the server configuration for exchanging revocation lists.
+    pub(crate) fn server_config_lists(&self) -> Arc<ServerConfig> {
+        self.current.load().server_lists.clone()
+    }
+
+    /// Returns a client configuration for exchanging revocation lists. It also offers the framed
+    /// protocol, so that the handshake with a vault of an earlier release succeeds.
+    pub(crate) fn client_config_lists_for(&self, expected: &ExpectedPeer) -> Arc<ClientConfig> {
+        let loaded = self.current.load();
+        let mut base = loaded.client.clone();
+        base.alpn_protocols.insert(0, ALPN_LISTS.to_vec());
+        expecting(&base, &loaded.server_verifier_lists, expected)
+    }
+
     /// Returns a client configuration for the framed protocol that accepts only the `expected`
     /// server.
     pub fn client_config_for(&self, expected: &ExpectedPeer) -> Arc<ClientConfig> {
         let loaded = self.current.load();
-        loaded.expecting(&loaded.client, expected)
+        expecting(&loaded.client, &loaded.server_verifier, expected)
     }
 
     /// Returns a client configuration for the framed protocol that accepts any vault, edge or
@@ -242,7 +325,7 @@ impl TlsIdentity {
     /// Returns a client configuration for HTTP that accepts only the `expected` server.
     pub fn client_config_http_for(&self, expected: &ExpectedPeer) -> Arc<ClientConfig> {
         let loaded = self.current.load();
-        loaded.expecting(&loaded.client_http, expected)
+        expecting(&loaded.client_http, &loaded.server_verifier, expected)
     }
 
     /// Verifies a server's certificate chain (end entity first) against the current time and
@@ -361,9 +444,8 @@ impl TlsFiles {
     }
 }
 
-impl Loaded {
-    fn from_files(files: &TlsFiles, trust_domain: &Name) -> Result<Self, TlsError> {
-        let provider = Arc::new(provider());
+impl Material {
+    fn read(files: &TlsFiles, trust_domain: &Name) -> Result<Self, TlsError> {
         let chain: Vec<CertificateDer<'static>> = read_pem(&files.certificate)?;
         let key_pem = read_bounded(&files.key)?;
         let key = PrivateKeyDer::from_pem_slice(&key_pem).map_err(|_| TlsError::Pem {
@@ -374,32 +456,62 @@ impl Loaded {
                 path: files.certificate.clone(),
                 source,
             })?;
-        let roots = roots_by_role(files)?;
-        let revocations = match &files.revocations {
-            Some(path) => Revocations::read(path)?,
-            None => Revocations::NONE,
-        };
-        let verifier = client_verifier(&roots, &revocations, &provider, trust_domain)?;
-        let server_verifier = server_verifier(&roots, &revocations, &provider, trust_domain)?;
-        let server = server_config(&provider, verifier.clone(), &chain, &key)?;
-        let client = client_config(&provider, &server_verifier, chain, key)?;
+        let mut authorities = Vec::new();
+        let roots = roots_by_role(files, &mut authorities)?;
+        let lists = files.revocations.as_deref().map(List::read_all).transpose()?;
+        Ok(Self {
+            identity,
+            not_after,
+            chain,
+            key,
+            roots,
+            authorities,
+            lists: lists.unwrap_or_default(),
+        })
+    }
+}
+
+impl Loaded {
+    fn from_files(files: &TlsFiles, trust_domain: &Name, kept: Vec<List>) -> Result<Self, TlsError> {
+        let material = Material::read(files, trust_domain)?;
+        let kept = material.lists_to_keep(kept);
+        let loaded = Self::build(Arc::new(material), kept)?;
+        loaded.warn_of_ends();
+        Ok(loaded)
+    }
+
+    fn build(material: Arc<Material>, kept: Vec<List>) -> Result<Self, TlsError> {
+        let provider = Arc::new(provider());
+        let Material { chain, key, .. } = &*material;
+        // The sort is stable, so the file's list wins over a kept one of the same edition.
+        let lists = newest_first([&material.lists[..], &kept[..]].concat());
+        let of_clients = |expired| client_verifier(&material, &lists, expired, &provider);
+        let of_servers = |expired| server_verifier(&material, &lists, expired, &provider);
+        let verifier = of_clients(ExpiredLists::Refuse)?;
+        let server_verifier = of_servers(ExpiredLists::Refuse)?;
+        let server_verifier_lists = of_servers(ExpiredLists::Tolerate)?;
+        let server = server_config(&provider, verifier.clone(), chain, key)?;
+        let client = client_config(&provider, &server_verifier, chain.clone(), key.clone_key())?;
         let mut server_http = server.clone();
         let mut client_http = client.clone();
         server_http.alpn_protocols = ALPN_HTTP.map(<[u8]>::to_vec).to_vec();
         client_http.alpn_protocols = server_http.alpn_protocols.clone();
-        let loaded = Self {
-            identity,
-            not_after,
-            revocations: revocations.in_force(),
+        let mut server_lists =
+            server_config(&provider, of_clients(ExpiredLists::Tolerate)?, chain, key)?;
+        server_lists.alpn_protocols = vec![ALPN_LISTS.to_vec()];
+        Ok(Self {
+            material,
+            kept,
+            revocations: newest_of_each(lists),
+            server_lists: Arc::new(server_lists),
+            server_verifier_lists,
             server: Arc::new(server),
             server_http: Arc::new(server_http),
             client,
             client_http,
             verifier,
             server_verifier,
-        };
-        loaded.warn_of_ends();
-        Ok(loaded)
+        })
     }
 
     /// Logs an expired certificate, and revocation lists that have expired or will soon, so that
@@ -407,11 +519,12 @@ impl Loaded {
     fn warn_of_ends(&self) {
         let now = now();
         let soon = now.plus(EXPIRY_NOTICE);
-        let not_after = self.not_after;
+        let not_after = self.material.not_after;
         if not_after < now {
             tracing::error!(%not_after, "this process's certificate has expired, and peers refuse it: install a new one");
         }
-        for RevocationList { issuer, ends, .. } in &self.revocations {
+        for list in &self.revocations {
+            let RevocationList { issuer, ends, .. } = &list.summary;
             if *ends <= now {
                 tracing::error!(
                     %issuer, %ends,
@@ -427,16 +540,21 @@ impl Loaded {
             }
         }
     }
+}
 
-    fn expecting(&self, base: &ClientConfig, expected: &ExpectedPeer) -> Arc<ClientConfig> {
-        let mut config = base.clone();
-        let mut verifier = self.server_verifier.clone();
-        verifier.expected = expected.clone();
-        config
-            .dangerous()
-            .set_certificate_verifier(Arc::new(verifier));
-        Arc::new(config)
-    }
+/// Returns a copy of a client configuration that accepts only the `expected` server.
+fn expecting(
+    base: &ClientConfig,
+    verifier: &ServerVerifier,
+    expected: &ExpectedPeer,
+) -> Arc<ClientConfig> {
+    let mut config = base.clone();
+    let mut verifier = verifier.clone();
+    verifier.expected = expected.clone();
+    config
+        .dangerous()
+        .set_certificate_verifier(Arc::new(verifier));
+    Arc::new(config)
 }
 
 fn provider() -> CryptoProvider {
@@ -451,8 +569,11 @@ fn provider() -> CryptoProvider {
     }
 }
 
-/// Loads the trusted certificate authorities for each role.
-fn roots_by_role(files: &TlsFiles) -> Result<ByRole<Arc<RootCertStore>>, TlsError> {
+/// Loads the trusted certificate authorities for each role, and adds all of them to `all`.
+fn roots_by_role(
+    files: &TlsFiles,
+    all: &mut Vec<Authority>,
+) -> Result<ByRole<Arc<RootCertStore>>, TlsError> {
     let mut families: BTreeMap<PeerRole, RootCertStore> = BTreeMap::new();
     for family in &files.families {
         if family.roles.is_empty() {
@@ -460,6 +581,7 @@ fn roots_by_role(files: &TlsFiles) -> Result<ByRole<Arc<RootCertStore>>, TlsErro
             return Err(TlsError::NoRoles { path });
         }
         let authorities: Vec<CertificateDer<'_>> = read_pem(&family.authorities)?;
+        all.extend(authorities.iter().filter_map(Authority::parse));
         for role in &family.roles {
             let roots = families.entry(*role).or_insert_with(RootCertStore::empty);
             for authority in &authorities {
@@ -468,7 +590,8 @@ fn roots_by_role(files: &TlsFiles) -> Result<ByRole<Arc<RootCertStore>>, TlsErro
         }
     }
     let mut general = RootCertStore::empty();
-    for authority in read_pem(&files.authorities)? {
+    for authority in read_pem::<CertificateDer<'static>>(&files.authorities)? {
+        all.extend(Authority::parse(&authority));
         general.add(authority)?;
     }
     Ok(ByRole {
@@ -481,41 +604,45 @@ fn roots_by_role(files: &TlsFiles) -> Result<ByRole<Arc<RootCertStore>>, TlsErro
 }
 
 fn client_verifier(
-    roots: &ByRole<Arc<RootCertStore>>,
-    revocations: &Revocations,
+    material: &Material,
+    lists: &[List],
+    expired: ExpiredLists,
     provider: &Arc<CryptoProvider>,
-    trust_domain: &Name,
 ) -> Result<Arc<dyn ClientCertVerifier>, TlsError> {
-    let chains = roots.map(|roots| {
-        WebPkiClientVerifier::builder_with_provider(roots.clone(), provider.clone())
-            .with_crls(revocations.encoded.iter().cloned())
-            .enforce_revocation_expiration()
-            .build()
+    let chains = material.roots.map(|roots| {
+        let builder = WebPkiClientVerifier::builder_with_provider(roots.clone(), provider.clone())
+            .with_crls(lists.iter().map(|list| list.encoded.clone()));
+        match expired {
+            ExpiredLists::Refuse => builder.enforce_revocation_expiration().build(),
+            ExpiredLists::Tolerate => builder.build(),
+        }
     })?;
     Ok(Arc::new(PeerVerifier {
         chains,
-        trust_domain: trust_domain.clone(),
+        trust_domain: material.identity.trust_domain.clone(),
     }))
 }
 
 fn server_verifier(
-    roots: &ByRole<Arc<RootCertStore>>,
-    revocations: &Revocations,
+    material: &Material,
+    lists: &[List],
+    expired: ExpiredLists,
     provider: &Arc<CryptoProvider>,
-    trust_domain: &Name,
 ) -> Result<ServerVerifier, TlsError> {
-    let chains = roots.map(|roots| {
-        let chain = WebPkiServerVerifier::builder_with_provider(roots.clone(), provider.clone())
-            .with_crls(revocations.encoded.iter().cloned())
-            .enforce_revocation_expiration()
-            .build()?;
+    let chains = material.roots.map(|roots| {
+        let builder = WebPkiServerVerifier::builder_with_provider(roots.clone(), provider.clone())
+            .with_crls(lists.iter().map(|list| list.encoded.clone()));
+        let chain = match expired {
+            ExpiredLists::Refuse => builder.enforce_revocation_expiration().build()?,
+            ExpiredLists::Tolerate => builder.build()?,
+        };
         let roots = roots.clone();
         Ok::<_, TlsError>(ServerChain { chain, roots })
     })?;
     Ok(ServerVerifier {
         chains,
         algorithms: provider.signature_verification_algorithms,
-        trust_domain: trust_domain.clone(),
+        trust_domain: material.identity.trust_domain.clone(),
         // Accept no server until a caller says which one it expects.
         expected: ExpectedPeer {
             roles: Vec::new(),

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use axum::Router;
 use bailiwick_transport::{
-    Operation, PendingHandshake, TlsIdentity, Validity, allowed, peer_identity,
+    Operation, PendingHandshake, TlsIdentity, Validity, allowed, list_exchange, peer_identity,
 };
 use bailiwick_types::Identity;
 use hyper::body::Incoming;
@@ -16,7 +16,6 @@ use hyper_util::rt::{TokioExecutor, TokioIo, TokioTimer};
 use hyper_util::server::conn::auto;
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::{TcpListener, TcpStream};
-use tokio_rustls::TlsAcceptor;
 use tokio_util::sync::CancellationToken;
 use tower::ServiceExt;
 
@@ -104,12 +103,12 @@ async fn connection(
 ) {
     let _ = stream.set_nodelay(true);
     let pending = PendingHandshake::new(tls);
-    let acceptor = TlsAcceptor::from(tls.server_config_http());
-    let Ok(Ok(stream)) = tokio::time::timeout(HANDSHAKE_TIMEOUT, acceptor.accept(stream)).await
-    else {
+    let accepting = list_exchange::accept(stream, tls, tls.server_config_http());
+    let Ok(Ok(accepted)) = tokio::time::timeout(HANDSHAKE_TIMEOUT, accepting).await else {
         tracing::debug!("a handshake failed");
         return;
     };
+    let Some(stream) = accepted else { return };
     let certificates = stream.get_ref().1.peer_certificates().unwrap_or_default();
     let validity = pending.accepted(certificates);
     let (peer, router) = match peer_identity(certificates) {

@@ -14,7 +14,7 @@ use tokio::io::AsyncReadExt;
 use tokio::time::timeout;
 
 use crate::identity::{attacker, greeted};
-use crate::support::{Authority, Claims, EDGE, Rig, SOON, VAULT, eventually, load, since_1970};
+use crate::support::{Authority, Claims, DAY, EDGE, Rig, SOON, VAULT, eventually, load, since_1970};
 
 const MINUTE: Duration = Duration::from_secs(60);
 /// A certificate lifetime that is short enough for a test to wait for.
@@ -32,8 +32,10 @@ async fn a_revocation_list_that_ran_out_lets_nobody_in() {
     let edge = rig.authority.tls(EDGE);
     let open = rig.dial(&edge).await.expect("the list is current");
 
+    let made = since_1970() - DAY;
     let replace = |ended: Duration| {
-        let list = rig.authority.list(&[], since_1970() - ended);
+        // Each list has a higher number, because an older one would not replace the one in force.
+        let list = rig.authority.list_made(&[], made, since_1970() - ended);
         std::fs::write(&lists, list).expect("written");
         rig.server_tls.reload().expect("an old list is loaded");
     };

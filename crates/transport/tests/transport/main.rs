@@ -6,6 +6,7 @@ mod certificate_end;
 mod families;
 mod floods;
 mod identity;
+mod list_exchange;
 mod matrix;
 mod reload;
 mod routes;

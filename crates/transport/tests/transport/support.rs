@@ -28,7 +28,7 @@ pub(crate) const VAULT: &str = "spiffe://bailiwick.example/vault/eu-west/1";
 pub(crate) const EDGE: &str = "spiffe://bailiwick.example/edge/edge-1";
 pub(crate) const SOON: Duration = Duration::from_secs(10);
 
-const DAY: Duration = Duration::from_secs(24 * 60 * 60);
+pub(crate) const DAY: Duration = Duration::from_secs(24 * 60 * 60);
 /// A time far in the future, in 2089, as a duration since 1970.
 const FAR: Duration = Duration::from_secs(119 * 365 * 24 * 60 * 60);
 
@@ -164,6 +164,12 @@ impl Authority {
     /// Returns a PEM list that revokes `serials`. It expires at `ends` after 1970, and was issued a
     /// day earlier.
     pub(crate) fn list(&self, serials: &[u64], ends: Duration) -> String {
+        self.list_made(serials, ends - DAY, ends)
+    }
+
+    /// Returns a PEM list that revokes `serials`, and was issued at `made` after 1970. Later lists
+    /// have higher numbers.
+    pub(crate) fn list_made(&self, serials: &[u64], made: Duration, ends: Duration) -> String {
         let revoked = |serial: &u64| RevokedCertParams {
             serial_number: SerialNumber::from(*serial),
             revocation_time: date_time_ymd(2021, 1, 1),
@@ -171,9 +177,9 @@ impl Authority {
             invalidity_date: None,
         };
         CertificateRevocationListParams {
-            this_update: date_time_ymd(1970, 1, 1) + (ends - DAY),
+            this_update: date_time_ymd(1970, 1, 1) + made,
             next_update: date_time_ymd(1970, 1, 1) + ends,
-            crl_number: SerialNumber::from(1_u64),
+            crl_number: SerialNumber::from(self.serial.fetch_add(1, Ordering::Relaxed)),
             issuing_distribution_point: None,
             revoked_certs: serials.iter().map(revoked).collect(),
             key_identifier_method: KeyIdMethod::Sha256,

@@ -1,0 +1,144 @@
+//! Adds revocation lists from peers to a running identity, and keeps them over restarts.
+//!
+//! A process *keeps* the newest authentic list of each authority that it has seen, in its own file
+//! or from a peer. It uses the kept lists together with those of its file, so it never goes back to
+//! an older list.
+
+use std::collections::BTreeMap;
+use std::fs::{self, File};
+use std::io::{self, Write};
+use std::path::Path;
+use std::sync::Arc;
+
+use base64::prelude::{BASE64_STANDARD, Engine as _};
+
+use super::{Loaded, Material, TlsIdentity, now, provider};
+use crate::duplex::lock;
+use crate::revocations::{Edition, List, RevocationList, is_authentic, newest_of_each};
+
+/// The edition of the list in force for each trusted authority, by the authority's encoded name.
+pub(crate) type Editions = BTreeMap<Vec<u8>, Edition>;
+
+impl Material {
+    /// Returns the lists to keep, out of those that were kept `before` and those in the file. A
+    /// list is forgotten when its authority is no longer trusted.
+    pub(super) fn lists_to_keep(&self, before: Vec<List>) -> Vec<List> {
+        if self.lists.is_empty() {
+            return Vec::new();
+        }
+        let now = now();
+        let algorithms = provider().signature_verification_algorithms;
+        let in_file = self.lists.iter().filter(|list| !list.is_postdated(now));
+        let authentic = before
+            .into_iter()
+            .chain(in_file.cloned())
+            .filter(|list| is_authentic(list, &self.authorities, &algorithms));
+        newest_of_each(authentic.collect())
+    }
+}
+
+impl Loaded {
+    fn editions(&self) -> Editions {
+        let edition = |name: &[u8]| {
+            let list = self.revocations.iter().find(|list| list.issuer == name);
+            list.map(|list| list.edition).unwrap_or_default()
+        };
+        self.material
+            .authorities
+            .iter()
+            .map(|authority| (authority.name.clone(), edition(&authority.name)))
+            .collect()
+    }
+}
+
+impl TlsIdentity {
+    /// Returns whether the configuration names a file of revocation lists. Without one, the process
+    /// neither checks nor exchanges lists.
+    pub fn checks_revocations(&self) -> bool {
+        self.files.revocations.is_some()
+    }
+
+    /// Writes the kept lists to the file that [`TlsIdentity::load_with_kept_lists`] was given. A
+    /// failure is logged, because the lists stay in force and peers can send them again.
+    pub fn save_kept_lists(&self) {
+        let _changing = lock(&self.changing);
+        self.save(&self.current.load().kept);
+    }
+
+    pub(super) fn save(&self, lists: &[List]) {
+        if let Some(path) = self.kept_file.as_ref().filter(|_| !lists.is_empty())
+            && let Err(error) = write(path, lists)
+        {
+            tracing::error!(path = %path.display(), %error, "cannot save the revocation lists");
+        }
+    }
+
+    /// Returns the edition in force for each trusted authority.
+    pub(crate) fn editions(&self) -> Editions {
+        self.current.load().editions()
+    }
+
+    /// Returns the kept lists.
+    pub(crate) fn kept_lists(&self) -> Vec<List> {
+        self.current.load().kept.clone()
+    }
+
+    /// Puts a list from a peer into force if it is authentic and newer than the one in force.
+    ///
+    /// # Errors
+    /// Returns the reason why the list is refused. A list that is not newer is ignored.
+    pub(crate) fn adopt(&self, list: List) -> Result<(), &'static str> {
+        let _changing = lock(&self.changing);
+        let current = self.current.load_full();
+        let in_force = current.editions().get(&list.issuer).copied();
+        if in_force.is_some_and(|edition| edition >= list.edition) {
+            return Ok(());
+        }
+        let algorithms = provider().signature_verification_algorithms;
+        if !is_authentic(&list, &current.material.authorities, &algorithms) {
+            return Err("it is not a complete list that a trusted authority has signed");
+        }
+        if list.is_postdated(now()) {
+            return Err("it is dated in the future");
+        }
+        let RevocationList { issuer, ends, .. } = list.summary.clone();
+        let kept = newest_of_each([current.kept.clone(), vec![list]].concat());
+        let loaded = Loaded::build(current.material.clone(), kept)
+            .map_err(|_| "it is malformed, or uses an unsupported extension")?;
+        self.save(&loaded.kept);
+        self.install(Arc::new(loaded));
+        tracing::info!(%issuer, %ends, "received a newer revocation list");
+        Ok(())
+    }
+}
+
+/// Reads the lists that were kept before a restart. If the file is damaged, peers send them again.
+pub(super) fn read(path: &Path) -> Vec<List> {
+    if !path.exists() {
+        return Vec::new();
+    }
+    List::read_all(path)
+        .inspect_err(|error| tracing::warn!(%error, "ignoring the saved revocation lists"))
+        .unwrap_or_default()
+}
+
+/// Replaces a PEM file of lists atomically and durably.
+fn write(path: &Path, lists: &[List]) -> io::Result<()> {
+    let mut text = String::new();
+    for list in lists {
+        text += "-----BEGIN X509 CRL-----\n";
+        // 48 bytes make a line of 64 characters.
+        for line in list.encoded.chunks(48) {
+            BASE64_STANDARD.encode_string(line, &mut text);
+            text.push('\n');
+        }
+        text += "-----END X509 CRL-----\n";
+    }
+    let beside = path.with_added_extension("new");
+    let mut file = File::create(&beside)?;
+    file.write_all(text.as_bytes())?;
+    file.sync_all()?;
+    fs::rename(&beside, path)?;
+    let folder = path.parent().filter(|path| !path.as_os_str().is_empty());
+    File::open(folder.unwrap_or(Path::new(".")))?.sync_all()
+}
