@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
+use bailiwick_envelope::IdentityKey;
 use bailiwick_service::config::{ConfigError, ConsoleSection, LogSection, parse, rebase, refuse};
 use bailiwick_transport::TlsFiles;
 use bailiwick_types::{Jurisdiction, Name, Role, Slot};
@@ -37,6 +38,10 @@ pub struct ApproverConfig {
     pub identity_key: PathBuf,
     /// The approver's own trust file. The paths of policies and of the register in that file are relative to it.
     pub trust: PathBuf,
+    /// The public key of this service's organisation. With it, the service accepts only a trust file that this key has
+    /// signed, and reloads the file when it changes. Without it, a change needs a restart.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub trust_signer: Option<IdentityKey>,
     /// A table with the path of each jurisdiction's pseudonym key. The approver uses it to check which accounts a
     /// request is about.
     pub pseudonym_keys: BTreeMap<Jurisdiction, PathBuf>,
@@ -64,6 +69,9 @@ pub struct ApproverConfig {
     /// How the service writes its log messages.
     #[serde(default)]
     pub log: LogSection,
+    /// The file that these settings came from, which is read again with each new trust file.
+    #[serde(skip)]
+    pub file: Option<PathBuf>,
 }
 
 impl ApproverConfig {
@@ -73,6 +81,7 @@ impl ApproverConfig {
     /// [`ConfigError`], which names the file, the key and the reason.
     pub fn load(path: &Path) -> Result<Self, ConfigError> {
         let (mut config, base): (Self, _) = parse(path)?;
+        config.file = Some(path.to_owned());
         rebase(&base, [&mut config.data, &mut config.identity_key]);
         rebase(&base, [&mut config.trust]);
         config.tls.rebase(&base);

@@ -9,6 +9,7 @@
 //! release      checks a request, and releases the shares
 //! keys         manages its private keys, from a certificate's draft to their destruction
 //! succession   replaces members, and gives successors their parts of old sessions
+//! reload       puts a new trust file into force
 //! report       reports its own status to the vaults
 //! console      serves cases to its reviewers, and accepts their decisions
 //! wrapping     encrypts its private keys on disk
@@ -24,6 +25,7 @@ mod metrics;
 mod orders;
 mod own_trust;
 mod release;
+mod reload;
 mod report;
 mod succession;
 pub mod wrapping;
@@ -40,11 +42,13 @@ use bailiwick_disclosure::{
 };
 use bailiwick_envelope::release::SealedPartial;
 use bailiwick_policy::Register;
+use bailiwick_service::current::Current;
 use bailiwick_service::data_lock::DataLock;
 use bailiwick_service::hardening::lock_memory;
 use bailiwick_service::health::{self, Health, ServiceKind};
-use bailiwick_service::trust_in_use::{TrustInUse, read_policy};
-use bailiwick_service::{files, process, reporting, service};
+use bailiwick_service::trust_in_use::read_policy;
+use bailiwick_service::trust_source::TrustSource;
+use bailiwick_service::{files, process, reporting, revocations, service};
 use bailiwick_threshold::PseudonymKey;
 use bailiwick_transport::TlsIdentity;
 use bailiwick_types::{Digest, Jurisdiction, Name, PeerRole, SelectionId};
@@ -95,25 +99,31 @@ pub struct ApproverOptions {
     pub tamper: Option<Tamper>,
 }
 
-/// The state that the followers of all of an approver's jurisdictions share.
+/// The state that the followers of all of an approver's jurisdictions share. A new trust file
+/// replaces it with another, which shares everything that changes at run time.
 struct Approver {
     config: ApproverConfig,
     options: ApproverOptions,
     tls: Arc<TlsIdentity>,
-    vaults: VaultConnections,
+    vaults: Arc<VaultConnections>,
+    source: Arc<TrustSource>,
     /// The trust file in use: the configured one or, if that is unusable, the last one that worked.
-    trust_in_use: TrustInUse<TrustFile>,
+    trust_file: TrustFile,
+    /// Cancelled when a newer trust file is in force.
+    replaced: CancellationToken,
     pseudonyms: BTreeMap<Jurisdiction, PseudonymKey>,
     keys: Arc<Mutex<MemberKeys>>,
-    keystore: Keystore,
-    metrics: ApproverMetrics,
+    keystore: Arc<Keystore>,
+    metrics: Arc<ApproverMetrics>,
     /// The latest folded state of each audit log, for the console's pages. Empty if there is no
     /// console.
-    followed: BTreeMap<Jurisdiction, ArcSwapOption<LogFollower>>,
+    followed: FollowedLogs,
     /// The reason why the console's socket could not be served, if it failed.
-    console_fault: OnceLock<String>,
-    reasons: report::Reasons,
+    console_fault: Arc<OnceLock<String>>,
+    reasons: Arc<report::Reasons>,
 }
+
+type FollowedLogs = BTreeMap<Jurisdiction, Arc<ArcSwapOption<LogFollower>>>;
 
 /// Runs an approver until `stop` is cancelled.
 ///
@@ -141,14 +151,15 @@ pub fn run(
                 );
             }
         }
-        let tls = service::load_identity(&config.tls, &config.trust_domain)?;
+        let tls = service::load_identity_in(&config.tls, &config.trust_domain, &config.data)?;
         service::ensure_own(&tls, PeerRole::approver(config.role), &config.name)?;
         service::prepare_data(&config.data)?;
         let _lock = DataLock::take(&config.data).context("cannot lock the data folder")?;
         let keystore = Keystore::open(&config.data, config.wrapping.as_ref())
             .context("cannot open the key store")?;
-        let trust_in_use =
-            own_trust::read(&config, &keystore).context("cannot use the trust file")?;
+        let source = own_trust::source(&config);
+        let trust_file =
+            own_trust::read(&config, &source, &keystore).context("cannot use the trust file")?;
         if rest_in_clear(&config) {
             tracing::warn!(
                 "private keys are stored unencrypted: anyone who has a copy of the data folder, \
@@ -157,50 +168,62 @@ pub fn run(
         }
         let identity = files::read_signing_key(&config.identity_key)?;
         let keys = MemberKeys::new(config.name.clone(), identity);
-        let mut pseudonyms = BTreeMap::new();
-        for (code, path) in &config.pseudonym_keys {
-            pseudonyms.insert(*code, files::read_pseudonym_key(path)?);
-        }
         let mut registry = prometheus_client::registry::Registry::default();
         let approver = Arc::new(Approver {
-            metrics: ApproverMetrics::register(&mut registry, &config.jurisdictions),
-            followed: config
-                .jurisdictions
-                .iter()
-                .filter(|_| config.console.is_some())
-                .map(|of| (*of, ArcSwapOption::empty()))
-                .collect(),
-            console_fault: OnceLock::new(),
-            reasons: report::Reasons::default(),
+            metrics: Arc::new(ApproverMetrics::register(
+                &mut registry,
+                &config.jurisdictions,
+            )),
+            followed: followed_logs(&config),
+            console_fault: Arc::default(),
+            reasons: Arc::default(),
             keys: Arc::new(Mutex::new(keys)),
-            keystore,
-            trust_in_use,
-            vaults: VaultConnections::new(config.seeds.clone(), tls.clone()),
-            pseudonyms,
+            keystore: Arc::new(keystore),
+            source,
+            trust_file,
+            replaced: CancellationToken::new(),
+            vaults: Arc::new(VaultConnections::new(config.seeds.clone(), tls.clone())),
+            pseudonyms: pseudonym_keys(&config)?,
             tls,
             options,
             config,
         });
-        let mut followers = tokio::task::JoinSet::new();
-        for jurisdiction in approver.config.jurisdictions.clone() {
-            let follower = approver.follower(jurisdiction).await?;
-            followers.spawn(follower.run(stop.clone()));
-        }
         let config = &approver.config;
-        process::register(&mut registry, approver.clone(), &approver.tls, &config.data);
-        health::serve(&config.health, approver.clone(), registry, stop.clone()).await?;
-        console::start(&approver, stop.clone());
+        revocations::follow(&approver.tls, config.seeds.clone(), stop.clone());
+        let current = Current::new(approver.clone());
+        let followers = reload::Followers::start(current.clone(), stop.clone()).await?;
+        process::register(&mut registry, current.clone(), &approver.tls, &config.data);
+        health::serve(&config.health, current.clone(), registry, stop.clone()).await?;
+        let console = console::start(&approver, stop.clone());
         let cluster = Cluster::new(ClusterOptions {
             seeds: config.seeds.clone(),
             tls: approver.tls.clone(),
             deadline: reporting::REPORT_PERIOD,
         });
-        reporting::start(approver.clone(), cluster, stop.clone());
+        reporting::start(current, cluster, stop);
         tracing::info!(name = %config.name, "approver is up");
-        stop.cancelled().await;
-        while followers.join_next().await.is_some() {}
+        drop(approver);
+        followers.run(console).await;
         Ok(())
     })
+}
+
+fn pseudonym_keys(config: &ApproverConfig) -> anyhow::Result<BTreeMap<Jurisdiction, PseudonymKey>> {
+    config
+        .pseudonym_keys
+        .iter()
+        .map(|(code, path)| Ok((*code, files::read_pseudonym_key(path)?)))
+        .collect()
+}
+
+/// Returns an empty place for each jurisdiction's log, or none if there is no console.
+fn followed_logs(config: &ApproverConfig) -> FollowedLogs {
+    config
+        .jurisdictions
+        .iter()
+        .filter(|_| config.console.is_some())
+        .map(|of| (*of, Arc::default()))
+        .collect()
 }
 
 /// Returns whether private keys are, or will be, stored in unencrypted files that a backup would
@@ -217,11 +240,21 @@ impl Approver {
         jurisdiction: Jurisdiction,
     ) -> anyhow::Result<JurisdictionFollower> {
         let trust = self.trust(jurisdiction)?.clone();
-        let seat = self
-            .keys
-            .lock()
+        let seat = self.seat(&*self.keys.lock().await, &trust)?;
+        let policies = policy_copies(&self.config, &trust)?;
+        let resting = self
+            .resting_keys(jurisdiction)
             .await
-            .seat(&trust)
+            .context("cannot load the period keys")?;
+        let follower = JurisdictionFollower::new(self.clone(), seat, trust, policies, resting)?;
+        self.show_followed(jurisdiction, follower.log.follower());
+        Ok(follower)
+    }
+
+    /// Returns this approver's slot in a trust file, which must be the configured one.
+    fn seat(&self, keys: &MemberKeys, trust: &JurisdictionTrust) -> anyhow::Result<Seat> {
+        let seat = keys
+            .seat(trust)
             .context("cannot find this approver's slot")?;
         anyhow::ensure!(
             seat == Seat {
@@ -234,20 +267,12 @@ impl Approver {
             self.config.role,
             self.config.slot,
         );
-        let policies = policy_copies(&self.config, &trust)?;
-        let resting = self
-            .resting_keys(jurisdiction)
-            .await
-            .context("cannot load the period keys")?;
-        let follower = JurisdictionFollower::new(self.clone(), seat, trust, policies, resting)?;
-        self.show_followed(jurisdiction, follower.log.follower());
-        Ok(follower)
+        Ok(seat)
     }
 
     /// Returns the trust file's section for a jurisdiction.
     fn trust(&self, of: Jurisdiction) -> anyhow::Result<&JurisdictionTrust> {
-        self.trust_in_use
-            .trust
+        self.trust_file
             .jurisdiction(of)
             .with_context(|| format!("the trust file has no jurisdiction {of}"))
     }
@@ -319,8 +344,8 @@ impl Health for Approver {
             .iter()
             .filter(|code| self.trust(**code).is_ok_and(|trust| trust.budget().orders.allows_none()))
             .map(|code| format!("{code}: its trust file has no budget of orders, so it answers none: set `budget.orders`"));
-        self.trust_in_use
-            .fault
+        self.source
+            .fault()
             .iter()
             .chain(self.console_fault.get())
             .cloned()

@@ -161,15 +161,20 @@ impl ApproverMetrics {
                 .get_or_create(&[("state", state)])
                 .inc_by(0);
         }
-        for jurisdiction in jurisdictions.iter().copied() {
-            metrics.attending.set(jurisdiction, false);
-            metrics.forked(jurisdiction, None);
-            metrics.keys_due.set(jurisdiction, 0);
-            metrics.keyless.set(jurisdiction, false);
-            metrics.unsupplied.set(jurisdiction, 0);
-            metrics.over_budget.set(jurisdiction, 0);
+        for jurisdiction in jurisdictions {
+            metrics.add(*jurisdiction);
         }
         metrics
+    }
+
+    /// Adds the series of a jurisdiction that the approver begins to serve.
+    pub(super) fn add(&self, jurisdiction: Jurisdiction) {
+        self.attending.set(jurisdiction, false);
+        self.forked(jurisdiction, None);
+        self.keys_due.set(jurisdiction, 0);
+        self.keyless.set(jurisdiction, false);
+        self.unsupplied.set(jurisdiction, 0);
+        self.over_budget.set(jurisdiction, 0);
     }
 
     /// Sets the metric for the number of further members whose keys an attacker needs for a

@@ -3,25 +3,31 @@
 //! (`bailiwick_service::trust_in_use`).
 
 use std::path::PathBuf;
+use std::sync::Arc;
 
 use anyhow::Context;
 use bailiwick_disclosure::TrustFile;
 use bailiwick_envelope::departed_members::{members_without_reviewers, unknown_members};
 use bailiwick_service::clock;
-use bailiwick_service::trust_in_use::{TrustInUse, keep_policies};
+use bailiwick_service::trust_in_use::keep_policies;
+use bailiwick_service::trust_source::TrustSource;
 use bailiwick_types::{Digest, Jurisdiction, Timestamp};
 
 use super::keys::keystore::Keystore;
 use super::{beside_trust, policy_copies};
 use crate::config::ApproverConfig;
 
+/// Returns the approver's trust file on disk.
+pub(super) fn source(config: &ApproverConfig) -> Arc<TrustSource> {
+    TrustSource::open(&config.trust, &config.data, config.trust_signer)
+}
+
 /// Reads the trust file as it is on disk now, for commands that run outside the approver's process.
 ///
 /// # Errors
-/// Fails if the file cannot be read or parsed.
+/// Fails if the file cannot be read or parsed, or lacks the signature that it needs.
 pub(super) fn on_disk(config: &ApproverConfig) -> anyhow::Result<TrustFile> {
-    let text = std::fs::read_to_string(&config.trust)
-        .with_context(|| format!("cannot read {}", config.trust.display()))?;
+    let text = source(config).read().context("cannot use the trust file")?;
     TrustFile::parse(&text).context("cannot parse the trust file")
 }
 
@@ -31,24 +37,44 @@ pub(super) fn on_disk(config: &ApproverConfig) -> anyhow::Result<TrustFile> {
 /// Fails if the file is unusable and there is no earlier one to fall back on.
 pub(super) fn read(
     config: &ApproverConfig,
+    source: &TrustSource,
     keystore: &Keystore,
-) -> anyhow::Result<TrustInUse<TrustFile>> {
-    let read = TrustInUse::read(
-        &config.trust,
-        &config.data,
+) -> anyhow::Result<TrustFile> {
+    let read = source.load(
         |text| Ok(TrustFile::parse(text)?),
         |trust| obstacles(config, Some(keystore), trust, clock::now()),
     )?;
     if read.fault.is_none() {
-        let policies: Vec<(PathBuf, Digest)> = read
-            .trust
-            .jurisdictions()
-            .flat_map(|one| one.policies())
-            .map(|policy| (beside_trust(config, &policy.path), policy.digest))
-            .collect();
-        keep_policies(&config.data, &policies)?;
+        keep_policy_copies(config, &read.trust)?;
     }
-    Ok(read)
+    Ok(read.trust)
+}
+
+/// Checks that a running approver can work with a new version of its trust file.
+///
+/// # Errors
+/// Fails with every reason why it cannot.
+pub(super) fn check(
+    config: &ApproverConfig,
+    keystore: &Keystore,
+    trust: &TrustFile,
+) -> anyhow::Result<()> {
+    let found = obstacles(config, Some(keystore), trust, clock::now());
+    anyhow::ensure!(found.is_empty(), "{}", found.join("; "));
+    Ok(())
+}
+
+/// Saves copies of the policies that an adopted trust file pins.
+///
+/// # Errors
+/// Fails if the data folder cannot be written.
+pub(super) fn keep_policy_copies(config: &ApproverConfig, trust: &TrustFile) -> anyhow::Result<()> {
+    let policies: Vec<(PathBuf, Digest)> = trust
+        .jurisdictions()
+        .flat_map(|one| one.policies())
+        .map(|policy| (beside_trust(config, &policy.path), policy.digest))
+        .collect();
+    keep_policies(&config.data, &policies)
 }
 
 /// Returns one line for each reason why the approver could not work with this trust file.

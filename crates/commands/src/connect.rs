@@ -6,6 +6,7 @@ use bailiwick_casework::profile::{Profile, missing};
 use bailiwick_client::edge_http::EdgeClient;
 use bailiwick_client::{Cluster, ClusterOptions};
 use bailiwick_service::failure::{Failure, WithRemedy};
+use bailiwick_service::revocations;
 use bailiwick_transport::TlsIdentity;
 use bailiwick_types::PeerRole;
 
@@ -49,18 +50,14 @@ pub fn edge(profile: &Profile) -> Result<EdgeClient, Failure> {
         .edge
         .as_ref()
         .ok_or_else(|| missing("edge", "an edge"))?;
-    let address = url
-        .strip_prefix("https://")
-        .map(|rest| rest.trim_end_matches('/'))
-        .filter(|address| address.contains(':') && !address.contains('/'))
-        .ok_or_else(|| {
-            let why = "an edge's address is https://host:port";
-            Failure::usage(
-                format!("invalid edge address: {url}"),
-                why,
-                "correct `edge` in the profile",
-            )
-        })?;
+    let address = edge_address(url).ok_or_else(|| {
+        let why = "an edge's address is https://host:port";
+        Failure::usage(
+            format!("invalid edge address: {url}"),
+            why,
+            "correct `edge` in the profile",
+        )
+    })?;
     Ok(EdgeClient::new(
         address.to_owned(),
         identity(profile)?,
@@ -68,12 +65,28 @@ pub fn edge(profile: &Profile) -> Result<EdgeClient, Failure> {
     ))
 }
 
-/// Loads the profile's TLS identity.
+/// Returns the `host:port` in an edge's address.
+fn edge_address(url: &str) -> Option<&str> {
+    url.strip_prefix("https://")
+        .map(|rest| rest.trim_end_matches('/'))
+        .filter(|address| address.contains(':') && !address.contains('/'))
+}
+
+/// Loads the profile's TLS identity, with the newest revocation lists that its vaults or its edge
+/// have.
 ///
 /// # Errors
 /// Returns a usage [`Failure`] that names the invalid file.
 pub fn identity(profile: &Profile) -> Result<std::sync::Arc<TlsIdentity>, Failure> {
-    TlsIdentity::load(profile.tls.clone(), profile.trust_domain.clone()).or_usage(
+    let mut servers = profile.seeds.clone();
+    servers.extend(
+        profile
+            .edge
+            .as_deref()
+            .and_then(edge_address)
+            .map(str::to_owned),
+    );
+    revocations::load_for_command(&profile.tls, &profile.trust_domain, &servers).or_usage(
         "invalid TLS files in the profile",
         "correct the [tls] section; the certificate needs exactly one spiffe:// name",
     )

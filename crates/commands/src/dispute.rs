@@ -16,8 +16,8 @@ use bailiwick_disclosure::release::dispute::{Dispute, Revelation};
 use bailiwick_envelope::Canonical;
 use bailiwick_service::failure::{Failure, ForFile, WithRemedy};
 use bailiwick_service::files::read_secret;
+use bailiwick_service::revocations;
 use bailiwick_threshold::DecapsulationKey;
-use bailiwick_transport::TlsIdentity;
 use clap::{Args, Subcommand};
 use serde::Serialize;
 
@@ -129,7 +129,7 @@ fn reveal(options: &RevealOptions, output: Output) -> Result<(), Failure> {
         format!("cannot use {}", options.config.display()),
         "give the configuration that the approver runs with",
     )?;
-    let tls = TlsIdentity::load(config.tls.clone(), config.trust_domain.clone()).or_usage(
+    let tls = revocations::load(&config.tls, &config.trust_domain, &config.data).or_usage(
         "invalid TLS files of the approver",
         "correct the [tls] section of its configuration",
     )?;

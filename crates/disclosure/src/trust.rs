@@ -18,7 +18,7 @@
 //!   reviewers = [{ person = "ada", key = "<hex>" }, { person = "ada", passkey = { rp_id, origin, algorithm, public_key } }]
 //! [jurisdictions.roster.legal-review] ...
 //! [[jurisdictions.recipients]]  name, key (hex or base64 of 1,216 bytes), certificate, authorities, searches
-//! [[jurisdictions.edges]]       name, key
+//! [[jurisdictions.edges]]       name, key, retired = false
 //! [[jurisdictions.operators]]   person, key       unfreeze_signers = 2 goes next to `origin`
 //! [[jurisdictions.intakes]]     name, key
 //! [[jurisdictions.policies]]    jurisdiction, path, digest
@@ -236,6 +236,7 @@ pub struct JurisdictionTrust {
     pub(crate) cosignatures: Cosignatures,
     pub(crate) recipients: Vec<TrustedRecipient>,
     pub(crate) edges: BTreeMap<Name, IdentityKey>,
+    pub(crate) retired_edges: BTreeSet<Name>,
     pub(crate) policies: Vec<PolicyReference>,
     pub(crate) register: Option<String>,
     pub(crate) panel: Vec<PanelMember>,
@@ -306,9 +307,15 @@ impl JurisdictionTrust {
         self.recipients.iter().map(fact).collect()
     }
 
-    /// Returns an edge's key, if the edge is trusted to write records in this jurisdiction.
+    /// Returns an edge's key, if the edge's stored records are trusted in this jurisdiction.
     pub fn edge(&self, name: &Name) -> Option<&IdentityKey> {
         self.edges.get(name)
+    }
+
+    /// Returns an edge's key, if the edge may also open new sessions. A retired edge may not.
+    pub fn active_edge(&self, name: &Name) -> Option<&IdentityKey> {
+        self.edge(name)
+            .filter(|_| !self.retired_edges.contains(name))
     }
 
     /// Returns the paths and digests of the approver's copies of the policies.

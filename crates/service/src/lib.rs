@@ -7,6 +7,9 @@
 //! lifecycle      how its process reacts to a panic and to SIGHUP
 //! http           the HTTPS server with its routes and errors; the local socket of a console
 //! trust_in_use   the trust file that a service uses, also while the file on disk is damaged
+//! trust_source   the new versions of that file, which `signed_trust` verifies
+//! current        a service's state, which is replaced when its trust file changes
+//! revocations    how revocation lists spread from one process to all
 //! host           the machine's clock, files, disk space, memory and terminal
 //! observability  health, metrics, log lines, and reports to the vaults
 //! failure        how a command fails: what happened, why, and what to do
@@ -14,13 +17,17 @@
 
 pub mod access;
 pub mod config;
+pub mod current;
 pub mod failure;
 mod host;
 pub mod http;
 pub mod lifecycle;
 mod observability;
+pub mod revocations;
 pub mod service;
+pub mod signed_trust;
 pub mod trust_in_use;
+pub mod trust_source;
 
 pub use host::hardening::hide_memory;
 pub use host::{clock, data_lock, disk_space, files, hardening, terminal};

@@ -33,7 +33,11 @@ const COMMAND_PATIENCE: Duration = Duration::from_secs(3);
 ///
 /// # Errors
 /// [`TlsError`] names the file and what is wrong with it.
-pub fn load(files: &TlsFiles, trust_domain: &Name, data: &Path) -> Result<Arc<TlsIdentity>, TlsError> {
+pub fn load(
+    files: &TlsFiles,
+    trust_domain: &Name,
+    data: &Path,
+) -> Result<Arc<TlsIdentity>, TlsError> {
     TlsIdentity::load_with_kept_lists(files.clone(), trust_domain.clone(), data.join(KEPT_LISTS))
 }
 
@@ -43,7 +47,9 @@ pub async fn publish(
     vaults: &[String],
 ) -> Vec<(String, Result<(), ExchangeError>)> {
     let expected = ExpectedPeer::vault();
-    let exchanges = vaults.iter().map(|address| exchange_lists(tls, address, &expected));
+    let exchanges = vaults
+        .iter()
+        .map(|address| exchange_lists(tls, address, &expected));
     let outcomes = join_all(exchanges).await;
     vaults.iter().cloned().zip(outcomes).collect()
 }
@@ -106,7 +112,14 @@ pub fn load_for_command(
 }
 
 fn is_recent(path: &Path) -> bool {
-    let age = || std::fs::metadata(path).ok()?.modified().ok()?.elapsed().ok();
+    let age = || {
+        std::fs::metadata(path)
+            .ok()?
+            .modified()
+            .ok()?
+            .elapsed()
+            .ok()
+    };
     age().is_some_and(|age| age < COMMAND_PERIOD)
 }
 
@@ -114,7 +127,10 @@ fn is_recent(path: &Path) -> bool {
 /// and a runtime of its own, because commands load their identity both inside and outside a runtime.
 fn fetch(tls: &Arc<TlsIdentity>, servers: &[String]) -> bool {
     let run = || {
-        let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().ok()?;
+        let runtime = tokio::runtime::Builder::new_current_thread()
+            .enable_all()
+            .build()
+            .ok()?;
         let expected = ExpectedPeer::servers();
         let outcomes = runtime.block_on(async {
             let exchanges = servers

@@ -17,7 +17,8 @@ use crate::config::LogSection;
 use crate::hardening::hide_memory;
 use crate::lifecycle::Hangups;
 use crate::trust_in_use::TrustInUse;
-use crate::{disk_space, files, telemetry};
+use crate::trust_source::TrustSource;
+use crate::{disk_space, files, revocations, telemetry};
 
 /// How often to check the certificate files for changes.
 const RELOAD_PERIOD: Duration = Duration::from_secs(30);
@@ -46,6 +47,21 @@ pub fn begin(log: &LogSection) -> anyhow::Result<()> {
 pub fn load_identity(files: &TlsFiles, trust_domain: &Name) -> anyhow::Result<Arc<TlsIdentity>> {
     let tls = TlsIdentity::load(files.clone(), trust_domain.clone())
         .context("cannot load the TLS identity")?;
+    keep_current(&tls);
+    Ok(tls)
+}
+
+/// Works like [`load_identity`], and keeps the newest revocation lists in the data folder `data`.
+///
+/// # Errors
+/// Returns an error if a file cannot be used.
+pub fn load_identity_in(
+    files: &TlsFiles,
+    trust_domain: &Name,
+    data: &Path,
+) -> anyhow::Result<Arc<TlsIdentity>> {
+    let tls =
+        revocations::load(files, trust_domain, data).context("cannot load the TLS identity")?;
     keep_current(&tls);
     Ok(tls)
 }
@@ -107,11 +123,35 @@ pub fn trust_file(
     data: &Path,
     sealed: &[Jurisdiction],
 ) -> anyhow::Result<TrustInUse<TrustFile>> {
-    let parse = |text: &str| {
-        let trust: TrustFile = toml::from_str(text)?;
-        Ok(trust.check()?)
-    };
-    TrustInUse::read(path, data, parse, |trust| obstacles(trust, sealed))
+    load_trust(&TrustSource::open(path, data, None), sealed)
+}
+
+/// Works like [`trust_file`], for a file that may have to be signed.
+///
+/// # Errors
+/// Returns an error if the file cannot be used and there is no copy of an earlier one.
+pub fn load_trust(
+    source: &TrustSource,
+    sealed: &[Jurisdiction],
+) -> anyhow::Result<TrustInUse<TrustFile>> {
+    source.load(parse_trust, |trust| obstacles(trust, sealed))
+}
+
+/// Parses a new version of the trust file of a service that encrypts data for the jurisdictions
+/// `sealed`.
+///
+/// # Errors
+/// Returns an error if the text is invalid, or would prevent sealing.
+pub fn check_trust(text: &str, sealed: &[Jurisdiction]) -> anyhow::Result<TrustFile> {
+    let trust = parse_trust(text)?;
+    let found = obstacles(&trust, sealed);
+    anyhow::ensure!(found.is_empty(), "{}", found.join("; "));
+    Ok(trust)
+}
+
+fn parse_trust(text: &str) -> anyhow::Result<TrustFile> {
+    let trust: TrustFile = toml::from_str(text)?;
+    Ok(trust.check()?)
 }
 
 /// Returns the problems in a trust file that would prevent sealing for any of these jurisdictions.

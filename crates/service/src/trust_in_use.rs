@@ -12,12 +12,17 @@
 //! member is adopted.
 
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use anyhow::Context;
 use bailiwick_policy::Policy;
 use bailiwick_types::Digest;
 
 use crate::files;
+
+/// The end of a fault's description, when the service has an earlier trust file.
+pub(crate) const KEEPS_PREVIOUS: &str =
+    "it is not used, and the previous trust file stays in force";
 
 fn folder(data: &Path) -> PathBuf {
     data.join("trust-in-use")
@@ -27,7 +32,23 @@ fn policy_copy(data: &Path, digest: Digest) -> PathBuf {
     folder(data).join(format!("{digest}.toml"))
 }
 
-fn read(path: &Path) -> anyhow::Result<String> {
+pub(crate) fn copy_path(data: &Path) -> PathBuf {
+    folder(data).join("trust.toml")
+}
+
+/// Saves the copy of the trust file that is adopted.
+pub(crate) fn save(data: &Path, text: &str) -> anyhow::Result<()> {
+    let copy = copy_path(data);
+    files::create_private_folder(&folder(data))
+        .and_then(|()| files::replace(&copy, text.as_bytes()))
+        .with_context(|| format!("cannot write {}", copy.display()))
+}
+
+pub(crate) fn describe_fault(path: &Path, found: &anyhow::Error, follows: &str) -> String {
+    format!("trust file {}: {found:#}; {follows}", path.display())
+}
+
+pub(crate) fn read(path: &Path) -> anyhow::Result<String> {
     std::fs::read_to_string(path).with_context(|| format!("cannot read {}", path.display()))
 }
 
@@ -54,16 +75,24 @@ impl<T> TrustInUse<T> {
         parse: impl Fn(&str) -> anyhow::Result<T>,
         obstacles: impl Fn(&T) -> Vec<String>,
     ) -> anyhow::Result<Self> {
-        let copy = folder(data).join("trust.toml");
+        Self::choose(read(path).map(Arc::from), path, data, parse, obstacles)
+    }
+
+    /// Works like [`TrustInUse::read`], given the outcome of reading the file at `path`.
+    pub(crate) fn choose(
+        text: anyhow::Result<Arc<str>>,
+        path: &Path,
+        data: &Path,
+        parse: impl Fn(&str) -> anyhow::Result<T>,
+        obstacles: impl Fn(&T) -> Vec<String>,
+    ) -> anyhow::Result<Self> {
         let parse =
             |text: &str| parse(text).with_context(|| format!("cannot parse {}", path.display()));
-        let parsed = read(path).and_then(|text| Ok((parse(&text)?, text)));
+        let parsed = text.and_then(|text| Ok((parse(&text)?, text)));
         let (found, trust) = match parsed {
             Ok((trust, text)) => match obstacles(&trust) {
                 none if none.is_empty() => {
-                    files::create_private_folder(&folder(data))
-                        .and_then(|()| files::replace(&copy, text.as_bytes()))
-                        .with_context(|| format!("cannot write {}", copy.display()))?;
+                    save(data, &text)?;
                     tracing::info!(path = %path.display(), "trust file loaded");
                     return Ok(Self { trust, fault: None });
                 }
@@ -71,19 +100,16 @@ impl<T> TrustInUse<T> {
             },
             Err(error) => (error, None),
         };
-        let before = read(&copy)
+        let before = read(&copy_path(data))
             .and_then(|text| parse(&text))
             .ok()
             .filter(|before| obstacles(before).is_empty());
         let (trust, follows) = match (before, trust) {
-            (Some(before), _) => (
-                before,
-                "it is not used, and the previous trust file stays in force",
-            ),
+            (Some(before), _) => (before, KEEPS_PREVIOUS),
             (None, Some(trust)) => (trust, "there is no previous trust file to use instead"),
             (None, None) => return Err(found),
         };
-        let fault = format!("trust file {}: {found:#}; {follows}", path.display());
+        let fault = describe_fault(path, &found, follows);
         tracing::error!("{fault}");
         let fault = Some(fault);
         Ok(Self { trust, fault })

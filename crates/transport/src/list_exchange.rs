@@ -89,8 +89,8 @@ async fn ask(
         .connect(no_server_name(), dial(address).await?)
         .await?;
     let session = stream.get_ref().1;
-    let peer = peer_identity(session.peer_certificates().unwrap_or_default())
-        .map_err(io::Error::other)?;
+    let peer =
+        peer_identity(session.peer_certificates().unwrap_or_default()).map_err(io::Error::other)?;
     if session.alpn_protocol() != Some(ALPN_LISTS) {
         // The server chose the framed protocol. Greet it before leaving, so that it does not count
         // a refused connection.
@@ -159,7 +159,11 @@ async fn answer(stream: &mut TlsStream<TcpStream>, tls: &Arc<TlsIdentity>) -> io
 fn newer(tls: &TlsIdentity, theirs: &Editions) -> Lists {
     tls.kept_lists()
         .into_iter()
-        .filter(|list| theirs.get(&list.issuer).is_some_and(|edition| *edition < list.edition))
+        .filter(|list| {
+            theirs
+                .get(&list.issuer)
+                .is_some_and(|edition| *edition < list.edition)
+        })
         .map(|list| list.encoded.to_vec())
         .collect()
 }
@@ -184,7 +188,9 @@ async fn adopt(tls: &Arc<TlsIdentity>, lists: Lists, peer: &Identity) -> io::Res
 async fn send(stream: &mut (impl AsyncWrite + Unpin), message: &impl Serialize) -> io::Result<()> {
     let bytes = codec::encode(message).map_err(io::Error::other)?;
     let length = u32::try_from(check_length(bytes.len())?).map_err(io::Error::other)?;
-    stream.write_all(&[&length.to_be_bytes()[..], &bytes[..]].concat()).await?;
+    stream
+        .write_all(&[&length.to_be_bytes()[..], &bytes[..]].concat())
+        .await?;
     stream.flush().await
 }
 

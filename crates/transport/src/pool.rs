@@ -149,7 +149,9 @@ impl Pool {
                 Ok(connection)
             }
             Err(error) => {
-                if slot.failures == 0 && let Some(peer) = &slot.reached {
+                if slot.failures == 0
+                    && let Some(peer) = &slot.reached
+                {
                     tracing::warn!(
                         address,
                         %peer,

@@ -147,10 +147,17 @@ pub(crate) fn is_authentic(
         algorithms.all.iter().any(|algorithm| {
             // Anyone can change the name of the algorithm outside the signed part. webpki would
             // then refuse the list, and with it every certificate of its authority.
-            is_named(&list.encoded, signed.as_ref(), &algorithm.signature_alg_id())
-                && algorithm
-                    .verify_signature(&authority.key, signed.as_ref(), &parsed.signature_value.data)
-                    .is_ok()
+            is_named(
+                &list.encoded,
+                signed.as_ref(),
+                &algorithm.signature_alg_id(),
+            ) && algorithm
+                .verify_signature(
+                    &authority.key,
+                    signed.as_ref(),
+                    &parsed.signature_value.data,
+                )
+                .is_ok()
         })
     };
     let mut named = authorities
@@ -173,7 +180,10 @@ fn is_named(encoded: &[u8], signed: &[u8], algorithm: &[u8]) -> bool {
         Some(length @ 0x80..) => 2 + usize::from(length & 0x7f),
         _ => 2,
     };
-    match encoded.get(header..).and_then(|rest| rest.strip_prefix(signed)) {
+    match encoded
+        .get(header..)
+        .and_then(|rest| rest.strip_prefix(signed))
+    {
         Some([0x30, length, rest @ ..]) => rest.get(..usize::from(*length)) == Some(algorithm),
         _ => false,
     }

@@ -263,7 +263,11 @@ impl TlsIdentity {
     /// empty if no lists are configured.
     pub fn revocation_lists(&self) -> Vec<RevocationList> {
         let loaded = self.current.load();
-        loaded.revocations.iter().map(|list| list.summary.clone()).collect()
+        loaded
+            .revocations
+            .iter()
+            .map(|list| list.summary.clone())
+            .collect()
     }
 
     /// Returns whether any authority's newest revocation list expired at least `time` ago.
@@ -458,7 +462,11 @@ impl Material {
             })?;
         let mut authorities = Vec::new();
         let roots = roots_by_role(files, &mut authorities)?;
-        let lists = files.revocations.as_deref().map(List::read_all).transpose()?;
+        let lists = files
+            .revocations
+            .as_deref()
+            .map(List::read_all)
+            .transpose()?;
         Ok(Self {
             identity,
             not_after,
@@ -472,7 +480,11 @@ impl Material {
 }
 
 impl Loaded {
-    fn from_files(files: &TlsFiles, trust_domain: &Name, kept: Vec<List>) -> Result<Self, TlsError> {
+    fn from_files(
+        files: &TlsFiles,
+        trust_domain: &Name,
+        kept: Vec<List>,
+    ) -> Result<Self, TlsError> {
         let material = Material::read(files, trust_domain)?;
         let kept = material.lists_to_keep(kept);
         let loaded = Self::build(Arc::new(material), kept)?;

@@ -71,7 +71,7 @@ pub fn run(
 ) -> BoxFuture<'static, anyhow::Result<()>> {
     Box::pin(async move {
         service::begin(&config.log)?;
-        let tls = service::load_identity(&config.tls, &config.trust_domain)?;
+        let tls = service::load_identity_in(&config.tls, &config.trust_domain, &config.data)?;
         service::prepare_data(&config.data)?;
         let _lock = DataLock::take(&config.data)?;
         anyhow::ensure!(
@@ -129,6 +129,12 @@ pub fn run(
             stop: stop.clone(),
         });
         vault.set_peers(vault.seeds());
+        let others = vault
+            .seeds()
+            .into_iter()
+            .filter(|seed| seed.id != vault.config.node)
+            .map(|seed| seed.address);
+        bailiwick_service::revocations::follow(&tls, others.collect(), stop.clone());
         let listener = service::listen(&vault.config.listen).await?;
         process::register(&mut registry, vault.clone(), &tls, &vault.config.data);
         let serving = ServerOptions {

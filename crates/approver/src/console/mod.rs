@@ -21,6 +21,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 
 use anyhow::Context;
+use axum::Router;
 use axum::http::StatusCode;
 use bailiwick_api::desk::DESK_BODY_BYTES;
 use bailiwick_client::{Cluster, ClusterOptions};
@@ -30,7 +31,7 @@ use bailiwick_service::access::{
     ACCESS_LOG, AccessLog, AccessRole, Post, Table, TrustedPeople, table,
 };
 use bailiwick_service::http::local::{LocalCaller, serve_local};
-use bailiwick_service::http::{self, Problem, Service};
+use bailiwick_service::http::{self, Problem, Service, Switch};
 use bailiwick_types::{CertificateId, Identity, Jurisdiction, Name, PeerRole};
 use tokio_util::sync::CancellationToken;
 
@@ -56,26 +57,33 @@ struct Custody {
 }
 
 /// Starts serving the console, if the configuration names a socket. If that fails, the error is
-/// reported and the rest of the approver keeps running.
-pub(super) fn start(approver: &Arc<Approver>, stop: CancellationToken) {
-    let Some(section) = &approver.config.console else {
-        return;
-    };
+/// reported and the rest of the approver keeps running. Returns the switch for later routes.
+pub(super) fn start(approver: &Arc<Approver>, stop: CancellationToken) -> Option<Switch> {
+    let section = approver.config.console.as_ref()?;
     let caller = LocalCaller {
         role: PeerRole::Reviewer,
         trust_domain: approver.config.trust_domain.clone(),
     };
-    let served = Console::open(approver.clone()).and_then(|console| {
-        let router = http::router(routes::routes(), DESK_BODY_BYTES, Arc::new(console));
-        serve_local(section, caller, router, stop)
-            .with_context(|| format!("cannot listen on {}", section.socket.display()))
-    });
-    if let Err(error) = served {
+    let served = router(approver.clone())
+        .map(Switch::new)
+        .and_then(|switch| {
+            serve_local(section, caller, switch.router(), stop)
+                .with_context(|| format!("cannot listen on {}", section.socket.display()))?;
+            Ok(switch)
+        });
+    if let Err(error) = &served {
         let fault = format!("cannot answer its reviewers' console: {error:#}");
         tracing::error!("{fault}");
         // This is the only place that sets the fault, so `set` cannot fail.
         let _ = approver.console_fault.set(fault);
     }
+    served.ok()
+}
+
+/// Builds the console's routes for one version of the trust file.
+pub(super) fn router(approver: Arc<Approver>) -> anyhow::Result<Router> {
+    let console = Arc::new(Console::open(approver)?);
+    Ok(http::router(routes::routes(), DESK_BODY_BYTES, console))
 }
 
 impl Service for Console {
@@ -131,7 +139,7 @@ impl Console {
         Ok(Self {
             cluster,
             custodies,
-            people: TrustedPeople::new(config.trust.clone()),
+            people: TrustedPeople::of_source(approver.source.clone()),
             access_log: AccessLog::new(config.data.join(ACCESS_LOG)),
             certified: Mutex::default(),
             approver,

@@ -41,7 +41,7 @@ impl Console {
 
     fn passkey(&self, trust: &JurisdictionTrust, view: &RequestView, person: &Name) -> Passkey {
         let seat = self.seat();
-        let known = &self.approver.trust_in_use.trust;
+        let known = &self.approver.trust_file;
         let passkeys: Vec<&IdentityKey> = trust
             .roster()
             .committee(seat.role)

@@ -233,11 +233,11 @@ impl JurisdictionFollower {
     }
 
     /// Follows the group's leader, reconnecting whenever the stream ends, until `stop` is
-    /// cancelled.
+    /// cancelled or a newer trust file is in force.
     pub(crate) async fn run(mut self, stop: CancellationToken) {
         let mut retry = RETRY;
         self.wait_for_operator(&stop).await;
-        loop {
+        while !self.approver.replaced.is_cancelled() {
             let before = self.log.follower().size();
             let ended = tokio::select! {
                 ended = self.follow_leader() => ended,
@@ -337,6 +337,7 @@ impl JurisdictionFollower {
         mut sender: StreamSender,
         mut receiver: StreamReceiver,
     ) -> Result<(), FollowerError> {
+        let replaced = self.approver.replaced.clone();
         loop {
             let is_unsupplied = self.releases.values().any(Release::is_unsupplied);
             let is_refused = self.releases.values().any(Release::is_refused_by_leader);
@@ -345,6 +346,8 @@ impl JurisdictionFollower {
             let roster_due_in = self.roster_due_in();
             let received = tokio::select! {
                 biased;
+                // No step is half done here, so the next follower finds everything on the disk.
+                () = replaced.cancelled() => return Ok(()),
                 // This fires at most once a second, even on a stream that is never idle.
                 () = record_overdue(self.unrecorded_since) => {
                     self.record_agreed_tree();

@@ -26,8 +26,8 @@ pub(crate) async fn acknowledge(
     certificate: &VerifiedCertificate,
 ) -> Result<(), FollowerError> {
     let sid = header.id();
-    let Some(edge) = trust.edge(&header.body.edge).copied() else {
-        tracing::warn!(%shard, edge = %header.body.edge, "ignoring a session of an edge that is not in the trust file");
+    let Some(edge) = trust.active_edge(&header.body.edge).copied() else {
+        tracing::warn!(%shard, edge = %header.body.edge, "ignoring a session of an edge that is not in the trust file, or is retired");
         return Ok(());
     };
     if !certificate.is_current() {

@@ -15,7 +15,7 @@ use bailiwick_disclosure::{
 use bailiwick_service::access::{ACCESS_LOG, Access, AccessLog};
 use bailiwick_service::files;
 use bailiwick_service::hardening::hide_memory;
-use bailiwick_transport::{Operation, TlsIdentity};
+use bailiwick_transport::Operation;
 use bailiwick_types::{Jurisdiction, RequestId, ShardId};
 use futures::future::BoxFuture;
 
@@ -47,7 +47,7 @@ pub fn find_order<'a>(
 
 /// Creates a client for the vaults, with the approver's TLS identity.
 fn cluster(config: &ApproverConfig) -> anyhow::Result<Cluster> {
-    let tls = TlsIdentity::load(config.tls.clone(), config.trust_domain.clone())
+    let tls = bailiwick_service::revocations::load(&config.tls, &config.trust_domain, &config.data)
         .context("cannot load the TLS identity")?;
     Ok(Cluster::new(ClusterOptions {
         seeds: config.seeds.clone(),

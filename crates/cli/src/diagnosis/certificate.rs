@@ -15,7 +15,7 @@ const WARN_DAYS: u64 = 7;
 
 /// Loads the TLS files as the service would.
 pub(super) fn load(service: &ServiceFile) -> Result<Arc<TlsIdentity>, TlsError> {
-    TlsIdentity::load(service.tls().clone(), service.trust_domain().clone())
+    bailiwick_service::revocations::load(service.tls(), service.trust_domain(), service.data())
 }
 
 /// Checks that the identity in the certificate matches the configuration.

@@ -149,6 +149,7 @@ pub async fn run(
         .ok_or_else(|| missing("trust", "a trust file"))?;
     let tls = identity(&profile)?;
     bailiwick_service::service::keep_current(&tls);
+    bailiwick_service::revocations::follow(&tls, profile.seeds.clone(), stop.clone());
     let caller = Caller {
         cluster: Cluster::new(ClusterOptions {
             seeds: profile.seeds.clone(),

@@ -18,7 +18,7 @@ use bailiwick_envelope::roster::{
     Departure, EffectiveThresholds, ROSTER_DELAY, Roster, SignedRosterUpdate,
 };
 use bailiwick_service::failure::{Failure, ForFile, OrFail, WithRemedy, chain};
-use bailiwick_transport::TlsIdentity;
+use bailiwick_service::revocations;
 use bailiwick_types::{Digest, Jurisdiction, KeyId, Role, Slot, Timestamp};
 use clap::{Args, ValueEnum};
 use serde::Serialize;
@@ -150,7 +150,7 @@ pub async fn offer(
     output: Output,
 ) -> Result<(), Failure> {
     let config = load(config)?;
-    let tls = TlsIdentity::load(config.tls.clone(), config.trust_domain.clone()).or_usage(
+    let tls = revocations::load(&config.tls, &config.trust_domain, &config.data).or_usage(
         "invalid TLS files of the approver",
         "correct the [tls] section of its configuration",
     )?;

@@ -79,6 +79,21 @@ fn trust_files_are_refused_with_field_and_reason() {
     ));
 }
 
+#[test]
+fn a_retired_edge_keeps_its_records_but_opens_no_session_and_signs_no_command() {
+    let text = World::without_records().trust_text;
+    let retired = text.replace("edges = [{", "edges = [{ retired = true,");
+    let [before, after] = [text, retired].map(|text| {
+        let file = TrustFile::parse(&text).unwrap();
+        file.jurisdiction(france()).unwrap().clone()
+    });
+    let edge = name("edge-1");
+    assert!(before.active_edge(&edge).is_some());
+    assert_eq!(after.edge(&edge), before.active_edge(&edge));
+    assert_eq!(after.active_edge(&edge), None);
+    assert_ne!(after.signers, before.signers);
+}
+
 /// A key that is listed twice would have two votes, whether it is an approver's or a reviewer's.
 #[test]
 fn duplicate_keys_refused() {

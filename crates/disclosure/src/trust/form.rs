@@ -68,6 +68,8 @@ pub(super) struct VoterForm {
 pub(super) struct EdgeForm {
     pub(super) name: Name,
     pub(super) key: IdentityKey,
+    #[serde(default)]
+    pub(super) retired: bool,
 }
 
 impl JurisdictionTrust {
@@ -93,6 +95,12 @@ impl JurisdictionTrust {
         check_people(&form)?;
         check_former(&form.roster, &form.former).map_err(|reason| bad("former", reason))?;
         let signers = super::signers::listed(&form)?;
+        let retired_edges = form
+            .edges
+            .iter()
+            .filter(|edge| edge.retired)
+            .map(|edge| edge.name.clone())
+            .collect();
         let mut edges = BTreeMap::new();
         for edge in form.edges {
             if edges.insert(edge.name, edge.key).is_some() {
@@ -114,6 +122,7 @@ impl JurisdictionTrust {
             roster: form.roster,
             recipients: recipients(jurisdiction, form.recipients)?,
             edges,
+            retired_edges,
             policies: form.policies,
             register: form.register,
             panel: form.panel,

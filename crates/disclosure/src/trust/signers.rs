@@ -37,7 +37,7 @@ pub(super) fn listed(form: &JurisdictionForm) -> Result<Signers, TrustError> {
         let reason = "must be between 1 and the number of people under `operators`";
         return Err(bad("unfreeze_signers", reason));
     }
-    for edge in &form.edges {
+    for edge in form.edges.iter().filter(|edge| !edge.retired) {
         grants.insert(Grant::new(Right::Edge, edge.name.clone(), edge.key));
     }
     for one in &form.panel {

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
+use bailiwick_envelope::IdentityKey;
 use bailiwick_service::config::{ConfigError, ConsoleSection, LogSection, parse, rebase, refuse};
 use bailiwick_transport::TlsFiles;
 use bailiwick_types::{Jurisdiction, Name};
@@ -35,6 +36,10 @@ pub struct DeskConfig {
     pub policies: PathBuf,
     /// The desk's own trust file, which says to whose keys it encrypts orders.
     pub trust: PathBuf,
+    /// The public key of this service's organisation. With it, the service accepts only a trust file that this key has
+    /// signed, and reloads the file when it changes. Without it, a change needs a restart.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub trust_signer: Option<IdentityKey>,
     /// The file with the desk's private key, which signs withdrawals and erasures in jurisdictions that require it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub signing_key: Option<PathBuf>,
@@ -64,6 +69,9 @@ pub struct DeskConfig {
     /// How the service writes its log messages.
     #[serde(default)]
     pub log: LogSection,
+    /// The file that these settings came from, which is read again with each new trust file.
+    #[serde(skip)]
+    pub file: Option<PathBuf>,
 }
 
 /// Reminders by webhook.
@@ -111,6 +119,7 @@ impl DeskConfig {
     /// Returns a [`ConfigError`] that names the file, the key and the reason.
     pub fn load(path: &Path) -> Result<Self, ConfigError> {
         let (mut config, base): (Self, _) = parse(path)?;
+        config.file = Some(path.to_owned());
         let own = [&mut config.data, &mut config.policies, &mut config.trust];
         rebase(&base, own.into_iter().chain(&mut config.register));
         rebase(&base, &mut config.signing_key);

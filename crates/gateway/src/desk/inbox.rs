@@ -15,6 +15,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
+use arc_swap::ArcSwap;
 use bailiwick_api::desk::ArrivalNotes;
 use bailiwick_envelope::sha256;
 use bailiwick_service::files;
@@ -83,7 +84,7 @@ pub(super) struct Inbox {
     folder: PathBuf,
     /// The inbox's keys. The first encrypts new data. The others decrypt data that was written
     /// before the desk served another jurisdiction.
-    keys: Vec<DecapsulationKey>,
+    keys: ArcSwap<Vec<DecapsulationKey>>,
     arrivals: Mutex<BTreeMap<Digest, Arrival>>,
     /// The maximum size of all arrivals, including closed ones that are still kept.
     max_bytes: u64,
@@ -103,7 +104,7 @@ impl Inbox {
     ) -> io::Result<Self> {
         let mut inbox = Self {
             folder: data.join("inbox"),
-            keys,
+            keys: ArcSwap::from_pointee(keys),
             arrivals: Mutex::default(),
             max_bytes,
             adding: Mutex::default(),
@@ -139,6 +140,11 @@ impl Inbox {
             }
         }
         Ok(inbox)
+    }
+
+    /// Replaces the keys, when the desk begins to serve other jurisdictions.
+    pub(super) fn set_keys(&self, keys: Vec<DecapsulationKey>) {
+        self.keys.store(keys.into());
     }
 
     fn lock(&self) -> MutexGuard<'_, BTreeMap<Digest, Arrival>> {
@@ -257,8 +263,8 @@ impl Inbox {
     }
 
     fn write(&self, id: Digest, name: &str, plaintext: &[u8]) -> io::Result<()> {
-        let key = self
-            .keys
+        let keys = self.keys.load();
+        let key = keys
             .first()
             .ok_or_else(|| io::Error::other("the desk has no pseudonym key"))?;
         let place = format!("{id}/{name}");
@@ -276,6 +282,7 @@ impl Inbox {
         let place = format!("{id}/{name}");
         let sealed = std::fs::read(self.folder.join(&place))?;
         self.keys
+            .load()
             .iter()
             .find_map(|key| hpke::open(key, place.as_bytes(), &sealed).ok())
             .map(|opened| opened.to_vec())

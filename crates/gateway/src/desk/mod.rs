@@ -18,6 +18,7 @@ mod office;
 mod orders;
 mod others_requests;
 mod pending;
+mod reload;
 pub mod reminders;
 mod reports;
 mod requests;
@@ -32,17 +33,18 @@ use std::time::Duration;
 
 use anyhow::Context;
 use arc_swap::ArcSwap;
-use bailiwick_api::desk::{ARRIVAL_BODY_BYTES, DESK_BODY_BYTES};
 use bailiwick_api::services::JurisdictionReport;
 use bailiwick_client::leaders::LeaderWatch;
 use bailiwick_client::{Cluster, ClusterOptions, TrustFile};
 use bailiwick_envelope::request::Recipient;
 use bailiwick_policy::{Policy, Register};
 use bailiwick_service::access::{ACCESS_LOG, AccessLog, TrustedPeople};
+use bailiwick_service::current::Current;
 use bailiwick_service::health::{self, Health, ServiceKind};
 use bailiwick_service::http::local::{LocalCaller, serve_local};
 use bailiwick_service::reporting::{self, Reporting, TrustComparison};
-use bailiwick_service::{files, http, process, service};
+use bailiwick_service::trust_source::TrustSource;
+use bailiwick_service::{files, http, process, revocations, service};
 use bailiwick_threshold::{DecapsulationKey, PseudonymKey};
 use bailiwick_transport::{Operation, TlsIdentity};
 use bailiwick_types::{Jurisdiction, Name, PeerRole};
@@ -70,7 +72,7 @@ struct PolicyFile {
     text: String,
 }
 
-/// A running desk.
+/// A running desk, under one version of its trust file.
 struct Desk {
     config: DeskConfig,
     cluster: Cluster,
@@ -79,8 +81,7 @@ struct Desk {
     policies: BTreeMap<Jurisdiction, PolicyFile>,
     leaders: LeaderWatch,
     trust: TrustFile,
-    /// The problem with the trust file on disk, if there is one.
-    trust_fault: Option<String>,
+    source: Arc<TrustSource>,
     trust_comparison: TrustComparison,
     people: TrustedPeople,
     access_log: AccessLog,
@@ -90,14 +91,14 @@ struct Desk {
     /// configured.
     register: Register,
     inbox: Arc<Inbox>,
-    letters: LettersDue,
-    sent: SentReplies,
-    others: OthersRequests,
+    letters: Arc<LettersDue>,
+    sent: Arc<SentReplies>,
+    others: Arc<OthersRequests>,
     /// Whether all vaults are known to support passkey signatures on statements and panel
     /// decisions.
     has_passkeys: AtomicBool,
     /// The reason that the desk could not listen for its console, if it could not.
-    console_fault: OnceLock<String>,
+    console_fault: Arc<OnceLock<String>>,
 }
 
 /// The keys with which the desk enters requests in one custody jurisdiction.
@@ -124,11 +125,23 @@ fn custodies(config: &DeskConfig) -> anyhow::Result<BTreeMap<Jurisdiction, Custo
     Ok(custodies)
 }
 
-/// Opens the inbox, with one encryption key derived from each pseudonym key.
+/// Opens the inbox.
 fn inbox(
     config: &DeskConfig,
     custodies: &BTreeMap<Jurisdiction, Custody>,
 ) -> anyhow::Result<Inbox> {
+    Inbox::open(
+        &config.data,
+        inbox_keys(custodies)?,
+        u64::from(config.inbox_gib) << 30,
+    )
+    .context("cannot read the inbox")
+}
+
+/// Derives one encryption key for the inbox from each pseudonym key.
+fn inbox_keys(
+    custodies: &BTreeMap<Jurisdiction, Custody>,
+) -> anyhow::Result<Vec<DecapsulationKey>> {
     let mut keys = Vec::new();
     for custody in custodies.values() {
         let mut seed = Zeroizing::new([0; 32]);
@@ -137,8 +150,23 @@ fn inbox(
             .map_err(|_| anyhow::anyhow!("derive the inbox's key"))?;
         keys.push(DecapsulationKey::from_bytes(&seed));
     }
-    Inbox::open(&config.data, keys, u64::from(config.inbox_gib) << 30)
-        .context("cannot read the inbox")
+    Ok(keys)
+}
+
+fn policies(config: &DeskConfig) -> anyhow::Result<BTreeMap<Jurisdiction, PolicyFile>> {
+    let mut policies = BTreeMap::new();
+    let folder = config.policies.display().to_string();
+    for entry in std::fs::read_dir(&config.policies).with_context(|| format!("read {folder}"))? {
+        let path = entry.with_context(|| format!("read {folder}"))?.path();
+        if path.extension().is_none_or(|end| end != "toml") {
+            continue;
+        }
+        let named = || format!("policy {}", path.display());
+        let text = std::fs::read_to_string(&path).with_context(named)?;
+        let policy = Policy::parse(&text).with_context(named)?;
+        policies.insert(policy.jurisdiction(), PolicyFile { policy, text });
+    }
+    Ok(policies)
 }
 
 fn recipients(config: &DeskConfig) -> anyhow::Result<BTreeMap<Name, Recipient>> {
@@ -169,13 +197,13 @@ fn register(config: &DeskConfig) -> anyhow::Result<Register> {
 pub fn run(config: DeskConfig, stop: CancellationToken) -> BoxFuture<'static, anyhow::Result<()>> {
     Box::pin(async move {
         service::begin(&config.log)?;
-        let tls = service::load_identity(&config.tls, &config.trust_domain)?;
+        let tls = service::load_identity_in(&config.tls, &config.trust_domain, &config.data)?;
         service::ensure_own(&tls, PeerRole::Intake, &config.name)?;
         service::prepare_data(&config.data)?;
-        let desk = Arc::new(Desk::start(config, &tls)?);
+        revocations::follow(&tls, config.seeds.clone(), stop.clone());
+        let desk = Arc::new(Desk::start(config.clone(), &tls)?);
         let mut registry = Registry::default();
         let metrics = reminders::ReminderMetrics::register(&mut registry);
-        let config = &desk.config;
         let sender = config
             .reminders
             .as_ref()
@@ -184,21 +212,16 @@ pub fn run(config: DeskConfig, stop: CancellationToken) -> BoxFuture<'static, an
         // The background tasks are aborted when this set is dropped.
         let mut beside = JoinSet::new();
         beside.spawn(reminders::watch(desk.cluster.clone(), sender, metrics));
-        desk.answer_console(stop.clone());
-        beside.spawn(arrivals::tidy(desk.clone()));
-        // Only the console needs to find requests that were entered elsewhere for this desk's
-        // recipients. A case management system keeps track of its own requests.
-        if config.console.is_some() {
-            for code in desk.custodies.keys() {
-                beside.spawn(others_requests::watch(desk.clone(), *code));
-            }
-        }
+        let routes = reload::Routes::new(&desk);
+        desk.answer_console(routes.console.router(), stop.clone());
+        let router = routes.programs.router();
+        let current = Current::new(desk);
+        beside.spawn(reload::run(current.clone(), routes));
         let listener = service::listen(&config.listen).await?;
-        process::register(&mut registry, desk.clone(), &tls, &config.data);
-        health::serve(&config.health, desk.clone(), registry, stop.clone()).await?;
-        reporting::start(desk.clone(), desk.cluster.clone(), stop.clone());
+        process::register(&mut registry, current.clone(), &tls, &config.data);
+        health::serve(&config.health, current.clone(), registry, stop.clone()).await?;
+        reporting::start(current.clone(), current.get().cluster.clone(), stop.clone());
         tracing::info!(name = %config.name, listen = config.listen, "desk is up");
-        let router = http::router(routes::routes(), DESK_BODY_BYTES, desk.clone());
         http::serve(listener, tls, Operation::UseDesk, router, stop).await;
         Ok(())
     })
@@ -224,40 +247,28 @@ impl Desk {
                 .with_context(|| format!("cannot read {}", path.display()))?;
             cluster = cluster.with_signing_key(key);
         }
-        let mut policies = BTreeMap::new();
-        let folder = config.policies.display().to_string();
-        for entry in
-            std::fs::read_dir(&config.policies).with_context(|| format!("read {folder}"))?
-        {
-            let path = entry.with_context(|| format!("read {folder}"))?.path();
-            if path.extension().is_none_or(|end| end != "toml") {
-                continue;
-            }
-            let named = || format!("policy {}", path.display());
-            let text = std::fs::read_to_string(&path).with_context(named)?;
-            let policy = Policy::parse(&text).with_context(named)?;
-            policies.insert(policy.jurisdiction(), PolicyFile { policy, text });
-        }
+        let policies = policies(&config)?;
         let jurisdictions = policies.keys().copied().collect();
         let custodies = custodies(&config)?;
         let sealed: Vec<Jurisdiction> = custodies.keys().copied().collect();
-        let trusted = service::trust_file(&config.trust, &config.data, &sealed)?;
+        let source = TrustSource::open(&config.trust, &config.data, config.trust_signer);
+        let trusted = service::load_trust(&source, &sealed)?;
         Ok(Self {
             leaders: LeaderWatch::start(cluster.clone(), jurisdictions),
             trust: trusted.trust,
-            trust_fault: trusted.fault,
             trust_comparison: TrustComparison::default(),
-            people: TrustedPeople::new(config.trust.clone()),
+            people: TrustedPeople::of_source(source.clone()),
+            source,
             access_log: AccessLog::new(config.data.join(ACCESS_LOG)),
             recipients: recipients(&config)?,
             inbox: Arc::new(inbox(&config, &custodies)?),
             custodies,
             register: register(&config)?,
-            letters: LettersDue::open(&config.data),
-            sent: SentReplies::open(&config.data),
-            others: OthersRequests::default(),
+            letters: Arc::new(LettersDue::open(&config.data)),
+            sent: Arc::new(SentReplies::open(&config.data)),
+            others: Arc::default(),
             has_passkeys: AtomicBool::new(false),
-            console_fault: OnceLock::new(),
+            console_fault: Arc::default(),
             config,
             cluster,
             served: ArcSwap::default(),
@@ -265,10 +276,24 @@ impl Desk {
         })
     }
 
+    /// Starts the background tasks that work with this state.
+    fn start_tasks(self: &Arc<Self>) -> JoinSet<()> {
+        let mut tasks = JoinSet::new();
+        tasks.spawn(arrivals::tidy(self.clone()));
+        // Only the console needs to find requests that were entered elsewhere for this desk's
+        // recipients. A case management system keeps track of its own requests.
+        if self.config.console.is_some() {
+            for code in self.custodies.keys() {
+                tasks.spawn(others_requests::watch(self.clone(), *code));
+            }
+        }
+        tasks
+    }
+
     /// Starts to serve the local console, if the configuration names a socket for it. The console
     /// makes the same calls as over HTTPS, on behalf of the signed-in clerk. If the socket cannot
     /// be opened, the rest of the desk keeps running.
-    fn answer_console(self: &Arc<Self>, stop: CancellationToken) {
+    fn answer_console(&self, router: axum::Router, stop: CancellationToken) {
         let Some(section) = &self.config.console else {
             return;
         };
@@ -276,7 +301,6 @@ impl Desk {
             role: access::PERSON,
             trust_domain: self.config.trust_domain.clone(),
         };
-        let router = http::router(routes::routes(), ARRIVAL_BODY_BYTES, self.clone());
         if let Err(error) = serve_local(section, caller, router, stop) {
             let socket = section.socket.display();
             let fault = format!("its clerks' console is not answered: listen on {socket}: {error}");
@@ -340,7 +364,8 @@ impl Health for Desk {
                 "{unreadable} arrivals in the inbox are damaged, or their pseudonym key is gone"
             )
         });
-        self.trust_fault
+        self.source
+            .fault()
             .iter()
             .chain(&inbox)
             .chain(self.console_fault.get())

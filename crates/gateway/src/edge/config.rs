@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use bailiwick_client::normalise::{Unplanned, Unserved};
+use bailiwick_envelope::IdentityKey;
 use bailiwick_service::config::{ConfigError, LogSection, parse, rebase, refuse};
 use bailiwick_transport::TlsFiles;
 use bailiwick_types::{Jurisdiction, Name};
@@ -34,6 +35,10 @@ pub struct EdgeConfig {
     pub signing_key: PathBuf,
     /// The edge's own trust file, which says whose key certificates it accepts.
     pub trust: PathBuf,
+    /// The public key of this service's organisation. With it, the service accepts only a trust file that this key has
+    /// signed, and reloads the file when it changes. Without it, a change needs a restart.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub trust_signer: Option<IdentityKey>,
     /// A table with the path of the pseudonym key of each jurisdiction that this edge writes to.
     pub pseudonym_keys: BTreeMap<Jurisdiction, PathBuf>,
     /// The file with the key that derives a record's id from its content, as 64 hexadecimal digits. Give all edges the
@@ -70,6 +75,9 @@ pub struct EdgeConfig {
     /// How the service writes its log messages.
     #[serde(default)]
     pub log: LogSection,
+    /// The file that these settings came from, which is read again with each new trust file.
+    #[serde(skip)]
+    pub file: Option<PathBuf>,
 }
 
 impl EdgeConfig {
@@ -84,6 +92,7 @@ impl EdgeConfig {
     /// Returns a [`ConfigError`] that names the file, the key and the reason.
     pub fn load(path: &Path) -> Result<Self, ConfigError> {
         let (mut config, base): (Self, _) = parse(path)?;
+        config.file = Some(path.to_owned());
         let own = [&mut config.data, &mut config.signing_key, &mut config.trust];
         rebase(&base, own.into_iter().chain(&mut config.record_key));
         rebase(&base, config.pseudonym_keys.values_mut());

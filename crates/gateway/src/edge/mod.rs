@@ -14,6 +14,7 @@ mod high_water;
 mod ingest;
 mod metrics;
 mod refusals;
+mod reload;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -29,10 +30,12 @@ use bailiwick_client::retention::RetentionCache;
 use bailiwick_client::sealing::SealingIdentity;
 use bailiwick_client::{Cluster, ClusterOptions};
 use bailiwick_envelope::{HashTag, MacTag, SigningKey, hash, mac};
+use bailiwick_service::current::Current;
 use bailiwick_service::exposition::JurisdictionGauge;
 use bailiwick_service::health::{self, Health, ServiceKind};
 use bailiwick_service::reporting::{self, Reporting, TrustComparison};
-use bailiwick_service::{files, http, process, service};
+use bailiwick_service::trust_source::TrustSource;
+use bailiwick_service::{files, http, process, revocations, service};
 use bailiwick_threshold::PseudonymKey;
 use bailiwick_transport::{Operation, TlsIdentity};
 use bailiwick_types::{Category, Jurisdiction, Name, PeerRole};
@@ -54,24 +57,34 @@ struct Custody {
     retention: RetentionCache,
     /// The kinds of record that can be searched by value in this jurisdiction.
     search: BTreeSet<Category>,
+    /// The number of contradictions that were counted under earlier trust files.
+    earlier_contradictions: u64,
 }
 
-/// A running edge.
+impl Custody {
+    fn contradictions(&self) -> u64 {
+        self.earlier_contradictions + self.sealing.contradictions()
+    }
+}
+
+type Custodies = BTreeMap<Jurisdiction, Arc<Custody>>;
+
+/// A running edge, under one version of its trust file.
 struct Edge {
     config: EdgeConfig,
     rules: Rules,
-    custodies: BTreeMap<Jurisdiction, Custody>,
+    custodies: Custodies,
+    /// The jurisdictions that were added while the edge was running, and have no session yet.
+    awaited: Custodies,
+    identity: Arc<SealingIdentity>,
     leaders: LeaderWatch,
     /// Whether the edge has ever been able to store records for all of its jurisdictions at the
     /// same time.
     was_ready: AtomicBool,
-    record_key: RecordKey,
+    record_key: Arc<RecordKey>,
     cluster: Cluster,
-    metrics: EdgeMetrics,
-    /// The problem with the trust file on disk, if there is one.
-    trust_fault: Option<String>,
-    /// The trust file digests that the edge reports to the vaults.
-    trust_reports: Vec<JurisdictionReport>,
+    metrics: Arc<EdgeMetrics>,
+    source: Arc<TrustSource>,
     trust_comparison: TrustComparison,
 }
 
@@ -83,19 +96,24 @@ struct Edge {
 pub fn run(config: EdgeConfig, stop: CancellationToken) -> BoxFuture<'static, anyhow::Result<()>> {
     Box::pin(async move {
         service::begin(&config.log)?;
-        let tls = service::load_identity(&config.tls, &config.trust_domain)?;
+        let tls = service::load_identity_in(&config.tls, &config.trust_domain, &config.data)?;
         service::ensure_own(&tls, PeerRole::Edge, &config.name)?;
         service::prepare_data(&config.data)?;
         let mut registry = prometheus_client::registry::Registry::default();
         let metrics = EdgeMetrics::register(&mut registry);
-        let edge = Arc::new(Edge::start(config, &tls, metrics)?);
-        let config = &edge.config;
+        revocations::follow(&tls, config.seeds.clone(), stop.clone());
+        let edge = Current::new(Arc::new(Edge::start(config.clone(), &tls, metrics)?));
         let listener = service::listen(&config.listen).await?;
         process::register(&mut registry, edge.clone(), &tls, &config.data);
         health::serve(&config.health, edge.clone(), registry, stop.clone()).await?;
-        reporting::start(edge.clone(), edge.cluster.clone(), stop.clone());
+        reporting::start(edge.clone(), edge.get().cluster.clone(), stop.clone());
         tracing::info!(name = %config.name, listen = config.listen, "edge is up");
-        let router = api::router(edge.clone());
+        let routes = http::Switch::new(api::router(edge.get()));
+        let router = routes.router();
+        tokio::spawn(
+            stop.clone()
+                .run_until_cancelled_owned(reload::run(edge, routes)),
+        );
         http::serve(listener, tls, Operation::PutRecords, router, stop).await;
         Ok(())
     })
@@ -120,7 +138,8 @@ impl Edge {
         .with_signing_key(files::read_signing_key(&config.signing_key)?);
         let high_water = HighWaterFile::open(&config.data.join("high-water"))?;
         let codes: Vec<Jurisdiction> = config.pseudonym_keys.keys().copied().collect();
-        let trusted = service::trust_file(&config.trust, &config.data, &codes)?;
+        let source = TrustSource::open(&config.trust, &config.data, config.trust_signer);
+        let trusted = service::load_trust(&source, &codes)?;
         let identity = Arc::new(SealingIdentity {
             edge: config.name.clone(),
             key: files::read_signing_key(&config.signing_key)?,
@@ -128,42 +147,18 @@ impl Edge {
             session_lifetime: config.session_lifetime(),
             high_water: Arc::new(high_water),
         });
-        let mut custodies = BTreeMap::new();
-        for (&jurisdiction, path) in &config.pseudonym_keys {
-            let lanes = usize::from(config.lanes);
-            let search = identity
-                .trust
-                .jurisdiction(jurisdiction)
-                .map(|trusted| trusted.search.clone());
-            let cluster = cluster.clone();
-            let identity = identity.clone();
-            custodies.insert(
-                jurisdiction,
-                Custody {
-                    pseudonym_key: files::read_pseudonym_key(path)?,
-                    retention: RetentionCache::new(cluster.clone(), jurisdiction),
-                    sealing: CustodySealing::start(cluster, jurisdiction, identity, lanes),
-                    search: search.unwrap_or_default(),
-                },
-            );
-        }
-        let served: BTreeSet<Jurisdiction> = custodies.keys().copied().collect();
-        anyhow::ensure!(
-            served.contains(&config.unknown),
-            "unknown: {} has no entry in `pseudonym_keys`",
-            config.unknown,
-        );
+        let custodies = start_custodies(&config, &cluster, &identity, &Custodies::new())?;
         let rules = Rules {
             ranges: RangePolicy {
                 allow_documentation: config.allow_documentation_ranges,
             },
-            served,
+            served: custodies.keys().copied().collect(),
             unknown: Some(config.unknown),
             unserved: config.unserved,
             unplanned: config.unplanned,
             territories: config.territories.clone(),
         };
-        let record_key = record_key(&config, &identity.key)?;
+        let record_key = Arc::new(record_key(&config, &identity.key)?);
         Ok(Self {
             leaders: LeaderWatch::start(cluster.clone(), custodies.keys().copied().collect()),
             was_ready: AtomicBool::new(false),
@@ -172,12 +167,51 @@ impl Edge {
             record_key,
             cluster,
             custodies,
-            metrics,
-            trust_fault: trusted.fault,
-            trust_reports: reporting::trusted_jurisdictions(&identity.trust, codes.into_iter()),
+            awaited: Custodies::new(),
+            identity,
+            metrics: Arc::new(metrics),
+            source,
             trust_comparison: TrustComparison::default(),
         })
     }
+
+    fn all_custodies(&self) -> impl Iterator<Item = (&Jurisdiction, &Arc<Custody>)> {
+        self.custodies.iter().chain(&self.awaited)
+    }
+}
+
+/// Starts to open sessions for each configured jurisdiction. `before` has the jurisdictions that
+/// were served under the previous trust file.
+fn start_custodies(
+    config: &EdgeConfig,
+    cluster: &Cluster,
+    identity: &Arc<SealingIdentity>,
+    before: &Custodies,
+) -> anyhow::Result<Custodies> {
+    anyhow::ensure!(
+        config.pseudonym_keys.contains_key(&config.unknown),
+        "unknown: {} has no entry in `pseudonym_keys`",
+        config.unknown,
+    );
+    // Read all keys first, so that a missing one costs no sessions.
+    let keys = config
+        .pseudonym_keys
+        .iter()
+        .map(|(code, path)| Ok((*code, files::read_pseudonym_key(path)?)))
+        .collect::<anyhow::Result<Vec<_>>>()?;
+    let lanes = usize::from(config.lanes);
+    let start = |(code, pseudonym_key): (Jurisdiction, PseudonymKey)| {
+        let trusted = identity.trust.jurisdiction(code);
+        let custody = Custody {
+            pseudonym_key,
+            retention: RetentionCache::new(cluster.clone(), code),
+            sealing: CustodySealing::start(cluster.clone(), code, identity.clone(), lanes),
+            search: trusted.map(|one| one.search.clone()).unwrap_or_default(),
+            earlier_contradictions: before.get(&code).map_or(0, |one| one.contradictions()),
+        };
+        (code, Arc::new(custody))
+    };
+    Ok(keys.into_iter().map(start).collect())
 }
 
 /// The reason that an edge cannot store records for a jurisdiction.
@@ -201,7 +235,7 @@ impl fmt::Display for Obstacle {
 impl Edge {
     fn obstacles(&self) -> Vec<Obstacle> {
         let without_leader = self.leaders.without_leader();
-        let obstacle = |(&of, custody): (&Jurisdiction, &Custody)| {
+        let obstacle = |(&of, custody): (&Jurisdiction, &Arc<Custody>)| {
             if without_leader.contains(&of) {
                 return Some(Obstacle::NoLeader(of));
             }
@@ -231,7 +265,7 @@ fn record_key(config: &EdgeConfig, signing: &SigningKey) -> anyhow::Result<Recor
 
 impl Reporting for Edge {
     fn jurisdictions(&self) -> Vec<JurisdictionReport> {
-        self.trust_reports.clone()
+        reporting::trusted_jurisdictions(&self.identity.trust, self.custodies.keys().copied())
     }
 
     fn trust_comparison(&self) -> &TrustComparison {
@@ -279,9 +313,16 @@ impl Health for Edge {
     }
 
     fn degraded(&self) -> Vec<String> {
-        self.trust_fault
-            .iter()
-            .cloned()
+        let awaited = self.awaited.iter().filter_map(|(code, custody)| {
+            let reason = custody.sealing.fault()?;
+            Some(format!(
+                "{code}: not served yet, because it has no session: {reason}"
+            ))
+        });
+        self.source
+            .fault()
+            .into_iter()
+            .chain(awaited)
             .chain(self.trust_comparison.faults())
             .chain(self.obstacles().iter().map(Obstacle::to_string))
             .collect()
@@ -303,7 +344,7 @@ impl Health for Edge {
             // Use `fetch_max`, so that two concurrent scrapes do not count the same events twice.
             contradictions
                 .inner()
-                .fetch_max(sealing.contradictions(), Ordering::Relaxed);
+                .fetch_max(custody.contradictions(), Ordering::Relaxed);
         }
     }
 }

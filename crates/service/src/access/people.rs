@@ -2,10 +2,10 @@
 //! loses access at once.
 //!
 //! Only the names are parsed. A mistake elsewhere in the file therefore neither locks people out
-//! nor keeps a removed person in. Keys take effect at startup, through `crate::trust_in_use`.
+//! nor keeps a removed person in. Keys take effect through `crate::trust_source`.
 
 use std::collections::BTreeSet;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use axum::http::StatusCode;
@@ -13,6 +13,7 @@ use bailiwick_types::{Jurisdiction, Name, Role, Slot};
 use serde::Deserialize;
 
 use crate::http::Problem;
+use crate::trust_source::TrustSource;
 
 /// A position for which a trust file lists people.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -123,16 +124,23 @@ impl Staff {
 /// A trust file on disk, as the source of who has access.
 #[derive(Debug)]
 pub struct TrustedPeople {
-    path: PathBuf,
+    source: Arc<TrustSource>,
     /// The text that was parsed last, and its people.
-    parsed: Mutex<(String, Arc<People>)>,
+    parsed: Mutex<(Arc<str>, Arc<People>)>,
 }
 
 impl TrustedPeople {
-    /// Follows the trust file at `path`. The file is not read yet.
+    /// Follows the trust file at `path`, which need not be signed. The file is not read yet.
     pub fn new(path: PathBuf) -> Self {
+        // Only a signed file is compared with a copy in a data folder.
+        Self::of_source(TrustSource::open(&path, Path::new(""), None))
+    }
+
+    /// Follows a service's trust file. If the file must be signed, a forged, changed or older one is
+    /// ignored.
+    pub fn of_source(source: Arc<TrustSource>) -> Self {
         Self {
-            path,
+            source,
             parsed: Mutex::default(),
         }
     }
@@ -144,8 +152,9 @@ impl TrustedPeople {
     /// used instead, because the faulty edit may have been meant to remove a person.
     pub fn now(&self) -> Result<Arc<People>, Problem> {
         self.read().map_err(|error| {
-            let path = self.path.display();
-            tracing::error!(%path, %error, "cannot read the people of the trust file");
+            let path = self.source.path().display();
+            let error = format!("{error:#}");
+            tracing::error!(%path, error, "cannot read the people of the trust file");
             let reason = "the trust file cannot be read, so no person has access: correct the \
                           file, as the service's log describes";
             Problem::new(
@@ -158,7 +167,7 @@ impl TrustedPeople {
     }
 
     fn read(&self) -> anyhow::Result<Arc<People>> {
-        let text = std::fs::read_to_string(&self.path)?;
+        let text = self.source.read_for_access()?;
         let mut parsed = self.parsed.lock().unwrap_or_else(PoisonError::into_inner);
         if parsed.0 != text {
             let people: People = toml::from_str(&text)?;

@@ -14,6 +14,7 @@ mod problem;
 mod route;
 mod server;
 mod signed_objects;
+mod switch;
 
 pub use crate::access::Service;
 pub use admission::{Listener, accept_connections};
@@ -22,3 +23,4 @@ pub use problem::{Problem, refuse};
 pub use route::{Call, Route, document, get, post, router};
 pub use server::{serve, serve_plain, serve_router};
 pub use signed_objects::{canonical, check_signature, signed};
+pub use switch::Switch;

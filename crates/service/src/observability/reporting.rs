@@ -39,9 +39,9 @@ pub trait Reporting: Health {
 }
 
 /// The jurisdictions in which this service's trust file lists other approvers or reviewers than the
-/// trust files of most approvers do.
-#[derive(Debug, Default)]
-pub struct TrustComparison(Mutex<BTreeSet<Jurisdiction>>);
+/// trust files of most approvers do. Clones share the set.
+#[derive(Clone, Debug, Default)]
+pub struct TrustComparison(Arc<Mutex<BTreeSet<Jurisdiction>>>);
 
 impl TrustComparison {
     /// Returns a line for the health report about each jurisdiction in which this service's trust
@@ -66,7 +66,7 @@ impl TrustComparison {
 fn describe_difference(code: &Jurisdiction) -> String {
     format!(
         "{code}: its trust file lists other members or reviewers than those of most approvers, so it \
-         may refuse new keys; update the file and restart the service"
+         may refuse new keys; update the file, and restart the service if the file is not signed"
     )
 }
 
@@ -127,22 +127,25 @@ async fn run(service: Arc<dyn Reporting>, cluster: Cluster) {
     let mut vaults = BTreeMap::new();
     let mut describe_at = Instant::now();
     let mut certificates = NewestCertificates::default();
+    let mut described = BTreeSet::new();
     loop {
         let mut report = report_of(&*service, cluster.tls());
         report.jurisdictions = service.jurisdictions();
-        if Instant::now() >= describe_at
+        let served: BTreeSet<_> = report
+            .jurisdictions
+            .iter()
+            .map(|one| one.jurisdiction)
+            .collect();
+        if (Instant::now() >= describe_at || served != described)
             && let Ok(description) = cluster.describe().await
         {
             let found = vaults_of(&description, &report.jurisdictions);
             // Look up the vaults again before every report until all of the service's jurisdictions
             // exist. While a cluster is being set up, one may appear at any moment.
             let existing = description.jurisdictions();
-            if report
-                .jurisdictions
-                .iter()
-                .all(|one| existing.contains(&one.jurisdiction))
-            {
+            if served.iter().all(|code| existing.contains(code)) {
                 describe_at = Instant::now() + DESCRIBE_PERIOD;
+                described = served;
             }
             vaults = found;
         }

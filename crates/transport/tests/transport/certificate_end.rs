@@ -14,7 +14,9 @@ use tokio::io::AsyncReadExt;
 use tokio::time::timeout;
 
 use crate::identity::{attacker, greeted};
-use crate::support::{Authority, Claims, DAY, EDGE, Rig, SOON, VAULT, eventually, load, since_1970};
+use crate::support::{
+    Authority, Claims, DAY, EDGE, Rig, SOON, VAULT, eventually, load, since_1970,
+};
 
 const MINUTE: Duration = Duration::from_secs(60);
 /// A certificate lifetime that is short enough for a test to wait for.

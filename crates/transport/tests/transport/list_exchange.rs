@@ -45,7 +45,9 @@ async fn a_list_spreads_after_the_last_one_expired_and_is_never_undone() {
     let edge_tls = start(&edge, &expired);
     assert!(rig.dial(&edge_tls).await.is_err(), "the list has expired");
 
-    exchange(&rig, &start(&publisher, &older)).await.expect("published");
+    exchange(&rig, &start(&publisher, &older))
+        .await
+        .expect("published");
     exchange(&rig, &edge_tls).await.expect("passed on");
     rig.dial(&edge_tls).await.expect("both have a current list");
 
@@ -53,14 +55,24 @@ async fn a_list_spreads_after_the_last_one_expired_and_is_never_undone() {
     let stolen = rig.dial(&thief_tls).await.expect("not revoked yet");
     let publisher_tls = start(&publisher, &newest);
     exchange(&rig, &publisher_tls).await.expect("published");
-    timeout(SOON, stolen.closed()).await.expect("the revocation closes it");
+    timeout(SOON, stolen.closed())
+        .await
+        .expect("the revocation closes it");
     let refused = exchange(&rig, &thief_tls).await;
-    assert!(matches!(refused, Err(ExchangeError::Connection(_))), "{refused:?}");
+    assert!(
+        matches!(refused, Err(ExchangeError::Connection(_))),
+        "{refused:?}"
+    );
 
     // Neither a peer, a reload nor a restart brings an older list back.
     exchange(&rig, &edge_tls).await.expect("passed on");
     rig.server_tls.reload().expect("reloads");
-    for tls in [&rig.server_tls, &edge_tls, &start(&vault, &older), &start(&edge, &expired)] {
+    for tls in [
+        &rig.server_tls,
+        &edge_tls,
+        &start(&vault, &older),
+        &start(&edge, &expired),
+    ] {
         assert_eq!(tls.revocation_lists(), publisher_tls.revocation_lists());
     }
 }
@@ -80,20 +92,29 @@ async fn forged_and_postdated_lists_are_refused() {
     let soon = since_1970() + Duration::from_secs(3600);
     for (list, what) in [
         (aged(&forger, 0, &[]), "forged"),
-        (rig.authority.list_made(&[], soon, soon + DAY), "dated in the future"),
+        (
+            rig.authority.list_made(&[], soon, soon + DAY),
+            "dated in the future",
+        ),
     ] {
         offer(&rig, &honest, &list).await;
         assert_eq!(rig.server_tls.revocation_lists(), before, "{what}");
     }
     offer(&rig, &honest, &aged(&rig.authority, 0, &[])).await;
-    assert_ne!(rig.server_tls.revocation_lists(), before, "a real list is taken");
+    assert_ne!(
+        rig.server_tls.revocation_lists(),
+        before,
+        "a real list is taken"
+    );
 }
 
 /// Sends a server one list, as a client with a valid certificate that checks nothing.
 async fn offer(rig: &Rig, tls: &Arc<TlsIdentity>, pem: &str) {
     let mut config = (*tls.client_config_for(&ExpectedPeer::vault())).clone();
     config.alpn_protocols = vec![b"bailiwick-lists/1".to_vec()];
-    let socket = tokio::net::TcpStream::connect(rig.address()).await.expect("connects");
+    let socket = tokio::net::TcpStream::connect(rig.address())
+        .await
+        .expect("connects");
     let mut stream = tokio_rustls::TlsConnector::from(Arc::new(config))
         .connect("peer.invalid".try_into().expect("a name"), socket)
         .await
@@ -105,7 +126,10 @@ async fn offer(rig: &Rig, tls: &Arc<TlsIdentity>, pem: &str) {
         stream.write_all(&bytes).await.expect("sent");
     }
     stream.flush().await.expect("sent");
-    stream.read_to_end(&mut Vec::new()).await.expect("the server ends the exchange");
+    stream
+        .read_to_end(&mut Vec::new())
+        .await
+        .expect("the server ends the exchange");
 }
 
 /// A server without `tls.revocations` answers the handshake as one of an earlier release does.
@@ -114,7 +138,10 @@ async fn a_server_that_exchanges_no_lists_is_not_disturbed() {
     let rig = Rig::new(ServerOptions::default()).await;
     let edge = rig.authority.issue(&Claims::of(EDGE));
     let outcome = exchange(&rig, &start(&edge, &aged(&rig.authority, 0, &[]))).await;
-    assert!(matches!(outcome, Err(ExchangeError::NotSupported)), "{outcome:?}");
+    assert!(
+        matches!(outcome, Err(ExchangeError::NotSupported)),
+        "{outcome:?}"
+    );
     assert_eq!(rig.server_tls.revocation_lists(), []);
     for reason in [RefusalReason::Handshake, RefusalReason::Hello] {
         assert_eq!(rig.server.counters().refused(reason), 0);

@@ -37,12 +37,13 @@ const CACHE_BYTES: usize = 8 << 20;
 /// deletes it.
 const UNFINISHED_STORE: &str = "records.redb.new";
 /// The files that a vault keeps at the top of its data folder.
-const OWN_FILES: [&str; 5] = [
+const OWN_FILES: [&str; 6] = [
     "note.key",
     "lock",
     super::backup::abandoned_nodes::ABANDONED,
     crate::DISK_FILE,
     crate::PUBLISHED,
+    bailiwick_service::revocations::KEPT_LISTS,
 ];
 
 /// Why a data folder could not be checked.

@@ -1,0 +1,194 @@
+//! Puts a new version of the trust file into force while the approver runs.
+//!
+//! The approver builds a new [`Approver`] that shares the keys, the key store and the connections.
+//! Each jurisdiction's follower stops between two events, and is built again from the disk, as at a
+//! start. No check that was made under the old trust file therefore counts under the new one.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::time::Duration;
+
+use anyhow::Context;
+use bailiwick_disclosure::TrustFile;
+use bailiwick_service::current::Current;
+use bailiwick_service::http::Switch;
+use bailiwick_service::trust_source::Version;
+use bailiwick_types::Jurisdiction;
+use tokio::runtime::Handle;
+use tokio::task::{JoinSet, spawn_blocking};
+use tokio_util::sync::CancellationToken;
+
+use crate::config::ApproverConfig;
+use crate::follow::jurisdiction_follower::JurisdictionFollower;
+use crate::{Approver, console, followed_logs, own_trust, pseudonym_keys};
+
+/// The delay before trying again to build a follower, after a fault of the disk.
+const RETRY: Duration = Duration::from_secs(5);
+
+/// The tasks that follow the logs. Each jurisdiction has exactly one, so that two followers never
+/// write the same files.
+pub(super) struct Followers {
+    current: Arc<Current<Approver>>,
+    stop: CancellationToken,
+    started: BTreeSet<Jurisdiction>,
+    tasks: JoinSet<()>,
+}
+
+impl Followers {
+    /// Starts to follow the log of each jurisdiction that the approver serves.
+    ///
+    /// # Errors
+    /// Fails if a follower cannot be built from the trust file and the disk.
+    pub(super) async fn start(
+        current: Arc<Current<Approver>>,
+        stop: CancellationToken,
+    ) -> anyhow::Result<Self> {
+        let approver = current.get();
+        let mut followers = Self {
+            current,
+            stop,
+            started: BTreeSet::new(),
+            tasks: JoinSet::new(),
+        };
+        for code in &approver.config.jurisdictions {
+            let follower = approver.follower(*code).await?;
+            followers.spawn(*code, Some(Box::new(follower)));
+        }
+        Ok(followers)
+    }
+
+    fn spawn(&mut self, code: Jurisdiction, first: Option<Box<JurisdictionFollower>>) {
+        if self.started.insert(code) {
+            self.tasks
+                .spawn(follow(code, first, self.current.clone(), self.stop.clone()));
+        }
+    }
+
+    /// Applies each new version of the trust file until the approver is told to stop, and then waits
+    /// for the followers to end.
+    pub(super) async fn run(mut self, console: Option<Switch>) {
+        let source = self.current.get().source.clone();
+        let mut updates = source.updates();
+        let stop = self.stop.clone();
+        while let Some(version) = stop.run_until_cancelled(updates.next()).await {
+            match self.apply(version.clone(), console.as_ref()).await {
+                Ok(()) => source.confirm(&version),
+                Err(error) => source.refuse(&error),
+            }
+        }
+        while self.tasks.join_next().await.is_some() {}
+    }
+
+    async fn apply(&mut self, version: Version, console: Option<&Switch>) -> anyhow::Result<()> {
+        let before = self.current.get();
+        let (next, routes) = spawn_blocking(move || {
+            let next = Arc::new(before.successor(&version)?);
+            let routes = console::router(next.clone())?;
+            next.source.save(&version)?;
+            own_trust::keep_policy_copies(&next.config, &next.trust_file)?;
+            anyhow::Ok((next, routes))
+        })
+        .await??;
+        if let Some(console) = console {
+            console.set(routes);
+        }
+        self.current.replace(next.clone()).replaced.cancel();
+        for code in &next.config.jurisdictions {
+            if !self.started.contains(code) {
+                next.metrics.add(*code);
+                self.spawn(*code, None);
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Runs one follower after the other for a jurisdiction, until `stop` is cancelled.
+async fn follow(
+    code: Jurisdiction,
+    mut next: Option<Box<JurisdictionFollower>>,
+    current: Arc<Current<Approver>>,
+    stop: CancellationToken,
+) {
+    loop {
+        if let Some(follower) = next.take() {
+            Box::pin(follower.run(stop.clone())).await;
+        }
+        if stop.is_cancelled() {
+            return;
+        }
+        let approver = current.get();
+        if !approver.config.jurisdictions.contains(&code) {
+            stop.run_until_cancelled(approver.replaced.cancelled())
+                .await;
+            continue;
+        }
+        // Reading a long log and unwrapping keys must not hold up the other jurisdictions.
+        let runtime = Handle::current();
+        let built = spawn_blocking(move || runtime.block_on(approver.follower(code)).map(Box::new));
+        match built.await.unwrap_or_else(|error| Err(error.into())) {
+            Ok(follower) => next = Some(follower),
+            Err(error) => {
+                let error = format!("{error:#}");
+                tracing::error!(jurisdiction = %code, error, "alarm: cannot follow the log under the new trust file");
+                stop.run_until_cancelled(tokio::time::sleep(RETRY)).await;
+            }
+        }
+    }
+}
+
+impl Approver {
+    /// Builds the state for a new version of the trust file, with the jurisdictions that the
+    /// configuration file names now. It blocks, and changes nothing.
+    fn successor(&self, version: &Version) -> anyhow::Result<Self> {
+        let mut config = self.config.clone();
+        if let Some(file) = &self.config.file {
+            let on_disk = ApproverConfig::load(file)?;
+            config.jurisdictions = on_disk.jurisdictions;
+            config.pseudonym_keys = on_disk.pseudonym_keys;
+        }
+        let trust_file = TrustFile::parse(version.text())?;
+        own_trust::check(&config, &self.keystore, &trust_file)?;
+        let mut followed = followed_logs(&config);
+        for (code, log) in &mut followed {
+            if let Some(known) = self.followed.get(code) {
+                *log = known.clone();
+            }
+        }
+        let next = Self {
+            options: self.options.clone(),
+            tls: self.tls.clone(),
+            vaults: self.vaults.clone(),
+            source: self.source.clone(),
+            trust_file,
+            replaced: CancellationToken::new(),
+            pseudonyms: pseudonym_keys(&config)?,
+            keys: self.keys.clone(),
+            keystore: self.keystore.clone(),
+            metrics: self.metrics.clone(),
+            followed,
+            console_fault: self.console_fault.clone(),
+            reasons: self.reasons.clone(),
+            config,
+        };
+        for code in &next.config.jurisdictions {
+            self.check_successor(&next, *code)
+                .with_context(|| code.to_string())?;
+        }
+        Ok(next)
+    }
+
+    /// Finds the mistakes that would stop a follower, while the old follower still runs.
+    fn check_successor(&self, next: &Self, code: Jurisdiction) -> anyhow::Result<()> {
+        let trust = next.trust(code)?;
+        next.seat(&self.keys.blocking_lock(), trust)?;
+        anyhow::ensure!(!trust.voters().is_empty(), "it lists no voters");
+        if let Ok(before) = self.trust(code) {
+            anyhow::ensure!(
+                before.origin() == trust.origin() || trust.continuation().is_some(),
+                "it changes `origin` without `continues`"
+            );
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,244 @@
+//! Watches a service's trust file, and offers each new version that its organisation has signed.
+//!
+//! Only the file on this machine's disk is ever read, and nothing in it comes from the cluster. If
+//! the configuration names no signer, the file is read once, when the service starts.
+
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use bailiwick_envelope::IdentityKey;
+use tokio::time::{Instant, timeout};
+
+use crate::lifecycle::Hangups;
+use crate::signed_trust::{SignedTrustError, verify};
+use crate::trust_in_use::{self, TrustInUse, copy_path, read};
+
+/// How often the file is read.
+const POLL_PERIOD: Duration = Duration::from_secs(2);
+/// How long to wait before offering a version again that the service could not use, for example
+/// because a key file was missing.
+const RETRY_PERIOD: Duration = Duration::from_secs(10);
+
+/// One version of a trust file, with a valid signature.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Version {
+    number: u64,
+    text: Arc<str>,
+}
+
+impl Version {
+    /// Returns the text of the file.
+    pub fn text(&self) -> &str {
+        &self.text
+    }
+}
+
+/// A service's trust file on disk.
+#[derive(Debug)]
+pub struct TrustSource {
+    path: PathBuf,
+    data: PathBuf,
+    signer: Option<IdentityKey>,
+    state: Mutex<State>,
+}
+
+#[derive(Debug, Default)]
+struct State {
+    /// The newest version that has been seen, whether or not the service could use it.
+    newest: Option<Version>,
+    /// The version that the service uses without a fault.
+    in_use: Option<u64>,
+    fault: Option<String>,
+}
+
+impl TrustSource {
+    /// Describes the trust file at `path`, for a service with the data folder `data`. With a
+    /// `signer`, only files that this key has signed are accepted, and none that is older than the
+    /// copy in the data folder.
+    pub fn open(path: &Path, data: &Path, signer: Option<IdentityKey>) -> Arc<Self> {
+        let newest = signer.and_then(|signer| {
+            let text = read(&copy_path(data)).ok()?;
+            let number = verify(&text, &signer).ok()?;
+            let text = text.into();
+            Some(Version { number, text })
+        });
+        Arc::new(Self {
+            path: path.to_owned(),
+            data: data.to_owned(),
+            signer,
+            state: Mutex::new(State {
+                newest,
+                ..State::default()
+            }),
+        })
+    }
+
+    pub(crate) fn path(&self) -> &Path {
+        &self.path
+    }
+
+    fn state(&self) -> MutexGuard<'_, State> {
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Reads the file as it is on disk now.
+    ///
+    /// # Errors
+    /// Fails if the file cannot be read, or if it must be signed and is forged, changed or older.
+    pub fn read(&self) -> anyhow::Result<Arc<str>> {
+        let text = read(&self.path)?;
+        let Some(signer) = &self.signer else {
+            return Ok(text.into());
+        };
+        let mut state = self.state();
+        if let Some(newest) = state.newest.as_ref().filter(|newest| *newest.text == *text) {
+            return Ok(newest.text.clone());
+        }
+        let found = verify(&text, signer)?;
+        match state.newest.as_ref().map(|newest| newest.number) {
+            Some(newest) if found < newest => Err(SignedTrustError::Older { found, newest }.into()),
+            Some(newest) if found == newest => Err(SignedTrustError::Reused(found).into()),
+            _ => {
+                let text: Arc<str> = text.into();
+                state.newest = Some(Version {
+                    number: found,
+                    text: text.clone(),
+                });
+                Ok(text)
+            }
+        }
+    }
+
+    /// Returns the text that says which people have access. If the file must be signed, that is the
+    /// newest signed version, even if the service could not use the rest of it.
+    pub(crate) fn read_for_access(&self) -> anyhow::Result<Arc<str>> {
+        self.read()
+            .or_else(|error| Ok(self.state().newest.clone().ok_or(error)?.text))
+    }
+
+    /// Reads the file when the service starts, and falls back to the saved copy if it is unusable.
+    /// `parse` parses the text, and `obstacles` lists the problems that would prevent working with
+    /// it.
+    ///
+    /// # Errors
+    /// Fails if the file cannot be used and there is no copy of an earlier one, or if a copy cannot
+    /// be saved.
+    pub fn load<T>(
+        &self,
+        parse: impl Fn(&str) -> anyhow::Result<T>,
+        obstacles: impl Fn(&T) -> Vec<String>,
+    ) -> anyhow::Result<TrustInUse<T>> {
+        let version = |text: &str| self.signer.map(|signer| verify(text, &signer)).transpose();
+        let TrustInUse {
+            trust: (trust, number),
+            fault,
+        } = TrustInUse::choose(
+            self.read(),
+            &self.path,
+            &self.data,
+            |text| {
+                let number = version(text)?;
+                Ok((parse(text)?, number))
+            },
+            |(trust, _)| obstacles(trust),
+        )?;
+        let mut state = self.state();
+        state.in_use = number.filter(|_| fault.is_none() || obstacles(&trust).is_empty());
+        state.fault.clone_from(&fault);
+        Ok(TrustInUse { trust, fault })
+    }
+
+    /// Returns the problem with the file on disk, if there is one, as a line for the health report.
+    pub fn fault(&self) -> Option<String> {
+        self.state().fault.clone()
+    }
+
+    /// Starts to watch the file.
+    pub fn updates(self: &Arc<Self>) -> Updates {
+        Updates {
+            source: self.clone(),
+            hangups: Hangups::listen(),
+            offered: None,
+        }
+    }
+
+    /// Returns the version on disk, unless it is refused or already in use.
+    fn look(&self) -> Option<Version> {
+        if let Err(error) = self.read() {
+            self.refuse(&error);
+            return None;
+        }
+        let mut state = self.state();
+        let newest = state.newest.clone()?;
+        if state.in_use == Some(newest.number) {
+            state.fault = None;
+            return None;
+        }
+        Some(newest)
+    }
+
+    /// Saves a version that the service is about to use, so that no older one is accepted after a
+    /// restart.
+    ///
+    /// # Errors
+    /// Fails if the data folder cannot be written.
+    pub fn save(&self, version: &Version) -> anyhow::Result<()> {
+        trust_in_use::save(&self.data, &version.text)
+    }
+
+    /// Records that the service now uses a version.
+    pub fn confirm(&self, version: &Version) {
+        let mut state = self.state();
+        state.in_use = Some(version.number);
+        state.fault = None;
+        tracing::info!(path = %self.path.display(), version = version.number, "trust file reloaded");
+    }
+
+    /// Records and logs why the file on disk is not used.
+    pub fn refuse(&self, error: &anyhow::Error) {
+        let fault = trust_in_use::describe_fault(&self.path, error, trust_in_use::KEEPS_PREVIOUS);
+        let mut state = self.state();
+        if state.fault.as_ref() != Some(&fault) {
+            tracing::error!("{fault}");
+            state.fault = Some(fault);
+        }
+    }
+}
+
+/// The new versions of a trust file.
+#[derive(Debug)]
+pub struct Updates {
+    source: Arc<TrustSource>,
+    hangups: Hangups,
+    /// The version that was offered last, and when.
+    offered: Option<(u64, Instant)>,
+}
+
+impl Updates {
+    /// Waits for a signed version that is not in use yet. The caller then either calls
+    /// [`TrustSource::save`] and [`TrustSource::confirm`], or [`TrustSource::refuse`]. Never returns
+    /// for a file that need not be signed.
+    pub async fn next(&mut self) -> Version {
+        if self.source.signer.is_none() {
+            return std::future::pending().await;
+        }
+        loop {
+            let is_asked = timeout(POLL_PERIOD, self.hangups.next()).await.is_ok();
+            let source = self.source.clone();
+            let Ok(Some(version)) = tokio::task::spawn_blocking(move || source.look()).await else {
+                continue;
+            };
+            let has_just_failed = self.offered.is_some_and(|(number, at)| {
+                number == version.number && at.elapsed() < RETRY_PERIOD
+            });
+            if is_asked || !has_just_failed {
+                self.offered = Some((version.number, Instant::now()));
+                return version;
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests;
