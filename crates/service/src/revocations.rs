@@ -11,7 +11,7 @@ use std::time::Duration;
 use bailiwick_transport::{
     ExchangeError, ExpectedPeer, TlsError, TlsFiles, TlsIdentity, exchange_lists,
 };
-use bailiwick_types::Name;
+use bailiwick_types::{Name, PeerRole};
 use futures::future::join_all;
 use tokio::time::{Instant, timeout};
 use tokio_util::sync::CancellationToken;
@@ -131,7 +131,10 @@ fn fetch(tls: &Arc<TlsIdentity>, servers: &[String]) -> bool {
             .enable_all()
             .build()
             .ok()?;
-        let expected = ExpectedPeer::servers();
+        let expected = ExpectedPeer {
+            roles: vec![PeerRole::Vault, PeerRole::Edge],
+            id: None,
+        };
         let outcomes = runtime.block_on(async {
             let exchanges = servers
                 .iter()

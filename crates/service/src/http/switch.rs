@@ -17,7 +17,7 @@ impl Switch {
 
     /// Sends all further calls to `next`.
     pub fn set(&self, next: Router) {
-        self.0.send_replace(next);
+        drop(self.0.send_replace(next));
     }
 
     /// Returns the router to serve, which passes each call to the current one.
