@@ -121,6 +121,7 @@ pub(super) async fn enter(
     let code = asked.jurisdiction;
     desk.home_shard(code).await?;
     let is_search = ask.search == Some(true);
+    desk.check_officer(&desk.caller, &ask.package).await?;
     let entered = desk.prepare(asked, &desk.caller, (&ask, &ask), |entry| {
         if is_search {
             entry.prepare_search(&ask)
@@ -168,6 +169,7 @@ pub(super) async fn enter_found(
         proofs.extend(file.proofs(&order, subjects, key, &ask.people)?);
     }
     let found = accounts_of(proofs)?;
+    desk.check_officer(&desk.caller, &enter.package).await?;
     let entered = desk.prepare(asked, &desk.caller, (enter, &ask), |entry| {
         entry.prepare_found(enter, found)
     })?;
@@ -232,7 +234,6 @@ impl Desk {
         let policy = |code| self.policies.get(&code).map(|file| &file.policy);
         let own = policy(code).ok_or(missing("jurisdiction", "the desk has no policy of it"))?;
         let (order, _) = read_package(&ask.package)?;
-        self.check_officer(caller, &ask.package).await?;
         let forum =
             policy(order.forum).ok_or(missing("order.forum", "the desk has no policy of it"))?;
         let recipient = self

@@ -2,6 +2,7 @@
 //! a hold. The lying vault here chooses every message, but has no person's key.
 
 use bailiwick_envelope::authorisation::Authorisation;
+use bailiwick_envelope::certificate::kid;
 use bailiwick_envelope::hold::{HoldAction, HoldOrder};
 use bailiwick_envelope::partition::KeptScope;
 use bailiwick_envelope::proposal::Change;
@@ -228,7 +229,8 @@ fn a_partition_keeps_held_records_until_both_committees_have_signed_the_release(
 #[test]
 fn a_partition_does_not_drop_a_key_period_with_held_records() {
     let (mut home, mut further) = groups(1);
-    let period = home.newest_certificate().certificate.body.periods[0].clone();
+    let body = home.newest_certificate().certificate.body;
+    let period = &body.periods[0];
     home.now = period.erase_by.minus(DAY);
     let order = placed(&mut home);
     further.now = home.now;
@@ -237,7 +239,9 @@ fn a_partition_does_not_drop_a_key_period_with_held_records() {
         Some(HomeProof::Holds(vec![signed(&home, &order)])),
     );
 
-    let end = CommandBody::EndPeriod { kid: period.kid };
+    let end = CommandBody::EndPeriod {
+        kid: kid(&body.id(), 0),
+    };
     further.now = period.erase_by.plus(DAY * 5);
     let held = ErasureRejection::Held(order.id()).into();
     assert_eq!(refused(&mut further, "liar", end.clone()), held);
