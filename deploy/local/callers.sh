@@ -11,7 +11,7 @@ request() { # SUBJECT CASE: the disclosure workflow
     --legal-basis "an example" --authority tribunal-paris --recipient keys/desk-1.card.toml |
     awk '$1 == "request" { print $2 }'
 }
-sed 's/$/ An example./' "$SOURCE/config/checklist.txt" > answers.txt   # each person writes their own
+sed 's/$/ yes/' "$SOURCE/config/checklist.txt" > answers.txt   # each person writes their own
 approve() { # REQUEST: the reviewers, each on their own device
   for person in anna ben dora emil; do
     bailiwick --profile profiles/$person.toml review approve "$1" --checklist answers.txt --yes

@@ -28,7 +28,7 @@ as intake-1 request watch "$request" --jurisdiction DE --until in-review
 
 # The reviewers of both committees decide.
 as anna review show "$request" --jurisdiction DE
-sed 's/$/ An example./' "$SAMPLES/checklist.txt" > answers.txt     # each person writes their own
+sed 's/$/ yes/' "$SAMPLES/checklist.txt" > answers.txt     # each person writes their own
 for person in anna ben dora emil; do
   as $person review approve "$request" --jurisdiction DE --checklist answers.txt --yes
 done

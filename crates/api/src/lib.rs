@@ -18,6 +18,7 @@ pub mod ingest;
 pub mod log;
 pub mod moment;
 pub mod numbers;
+pub mod objection;
 pub mod order;
 pub mod packages;
 pub mod partition;

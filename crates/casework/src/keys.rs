@@ -84,6 +84,15 @@ pub fn generate_recipient_key(path: &Path) -> anyhow::Result<EncapsulationKey> {
     Ok(DecapsulationKey::from_bytes(&secret).encapsulation_key())
 }
 
+/// Generates the rights panel's key pair, writes the private key to a new file, and returns the
+/// public key as trust files have it.
+///
+/// # Errors
+/// Fails if the file exists or cannot be written.
+pub fn generate_panel_key(path: &Path) -> anyhow::Result<String> {
+    Ok(hex::encode(generate_recipient_key(path)?.as_bytes()))
+}
+
 #[cfg(test)]
 mod tests {
     #![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]

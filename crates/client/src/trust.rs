@@ -11,7 +11,7 @@ use bailiwick_envelope::IdentityKey;
 use bailiwick_envelope::certificate::TrustRoster;
 use bailiwick_envelope::continuation::LogBefore;
 use bailiwick_envelope::departed_members::{FormerMember, check_former};
-use bailiwick_envelope::people::{Caseworker, PanelMember};
+use bailiwick_envelope::people::{Caseworker, PanelKey, PanelMember};
 use bailiwick_envelope::second_look::SecondLookWait;
 use bailiwick_envelope::trust_table::{TrustReader, TrustTable};
 use bailiwick_types::{Category, Jurisdiction, Name, Role, Slot};
@@ -50,6 +50,8 @@ pub struct JurisdictionTrust {
     pub second_look: SecondLookWait,
     /// The keys of the rights panel.
     pub panel: Vec<PanelMember>,
+    /// The key to which objections are sealed for the rights panel.
+    pub panel_key: Option<PanelKey>,
     /// The people who may sign statements about a case, with their keys and the kinds of statement
     /// that they may make.
     pub caseworkers: Vec<Caseworker>,
@@ -87,6 +89,7 @@ impl From<TrustTable<Client>> for JurisdictionTrust {
             voters: table.voters,
             second_look: table.second_look,
             panel: table.panel,
+            panel_key: table.panel_key,
             caseworkers: table.caseworkers,
             search: table.search,
             recipients: table.recipients,

@@ -2,14 +2,22 @@
 //! their device. The panel either passes a request on to the reviewers or refuses it. It never
 //! approves a disclosure.
 
+use std::path::{Path, PathBuf};
+
 use bailiwick_api::request::RequestState;
 use bailiwick_casework::letter::refusal_code;
+use bailiwick_casework::review::objection::read_objections;
 use bailiwick_client::case::PanelPerson;
+use bailiwick_client::named::RequestName;
 use bailiwick_envelope::approval::Decision;
-use bailiwick_service::failure::Failure;
+use bailiwick_service::failure::{Failure, ForFile, OrFail};
 use bailiwick_service::failure::calls::review_failure;
+use bailiwick_service::files::read_secret;
+use bailiwick_threshold::DecapsulationKey;
+use bailiwick_types::Jurisdiction;
 use clap::Subcommand;
 
+use crate::caller::Caller;
 use crate::display::{details, show};
 use crate::lookup::read_named;
 use crate::options::GlobalOptions;
@@ -31,6 +39,17 @@ pub enum PanelVerb {
         #[arg(long)]
         code: String,
     },
+    /// Show the written reasons for the reviewers' objections to a request.
+    Objections {
+        /// The request's id, at least 8 digits of it, or the case reference of its order.
+        request: RequestName,
+        /// The custody jurisdiction; by default the request is looked for in all.
+        #[arg(long)]
+        jurisdiction: Option<Jurisdiction>,
+        /// The file with the rights panel's private key.
+        #[arg(long, value_name = "FILE")]
+        key: PathBuf,
+    },
 }
 
 /// Runs `bailiwick panel`.
@@ -42,6 +61,9 @@ pub fn run(verb: &PanelVerb, global: &GlobalOptions) -> Result<(), Failure> {
         let (options, decision) = match verb {
             PanelVerb::Clear(options) => (options, Decision::Approve),
             PanelVerb::Refuse { review, code } => (review, Decision::Refuse(refusal_code(code)?)),
+            PanelVerb::Objections { request, jurisdiction, key } => {
+                return Box::pin(show_objections(caller, (request, *jurisdiction), key)).await;
+            }
         };
         let (seat, key) = caller.profile.panel()?;
         let view = read_named(caller, &options.request, options.jurisdiction).await?;
@@ -67,7 +89,7 @@ pub fn run(verb: &PanelVerb, global: &GlobalOptions) -> Result<(), Failure> {
         ensure_signed(options.yes, &question)?;
         let kept = KeptAnswers::of(global.profile.as_deref(), view.id);
         let file = options.checklist.as_deref();
-        let checklist = answers(file, options.yes, decision, &kept)?;
+        let checklist = kept.salt(&answers(file, options.yes, decision, &kept)?);
         let after = PanelPerson::new(caller.cluster.clone(), seat, key)
             .decide(&view, decision, &checklist)
             .await
@@ -76,4 +98,32 @@ pub fn run(verb: &PanelVerb, global: &GlobalOptions) -> Result<(), Failure> {
         show(&after, caller.output);
         Ok(())
     })
+}
+
+async fn show_objections(
+    caller: &Caller,
+    (request, jurisdiction): (&RequestName, Option<Jurisdiction>),
+    key: &Path,
+) -> Result<(), Failure> {
+    let secret = read_secret(key).for_file(key)?;
+    let key = DecapsulationKey::from_bytes(&secret);
+    let view = read_named(caller, request, jurisdiction).await?;
+    let trust = caller.profile.trust_of(view.request.jurisdiction).ok();
+    let list = read_objections(&caller.cluster, &view, trust.as_ref(), Some(&key))
+        .await
+        .or_fail("could not read the objections")?;
+    if caller.output.is_json() {
+        caller.output.document(&list, String::new);
+        return Ok(());
+    }
+    let mut fields = vec![("objections", list.objections.len().to_string())];
+    for one in &list.objections {
+        fields.push(("objection", format!("{} by {} {}", one.code, one.role, one.slot)));
+        let missing = "no reason was sent, or it is sealed to another key";
+        let answers = one.answers.as_deref().unwrap_or(missing);
+        fields.extend(answers.lines().map(|line| ("signed", line.to_owned())));
+    }
+    fields.extend(list.order.map(|order| ("order", order)));
+    caller.output.fields(&fields);
+    Ok(())
 }

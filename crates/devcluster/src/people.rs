@@ -13,6 +13,8 @@ use super::policies::authorities;
 /// The seat and name of each member of the rights panel. Like reviewers, each has a TLS
 /// certificate, a profile, a key and a passkey.
 pub const PANEL: [(u8, &str); 3] = [(1, "gina"), (2, "hugo"), (3, "iris")];
+/// The name of the key that opens the reasons for objections.
+pub const PANEL_KEY: &str = "rights-panel";
 
 /// The phone number for call-backs, which is the same for every authority.
 pub const CALLBACK_CONTACT: &str = "+33 1 99 00 12 34";

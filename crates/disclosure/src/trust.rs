@@ -50,6 +50,7 @@ use std::sync::Arc;
 use bailiwick_envelope::certificate::{CertificateError, Committee, TrustRoster};
 use bailiwick_envelope::continuation::{Continuation, LogBefore};
 use bailiwick_envelope::departed_members::FormerMember;
+use bailiwick_envelope::people::PanelKey;
 pub use bailiwick_envelope::people::{Caseworker, PanelMember};
 use bailiwick_envelope::second_look::SecondLookWait;
 use bailiwick_envelope::signers::Signers;
@@ -240,6 +241,7 @@ pub struct JurisdictionTrust {
     pub(crate) policies: Vec<PolicyReference>,
     pub(crate) register: Option<String>,
     pub(crate) panel: Vec<PanelMember>,
+    pub(crate) panel_key: Option<PanelKey>,
     pub(crate) caseworkers: Vec<Caseworker>,
     /// The keys that may sign commands and statements.
     pub(crate) signers: Signers,
@@ -333,6 +335,11 @@ impl JurisdictionTrust {
     /// panel is never released.
     pub fn panel(&self) -> &[PanelMember] {
         &self.panel
+    }
+
+    /// Returns the key to which objections are sealed for the rights panel.
+    pub fn panel_key(&self) -> Option<&PanelKey> {
+        self.panel_key.as_ref()
     }
 
     /// Returns whether the trust file allows a statement's signer, with this key, to make this kind

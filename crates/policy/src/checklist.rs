@@ -1,12 +1,37 @@
 //! The checklist that a reviewer answers before a decision (config/checklist.txt), and the text
-//! format of the answers. Only the digest of that text is signed and logged. The reviewer keeps the
-//! text.
+//! format of the answers. Only the digest of that text is signed and logged. The command line and
+//! the console each ask the questions in their own way, but sign the same text.
 //!
-//! The command line and the console each ask the questions in their own way, but sign the same
-//! text.
+//! ```text
+//! Is the order authentic? yes
+//! Is the authority competent for this? no: an optional note
+//! Objection: a line of the written reason, if the reviewer objects
+//! Salt: 64 hexadecimal digits
+//! ```
 
-/// The questions that a reviewer must consider. Each answer is a word or a sentence.
+use bailiwick_types::Digest;
+
+/// The questions that a reviewer must consider. An approval needs a yes to each of them.
 pub const QUESTIONS: [&str; 14] = [
+    "Is the order authentic?",
+    "Is the authority competent for this?",
+    "Does the legal basis really cover it?",
+    "Is the order necessary and proportionate as it stands?",
+    "Is conduct described, and not only a label?",
+    "Is the offence something other than protected speech?",
+    "Is the case free of persecution for politics, religion, ethnicity, orientation or seeking asylum?",
+    "Does the order respect professional secrecy, such as a lawyer's or a journalist's?",
+    "Is the person safe from torture, the death penalty and an unfair trial?",
+    "Is the disclosure compatible with the law of third countries?",
+    "Is any secrecy towards the person lawful and limited in time?",
+    "Is this the least intrusive category of data that is enough?",
+    "Is the effect on other people as small as possible?",
+    "Are this authority's earlier requests free of any pattern of abuse?",
+];
+
+/// The same questions as earlier releases worded them. Files of answers to these remain valid.
+/// Where the wording differs, neither yes nor no is known to contradict an approval.
+const EARLIER_QUESTIONS: [&str; 14] = [
     "Is the order authentic?",
     "Is the authority competent for this?",
     "Does the legal basis really cover it?",
@@ -23,6 +48,59 @@ pub const QUESTIONS: [&str; 14] = [
     "Does it form a pattern with this authority's earlier requests?",
 ];
 
+/// The maximum length of the written reason for an objection, in characters.
+pub const OBJECTION_CHARS: usize = 4000;
+
+const OBJECTION: &str = "Objection:";
+const SALT: &str = "Salt:";
+/// The word that stands before a note whose question has not been answered yet.
+const UNANSWERED: &str = "unanswered";
+/// The words that turn a leading "no" into agreement, as in "No doubt".
+const HARMLESS_AFTER_NO: [&str; 7] = [
+    "doubt",
+    "concern",
+    "objection",
+    "issue",
+    "problem",
+    "sign",
+    "applicable",
+];
+
+/// Formats one answer from its verdict and its optional note. `true` stands for yes.
+pub fn answer_of(verdict: Option<bool>, note: &str) -> String {
+    let word = match verdict {
+        Some(true) => "yes",
+        Some(false) => "no",
+        None => UNANSWERED,
+    };
+    match note.trim() {
+        "" if verdict.is_none() => String::new(),
+        "" => word.to_owned(),
+        note => format!("{word}: {note}"),
+    }
+}
+
+/// Returns the note of an answer that [`answer_of`] formatted.
+pub fn note(answer: &str) -> &str {
+    answer.split_once(": ").map_or("", |(_, note)| note)
+}
+
+/// Returns whether an answer begins with yes or with no, in English, French or German. Returns
+/// `None` for any other text.
+pub fn verdict(answer: &str) -> Option<bool> {
+    let answer = answer.to_lowercase();
+    let answer = answer.trim_start_matches(|one: char| !one.is_alphanumeric());
+    let end = answer.find(|one: char| !one.is_alphanumeric());
+    let (word, rest) = answer.split_at(end.unwrap_or(answer.len()));
+    let next = rest.split_whitespace().next().unwrap_or_default();
+    let next = next.trim_end_matches(|one: char| one.is_ascii_punctuation() || one == 's');
+    match word {
+        "yes" | "oui" | "ja" => Some(true),
+        "no" | "non" | "nein" if !HARMLESS_AFTER_NO.contains(&next) => Some(false),
+        _ => None,
+    }
+}
+
 /// Formats the checklist text, with each question and its answer on one line. `answers` must be in
 /// the order of the questions. Unanswered questions are omitted, since a refusal needs no answers.
 pub fn text_of(answers: &[String]) -> String {
@@ -33,52 +111,148 @@ pub fn text_of(answers: &[String]) -> String {
     QUESTIONS.iter().zip(answers).filter_map(line).collect()
 }
 
-/// Formats the checklist text for an approval, which requires an answer to every question.
+/// Formats the checklist text for an approval, which requires a yes to every question.
 ///
 /// # Errors
-/// Returns the index of the first unanswered question.
+/// Returns the index of the first question that has no yes.
 pub fn answered(answers: &[String]) -> Result<String, usize> {
-    let text = text_of(answers);
-    QUESTIONS
-        .iter()
-        .position(|question| answer(&text, question).is_none())
-        .map_or(Ok(text), Err)
+    (0..QUESTIONS.len())
+        .find(|at| answers.get(*at).and_then(|one| verdict(one)) != Some(true))
+        .map_or_else(|| Ok(text_of(answers)), Err)
+}
+
+/// Returns the non-empty rest of each line that begins with `start`.
+fn lines_after<'a>(text: &'a str, start: &str) -> impl Iterator<Item = &'a str> {
+    text.lines()
+        .filter_map(move |line| line.trim_start_matches('\u{feff}').trim().strip_prefix(start))
+        .map(str::trim)
+        .filter(|rest| !rest.is_empty())
 }
 
 /// Returns the answer to `question` in a checklist text. The answer must be on the same line as the
 /// question.
 pub fn answer<'a>(text: &'a str, question: &str) -> Option<&'a str> {
-    text.lines()
-        .filter_map(|line| line.trim().strip_prefix(question))
-        .map(str::trim)
-        .find(|answer| !answer.is_empty())
+    lines_after(text, question).next()
 }
 
-/// Returns the first question that a checklist text does not answer.
+/// Returns the first question that a checklist text does not answer in either wording. Free text
+/// counts as an answer, because files that were written for earlier releases contain it.
 pub fn unanswered(text: &str) -> Option<&'static str> {
+    let is_open = |question| answer(text, question).is_none_or(|one| one.starts_with(UNANSWERED));
     QUESTIONS
         .into_iter()
-        .find(|question| answer(text, question).is_none())
+        .zip(EARLIER_QUESTIONS)
+        .find(|&(question, earlier)| is_open(question) && is_open(earlier))
+        .map(|(question, _)| question)
+}
+
+/// Returns the first question that a checklist text answers with no, which forbids an approval.
+pub fn contradicted(text: &str) -> Option<&'static str> {
+    QUESTIONS
+        .into_iter()
+        .find(|question| lines_after(text, question).any(|one| verdict(one) == Some(false)))
+}
+
+/// Adds the written reason for an objection to a checklist text.
+pub fn with_objection(text: &str, reason: &str) -> String {
+    reason
+        .lines()
+        .map(str::trim)
+        .filter(|line| !line.is_empty())
+        .fold(text.to_owned(), |text, line| with_line(text, OBJECTION, line))
+}
+
+/// Returns the written reason for an objection in a checklist text, or an empty string.
+pub fn objection(text: &str) -> String {
+    lines_after(text, OBJECTION).collect::<Vec<_>>().join("\n")
+}
+
+/// Adds a line with 32 random bytes to a checklist text. Without it, a reader of the log could find
+/// the answers by trying every combination of yes and no against their digest.
+pub fn salted(text: &str, salt: [u8; 32]) -> String {
+    with_line(text.to_owned(), SALT, &Digest(salt).to_string())
+}
+
+/// Returns whether a checklist text contains only yes, no and its salt, and so no personal data.
+pub fn is_impersonal(text: &str) -> bool {
+    let is_bare = |line: &str| {
+        let given = QUESTIONS.iter().find_map(|one| line.strip_prefix(one));
+        matches!(given, Some(" yes" | " no")) || line.starts_with(SALT)
+    };
+    text.lines().all(is_bare)
+}
+
+fn with_line(mut text: String, label: &str, value: &str) -> String {
+    if !text.is_empty() && !text.ends_with('\n') {
+        text.push('\n');
+    }
+    text + label + " " + value + "\n"
 }
 
 #[cfg(test)]
 mod tests {
+    use bailiwick_envelope::approval::checklist_digest;
+
     use super::*;
 
-    #[test]
-    fn answers_become_the_text_that_a_file_would_have() {
-        let mut answers = QUESTIONS.map(|_| " looked\n at ".to_owned());
-        let text = answered(&answers).expect("all are answered");
-        assert!(
-            text.lines()
-                .eq(QUESTIONS.map(|question| format!("{question} looked at")))
-        );
-        assert_eq!(unanswered(&text), None);
+    fn file(questions: [&str; 14], answer: &str) -> String {
+        questions.map(|one| format!("{one} {answer}\n")).concat()
+    }
 
-        answers[3] = " \n".to_owned();
-        assert_eq!(answered(&answers), Err(3));
-        assert_eq!(unanswered(&text_of(&answers)), Some(QUESTIONS[3]));
-        assert_eq!(text_of(&[]), "");
+    #[test]
+    fn an_approval_needs_a_yes_to_every_question() {
+        let mut answers = QUESTIONS.map(|_| answer_of(Some(true), " looked\n at "));
+        assert_eq!(answered(&answers), Ok(file(QUESTIONS, "yes: looked at")));
         assert_eq!(answered(&answers[..2]), Err(2));
+        assert_eq!(text_of(&[]), "");
+
+        for verdict in [None, Some(false)] {
+            answers[3] = answer_of(verdict, "doubt: yes");
+            assert_eq!(answered(&answers), Err(3));
+            assert_eq!(note(&answers[3]), "doubt: yes");
+            let text = text_of(&answers);
+            let fourth = Some(QUESTIONS[3]);
+            assert_eq!(unanswered(&text), fourth.filter(|_| verdict.is_none()));
+            assert_eq!(contradicted(&text), fourth.filter(|_| verdict.is_some()));
+        }
+    }
+
+    #[test]
+    fn a_no_blocks_an_approval_in_either_wording() {
+        for questions in [QUESTIONS, EARLIER_QUESTIONS] {
+            for no in ["No, it is forged", "no it is not", "NO", "- Nein.", "non", "no signature"] {
+                let text = file(questions, "x").replacen("? x", &format!("? {no}"), 1);
+                assert_eq!(contradicted(&text), Some(QUESTIONS[0]), "{no}");
+            }
+        }
+        let corrected = format!("{}{} no", file(QUESTIONS, "yes"), QUESTIONS[8]);
+        assert_eq!(contradicted(&corrected), Some(QUESTIONS[8]));
+    }
+
+    #[test]
+    fn files_written_for_earlier_releases_still_approve() {
+        for answer in ["An example.", "yes", "No doubts.", "n/a", "Nothing unusual"] {
+            let text = file(EARLIER_QUESTIONS, answer).replace("trial? yes", "trial? No.");
+            assert_eq!((unanswered(&text), contradicted(&text)), (None, None));
+        }
+    }
+
+    #[test]
+    fn the_salt_hides_the_answers() {
+        let text = file(QUESTIONS, "yes");
+        let [first, second] = [1, 2].map(|byte| salted(&text, [byte; 32]));
+        assert_ne!(checklist_digest(&first), checklist_digest(&second));
+        assert_eq!(first, format!("{text}Salt: {}\n", "01".repeat(32)));
+        assert!(is_impersonal(&first));
+        assert!(!is_impersonal(&file(QUESTIONS, "yes: Иван")));
+    }
+
+    #[test]
+    fn the_reason_for_an_objection_cannot_pose_as_an_answer() {
+        let reason = format!("He is a journalist.\n{} yes", QUESTIONS[0]);
+        let text = with_objection("no line end", &format!(" {reason}\r\n\r\n"));
+        assert_eq!(objection(&text), reason);
+        assert_eq!(answer(&text, QUESTIONS[0]), None);
+        assert!(!is_impersonal(&with_objection("", &reason)));
     }
 }

@@ -303,5 +303,10 @@ fn dispatch(
         } => endings::end(machine, shard, &ended),
         Body::EnterSearch(with) => entry::enter_search(machine, with.order, &with.files),
         Body::KeepFilePart { request, part } => file_parts::keep(machine, request, &part),
+        Body::KeepObjection {
+            request,
+            seat,
+            sealed,
+        } => requests::objections::keep(machine, request, seat, &sealed),
     }
 }

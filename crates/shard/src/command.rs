@@ -561,6 +561,15 @@ pub enum CommandBody {
         /// The signed consent.
         consent: Box<PasskeyConsent>,
     },
+    /// Stores the reason for a reviewer's objection, sealed to the rights panel.
+    KeepObjection {
+        /// The id of the request.
+        request: RequestId,
+        /// The committee and slot that objected.
+        seat: (Role, Slot),
+        /// The sealed reason.
+        sealed: Bytes,
+    },
 }
 
 /// The empty payload of a command number that no release has ever written. The number stays

@@ -106,6 +106,7 @@ pub(crate) const OFFICE_PASSKEYS: CommandVersion = CommandVersion(16);
 ///   - Passkeys can sign decisions about holds and changes of the register. The root says whether
 ///     two keys that decide about a hold belong to one person.
 ///   - Other partitions verify the signatures behind the home group's messages.
+///   - The reason for an objection is stored, sealed to the rights panel.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct CommandVersion(pub u16);
 
@@ -252,6 +253,7 @@ impl CommandBody {
             Self::CopyRosterUpdate(_) => SIGNED_COMMANDS,
             Self::ProveHome(_) => HOME_PROOFS_SINCE,
             Self::DecideHoldByPasskey(_) | Self::ChangeByPasskey { .. } => OFFICE_PASSKEYS,
+            Self::KeepObjection { .. } => CommandVersion(16),
             Self::KeepFilePart { .. } | Self::AppendNumbers { .. } | Self::EndNumbers { .. } => {
                 CommandVersion(14)
             }

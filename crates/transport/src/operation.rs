@@ -263,6 +263,10 @@ operations! {
     SubmitFilePart = 0x0616, "submit-file-part", &[Intake] => Vault;
     /// Read one part of an order's large file as an approver, or of a cover note as its recipient.
     ReadFilePart = 0x0617, "read-file-part", &[ApproverWorkflow, ApproverLegalReview, Recipient] => Vault;
+    /// Store the reason for a reviewer's objection, sealed to the rights panel.
+    SubmitObjection = 0x061c, "submit-objection", &[ApproverWorkflow, ApproverLegalReview, Reviewer] => Vault;
+    /// Read the sealed reason for an objection.
+    ReadObjection = 0x061d, "read-objection", &[Intake, Reviewer] => Vault;
     /// Propose a change of the register of authorities or of a policy.
     ProposeChange = 0x0620, "propose-change", OPERATORS => Vault;
     /// Confirm a change of policy or register that another person proposed.

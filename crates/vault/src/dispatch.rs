@@ -218,6 +218,8 @@ impl Vault {
             Operation::ReadFiles => answer(payload, |m| self.read_files(peer, m)).await,
             Operation::SubmitFilePart => answer(payload, |m| self.submit_file_part(call, m)).await,
             Operation::ReadFilePart => answer(payload, |m| self.read_file_part(peer, m)).await,
+            Operation::SubmitObjection => answer(payload, |m| self.submit_objection(peer, m)).await,
+            Operation::ReadObjection => answer(payload, |m| self.read_objection(peer, m)).await,
             Operation::Assess => answer(payload, |m| self.assess(call, m)).await,
             Operation::StateCase => answer(payload, |m| self.state_case(call, m)).await,
             Operation::DecidePanel => answer(payload, |m| self.decide_panel(call, m)).await,

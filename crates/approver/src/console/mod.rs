@@ -10,6 +10,7 @@ mod case;
 mod decisions;
 mod finding;
 mod holds;
+mod objection;
 mod original;
 mod possible;
 mod routes;

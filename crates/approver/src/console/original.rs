@@ -2,8 +2,10 @@
 
 use anyhow::Context;
 use axum::http::StatusCode;
-use bailiwick_api::desk::{OfOrderFile, OrderFile};
+use bailiwick_api::desk::{OfOrderFile, OfRequest, OrderFile};
 use bailiwick_disclosure::{JurisdictionTrust, OpenedOrder};
+use bailiwick_envelope::order::OrderDocument;
+use bailiwick_envelope::request::DisclosureRequest;
 use base64::prelude::{BASE64_STANDARD, Engine};
 
 use super::Console;
@@ -20,11 +22,12 @@ pub(super) async fn read(console: Call<Console>, asked: OfOrderFile) -> Result<O
 }
 
 impl Console {
-    async fn file(
+    /// Fetches a request, and decrypts this approver's copy of its order.
+    pub(super) async fn document(
         &self,
         trust: &JurisdictionTrust,
-        asked: OfOrderFile,
-    ) -> anyhow::Result<OrderFile> {
+        asked: OfRequest,
+    ) -> anyhow::Result<(DisclosureRequest, OrderDocument)> {
         let code = asked.jurisdiction;
         let found = own_copy(&self.cluster, code, asked.request)
             .await?
@@ -37,12 +40,23 @@ impl Console {
         let keys = self.approver.keys.lock().await;
         let opened = OpenedOrder::open(&keys, trust, pseudonyms, &found.request, &found.sealed)
             .context("this member's keys cannot open the order")?;
-        drop(keys);
-        let document = opened.document();
+        Ok((found.request.clone(), opened.document().clone()))
+    }
+
+    async fn file(
+        &self,
+        trust: &JurisdictionTrust,
+        asked: OfOrderFile,
+    ) -> anyhow::Result<OrderFile> {
+        let of = OfRequest {
+            jurisdiction: asked.jurisdiction,
+            request: asked.request,
+        };
+        let (request, document) = self.document(trust, of).await?;
         let count = document.attachments.len();
         let contents = match u8::try_from(asked.file) {
             Ok(number) if usize::from(number) < count => {
-                order_file(&self.cluster, &found.request, document, number).await?
+                order_file(&self.cluster, &request, &document, number).await?
             }
             _ => None,
         };

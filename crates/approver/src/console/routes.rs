@@ -10,7 +10,7 @@ use bailiwick_service::access::forbidden;
 use bailiwick_service::http::{Call, Problem, Route, get, post};
 use bailiwick_types::Digest;
 
-use super::{Console, case, decisions, finding, holds, original, second_look};
+use super::{Console, case, decisions, finding, holds, objection, original, second_look};
 use crate::read_register;
 
 /// Returns all routes.
@@ -93,6 +93,12 @@ pub(super) fn routes() -> Vec<Route<Arc<Console>>> {
             "handInDecision",
             "Hand in a decision that one of this member's reviewers signed.",
             decisions::hand_in,
+        ),
+        post(
+            "/v1/cases/{jurisdiction}/{request}/objection",
+            "handInObjection",
+            "Seal the written reason for a logged objection to the rights panel.",
+            objection::hand_in,
         ),
         get(
             "/v1/cases/{jurisdiction}/{request}/second-look",

@@ -2,5 +2,6 @@
 
 pub mod cases;
 pub mod history;
+pub mod objection;
 pub mod queue;
 pub mod views;

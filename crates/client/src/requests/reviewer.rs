@@ -45,7 +45,8 @@ impl Reviewer {
         }
     }
 
-    /// Signs a decision about exactly the request and selection in `view`.
+    /// Signs a decision about exactly the request and selection in `view`. The digest of
+    /// `checklist` is logged, so end that text with a random line if it could be guessed.
     ///
     /// # Errors
     /// Returns [`ReviewError`] if `view` is not the request `asked` with its own selection.

@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use bailiwick_casework::keys::{RecipientCard, generate_recipient_key, generate_signing_key};
+use bailiwick_casework::keys::{RecipientCard, generate_panel_key, generate_recipient_key, generate_signing_key};
 use bailiwick_envelope::sha256;
 use bailiwick_service::failure::{Failure, ForFile};
 use bailiwick_types::{Digest, Name};
@@ -36,6 +36,8 @@ pub enum KeyKind {
     Recipient,
     /// A reviewer's Ed25519 key.
     Reviewer,
+    /// The rights panel's X-Wing key, to which the reasons for objections are sealed.
+    Panel,
 }
 
 /// Generates a key pair, and for a recipient also writes its card.
@@ -45,10 +47,14 @@ pub enum KeyKind {
 pub(super) fn run(options: &GenerateOptions, output: Output) -> Result<(), Failure> {
     let out = options.out.as_path();
     if options.kind != KeyKind::Recipient {
-        let key = generate_signing_key(out)?;
+        let key = if options.kind == KeyKind::Panel {
+            generate_panel_key(out)?
+        } else {
+            generate_signing_key(out)?.to_string()
+        };
         output.fields(&[
             ("private", out.display().to_string()),
-            ("public", key.to_string()),
+            ("public", key),
         ]);
         return Ok(());
     }

@@ -1,9 +1,10 @@
 //! `bailiwick log`: reads, mirrors and verifies a jurisdiction's audit log.
 //!
-//! `tail`, `verify`, `audit` and `open` call the cluster. The other subcommands work on a published
+//! `tail`, `verify`, `audit`, `answers` and `open` call the cluster. The other subcommands work on a published
 //! log or on files, and need no certificate.
 
 pub mod access;
+mod answers;
 pub mod audit;
 pub mod mirror;
 pub mod monitor;
@@ -58,6 +59,14 @@ pub enum LogVerb {
     /// Show who read orders and answers, from the access log of an approver, a desk or a recipient,
     /// and check that the log is unbroken.
     Access(AccessOptions),
+    /// Check that a file has the checklist answers behind a logged decision, and show that decision.
+    Answers {
+        /// The jurisdiction.
+        code: Jurisdiction,
+        /// The signed answers, including their line with the salt.
+        #[arg(value_name = "FILE")]
+        file: PathBuf,
+    },
     /// Write what the log says about a request to a file that anybody can verify. First state
     /// notice-settled with `request state`.
     Open {
@@ -146,6 +155,9 @@ pub fn run(verb: &LogVerb, global: &GlobalOptions) -> Result<(), Failure> {
             global.with_caller(async |caller| audit::run(caller, options).await)
         }
         LogVerb::Access(options) => access::run(options, output),
+        LogVerb::Answers { code, file } => {
+            global.with_caller(async |caller| answers::run(caller, *code, file).await)
+        }
         LogVerb::Open { code, request, out } => global.with_caller(async |caller| {
             let which = locate(caller, request, Some(*code)).await?;
             Box::pin(open::open(caller, which, out)).await

@@ -1,5 +1,5 @@
-//! Asks the questions of the reviewer's checklist (see docs/legal-process.md) on the reviewer's own
-//! device. Only the digest of the answers is signed and logged. The reviewer keeps the text.
+//! Asks the questions of the reviewer's checklist (see docs/reviewers.md) on the reviewer's own
+//! device. Only the salted digest of the answers is signed and logged. The reviewer keeps the text.
 //!
 //! Each answer is saved as it is typed, until the decision is signed. There are fourteen questions,
 //! so a reviewer who is interrupted can continue later.
@@ -9,8 +9,11 @@ use std::io::{BufRead, ErrorKind, IsTerminal, Write};
 use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 
-use bailiwick_envelope::approval::Decision;
-use bailiwick_policy::checklist::{answer, unanswered};
+use bailiwick_casework::files::write_new;
+use bailiwick_envelope::approval::{Decision, checklist_digest};
+use bailiwick_policy::checklist::{
+    OBJECTION_CHARS, answer, contradicted, objection, salted, unanswered, verdict, with_objection,
+};
 use bailiwick_service::failure::{Failure, ForFile};
 use bailiwick_types::RequestId;
 
@@ -46,6 +49,23 @@ impl KeptAnswers {
             }
             _ => {}
         }
+    }
+
+    /// Salts a checklist text for signing. The result is saved next to the profile, or printed if
+    /// that fails, because the logged digest cannot be checked without it.
+    pub fn salt(&self, text: &str) -> String {
+        let text = salted(text, rand::random());
+        let digest = checklist_digest(&text).short();
+        let saved = self
+            .path
+            .as_ref()
+            .map(|path| path.with_extension(format!("{digest}.signed")))
+            .filter(|path| write_new(path, text.as_bytes()).is_ok());
+        match saved {
+            Some(path) => note(&format!("Your answers are in {}. Keep that file for audits.", path.display())),
+            None => note(&format!("Keep this text for audits:\n{}", text.trim_end())),
+        }
+        text
     }
 
     fn add(&self, line: &str) {
@@ -97,44 +117,92 @@ impl KeptAnswers {
 }
 
 /// Returns the checklist answers for a decision, from `file` or by asking the reviewer. No
-/// questions are asked with `--yes` or without a terminal. An approval needs every answer, and a
-/// refusal needs none.
+/// questions are asked with `--yes` or without a terminal. An approval needs every answer, and none
+/// may be a no. A refusal needs no answers.
 ///
 /// # Errors
-/// [`Failure`] when the file cannot be read, or a question is not answered.
+/// [`Failure`] when the file cannot be read, or the answers do not allow an approval.
 pub fn answers(
     file: Option<&Path>,
     yes: bool,
     decision: Decision,
     kept: &KeptAnswers,
 ) -> Result<String, Failure> {
+    let approves = decision == Decision::Approve;
     let text = match file {
         Some(path) => std::fs::read_to_string(path).for_file(path)?,
-        None if yes || !std::io::stdin().is_terminal() => String::new(),
-        None => return ask(&mut std::io::stdin().lock(), kept),
+        None if approves && can_ask(yes) => ask(&mut std::io::stdin().lock(), kept)?,
+        None => String::new(),
     };
-    match unanswered(&text) {
-        Some(question) if decision == Decision::Approve => Err(Failure::refused(
+    if approves {
+        check_approval(&text)?;
+    }
+    Ok(text)
+}
+
+fn can_ask(yes: bool) -> bool {
+    !yes && std::io::stdin().is_terminal()
+}
+
+fn check_approval(text: &str) -> Result<(), Failure> {
+    if let Some(question) = contradicted(text) {
+        return Err(Failure::refused(
+            "nothing was signed",
+            format!("an approval needs a yes, but the checklist says no to: {question}"),
+            "refuse the request, or correct the answer",
+        ));
+    }
+    match unanswered(text) {
+        Some(question) => Err(Failure::refused(
             "nothing was signed",
             format!("the checklist has no answer to: {question}"),
             "give --checklist a file with each question of config/checklist.txt and its answer \
              on a line",
         )),
-        _ => Ok(text),
+        None => Ok(()),
     }
 }
 
-/// The hint on how to quit the reviewer's checklist. It is repeated whenever a question is asked
-/// again.
-const QUIT_HINT: &str = "Press Ctrl-D to leave: your answers are kept, and you can continue later.";
+/// Adds the written reason for an objection to a checklist text. If there is none, asks for it, or
+/// only warns if it cannot ask: programs written for earlier releases give no reason.
+///
+/// # Errors
+/// [`Failure`] when the reason is too long, or the reviewer leaves without giving one.
+pub(super) fn with_reason(text: &str, reason: Option<&str>, yes: bool) -> Result<String, Failure> {
+    let mut text = with_objection(text, reason.unwrap_or_default());
+    if objection(&text).is_empty() && can_ask(yes) {
+        let question = "Why do you object? Only the rights panel can read your reason.";
+        let typed = ask_until(&mut std::io::stdin().lock(), question, |line| {
+            (!line.is_empty()).then(|| line.to_owned())
+        });
+        let typed = typed.ok_or_else(|| {
+            let why = "an objection needs a written reason";
+            Failure::refused("nothing was signed", why, "give it with --reason")
+        })?;
+        text = with_objection(&text, &typed);
+    }
+    match objection(&text).chars().count() {
+        0 => note("The rights panel will see only the code of your objection, because --reason is missing."),
+        1..=OBJECTION_CHARS => {}
+        _ => {
+            let why = format!("the reason is longer than {OBJECTION_CHARS} characters");
+            return Err(Failure::usage("nothing was signed", why, "shorten it"));
+        }
+    }
+    Ok(text)
+}
 
+/// Asks the open questions, up to the first no.
 fn ask(input: &mut dyn BufRead, kept: &KeptAnswers) -> Result<String, Failure> {
-    note(&format!(
-        "The checklist. Your answers stay on this device; their digest is signed and logged. {QUIT_HINT}"
-    ));
+    note(
+        "Answer y or n, and add a note if you wish. Answer y if a question does not apply. Press Ctrl-D to leave: \
+         your answers are kept, and you can continue later.",
+    );
     let mut answers = kept.offer(input);
-    while let Some(question) = unanswered(&answers) {
-        let Some(answer) = ask_again(input, question) else {
+    while let Some(question) = unanswered(&answers)
+        && contradicted(&answers).is_none()
+    {
+        let Some(answer) = ask_until(input, &format!("{question} [y/n]"), yes_or_no) else {
             return Err(Failure::refused(
                 "nothing was signed",
                 format!("the checklist has no answer to: {question}"),
@@ -145,22 +213,32 @@ fn ask(input: &mut dyn BufRead, kept: &KeptAnswers) -> Result<String, Failure> {
         kept.add(&line);
         answers.push_str(&line);
     }
-    note("Keep this text: the log has its digest.");
-    note(answers.trim_end());
     Ok(answers)
 }
 
-/// Asks a question until it gets a non-empty answer. Returns `None` if the reviewer quits.
-fn ask_again(input: &mut dyn BufRead, question: &str) -> Option<String> {
+/// Returns a typed answer with `y` and `n` written out, or `None` if it is neither yes nor no.
+fn yes_or_no(line: &str) -> Option<String> {
+    let (word, rest) = line.split_at(line.find([' ', ',', ':']).unwrap_or(line.len()));
+    let answer = match word {
+        "y" | "Y" => format!("yes{rest}"),
+        "n" | "N" => format!("no{rest}"),
+        _ => line.to_owned(),
+    };
+    verdict(&answer).map(|_| answer)
+}
+
+/// Asks a question until `accept` takes the answer. Returns `None` if the reviewer quits.
+fn ask_until(
+    input: &mut dyn BufRead,
+    question: &str,
+    accept: impl Fn(&str) -> Option<String>,
+) -> Option<String> {
     loop {
         note(question);
-        let mut answer = String::new();
-        match input.read_line(&mut answer) {
-            Ok(0) | Err(_) => return None,
-            Ok(_) if answer.trim().is_empty() => {
-                note(&format!("Please answer the question. {QUIT_HINT}"))
-            }
-            Ok(_) => return Some(answer.trim().to_owned()),
+        let mut line = String::new();
+        input.read_line(&mut line).ok().filter(|read| *read > 0)?;
+        if let Some(answer) = accept(line.trim()) {
+            return Some(answer);
         }
     }
 }
@@ -185,9 +263,9 @@ mod tests {
                 .lines()
                 .eq(QUESTIONS.map(|question| format!("{question} yes")))
         );
-        let hasty = all.replace("yes\n", "\n \nyes\n");
+        let hasty = all.replace("yes\n", "\n \nx\ny\n");
         let asked_again = ask(&mut hasty.as_bytes(), &NOWHERE);
-        assert_eq!(asked_again, Ok(answers), "an empty line is no answer");
+        assert_eq!(asked_again, Ok(answers), "only yes and no are answers");
         let short = "yes\n".repeat(QUESTIONS.len() - 1);
         assert!(ask(&mut short.as_bytes(), &NOWHERE).is_err());
         assert!(ask(&mut "\n".repeat(20).as_bytes(), &NOWHERE).is_err());
@@ -198,7 +276,7 @@ mod tests {
         let folder = tempfile::tempdir().expect("a folder");
         let profile = folder.path().join("anna.toml");
         let kept = |request| KeptAnswers::of(Some(&profile), RequestId([request; 32]));
-        let left = ask(&mut "first\nsecond\n".as_bytes(), &kept(1));
+        let left = ask(&mut "y\ny, called them\n".as_bytes(), &kept(1));
         assert!(
             left.expect_err("twelve are missing")
                 .why
@@ -211,16 +289,44 @@ mod tests {
             .mode();
         assert_eq!(mode & 0o777, 0o600);
 
-        let rest = "later\n".repeat(QUESTIONS.len() - 2);
+        let rest = "yes\n".repeat(QUESTIONS.len() - 2);
         let answers = ask(&mut format!("\n{rest}").as_bytes(), &kept(1)).expect("all");
-        assert_eq!(answer(&answers, QUESTIONS[1]), Some("second"));
-        assert_eq!(answer(&answers, QUESTIONS[2]), Some("later"));
+        assert_eq!(answer(&answers, QUESTIONS[1]), Some("yes, called them"));
+        assert_eq!(answer(&answers, QUESTIONS[2]), Some("yes"));
         let other = ask(&mut rest.as_bytes(), &kept(2));
         assert!(other.is_err(), "they are of one request");
         let anew = ask(&mut format!("no\n{rest}").as_bytes(), &kept(1));
         assert!(anew.is_err(), "two are missing");
         kept(1).delete();
         assert!(!path.exists());
+    }
+
+    #[test]
+    fn a_no_blocks_an_approval_but_not_a_refusal() {
+        let typed = ask(&mut "y\nn\n".as_bytes(), &NOWHERE).expect("it stops at the no");
+        let blocked = check_approval(&typed).expect_err("a no");
+        assert!(blocked.why.contains(QUESTIONS[1]), "{blocked}");
+
+        let file = tempfile::NamedTempFile::new().expect("a file");
+        let text = QUESTIONS.map(|question| format!("{question} x\n")).concat();
+        std::fs::write(file.path(), text.replacen("? x", "? No, it is forged", 1)).expect("written");
+        let signed = |decision| answers(Some(file.path()), true, decision, &NOWHERE);
+        assert!(signed(Decision::Approve).is_err());
+        assert!(signed(Decision::Refuse(RefusalCode::Authenticity)).is_ok());
+    }
+
+    #[test]
+    fn the_signed_text_is_salted_and_kept() {
+        let folder = tempfile::tempdir().expect("a folder");
+        let kept = KeptAnswers::of(Some(&folder.path().join("anna.toml")), RequestId([1; 32]));
+        let text = with_reason("", Some("Too wide."), true).expect("a reason");
+        let signed = kept.salt(&text);
+        assert!(signed.starts_with("Objection: Too wide.\nSalt: "), "{signed}");
+        assert_ne!(signed, kept.salt(&text));
+        let name = format!("anna.0101010101010101.{}.signed", checklist_digest(&signed).short());
+        let saved = std::fs::read_to_string(folder.path().join(name)).expect("a file");
+        assert_eq!(saved, signed);
+        assert!(with_reason("", Some(&"é".repeat(OBJECTION_CHARS + 1)), true).is_err());
     }
 
     /// An approval with an empty checklist would look the same in the log as a carefully considered
@@ -232,7 +338,7 @@ mod tests {
         assert_eq!(unanswered(sample), Some(QUESTIONS[0]));
         let answered = sample.replace('\n', " yes\n");
         assert_eq!(unanswered(&answered), None);
-        let open = answered.replacen("proportionate, or can it be narrowed? yes", "", 1);
+        let open = answered.replacen("as it stands? yes", "", 1);
         assert_eq!(unanswered(&open), Some(QUESTIONS[3]));
 
         let refused = Decision::Refuse(RefusalCode::Overbroad);

@@ -34,10 +34,10 @@ use crate::display::{approvals, details, objections, summary};
 use crate::lookup::read_named;
 use crate::options::GlobalOptions;
 use crate::output::{note, note_fields};
-use checklist::{KeptAnswers, answers};
+use checklist::{KeptAnswers, answers, with_reason};
 use enrol::EnrolOptions;
 use look::PageOptions;
-use objection::{check_undecided, consequences};
+use objection::{check_undecided, consequences, send_reason};
 use queue::QueueOptions;
 use second_look::{DecisionsOptions, LookOptions};
 
@@ -65,6 +65,9 @@ pub enum ReviewVerb {
         /// The code of the objection; see docs/legal-process.md.
         #[arg(long, default_value = "fundamental_rights")]
         code: String,
+        /// The written reason for the rights panel, which is sealed to the panel's key.
+        #[arg(long, value_name = "TEXT")]
+        reason: Option<String>,
     },
     /// Show what trust files say of a reviewer's passkey, and the digits that the reviewer and the
     /// keeper of the files compare by phone. Nothing is changed.
@@ -88,6 +91,9 @@ pub enum ReviewVerb {
         /// The refusal's code, such as `overbroad`; see docs/legal-process.md.
         #[arg(long)]
         code: String,
+        /// The written reason for the rights panel, which is sealed to the panel's key.
+        #[arg(long, value_name = "TEXT")]
+        reason: Option<String>,
     },
 }
 
@@ -99,8 +105,8 @@ pub struct ReviewOptions {
     /// The custody jurisdiction; by default the request is looked for in all.
     #[arg(long)]
     pub jurisdiction: Option<Jurisdiction>,
-    /// The answers to the checklist, each on the line of its question, as in config/checklist.txt;
-    /// by default you are asked one by one, and can go on later. Only their digest is signed and logged.
+    /// The answers to the checklist, each on the line of its question, as in config/checklist.txt. A no
+    /// blocks an approval. By default you are asked one by one. Only a salted digest is signed and logged.
     #[arg(long, value_name = "FILE")]
     pub checklist: Option<PathBuf>,
     /// Sign without asking. An approval then needs --checklist.
@@ -118,7 +124,7 @@ pub fn run(verb: &ReviewVerb, global: &GlobalOptions) -> Result<(), Failure> {
         return enrol::run(options, output);
     }
     global.with_caller(async |caller| {
-        let (options, decision) = match verb {
+        let (options, decision, reason) = match verb {
             // `review enrol` was handled before connecting, because it needs no cluster.
             ReviewVerb::Enrol(_) => return Ok(()),
             ReviewVerb::Queue(options) => {
@@ -140,9 +146,9 @@ pub fn run(verb: &ReviewVerb, global: &GlobalOptions) -> Result<(), Failure> {
                 request,
                 jurisdiction,
             } => return show(caller, (request, *jurisdiction)).await,
-            ReviewVerb::Approve(options) => (options, Decision::Approve),
-            ReviewVerb::Refuse { review, code } | ReviewVerb::Escalate { review, code } => {
-                (review, Decision::Refuse(refusal_code(code)?))
+            ReviewVerb::Approve(options) => (options, Decision::Approve, None),
+            ReviewVerb::Refuse { review, code, reason } | ReviewVerb::Escalate { review, code, reason } => {
+                (review, Decision::Refuse(refusal_code(code)?), reason.as_deref())
             }
         };
         let (section, reviewer) = caller.reviewer()?;
@@ -156,12 +162,20 @@ pub fn run(verb: &ReviewVerb, global: &GlobalOptions) -> Result<(), Failure> {
         confirm_decision((&view, trust.as_ref()), section, decision, options.yes)?;
         let kept = KeptAnswers::of(global.profile.as_deref(), view.id);
         let file = options.checklist.as_deref();
-        let checklist = answers(file, options.yes, decision, &kept)?;
+        let mut checklist = answers(file, options.yes, decision, &kept)?;
+        let objects = decision != Decision::Approve && has_panel(view.case.as_ref());
+        if objects || reason.is_some() {
+            checklist = with_reason(&checklist, reason, options.yes)?;
+        }
+        let checklist = kept.salt(&checklist);
         let after = reviewer
             .decide(&view, decision, &checklist)
             .await
             .map_err(|error| review_failure(&error))?;
         kept.delete();
+        if objects {
+            Box::pin(send_reason(&caller.cluster, &after, trust.as_ref(), checklist)).await;
+        }
         caller.output.fields(&[
             ("request", after.id.to_string()),
             ("state", after.state.as_str().to_owned()),

@@ -1,12 +1,35 @@
-//! Checks that a reviewer's slot has not decided yet, and explains the consequences of an objection
-//! before the reviewer signs it.
+//! Checks that a reviewer's slot has not decided yet, explains the consequences of an objection
+//! before the reviewer signs it, and sends its written reason to the rights panel.
 
 use bailiwick_api::order::Awaited;
 use bailiwick_api::request::RequestView;
-use bailiwick_client::JurisdictionTrust;
+use bailiwick_casework::review::objection::Objection;
+use bailiwick_client::{Cluster, JurisdictionTrust};
 use bailiwick_envelope::approval::{Approval, Decision};
+use bailiwick_policy::checklist;
 use bailiwick_service::failure::Failure;
 use bailiwick_types::{Role, Slot};
+
+use crate::output::note;
+
+/// Seals the signed `answers` of a logged objection to the rights panel, if they contain a reason.
+/// A failure is only a warning, because the objection counts without its reason.
+pub(super) async fn send_reason(
+    cluster: &Cluster,
+    view: &RequestView,
+    trust: Option<&JurisdictionTrust>,
+    answers: String,
+) {
+    if checklist::objection(&answers).is_empty() {
+        return;
+    }
+    let key = trust.and_then(|trust| trust.panel_key.as_ref());
+    if let Err(error) = Objection::new(answers, None).send(cluster, view, key).await {
+        note(&format!(
+            "Your objection is logged, but its reason was not sent: {error}. Give the reason to the rights panel yourself."
+        ));
+    }
+}
 
 /// Checks that the slot has not yet decided on the request, so that the reviewer does not sign a
 /// second decision that would be rejected.

@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 
 use anyhow::Context;
 use bailiwick_approver::config::ApproverConfig;
-use bailiwick_casework::keys::{RecipientCard, draw, generate_recipient_key, generate_signing_key};
+use bailiwick_casework::keys::{RecipientCard, draw, generate_panel_key, generate_recipient_key, generate_signing_key};
 use bailiwick_casework::profile::{PanelSection, Profile, ReviewerSection};
 use bailiwick_client::normalise::Unplanned;
 use bailiwick_envelope::passkey::Credential;
@@ -35,7 +35,7 @@ use crate::layout::{
     name, organisation, reviewers, slot, usual_committee,
 };
 use crate::passkeys::DevelopmentPasskey;
-use crate::people::{self, PANEL};
+use crate::people::{self, PANEL, PANEL_KEY};
 use crate::policies::{authorities, policy};
 use crate::ports::Ports;
 
@@ -53,6 +53,8 @@ struct Maker {
     identities: BTreeMap<Name, IdentityKey>,
     passkeys: BTreeMap<Name, Credential>,
     recipient: Option<(EncapsulationKey, Digest)>,
+    /// The rights panel's public key, in hexadecimal.
+    panel_key: String,
 }
 
 /// Returns the role, region and name of every holder of a TLS certificate, except the recipient.
@@ -114,6 +116,7 @@ pub fn create_with(
         identities: BTreeMap::new(),
         passkeys: BTreeMap::new(),
         recipient: None,
+        panel_key: String::new(),
     };
     maker
         .make(now)
@@ -221,6 +224,7 @@ impl Maker {
         let card = RecipientCard::new(name(RECIPIENT), recipient_certificate, &key);
         fs::write(RecipientCard::beside(&private), toml::to_string(&card)?)?;
         self.recipient = Some((key, recipient_certificate));
+        self.panel_key = generate_panel_key(&keys.join(format!("{PANEL_KEY}.key")))?;
         Ok(())
     }
 
@@ -463,6 +467,7 @@ pub(super) fn desk(ports: Ports) -> DeskConfig {
         file: None,
         signing_key: Some(signing_key(INTAKE)),
         recipients: vec![PathBuf::from(format!("../keys/{RECIPIENT}.card.toml"))],
+        panel_key: Some(PathBuf::from(format!("../keys/{PANEL_KEY}.key"))),
         register: Some(PathBuf::from("..").join(REGISTER)),
         letterhead: letterhead(),
         signatory: signatory(),

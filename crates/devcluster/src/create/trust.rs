@@ -124,6 +124,7 @@ impl Maker {
             ],
             "intakes": [{"name": INTAKE, "key": self.identity(&name(INTAKE))?}],
             "panel": panel,
+            "panel_key": self.panel_key,
             "caseworkers": caseworkers,
         });
         if code == SEARCHED {

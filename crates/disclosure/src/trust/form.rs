@@ -126,6 +126,7 @@ impl JurisdictionTrust {
             policies: form.policies,
             register: form.register,
             panel: form.panel,
+            panel_key: form.panel_key,
             caseworkers: form.caseworkers,
             signers,
             former: form.former,

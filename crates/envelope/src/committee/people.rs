@@ -3,11 +3,12 @@
 
 use std::collections::BTreeSet;
 
+use bailiwick_types::digest::parse_hex;
 use bailiwick_types::{Name, Slot};
 use serde::Deserialize;
 
 use super::trusted::signs_by;
-use crate::keys::IdentityKey;
+use crate::keys::{EncapsulationKey, IdentityKey};
 use crate::passkey::Credential;
 use crate::statement::Stated;
 
@@ -47,6 +48,25 @@ impl TryFrom<PanelForm> for PanelMember {
             key: signs_by(form.key, form.passkey)?,
             is_passkey,
         })
+    }
+}
+
+/// The rights panel's public key, to which reviewers seal the reasons for their objections. A trust
+/// file has it in hexadecimal.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
+#[serde(try_from = "String")]
+#[non_exhaustive]
+pub struct PanelKey(pub EncapsulationKey);
+
+impl TryFrom<String> for PanelKey {
+    type Error = &'static str;
+
+    fn try_from(text: String) -> Result<Self, Self::Error> {
+        parse_hex::<{ EncapsulationKey::LENGTH }>(&text)
+            .ok()
+            .and_then(|bytes| EncapsulationKey::new(&bytes).ok())
+            .map(Self)
+            .ok_or("panel_key must be the 2,432 hexadecimal digits from `bailiwick key generate panel`")
     }
 }
 

@@ -10,7 +10,7 @@ use serde::de::DeserializeOwned;
 use crate::certificate::TrustRoster;
 use crate::continuation::LogBefore;
 use crate::departed_members::FormerMember;
-use crate::people::{Caseworker, PanelMember, TrustedIntake, TrustedOperator};
+use crate::people::{Caseworker, PanelKey, PanelMember, TrustedIntake, TrustedOperator};
 use crate::second_look::SecondLookWait;
 
 /// Selects the Rust types into which a program parses those TOML keys of a trust file that not
@@ -74,6 +74,9 @@ pub struct TrustTable<Reader: TrustReader> {
     /// The keys of the rights panel.
     #[serde(default)]
     pub panel: Vec<PanelMember>,
+    /// The key to which objections are sealed for the rights panel.
+    #[serde(default)]
+    pub panel_key: Option<PanelKey>,
     /// The people who may make statements about a case.
     #[serde(default)]
     pub caseworkers: Vec<Caseworker>,

@@ -169,7 +169,7 @@ impl Desk {
     }
 }
 
-fn is_before_panel(view: &RequestView) -> bool {
+pub(super) fn is_before_panel(view: &RequestView) -> bool {
     view.state == RequestState::Escalated
         || view
             .case

@@ -43,6 +43,9 @@ pub struct DeskConfig {
     /// The file with the desk's private key, which signs withdrawals and erasures in jurisdictions that require it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub signing_key: Option<PathBuf>,
+    /// The file with the rights panel's private key, which opens the reasons for objections in the panel's console.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub panel_key: Option<PathBuf>,
     /// The card files of the recipients that a request may name.
     #[serde(default)]
     pub recipients: Vec<PathBuf>,
@@ -123,6 +126,7 @@ impl DeskConfig {
         let own = [&mut config.data, &mut config.policies, &mut config.trust];
         rebase(&base, own.into_iter().chain(&mut config.register));
         rebase(&base, &mut config.signing_key);
+        rebase(&base, &mut config.panel_key);
         rebase(&base, &mut config.recipients);
         rebase(&base, config.console.iter_mut().map(|it| &mut it.socket));
         rebase(&base, config.pseudonym_keys.values_mut());

@@ -14,6 +14,7 @@ mod erasures;
 mod holds;
 mod inbox;
 mod letters_due;
+mod objections;
 mod office;
 mod orders;
 mod others_requests;

@@ -7,7 +7,7 @@ use bailiwick_service::http::{Route, get, post};
 
 use super::Desk;
 use super::{
-    arrivals, authorities, cases, erasures, holds, office, orders, pending, reports, requests,
+    arrivals, authorities, cases, erasures, holds, objections, office, orders, pending, reports, requests,
     signers,
 };
 
@@ -91,6 +91,12 @@ pub(super) fn routes() -> Vec<Route<Arc<Desk>>> {
             "readOrderFile",
             "Read a file that came with that order.",
             arrivals::order_file,
+        ),
+        get(
+            "/v1/requests/{jurisdiction}/{request}/objections",
+            "readObjections",
+            "Read the written reasons for reviewers' objections. Only the rights panel can, in its console.",
+            objections::read,
         ),
         post(
             "/v1/orders/check",

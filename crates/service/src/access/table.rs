@@ -76,6 +76,7 @@ table! {
     "GET /v1/requests/{jurisdiction}/{request}", Program | Clerk | Panel, Jurisdiction;
     "GET /v1/requests/{jurisdiction}/{request}/order", Program | Clerk | Panel, BeforePanel, "read-order";
     "GET /v1/requests/{jurisdiction}/{request}/files/{file}", Program | Clerk | Panel, BeforePanel, "read-original";
+    "GET /v1/requests/{jurisdiction}/{request}/objections", Panel, BeforePanel, "read-objections";
     "POST /v1/requests/{jurisdiction}/{request}/withdrawal", Program | Clerk, Jurisdiction, "withdraw";
     "POST /v1/requests/{jurisdiction}/{request}/statements", Program | Clerk, Jurisdiction, "state";
     "POST /v1/requests/{jurisdiction}/{request}/panel-decisions", Program | Panel, Jurisdiction, "decide";
@@ -113,6 +114,7 @@ table! {
     "GET /v1/cases/{jurisdiction}/{request}/files/{file}", Reviewer, Jurisdiction, "read-original";
     "POST /v1/cases/{jurisdiction}/{request}/prepared", Reviewer, Jurisdiction;
     "POST /v1/cases/{jurisdiction}/{request}/decisions", Reviewer, Jurisdiction, "decide";
+    "POST /v1/cases/{jurisdiction}/{request}/objection", Reviewer, Jurisdiction, "send-objection";
     "GET /v1/cases/{jurisdiction}/{request}/second-look", Reviewer, Jurisdiction;
     "POST /v1/cases/{jurisdiction}/{request}/second-look", Reviewer, Jurisdiction, "take-back";
     "GET /v1/pending", Reviewer, Jurisdiction;
@@ -153,6 +155,7 @@ table! {
     "GET /cases/{jurisdiction}/{request}", Reviewer, Jurisdiction;
     "GET /cases/{jurisdiction}/{request}/original", Reviewer, Jurisdiction;
     "GET /cases/{jurisdiction}/{request}/original/{file}/{item}", Reviewer, Jurisdiction;
+    "GET /cases/{jurisdiction}/{request}/answers", Reviewer, Always;
     "POST /cases/{jurisdiction}/{request}/answers", Reviewer, Always;
     "POST /cases/{jurisdiction}/{request}/review", Reviewer, Jurisdiction;
     "POST /cases/{jurisdiction}/{request}/take-back", Reviewer, Jurisdiction;
@@ -179,8 +182,10 @@ table! {
     "GET /requests/{jurisdiction}/{request}/original/{file}/{item}", Clerk | Panel, BeforePanel;
     "POST /requests/{jurisdiction}/{request}/withdraw", Clerk, Jurisdiction;
     "POST /requests/{jurisdiction}/{request}/letter", Clerk, Jurisdiction;
+    "POST /letter.pdf", Clerk, Always;
     "POST /requests/{jurisdiction}/{request}/sent", Clerk, Jurisdiction;
     "POST /requests/{jurisdiction}/{request}/state", Clerk, Jurisdiction;
+    "GET /requests/{jurisdiction}/{request}/answers", Panel, Always;
     "POST /requests/{jurisdiction}/{request}/answers", Panel, Always;
     "POST /requests/{jurisdiction}/{request}/review", Panel, Jurisdiction;
     "POST /requests/{jurisdiction}/{request}/decide", Clerk | Panel, Jurisdiction;

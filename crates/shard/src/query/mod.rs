@@ -86,6 +86,7 @@ pub use requests::{
 
 pub use crate::requests::file_parts::cover_note_part;
 pub use crate::requests::history::history;
+pub use crate::requests::objections::sealed_objection;
 pub use crate::requests::search_gaps::search_gaps;
 
 /// The maximum number of requests, labels or leaves in one page, regardless of the caller's limit.

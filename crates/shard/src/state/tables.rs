@@ -59,6 +59,7 @@
 //! 53    -    FILES             rd 32 | number u8                            a sealed file that came with the order
 //!                              rd 32 | 0x80                                 bytes of all its parts, u64
 //!                              rd 32 | 0x80 | number u8 | part u8           a part of a large sealed file
+//!                              rd 32 | 0x81 | role u8 | slot u8             the sealed reason for an objection
 //! 54    -    SECOND_LOOKS      rd 32                                        second looks at decisions, as logged
 //! 150   -    CASE_LEAVES       rd 32 | leaf index u64                       leaf index u64
 //! 55    p    NUMBERS           as SUBJECTS, of phone records                NumberRow

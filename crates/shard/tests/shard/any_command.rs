@@ -107,6 +107,7 @@ fn a_case() -> World {
         let request = plain;
         world.by("intake-1", CommandBody::KeepFilePart { request, part });
     }
+    world.by("person-3", crate::decisions::reason(plain, 1, &[7; 40]));
     let statement = world.statement(id, Role::Workflow, 3);
     let approval = Approval::sign(statement, &reviewer(Role::Workflow, slot(3)));
     let approval = Box::new(approval);

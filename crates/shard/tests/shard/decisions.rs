@@ -77,6 +77,34 @@ fn a_request_is_refused_for_good_when_approval_is_impossible() {
     assert_eq!(last[0].content.kind().as_str(), "refusal");
 }
 
+/// Builds the command that stores a sealed reason for the objection of a legal-review slot.
+pub(crate) fn reason(request: RequestId, number: u8, sealed: &[u8]) -> CommandBody {
+    CommandBody::KeepObjection {
+        request,
+        seat: (Role::LegalReview, slot(number)),
+        sealed: sealed.to_vec().into(),
+    }
+}
+
+#[test]
+fn only_the_objecting_reviewer_stores_the_reason() {
+    let (mut world, id) = in_review();
+    let role = Role::LegalReview;
+    let person = |number: u8| format!("person-{role}-{number}");
+    let refuse = Decision::Refuse(RefusalCode::Overbroad);
+    world.decide(id, role, 1, refuse);
+    world.decide(id, role, 2, Decision::Approve);
+    let stored = world.by(&person(1), reason(id, 1, b"sealed"));
+    assert_eq!(stored, Outcome::Accepted);
+    rejected(world.by(&person(2), reason(id, 1, b"another's")));
+    rejected(world.by(&person(2), reason(id, 2, b"an approval's")));
+    rejected(world.by(&person(1), reason(id, 1, &vec![0; (1 << 20) + 1])));
+    world.decide(id, role, 3, refuse);
+    rejected(world.by(&person(3), reason(id, 3, b"after the end")));
+    let read = |number| query::sealed_objection(&world.store, id, (role, slot(number))).unwrap();
+    assert_eq!([1, 2, 3].map(read), [Some(b"sealed".to_vec()), None, None]);
+}
+
 /// Attack: an unsigned order is entered without a ticket, and reviewers are talked into approving
 /// it.
 #[test]

@@ -201,7 +201,7 @@ impl Vault {
 
     /// Returns the author of a decision for a slot. An approver may forward only decisions for its
     /// own slot.
-    async fn reviewer_for(
+    pub(super) async fn reviewer_for(
         &self,
         peer: &Identity,
         shard: ShardId,

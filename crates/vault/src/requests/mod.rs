@@ -4,6 +4,7 @@
 mod cases;
 mod evidence;
 mod finding;
+mod objections;
 mod reading;
 mod release;
 mod review_queue;

@@ -1,0 +1,46 @@
+//! Seals the written reason for a reviewer's objection to the rights panel, together with the order.
+
+use axum::http::StatusCode;
+use bailiwick_api::desk::{Nothing, OfRequest};
+use bailiwick_api::objection::WrittenObjection;
+use bailiwick_casework::review::objection::{Objection, SendError, refusal_with};
+use bailiwick_client::intake::read_request;
+use bailiwick_service::http::{Call, Problem};
+
+use super::Console;
+use super::decisions::check_author;
+
+/// The maximum size of a signed checklist text in bytes. It allows for 14 notes of 1,000 characters
+/// and a reason of 4,000, at four bytes a character.
+const ANSWERS_BYTES: usize = 128 << 10;
+
+pub(super) async fn hand_in(
+    console: Call<Console>,
+    asked: OfRequest,
+    body: WrittenObjection,
+) -> Result<Nothing, Problem> {
+    if body.answers.len() > ANSWERS_BYTES {
+        return Err(Problem::input("answers", "length", "more than 128 KiB"));
+    }
+    let (trust, _) = console.custody(asked.jurisdiction)?;
+    let view = read_request(&console.cluster, asked.jurisdiction, asked.request).await?;
+    let refusal = refusal_with(&view, &body.answers).ok_or_else(|| unsent(SendError::NotLogged))?;
+    let at = (refusal.statement.role, refusal.statement.slot);
+    let own = (trust, console.seat());
+    check_author(at, &refusal.reviewer, own, &console.caller.id)?;
+    // The reason is worth sending even if this approver cannot open the order at the moment.
+    let opened = console.document(trust, asked).await.ok();
+    let case = opened.as_ref().and_then(|(_, order)| order.case.as_ref());
+    Objection::new(body.answers, case)
+        .send(&console.cluster, &view, trust.panel_key())
+        .await
+        .map_err(unsent)?;
+    Ok(Nothing {})
+}
+
+fn unsent(error: SendError) -> Problem {
+    match error {
+        SendError::Call(failure) => failure.into(),
+        error => Problem::new(StatusCode::CONFLICT, "answers", "unsent", &error.to_string()),
+    }
+}
