@@ -59,29 +59,61 @@ impl Heading {
 
     /// Returns the lines below a signature: the signatory, or a prompt to fill one in.
     pub(crate) fn signed_by(&self, language: Language) -> Vec<String> {
-        if !self.signatory.is_empty() {
-            return self.signatory.clone();
-        }
-        let prompt = ["Name and position", "Nom et fonction", "Name und Funktion"];
-        vec![language.of(prompt).to_owned()]
+        signed_by(&self.signatory, language)
     }
 
     /// Formats a letter with this heading, a subject line, and a paragraph for each element of
     /// `body`.
     pub(crate) fn letter(&self, language: Language, subject: &str, body: &[String]) -> String {
+        let references = self
+            .references(language)
+            .map(|(label, value)| format!("{label} {value}"));
+        let letter = PlainLetter {
+            sender: &self.sender,
+            addressee: &self.authority,
+            written_at: self.written_at,
+            references: &references,
+            subject,
+            body,
+            signatory: &self.signatory,
+        };
+        letter.write(language)
+    }
+}
+
+/// The parts of any letter, whether or not it is about an order.
+#[derive(Clone, Copy, Debug)]
+pub struct PlainLetter<'a> {
+    /// The provider's name and address, line by line. Empty if the letter paper already shows them.
+    pub sender: &'a [String],
+    /// The addressee's name and address.
+    pub addressee: &'a str,
+    /// When the letter was written.
+    pub written_at: Timestamp,
+    /// The lines with file numbers and dates.
+    pub references: &'a [String],
+    /// The subject line.
+    pub subject: &'a str,
+    /// The paragraphs between the salutation and the closing phrase.
+    pub body: &'a [String],
+    /// The name and position of the person who signs. If it is empty, they are filled in by hand.
+    pub signatory: &'a [String],
+}
+
+impl PlainLetter<'_> {
+    /// Formats the letter as plain text, with the marks that [`crate::pdf::print_letter`] lays out.
+    pub fn write(&self, language: Language) -> String {
         let head = [
-            self.sender.join("\n"),
-            self.authority.clone(),
+            underlined(&self.sender.join("\n"), '-'),
+            self.addressee.to_owned(),
             language.date(self.written_at),
-            self.references(language)
-                .map(|(label, value)| format!("{label} {value}"))
-                .join("\n"),
-            subject.to_owned(),
+            self.references.join("\n"),
+            underlined(self.subject, '='),
             language.of(GREETING).to_owned(),
         ];
         let parts: Vec<&str> = head
             .iter()
-            .chain(body)
+            .chain(self.body)
             .map(String::as_str)
             .chain([language.of(CLOSING)])
             .filter(|part| !part.is_empty())
@@ -90,7 +122,23 @@ impl Heading {
             "{}\n\n\n{}\n{}\n",
             parts.join("\n\n"),
             BLANK.repeat(5),
-            self.signed_by(language).join("\n")
+            signed_by(self.signatory, language).join("\n")
         )
     }
+}
+
+/// Adds a line of `sign` below a text, unless the text is empty.
+pub(crate) fn underlined(text: &str, sign: char) -> String {
+    match text.lines().map(|line| line.chars().count()).max() {
+        Some(width) => format!("{text}\n{}", sign.to_string().repeat(width.clamp(3, 60))),
+        None => String::new(),
+    }
+}
+
+fn signed_by(signatory: &[String], language: Language) -> Vec<String> {
+    if !signatory.is_empty() {
+        return signatory.to_vec();
+    }
+    let prompt = ["Name and position", "Nom et fonction", "Name und Funktion"];
+    vec![language.of(prompt).to_owned()]
 }

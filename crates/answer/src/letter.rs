@@ -3,6 +3,7 @@
 use bailiwick_envelope::approval::RefusalCode;
 use bailiwick_envelope::search::SearchGap;
 
+use crate::grounds::Grounds;
 use crate::heading::Heading;
 use crate::language::Language;
 use crate::reasons::reason;
@@ -36,7 +37,12 @@ pub enum Letter {
 impl Letter {
     /// Renders the letter as plain text in `language`.
     pub fn write(&self, heading: &Heading, language: Language) -> String {
-        heading.letter(language, self.subject(language), &self.body(language))
+        self.write_with(heading, &Grounds::default(), language)
+    }
+
+    /// Renders the letter as plain text in `language`. A refusal states these grounds.
+    pub fn write_with(&self, heading: &Heading, grounds: &Grounds, language: Language) -> String {
+        heading.letter(language, self.subject(language), &self.body(grounds, language))
     }
 
     /// Returns the letter's subject line, which also serves as the subject of a message.
@@ -81,22 +87,28 @@ impl Letter {
     }
 
     /// Returns the paragraphs of the letter's body.
-    pub(crate) fn body(&self, language: Language) -> Vec<String> {
+    pub(crate) fn body(&self, grounds: &Grounds, language: Language) -> Vec<String> {
         let say = |texts: [&'static str; 3]| language.of(texts).to_owned();
+        let refusal = |code: RefusalCode, is_part: bool, last: &str| {
+            let label = language.of(["Reason:", "Motif :", "Begründung:"]);
+            vec![
+                grounds.opening(is_part, language),
+                format!("{label} {}", grounds.reasons(code, language)),
+                grounds.legal_basis(code, language),
+                say(reason(code).1),
+                last.to_owned(),
+            ]
+        };
         match self {
             Self::Refusal(code) => {
-                let (why, next) = reason(*code);
                 let disclosed = [
                     "We have not disclosed any data in response to this order.",
                     "Nous n'avons communiqué aucune donnée en réponse à cette injonction.",
                     "Auf diese Anordnung haben wir keine Daten herausgegeben.",
                 ];
-                vec![say(why), say(next), say(disclosed)]
+                refusal(*code, false, language.of(disclosed))
             }
-            Self::RefusalOfPart(code) => {
-                let (why, next) = reason(*code);
-                vec![say(why), say(next), only_for_part(language).to_owned()]
-            }
+            Self::RefusalOfPart(code) => refusal(*code, true, only_for_part(language)),
             Self::Questions(questions) => {
                 let asked = [
                     "Before we can carry out your order, we need the following information:",

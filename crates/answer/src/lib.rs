@@ -7,6 +7,7 @@
 
 pub mod archive;
 pub mod cover;
+pub mod grounds;
 pub mod heading;
 pub mod impossibility;
 pub mod language;

@@ -6,6 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use bailiwick_types::{Category, Timestamp};
 
 use crate::cover::{Asked, Cover, Period};
+use crate::grounds::Grounds;
 use crate::heading::{BLANK, CLOSING, GREETING, Heading};
 use crate::language::Language;
 use crate::letter::Letter;
@@ -91,7 +92,7 @@ impl Readable<'_> {
                 "Zeichen, die dieses Dokument nicht darstellen kann, stehen als Unicode-Codepunkte in eckigen Klammern. Die Dateien records.csv und records.json enthalten die ursprünglichen Zeichen.",
             ]));
         }
-        let body = letter.body(self.language);
+        let body = letter.body(&Grounds::default(), self.language);
         // The signature must not stand alone on a page.
         document.keep_together(85.0 + 27.0 * body.len() as f32);
         for paragraph in &body {

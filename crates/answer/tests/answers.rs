@@ -3,10 +3,11 @@
 #![allow(clippy::unwrap_used, reason = "a failed unwrap is a failed test")]
 
 use bailiwick_answer::cover::{Asked, Cover, Period};
+use bailiwick_answer::grounds::Grounds;
 use bailiwick_answer::impossibility::{Certificate, Impossibility};
 use bailiwick_answer::letter::Letter;
 use bailiwick_answer::package::{AnswerRecord, Manifest, package};
-use bailiwick_answer::pdf::text_of;
+use bailiwick_answer::pdf::{print_letter, text_of};
 use bailiwick_answer::{Heading, Language, Reply};
 use bailiwick_envelope::approval::RefusalCode;
 use bailiwick_envelope::tags::sha256;
@@ -87,31 +88,75 @@ fn questions_are_listed_as_they_were_asked() {
 }
 
 #[test]
-fn the_european_form_ticks_one_reason_and_leaves_the_rest_to_people() {
-    let form = |code| Impossibility {
+fn a_refusal_states_its_reasons_and_its_legal_basis() {
+    let national = Grounds {
+        issued_at: Timestamp::parse_rfc3339("2026-12-19T09:00:00Z").ok(),
+        cited: Some("§ 100g StPO".to_owned()),
+        custody: "DE".parse().ok(),
+        rules: [15].into(),
+        ..Grounds::default()
+    };
+    let european = |certificate| Grounds {
+        certificate: Some(certificate),
+        ..national.clone()
+    };
+    for (grounds, basis) in [
+        (european(Certificate::Production), "2023/1543, Article 10(8) in conjunction with Article 5(2)."),
+        (european(Certificate::Preservation), "2023/1543, Article 11(7) in conjunction with Article 6(2)."),
+        (national.clone(), "2016/679, Article 6(1)). We have examined your order under the provisions that it cites: § 100g StPO."),
+    ] {
+        let letter = Letter::Refusal(RefusalCode::Overbroad);
+        let letter = letter.write_with(&heading(), &grounds, Language::English);
+        for said in [basis, "order of 19 December 2026", "Reason: The order asks for more", "The period that it covers is too long"] {
+            assert!(letter.contains(said), "{said}: {letter}");
+        }
+    }
+}
+
+fn form(code: RefusalCode) -> Impossibility {
+    Impossibility {
         certificate: Certificate::Production,
-        issued_at: None,
+        issued_at: Timestamp::parse_rfc3339("2026-12-19T09:00:00Z").ok(),
         validated_by: None,
+        validating_reference: None,
         enforcing_authority: Some("Parquet de Paris".to_owned()),
+        enforcing_reference: None,
         code,
+        grounds: Grounds::default(),
         explanation: String::new(),
         questions: Vec::new(),
         is_preserved: true,
-    };
+    }
+}
+
+#[test]
+fn the_european_form_has_every_section_and_a_reason_for_every_code() {
     for code in RefusalCode::ALL {
         let text = form(code).write(&heading(), Language::English);
-        let (reasons, data) = text.split_once("\nG. ").unwrap();
-        assert!(reasons.matches("[x]").count() <= 1, "{text}");
-        assert_eq!(data.matches("[x]").count(), 1, "{text}");
-        assert!(text.contains("Parquet de Paris") && text.contains("Signature or seal: ______"));
-        assert_eq!(
-            text.contains("\nE. "),
-            code == RefusalCode::ConflictOfLaw,
-            "{text}"
-        );
+        let sections: Vec<&str> = text.split("\nSECTION ").skip(1).collect();
+        let letters: String = sections.iter().map(|one| &one[..1]).collect();
+        assert_eq!(letters, "ABCDEFGH");
+        let ticks: Vec<usize> = sections.iter().map(|one| one.matches("[x]").count()).collect();
+        assert_eq!(ticks, [1, 0, 0, 1, 0, 0, 1, 0], "{text}");
+        assert!(sections[1].contains("Date of issue of the EPOC/EPOC-PR: 19 December 2026"));
+        assert!(sections[3].contains("Legal basis: Regulation (EU) 2023/1543, Article 1"));
+        let is_for_a_lawyer = sections[4].contains("______");
+        assert_eq!(is_for_a_lawyer, code == RefusalCode::ConflictOfLaw, "{text}");
     }
-    let held = form(RefusalCode::DataNotHeld).write(&heading(), Language::English);
-    assert!(held.contains("[x] the data were not stored"), "{held}");
+    let mut heading = heading();
+    heading.sender.extend(["Tel Aviv", "Tel.: +33 1 99 00 12 14", "legal@example.org"].map(str::to_owned));
+    let text = form(RefusalCode::Overbroad).write(&heading, Language::English);
+    for said in [
+        "[x] Other reason, not listed under point (a):\n    The order asks for more data",
+        "to be executed:\n    Please limit it to the persons",
+        "Address: 1 rue Exemple, Paris, Tel Aviv\nTel. No: +33 1 99 00 12 14\nFax No: ______\nEmail: legal@example.org\n",
+    ] {
+        assert!(text.contains(said), "{said}: {text}");
+    }
+    for language in Language::ALL {
+        let printed = print_letter(&form(RefusalCode::Overbroad).write(&heading, language));
+        assert!(printed.escaped.is_empty(), "{language}");
+    }
 }
 
 fn record(account: &str, value: &str, port: Option<u16>) -> AnswerRecord {
@@ -246,7 +291,7 @@ fn an_answer_restates_its_order_and_says_what_was_not_found() {
         issued_at: Some(at("2026-12-19T09:00:00Z")),
         ordered: Some(period),
         custody: "DE".parse().ok(),
-        asked: ["Иван", "Петр", "محمد", "Łukasz", "王伟"]
+        asked: ["Иван", "Петр", "محمد", "Łukasz", "王伟𓀀"]
             .map(asked)
             .concat(),
         left_out: vec!["Νίκος".to_owned()],
@@ -262,7 +307,7 @@ fn an_answer_restates_its_order_and_says_what_was_not_found() {
         record("Иван", "2001:db8:aaaa:bbbb:cccc:dddd:eeee:ffff", None),
         record("محمد", "+4915112345623", None),
         record("Łukasz", "+48512345678", None),
-        record("王伟", "192.0.2.8", None),
+        record("王伟𓀀", "192.0.2.8", None),
     ];
     let request = "25388b61".repeat(8);
     let make = |language| {
@@ -270,7 +315,7 @@ fn an_answer_restates_its_order_and_says_what_was_not_found() {
         package(&heading, &cover, language, &request, &salt, records.clone()).unwrap()
     };
     let package = make(Language::English);
-    assert_eq!(package.escaped, ['王', '伟'].into());
+    assert_eq!(package.escaped, ['𓀀'].into());
     let text = text_of(&package.files[2].bytes).unwrap();
     let searched = "2026-11-01 00:00 – 2026-12-02 18:30";
     for said in [
@@ -284,7 +329,7 @@ fn an_answer_restates_its_order_and_says_what_was_not_found() {
         "does not cover:\nΝίκος\n",
         "\nŁukasz\nPhone number\n",
         "\nدمحم\nPhone number\n",
-        "\n[U+738B][U+4F1F]\nIP address\n",
+        "\n王伟[U+13000]\nIP address\n",
         "printed as Unicode code points",
         "Certificate of authenticity",
         &format!("records.csv\n{}\n", sha256(&package.files[0].bytes)),

@@ -3,6 +3,7 @@
 //! [`Draft`] writes the text for both the intake desk and the command line. [`write()`] first decides what to say, from
 //! the state of the request and from what a clerk has stated.
 
+use bailiwick_answer::grounds::Grounds;
 use bailiwick_answer::impossibility::{Certificate, Impossibility};
 use bailiwick_answer::letter::{self, only_for_part};
 use bailiwick_answer::reply::{is_unsearchable, is_wrongly_entered};
@@ -11,6 +12,7 @@ use bailiwick_api::desk::LetterText;
 use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_client::related::was_answered;
 use bailiwick_envelope::approval::RefusalCode;
+use bailiwick_envelope::assessment::AssessedDisposition;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_envelope::search::SearchGap;
 use bailiwick_service::failure::Failure;
@@ -81,6 +83,26 @@ impl Draft<'_> {
         found_nothing && !is_refused && self.reply.questions.is_empty() && !self.gaps.is_empty()
     }
 
+    /// Collects the facts from which the reasons and the legal basis of a refusal are written.
+    fn grounds(&self) -> Grounds {
+        let case = self.view.and_then(|view| view.case.as_ref());
+        let entered = case.map(|case| &case.ticket.instrument);
+        let rules = case
+            .into_iter()
+            .flat_map(|case| &case.assessments)
+            .filter_map(|said| match said.disposition {
+                AssessedDisposition::Refuse { rule, code } if code == self.reply.code => Some(rule),
+                _ => None,
+            });
+        Grounds {
+            issued_at: self.order.issued_at,
+            cited: self.view.map(|view| view.request.legal_basis.clone()),
+            certificate: entered.or(self.order.instrument.as_ref()).and_then(Certificate::of),
+            custody: self.view.map(|view| view.request.jurisdiction),
+            rules: rules.collect(),
+        }
+    }
+
     /// Writes the reply as a letter.
     pub fn letter(mut self) -> LetterText {
         if let Some(address) = &self.order.address {
@@ -89,6 +111,7 @@ impl Draft<'_> {
         let has_no_data = self
             .view
             .is_some_and(|view| view.state == RequestState::NoData);
+        let grounds = self.grounds();
         let letter = if self.is_incomplete_search() {
             letter::Letter::NotSearched(self.gaps.to_vec())
         } else {
@@ -96,7 +119,7 @@ impl Draft<'_> {
         };
         LetterText {
             subject: letter.subject(self.language).to_owned(),
-            text: letter.write(&self.heading, self.language),
+            text: letter.write_with(&self.heading, &grounds, self.language),
         }
     }
 
@@ -111,7 +134,7 @@ impl Draft<'_> {
         if self.is_incomplete_search() {
             self.reply.code = RefusalCode::InsufficientInformation;
             let paragraphs = unsearched::paragraphs(self.gaps, self.language);
-            unsearched = Some(paragraphs.join("\n").replace('\n', "\n   "));
+            unsearched = Some(paragraphs.join("\n"));
         }
         let explanation: Vec<&str> = explanation
             .into_iter()
@@ -122,8 +145,11 @@ impl Draft<'_> {
             certificate,
             issued_at: self.order.issued_at,
             validated_by: self.order.validated_by.clone(),
+            validating_reference: self.order.validating_reference.clone(),
             enforcing_authority: self.order.enforcing_authority.clone(),
+            enforcing_reference: self.order.enforcing_reference.clone(),
             code: self.reply.code,
+            grounds: self.grounds(),
             explanation: explanation.join(" "),
             questions: self.reply.questions,
             is_preserved: is_preserved || self.view.is_some_and(|view| view.state.is_open()),
@@ -300,7 +326,7 @@ mod tests {
     use bailiwick_api::order::CaseView;
     use bailiwick_envelope::approval::{Approval, ApprovalStatement, Decision};
     use bailiwick_envelope::assessment::{
-        AssessedDisposition, Assessment, CaseTerms, ReviewQuorum,
+        Assessment, CaseTerms, ReviewQuorum,
     };
     use bailiwick_envelope::search::GapCause;
     use bailiwick_envelope::ticket::{OrderTicket, TicketPriority};
@@ -535,7 +561,9 @@ mod tests {
         assert!(ours.remedy.contains("Enter the order again"), "{ours}");
         for theirs in [[2, 2], [30, 2]] {
             let letter = refused(theirs).unwrap();
-            assert!(letter.contains("von Ihrer Behörde stammt"), "{letter}");
+            let is_explained = letter.contains("von Ihrer Behörde stammt. Sie trägt keine gültige")
+                && letter.contains("Rechtsgrundlage: Verordnung (EU) 2023/1543, Artikel 10 Absatz 8.");
+            assert!(is_explained, "{letter}");
         }
     }
 
@@ -555,8 +583,8 @@ mod tests {
         };
         let form = write(&profile(), &form, &order(), Some(&asked)).unwrap();
         for said in [
-            "A. Certificate: EPOC",
-            "B. Issuing authority: Amtsgericht Berlin\n",
+            "[x] a European Production Order",
+            "Issuing authority: Amtsgericht Berlin\n",
             "[x] it is incomplete",
             "- On which legal provisions",
             "[x] are being preserved",
@@ -615,7 +643,7 @@ mod tests {
                 text.contains("- IP addresses seen between 1970-01-01T01:00"),
                 "{text}"
             );
-            for claim in ["We do not hold", "[x] the data were not stored"] {
+            for claim in ["We do not hold", "[x] it does not concern data"] {
                 assert!(!text.contains(claim), "{text}");
             }
         }
@@ -651,7 +679,7 @@ mod tests {
         signed.signatory = vec!["Zoë Example".to_owned(), "Head of Legal".to_owned()];
         for (profile, annex_iii, expected) in [
             (&signed, false, "___\nZoë Example\nHead of Legal\n"),
-            (&signed, true, "Person: Zoë Example, Head of Legal\n"),
+            (&signed, true, "Zoë Example\nFunktion: Head of Legal\n"),
             (&profile(), false, "___\nName und Funktion\n"),
         ] {
             let options = LetterRequest {

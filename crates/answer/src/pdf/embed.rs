@@ -9,7 +9,8 @@ use pdf_writer::{Filter, Finish, Name, Pdf, Rect, Ref, Str};
 use subsetter::GlyphRemapper;
 
 use super::compress;
-use super::font::{Glyph, Weight};
+use super::faces::Font;
+use super::font::Glyph;
 
 const IDENTITY: SystemInfo<'static> = SystemInfo {
     registry: Str(b"Adobe"),
@@ -20,16 +21,16 @@ const IDENTITY: SystemInfo<'static> = SystemInfo {
 /// The glyphs of one font that a document uses. Each pair of glyph and text has its own code, because one glyph can stand
 /// for different characters.
 pub(super) struct UsedGlyphs {
-    weight: Weight,
+    pub(super) font: Font,
     /// The glyph and text of each code. Code 0 is the font's box for a missing character.
     entries: Vec<(u16, String)>,
     codes: BTreeMap<u16, BTreeMap<String, u16>>,
 }
 
 impl UsedGlyphs {
-    pub(super) fn new(weight: Weight) -> Self {
+    pub(super) fn new(font: Font) -> Self {
         Self {
-            weight,
+            font,
             entries: vec![(0, String::new())],
             codes: BTreeMap::new(),
         }
@@ -60,7 +61,7 @@ impl UsedGlyphs {
             .flat_map(|(glyph, _)| kept.remap(*glyph).to_be_bytes())
             .collect();
         let subset =
-            subsetter::subset(self.weight.file(), 0, &kept).expect("the built-in fonts are valid");
+            subsetter::subset(self.font.file(), 0, &kept).expect("the built-in fonts are valid");
         let name = self.subset_name(&subset);
         let name = Name(name.as_bytes());
 
@@ -75,7 +76,7 @@ impl UsedGlyphs {
             .system_info(IDENTITY)
             .font_descriptor(descriptor)
             .cid_to_gid_map_stream(glyph_map);
-        let width = |(glyph, _): &(u16, String)| 1000.0 * self.weight.width(*glyph);
+        let width = |(glyph, _): &(u16, String)| 1000.0 * self.font.width(*glyph);
         font.widths().consecutive(0, self.entries.iter().map(width));
         font.finish();
         self.describe(pdf, descriptor, name, file);
@@ -102,15 +103,12 @@ impl UsedGlyphs {
             .iter()
             .map(|byte| char::from(b'A' + byte % 26))
             .collect();
-        match self.weight {
-            Weight::Regular => format!("{tag}+DejaVuSans"),
-            Weight::Bold => format!("{tag}+DejaVuSans-Bold"),
-        }
+        format!("{tag}+{}", self.font.name())
     }
 
     fn describe(&self, pdf: &mut Pdf, id: Ref, name: Name<'_>, file: Ref) {
-        let face = self.weight.face();
-        let scale = |units: i16| 1000.0 * self.weight.scale(units.into());
+        let face = self.font.face();
+        let scale = |units: i16| 1000.0 * self.font.scale(units.into());
         let bounds = &face.header;
         let [left, bottom, right, top] = [
             bounds.x_min(),

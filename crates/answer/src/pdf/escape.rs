@@ -1,18 +1,18 @@
-//! Replaces characters that cannot be printed with their code points, such as `[U+738B]`.
+//! Replaces characters that cannot be printed with their code points, such as `[U+13000]`.
 //!
 //! Different texts keep different escapes, so a court can tell two accounts apart even if it cannot read either.
 
 use std::collections::BTreeSet;
 
-use super::font::has_glyph;
+use super::faces::has_glyph;
 
-/// The prefix of an escape such as `[U+738B]`, which a PDF shows in place of an unprintable
+/// The prefix of an escape such as `[U+13000]`, which a PDF shows in place of an unprintable
 /// character.
 const PREFIX: &str = "[U+";
 /// The maximum number of characters listed in the warning about unprintable characters in a PDF.
 const LISTED: usize = 8;
 
-/// Replaces each unprintable character with its code point, such as `[U+738B]`, and adds the
+/// Replaces each unprintable character with its code point, such as `[U+13000]`, and adds the
 /// replaced characters to `escaped`.
 pub(super) fn escape(text: &str, escaped: &mut BTreeSet<char>) -> String {
     let mut printed = String::with_capacity(text.len());
@@ -78,8 +78,8 @@ mod tests {
     #[test]
     fn different_texts_are_printed_differently() {
         for (text, printed) in [
-            ("王", "[U+738B]"),
-            ("[U+738B]", "[U+005B]U+738B]"),
+            ("𓀀", "[U+13000]"),
+            ("[U+13000]", "[U+005B]U+13000]"),
             ("[x] ok", "[x] ok"),
             ("a\u{202e}bc", "a[U+202E]bc"),
             ("a\nb", "a[U+000A]b"),

@@ -23,7 +23,7 @@ pub fn text_of(pdf: &[u8]) -> Option<String> {
     let mut text = String::new();
     for line in streams.iter().flat_map(|stream| stream.lines()) {
         if let Some(font) = line.strip_prefix("/F") {
-            map = maps.get(font.get(..1)?.parse::<usize>().ok()?)?;
+            map = maps.get(font.split(' ').next()?.parse::<usize>().ok()?)?;
         } else if let Some(shown) = line.strip_suffix(" Tj") {
             let bytes = string(shown)?;
             let codes = bytes.as_chunks().0.iter().copied().map(u16::from_be_bytes);

@@ -1,24 +1,15 @@
-//! Turns text into lines of positioned glyphs of DejaVu Sans. The fonts and their licence are in `fonts/`.
+//! Turns text into lines of positioned glyphs.
 //!
-//! Lines follow the Unicode bidirectional algorithm (UAX #9), and Arabic letters are joined. All lengths are fractions of
-//! the font size.
+//! Lines follow the Unicode bidirectional algorithm (UAX #9), and letters are joined and reordered as their script
+//! requires. All lengths are fractions of the font size.
 
 use std::sync::LazyLock;
 
-use harfrust::{Direction, Feature, ShapeOptions, ShaperData, UnicodeBuffer, script};
-use pdf_writer::Name;
-use read_fonts::tables::{cmap::Cmap, head::Head, hhea::Hhea, hmtx::Hmtx};
-use read_fonts::types::{GlyphId, Tag};
-use read_fonts::{FontRef, ReadError, TableProvider};
+use harfrust::{Direction, Feature, ShapeOptions, UnicodeBuffer, script};
+use read_fonts::types::Tag;
 use unicode_bidi::{BidiClass, Level, ParagraphBidiInfo, bidi_class};
 
-static FILES: [&[u8]; 2] = [
-    include_bytes!("../../fonts/DejaVuSans.ttf"),
-    include_bytes!("../../fonts/DejaVuSans-Bold.ttf"),
-];
-
-static FACES: LazyLock<[Face; 2]> =
-    LazyLock::new(|| FILES.map(|file| Face::read(file).expect("the built-in fonts are valid")));
+use super::faces::{Font, Weight, by_font};
 
 /// The first combining mark. The characters before it are Latin, and need no shaping.
 const FIRST_SHAPED: char = '\u{300}';
@@ -28,83 +19,15 @@ const FIRST_SHAPED: char = '\u{300}';
 static LATIN: LazyLock<[Vec<(u16, f32)>; 2]> = LazyLock::new(|| {
     Weight::ALL.map(|weight| {
         ('\0'..FIRST_SHAPED)
-            .map(|character| weight.face().glyph(character).unwrap_or(0))
-            .map(|id| (id, weight.width(id)))
+            .map(|character| weight.font().glyph(character).unwrap_or(0))
+            .map(|id| (id, weight.font().width(id)))
             .collect()
     })
 });
 
-/// The tables of a font.
-pub(super) struct Face {
-    font: FontRef<'static>,
-    shaping: ShaperData,
-    characters: Cmap<'static>,
-    widths: Hmtx<'static>,
-    pub(super) header: Head<'static>,
-    pub(super) heights: Hhea<'static>,
-}
-
-impl Face {
-    fn read(file: &'static [u8]) -> Result<Self, ReadError> {
-        let font = FontRef::new(file)?;
-        Ok(Self {
-            shaping: ShaperData::new(&font),
-            characters: font.cmap()?,
-            widths: font.hmtx()?,
-            header: font.head()?,
-            heights: font.hhea()?,
-            font,
-        })
-    }
-
-    fn glyph(&self, character: char) -> Option<u16> {
-        let id = self.characters.map_codepoint(character)?.to_u32();
-        u16::try_from(id).ok().filter(|id| *id != 0)
-    }
-}
-
-/// The choice between the regular and the bold font.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Weight {
-    Regular,
-    Bold,
-}
-
-impl Weight {
-    pub(super) const ALL: [Self; 2] = [Self::Regular, Self::Bold];
-
-    pub(super) fn file(self) -> &'static [u8] {
-        FILES[self as usize]
-    }
-
-    pub(super) fn face(self) -> &'static Face {
-        &FACES[self as usize]
-    }
-
-    /// The name by which pages refer to the font.
-    pub(super) fn resource(self) -> Name<'static> {
-        Name([b"F0", b"F1"][self as usize])
-    }
-
-    /// Returns the width of a glyph before any kerning.
-    pub(super) fn width(self, id: u16) -> f32 {
-        let units = self.face().widths.advance(GlyphId::from(id)).unwrap_or(0);
-        self.scale(units.into())
-    }
-
-    /// Converts a length from the font's own units to a fraction of the font size.
-    pub(super) fn scale(self, units: i32) -> f32 {
-        units as f32 / f32::from(self.face().header.units_per_em())
-    }
-}
-
-/// Returns whether both fonts can draw a character.
-pub(super) fn has_glyph(character: char) -> bool {
-    FACES.iter().all(|face| face.glyph(character).is_some())
-}
-
 /// A glyph in a line.
 pub(super) struct Glyph {
+    pub(super) font: Font,
     pub(super) id: u16,
     /// The characters that the glyph represents. If a letter is drawn with several glyphs, this is
     /// empty for all but one of them.
@@ -135,7 +58,7 @@ impl Line {
         let (levels, runs) = ParagraphBidiInfo::new(text, Some(level)).visual_runs(0..text.len());
         let glyphs = runs
             .into_iter()
-            .flat_map(|run| shape(&text[run.clone()], weight, levels[run.start]))
+            .flat_map(|run| shape_run(&text[run.clone()], weight, levels[run.start]))
             .collect();
         Self { glyphs }
     }
@@ -159,11 +82,11 @@ pub(super) fn break_lines(text: &str, weight: Weight, room: f32) -> Vec<Line> {
     let mut lines = Vec::new();
     let mut line = String::new();
     let mut used = 0.0;
-    for word in text.split_inclusive(' ') {
+    for word in words(text) {
         let pieces = if measure(word.trim_end_matches(' ')) <= room {
             vec![word]
         } else {
-            word.split_inclusive(|_: char| true).collect()
+            letters(word)
         };
         for piece in pieces {
             let needed = measure(piece.trim_end_matches(' '));
@@ -180,9 +103,38 @@ pub(super) fn break_lines(text: &str, weight: Weight, room: f32) -> Vec<Line> {
     lines
 }
 
+/// Splits a text after each space, except before the signs that French sets off with a space.
+fn words(text: &str) -> Vec<&str> {
+    let mut words = Vec::new();
+    let mut start = 0;
+    for (at, _) in text.match_indices(' ') {
+        if !text[at + 1..].starts_with([':', ';', '?', '!', '»']) {
+            words.push(&text[start..=at]);
+            start = at + 1;
+        }
+    }
+    words.push(&text[start..]);
+    words
+}
+
+/// Splits a word into letters, each with the marks that belong to it.
+fn letters(word: &str) -> Vec<&str> {
+    let mut letters = Vec::new();
+    let mut start = 0;
+    for (at, character) in word.char_indices().skip(1) {
+        if bidi_class(character) != BidiClass::NSM {
+            letters.push(&word[start..at]);
+            start = at;
+        }
+    }
+    letters.push(&word[start..]);
+    letters
+}
+
 fn latin(character: char, weight: Weight) -> Glyph {
     let (id, advance) = LATIN[weight as usize][character as usize];
     Glyph {
+        font: weight.font(),
         id,
         text: character.to_string(),
         advance,
@@ -192,7 +144,18 @@ fn latin(character: char, weight: Weight) -> Glyph {
 }
 
 /// Converts text with a single writing direction into positioned glyphs.
-fn shape(text: &str, weight: Weight, level: Level) -> Vec<Glyph> {
+fn shape_run(text: &str, weight: Weight, level: Level) -> Vec<Glyph> {
+    let mut pieces = by_font(text, weight);
+    if level.is_rtl() {
+        pieces.reverse();
+    }
+    pieces
+        .iter()
+        .flat_map(|(font, piece)| shape(piece, *font, level))
+        .collect()
+}
+
+fn shape(text: &str, font: Font, level: Level) -> Vec<Glyph> {
     let mut buffer = UnicodeBuffer::new();
     buffer.push_str(text);
     buffer.set_direction(if level.is_rtl() {
@@ -207,7 +170,7 @@ fn shape(text: &str, weight: Weight, level: Level) -> Vec<Glyph> {
     buffer.guess_segment_properties();
     // Latin text has neither optional ligatures nor kerning, and other scripts should match it.
     let features = [b"liga", b"kern"].map(|tag| Feature::new(Tag::new(tag), 0, ..));
-    let face = weight.face();
+    let face = font.face();
     let shaper = face.shaping.shaper(&face.font).build();
     let shaped = shaper.shape(buffer, ShapeOptions::new().features(&features));
     let infos = shaped.glyph_infos();
@@ -226,14 +189,15 @@ fn shape(text: &str, weight: Weight, level: Level) -> Vec<Glyph> {
         };
         // A TrueType font has at most 65,535 glyphs.
         let id = info.glyph_id as u16;
-        let advance = weight.scale(position.x_advance);
+        let advance = font.scale(position.x_advance);
         let offset = [position.x_offset, position.y_offset];
         glyphs.push(Glyph {
+            font,
             id,
             text: text[start..end].to_owned(),
             advance,
-            offset: offset.map(|units| weight.scale(units)),
-            is_plain: offset == [0; 2] && advance == weight.width(id),
+            offset: offset.map(|units| font.scale(units)),
+            is_plain: offset == [0; 2] && advance == font.width(id),
         });
     }
     glyphs
@@ -254,9 +218,9 @@ mod tests {
     /// The expected glyphs are Unicode's presentation forms: final dal, medial meem, medial hah, initial meem.
     #[test]
     fn arabic_is_joined_and_runs_from_right_to_left() {
-        let face = Weight::Regular.face();
+        let font = Weight::Regular.font();
         let expected = ['\u{feaa}', '\u{fee4}', '\u{fea4}', '\u{fee3}']
-            .map(|form| face.glyph(form).expect("a glyph"));
+            .map(|form| font.glyph(form).expect("a glyph"));
         let line = &lines("محمد", 50.0)[0];
         let ids: Vec<u16> = line.glyphs.iter().map(|glyph| glyph.id).collect();
         assert_eq!(ids, expected);

@@ -8,20 +8,24 @@
 mod embed;
 mod escape;
 mod extract;
+mod faces;
 mod font;
+mod letter;
 
 use std::collections::BTreeSet;
 use std::io::Write;
 
 use flate2::Compression;
 use flate2::write::ZlibEncoder;
-use pdf_writer::{Content, Filter, Finish, Pdf, Rect, Ref, Str, TextStr};
+use pdf_writer::{Content, Filter, Finish, Name, Pdf, Rect, Ref, Str, TextStr};
 
 use embed::UsedGlyphs;
 use escape::escape;
 pub use escape::warning;
 pub use extract::text_of;
-use font::{Line, Weight};
+use faces::{Font, Weight};
+use font::Line;
+pub use letter::print_letter;
 
 // All lengths are in points.
 const PAGE_WIDTH: f32 = 595.0;
@@ -89,8 +93,8 @@ pub(crate) struct Document {
     page: Content,
     /// The height at which the next content is drawn, in points above the bottom of the page.
     top: f32,
-    /// The glyphs of each [`Weight`].
-    glyphs: [UsedGlyphs; 2],
+    /// The glyphs of each font in use. Pages refer to a font by its position here.
+    glyphs: Vec<UsedGlyphs>,
     escaped: BTreeSet<char>,
 }
 
@@ -100,7 +104,7 @@ impl Document {
             full_pages: Vec::new(),
             page: Content::new(),
             top: PAGE_HEIGHT - MARGIN,
-            glyphs: Weight::ALL.map(UsedGlyphs::new),
+            glyphs: Weight::ALL.map(|weight| UsedGlyphs::new(weight.font())).into(),
             escaped: BTreeSet::new(),
         }
     }
@@ -224,8 +228,13 @@ impl Document {
         let foot = self.lines(title, SMALL, WIDTH - 80.0);
         let mut pdf = Pdf::new();
         let mut next = Ref::new(1);
-        let [catalog, tree, info, regular, bold] = [(); 5].map(|()| next.bump());
-        let fonts = [regular, bold];
+        let [catalog, tree, info] = [(); 3].map(|()| next.bump());
+        // Every page lists all fonts, including those that only the foot uses.
+        for glyph in &foot[0].glyphs {
+            self.place_of(glyph.font);
+        }
+        let fonts: Vec<Ref> = self.glyphs.iter().map(|_| next.bump()).collect();
+        let names: Vec<String> = (0..fonts.len()).map(resource).collect();
         let mut ids = Vec::new();
         for (number, page) in (1..).zip(pages) {
             self.page = page;
@@ -239,11 +248,11 @@ impl Document {
             let mut written = pdf.page(id);
             written.media_box(Rect::new(0.0, 0.0, PAGE_WIDTH, PAGE_HEIGHT));
             written.parent(tree).contents(content);
-            let names = Weight::ALL.map(Weight::resource);
+            let named = names.iter().map(|name| Name(name.as_bytes()));
             written
                 .resources()
                 .fonts()
-                .pairs(names.into_iter().zip(fonts));
+                .pairs(named.zip(fonts.iter().copied()));
             written.finish();
             let drawn = std::mem::replace(&mut self.page, Content::new()).finish();
             pdf.stream(content, &compress(&drawn))
@@ -316,13 +325,34 @@ impl Document {
             .stroke();
     }
 
+    /// Returns the position of a font among those in use, and adds the font if it is new.
+    fn place_of(&mut self, font: Font) -> usize {
+        let known = self.glyphs.iter().position(|used| used.font == font);
+        known.unwrap_or_else(|| {
+            self.glyphs.push(UsedGlyphs::new(font));
+            self.glyphs.len() - 1
+        })
+    }
+
+    /// Draws the following text in `font`, and returns its position among the fonts in use.
+    fn set_font(&mut self, font: Font, size: f32) -> usize {
+        let place = self.place_of(font);
+        self.page.set_font(Name(resource(place).as_bytes()), size);
+        place
+    }
+
     fn draw(&mut self, line: &Line, style: Style, left: f32, baseline: f32) {
-        let used = &mut self.glyphs[style.weight as usize];
-        self.page
-            .begin_text()
-            .set_font(style.weight.resource(), style.size);
+        self.page.begin_text();
+        let mut place = self.set_font(style.weight.font(), style.size);
         let mut pen = 0.0;
-        for run in line.glyphs.chunk_by(|a, b| a.is_plain && b.is_plain) {
+        for run in line
+            .glyphs
+            .chunk_by(|a, b| a.is_plain && b.is_plain && a.font == b.font)
+        {
+            if self.glyphs[place].font != run[0].font {
+                place = self.set_font(run[0].font, style.size);
+            }
+            let used = &mut self.glyphs[place];
             let x = left + (pen + run[0].offset[0]) * style.size;
             let y = baseline + run[0].offset[1] * style.size;
             let codes: Vec<u8> = run
@@ -336,6 +366,11 @@ impl Document {
         }
         self.page.end_text();
     }
+}
+
+/// Returns the name by which pages refer to the font at this position.
+fn resource(place: usize) -> String {
+    format!("F{place}")
 }
 
 fn line_count(cells: &[Cell]) -> usize {
@@ -376,11 +411,19 @@ mod tests {
     }
 
     #[test]
+    fn asian_and_african_scripts_are_read_back_as_given() {
+        let text = "王伟 さくら 김민준 दिल्ली ঢাকা ਪੰਜਾਬ ગુજરાત ଓଡ଼ିଶା சென்னை తెలుగు ಕನ್ನಡ\n\
+                    കേരളം කොළඹ กรุงเทพ ភ្នំពេញ ရန်ကုန် ལྷ་ས አዲስ";
+        assert_eq!(read(text), format!("{text}\ntitle\n1 / 1\n"));
+        assert!(print("ہائی کورٹ މާލެ", "王").escaped.is_empty());
+    }
+
+    #[test]
     fn missing_characters_become_distinct_escapes() {
-        let printed = print("王 李", "title");
-        assert_eq!(printed.escaped, BTreeSet::from(['王', '李']));
+        let printed = print("𓀀 𓀁", "title");
+        assert_eq!(printed.escaped, BTreeSet::from(['𓀀', '𓀁']));
         let text = text_of(&printed.bytes).expect("a PDF of this crate");
-        assert!(text.starts_with("[U+738B] [U+674E]\n"), "{text}");
+        assert!(text.starts_with("[U+13000] [U+13001]\n"), "{text}");
     }
 
     #[test]
@@ -403,6 +446,6 @@ mod tests {
 
     #[test]
     fn only_the_glyphs_in_use_are_embedded() {
-        assert!(on_pages("Иван", "title").len() < 30_000);
+        assert!(on_pages("Иван 王", "title").len() < 30_000);
     }
 }

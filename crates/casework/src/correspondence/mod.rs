@@ -9,7 +9,7 @@ use std::path::Path;
 use bailiwick_answer::heading::BLANK;
 use bailiwick_answer::{Heading, Language};
 use bailiwick_api::request::RequestView;
-use bailiwick_intake::{Authority, Identifier, ReadError, Received};
+use bailiwick_intake::{Authority, Identifier, Mail, ReadError, Received};
 use bailiwick_policy::{Order, is_same_reference};
 use bailiwick_service::failure::{Failure, ForFile};
 use bailiwick_types::account::named;
@@ -37,8 +37,12 @@ pub struct OrderSaid {
     pub issued_at: Option<Timestamp>,
     /// The authority that validated the order.
     pub validated_by: Option<String>,
+    /// The validating authority's file number.
+    pub validating_reference: Option<String>,
     /// The enforcing authority, if it was notified of the order.
     pub enforcing_authority: Option<String>,
+    /// The enforcing authority's file number.
+    pub enforcing_reference: Option<String>,
     /// The accounts that the order names. Empty unless the order's subjects are all accounted for
     /// here or in `identifiers`.
     pub accounts: Vec<String>,
@@ -72,10 +76,32 @@ impl OrderSaid {
         }
     }
 
+    /// Reads an order as a desk keeps it: the JSON that was entered, and the files that came with
+    /// it. An authority's own message among those files adds its address and the other authorities.
+    pub fn of_kept(order: &str, files: impl IntoIterator<Item = Vec<u8>>) -> Self {
+        let entered = Self::of_own(&serde_json::from_str(order).unwrap_or_default());
+        let received = files
+            .into_iter()
+            .flat_map(|file| match Mail::parse(&file) {
+                Some(mail) => mail.attachments.into_iter().map(|one| one.contents).collect(),
+                None => vec![file],
+            })
+            .find_map(|file| bailiwick_intake::read(&file).ok());
+        let Some(said) = received.as_ref().map(Self::of_received) else {
+            return entered;
+        };
+        Self {
+            issued_at: entered.issued_at.or(said.issued_at),
+            validated_by: said.validated_by.clone().or(entered.validated_by),
+            ..said
+        }
+    }
+
     pub(crate) fn of_received(order: &Received) -> Self {
         let issuing = &order.issuing;
         let spoken = issuing.contacts.iter().flat_map(|one| &one.languages);
         let name = |authority: Option<&Authority>| authority?.name.clone();
+        let reference = |authority: Option<&Authority>| authority?.reference.clone();
         let people = || order.parts.iter().flat_map(|part| &part.identifiers);
         let accounts: Option<Vec<_>> = people().map(account).collect();
         let identifiers: Option<Vec<_>> = people().map(number_or_address).collect();
@@ -90,7 +116,9 @@ impl OrderSaid {
             instrument: order.instrument.clone(),
             issued_at: order.issued_at,
             validated_by: name(order.validating.as_ref()),
+            validating_reference: reference(order.validating.as_ref()),
             enforcing_authority: name(order.enforcing.as_ref()),
+            enforcing_reference: reference(order.enforcing.as_ref()),
             accounts: distinct(accounts.unwrap_or_default()),
             identifiers: distinct(identifiers.unwrap_or_default()),
             certificates: order.encryption.clone().map(|asked| asked.certificates),
@@ -116,7 +144,9 @@ impl OrderSaid {
                 .and_then(|name| name.parse().ok()),
             issued_at: issued_at.and_then(|at| Timestamp::parse_rfc3339(at).ok()),
             validated_by: text(&order["validator"]["authority"]),
+            validating_reference: None,
             enforcing_authority: None,
+            enforcing_reference: None,
             accounts: distinct(
                 subjects
                     .filter_map(|one| named(one).ok())
@@ -278,6 +308,16 @@ issuing = { kind = "court", date = 2026-12-21, address = "Rue Exemple 1, Liège"
             };
             assert_eq!(order.heading(&profile, None).unwrap().authority, written);
         }
+    }
+
+    #[test]
+    fn a_kept_order_has_its_date_and_the_details_of_its_original() {
+        let order = include_str!("../../../../config/order.json");
+        let issued_at = Timestamp::parse_rfc3339("2026-11-23T09:00:00Z").ok();
+        assert_eq!(OrderSaid::of_kept(order, []).issued_at, issued_at);
+        let said = OrderSaid::of_kept(order, [b"%PDF-".to_vec(), CERTIFICATE.into()]);
+        assert_eq!(said.address.as_deref(), Some("Rue Exemple 1, Liège"));
+        assert_eq!(said.issued_at, issued_at);
     }
 
     /// A court whose order describes the offence incorrectly must still get a letter that says so.

@@ -121,7 +121,7 @@ pub(super) async fn run(caller: &Caller, options: &LetterOptions) -> Result<(), 
         .extension()
         .is_some_and(|one| one.eq_ignore_ascii_case("pdf"));
     let bytes = if is_pdf {
-        let printed = pdf::print(&text, text.lines().next().unwrap_or_default());
+        let printed = pdf::print_letter(&text);
         if let Some(warning) = pdf::warning(&printed.escaped) {
             output::note(&warning);
         }

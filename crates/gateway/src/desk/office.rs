@@ -118,6 +118,25 @@ impl Desk {
         }
     }
 
+    /// Reads the details of a request's order from the inbox. If the order was entered elsewhere,
+    /// they stay blank for the clerk to fill in.
+    async fn order_said(&self, of: OfRequest) -> Result<OrderSaid, Problem> {
+        let Some((id, arrival, entry)) = self.inbox.of_request(of.jurisdiction, of.request) else {
+            return Ok(OrderSaid::default());
+        };
+        let mut said = self
+            .in_inbox(move |inbox| {
+                let files = arrival.files.iter();
+                let files = files.filter_map(|digest| inbox.file(id, digest).ok());
+                Ok(OrderSaid::of_kept(&entry.order, files))
+            })
+            .await?;
+        if let Some(id) = said.validated_by.as_ref().and_then(|id| id.parse::<Name>().ok()) {
+            said.validated_by = Some(title(&self.register, &id));
+        }
+        Ok(said)
+    }
+
     /// Builds the heading of a letter about a request.
     fn heading(&self, view: &RequestView) -> Heading {
         Heading {
@@ -261,8 +280,9 @@ pub(super) async fn letter(
 ) -> Result<LetterText, Problem> {
     desk.home_shard(asked.jurisdiction).await?;
     let view = read_request(&desk.cluster, asked.jurisdiction, asked.request).await?;
+    let order = desk.order_said(asked).await?;
     let language = match &part.language {
-        None => Language::of_state(view.request.forum),
+        None => order.language(None, Some(&view)),
         Some(code) => code
             .parse()
             .map_err(|_| Problem::input("language", "unknown", "neither en, fr nor de"))?,
@@ -282,8 +302,7 @@ pub(super) async fn letter(
         heading: desk.heading(&view),
         language,
         reply,
-        // The draft does not use the order's text, so the clerk fills in its details.
-        order: &OrderSaid::default(),
+        order: &order,
         view: Some(&view),
         is_part,
         gaps: &gaps,

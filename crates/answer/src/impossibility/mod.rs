@@ -1,0 +1,252 @@
+//! Fills in the form with which a provider reports that it cannot carry out a European order, or
+//! not yet, or not in full: Annex III of Regulation (EU) 2023/1543. The provider has no general
+//! right to refuse. The issuing authority decides what happens to the order.
+//!
+//! The form always has all its sections. Facts that are known from the case are filled in. A
+//! conflict with the law of a third country, and the signature, are left for a lawyer to fill in.
+
+mod wording;
+
+use bailiwick_envelope::approval::RefusalCode;
+use bailiwick_types::{Name, Timestamp};
+
+use crate::grounds::Grounds;
+use crate::heading::{BLANK, Heading, underlined};
+use crate::language::Language;
+use crate::reasons::reason;
+use wording::Text;
+
+/// The type of European order that a form responds to.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Certificate {
+    /// A European Production Order (EPOC).
+    Production,
+    /// A European Preservation Order (EPOC-PR).
+    Preservation,
+}
+
+impl Certificate {
+    /// Returns the certificate type for an instrument, given its name in policies. Returns `None`
+    /// for any other instrument.
+    pub fn of(instrument: &Name) -> Option<Self> {
+        match instrument.as_str() {
+            "european-production-order" => Some(Self::Production),
+            "european-preservation-order" => Some(Self::Preservation),
+            _ => None,
+        }
+    }
+}
+
+/// The contents of the Annex III form, apart from its heading.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Impossibility {
+    /// The type of European order.
+    pub certificate: Certificate,
+    /// When the authority issued the order, if known.
+    pub issued_at: Option<Timestamp>,
+    /// The authority that validated the order, if any.
+    pub validated_by: Option<String>,
+    /// The validating authority's file number, if known.
+    pub validating_reference: Option<String>,
+    /// The enforcing authority, if it was notified of the order. It also receives the form.
+    pub enforcing_authority: Option<String>,
+    /// The enforcing authority's file number, if known.
+    pub enforcing_reference: Option<String>,
+    /// Why the order cannot be carried out.
+    pub code: RefusalCode,
+    /// The facts that explain the reason, and its legal basis.
+    pub grounds: Grounds,
+    /// A further explanation in free text.
+    pub explanation: String,
+    /// Questions for the issuing authority.
+    pub questions: Vec<String>,
+    /// Whether the data are being preserved in the meantime.
+    pub is_preserved: bool,
+}
+
+/// The indentation of the answers that stand below their question.
+const INDENT: &str = "    ";
+
+impl Impossibility {
+    /// Renders the form as plain text in `language`, with the marks that
+    /// [`crate::pdf::print_letter`] lays out.
+    pub fn write(&self, heading: &Heading, language: Language) -> String {
+        let lines = Lines(language);
+        let addressee = [
+            or_blank(heading.sender.first().cloned()),
+            heading.case.clone(),
+        ];
+        let sections = [
+            lines.either(wording::CERTIFICATES, self.certificate == Certificate::Production),
+            self.authorities(heading, lines),
+            lines.fields(wording::ADDRESSEE, addressee),
+            self.reasons(lines),
+            self.conflict(lines),
+            self.further_information(lines),
+            lines.either(wording::PRESERVATION, self.is_preserved),
+            contact(heading, lines),
+        ];
+        let mut text = format!(
+            "{}\n{}\n",
+            underlined(language.of(wording::TITLE), '='),
+            language.of(wording::ANNEX)
+        );
+        for (title, section) in wording::SECTIONS.into_iter().zip(sections) {
+            let title = underlined(language.of(title), '=');
+            text += &format!("\n{title}\n{}\n", section.join("\n"));
+        }
+        text
+    }
+
+    /// Fills in Section B.
+    fn authorities(&self, heading: &Heading, lines: Lines) -> Vec<String> {
+        let Lines(language) = lines;
+        let optional = |value: &Option<String>| value.clone().unwrap_or_else(|| "–".to_owned());
+        let values = [
+            heading.authority.clone(),
+            heading.reference.clone(),
+            optional(&self.validated_by),
+            optional(&self.validating_reference),
+            or_blank(self.issued_at.map(|at| language.date(at))),
+            language.date(heading.received_at),
+            optional(&self.enforcing_authority),
+            optional(&self.enforcing_reference),
+        ];
+        lines.fields(wording::AUTHORITIES, values)
+    }
+
+    /// Fills in Section D. A reason for which point (a) has no box is ticked under point (b).
+    fn reasons(&self, lines: Lines) -> Vec<String> {
+        let Lines(language) = lines;
+        let [listed, explained] = wording::POINTS.map(|text| lines.say(text));
+        let boxes = wording::REASONS.map(|(codes, text)| (codes.contains(&self.code), text));
+        let mut section = vec![listed];
+        section.extend(boxes.map(|(is_so, text)| lines.choice(is_so, text)));
+        section.extend([String::new(), explained]);
+        if boxes.iter().all(|(is_so, _)| !is_so) {
+            section.push(lines.choice(true, wording::OTHER_REASON));
+        }
+        let grounds = Grounds {
+            certificate: Some(self.certificate),
+            ..self.grounds.clone()
+        };
+        let explanation = format!(
+            "{} {}\n{}",
+            grounds.reasons(self.code, language),
+            self.explanation,
+            grounds.legal_basis(self.code, language)
+        );
+        section.extend(explanation.lines().map(|line| format!("{INDENT}{}", line.trim())));
+        section
+    }
+
+    /// Writes Section E, with blanks if there is a conflict of laws.
+    fn conflict(&self, lines: Lines) -> Vec<String> {
+        let value = if self.code == RefusalCode::ConflictOfLaw {
+            BLANK.to_owned()
+        } else {
+            lines.say(wording::NOT_APPLICABLE)
+        };
+        let item = |mark: &str, label: Text| format!("{mark} {}", lines.field(label, &value));
+        let [title, provisions, rest @ ..] = wording::CONFLICT.map(|label| item("-", label));
+        let [nature, interests @ ..] = wording::INTERESTS;
+        [title, provisions, format!("- {}", lines.say(nature))]
+            .into_iter()
+            .chain(interests.map(|label| item(&format!("{INDENT}[ ]"), label)))
+            .chain(rest)
+            .collect()
+    }
+
+    /// Fills in Section F with the questions, or else with what the authority can do about the
+    /// reason.
+    fn further_information(&self, lines: Lines) -> Vec<String> {
+        let remedy = lines.say(reason(self.code).1);
+        let answers: Vec<String> = if !self.questions.is_empty() {
+            self.questions.iter().map(|one| format!("- {one}")).collect()
+        } else if remedy.is_empty() {
+            vec![lines.say(wording::NOT_APPLICABLE)]
+        } else {
+            vec![remedy]
+        };
+        std::iter::once(lines.say(wording::FURTHER))
+            .chain(answers.iter().map(|line| format!("{INDENT}{line}")))
+            .collect()
+    }
+}
+
+/// Fills in Section H from the letterhead and the signatory. A line of the letterhead that begins
+/// with "Tel" or "Fax", or contains an @, fills that field. The other lines are the address.
+fn contact(heading: &Heading, lines: Lines) -> Vec<String> {
+    let mut address: Vec<&str> = heading.sender.iter().skip(1).map(String::as_str).collect();
+    let mut take = |is_it: fn(&str) -> bool| {
+        let line = address.remove(address.iter().position(|line| is_it(line))?);
+        let value = line.split_once(':').map_or(line, |(_, value)| value);
+        Some(value.trim().to_owned())
+    };
+    let phone = take(|line| begins_with_word(line, &["tel", "tél", "telefon", "phone"]));
+    let fax = take(|line| begins_with_word(line, &["fax"]));
+    let email = take(|line| line.contains('@'));
+    let person = heading.signatory.first();
+    let values = [
+        heading.sender.first().cloned(),
+        person.cloned(),
+        heading.signatory.get(1..).map(|post| post.join(", ")),
+        Some(address.join(", ")),
+        phone,
+        fax,
+        email,
+        person.cloned(),
+        Some(lines.0.date(heading.written_at)),
+    ];
+    let mut section = lines.fields(wording::CONTACT, values.map(or_blank));
+    section.extend([String::new(), BLANK.repeat(5), lines.say(wording::SIGNATURE)]);
+    section
+}
+
+/// Returns whether a line begins with one of the lowercase `words`, followed by a number.
+fn begins_with_word(line: &str, words: &[&str]) -> bool {
+    let (label, rest) = line.split_at(line.find(|one: char| !one.is_alphabetic()).unwrap_or(0));
+    words.contains(&label.to_lowercase().as_str()) && !rest.contains(char::is_alphabetic)
+}
+
+fn or_blank(value: Option<String>) -> String {
+    value
+        .filter(|value| !value.is_empty())
+        .unwrap_or_else(|| BLANK.to_owned())
+}
+
+/// Formats the lines of the form in one language.
+#[derive(Clone, Copy)]
+struct Lines(Language);
+
+impl Lines {
+    fn say(self, text: Text) -> String {
+        self.0.of(text).to_owned()
+    }
+
+    fn field(self, label: Text, value: &str) -> String {
+        let colon = self.0.of([":", " :", ":"]);
+        format!("{}{colon} {value}", self.0.of(label))
+    }
+
+    fn fields<const N: usize>(self, labels: [Text; N], values: [String; N]) -> Vec<String> {
+        labels
+            .into_iter()
+            .zip(values)
+            .map(|(label, value)| self.field(label, &value))
+            .collect()
+    }
+
+    fn choice(self, is_so: bool, text: Text) -> String {
+        format!("[{}] {}", if is_so { 'x' } else { ' ' }, self.0.of(text))
+    }
+
+    /// Formats an introduction with two boxes, of which exactly one is ticked.
+    fn either(self, [introduction, first, second]: [Text; 3], is_first: bool) -> Vec<String> {
+        vec![
+            self.say(introduction),
+            self.choice(is_first, first),
+            self.choice(!is_first, second),
+        ]
+    }
+}
