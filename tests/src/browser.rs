@@ -86,7 +86,9 @@ const isSeen = ({ outlineStyle, outlineColor }) => {
 const all = document.querySelectorAll('a[href], button, input, select, textarea, summary, [tabindex="0"]');
 window.unreached = new Set([...all].filter((one) => !one.disabled && one.type !== 'hidden' && one.checkVisibility()));
 addEventListener('focusin', ({ target }) => {
-  if (isSeen(getComputedStyle(target))) unreached.delete(target);
+  // Tab stops once in a group of radio buttons, and the arrow keys reach the others.
+  const group = target.type === 'radio' ? document.getElementsByName(target.name) : [target];
+  if (isSeen(getComputedStyle(target))) group.forEach((one) => unreached.delete(one));
 });
 return [...unreached].reduce((stops, { type }) => stops + (type === 'datetime-local' ? 8 : 1), 30 * frames.length);"#;
 const UNREACHED: &str = "return [...unreached].map((one) => one.outerHTML.slice(0, 100));";

@@ -61,7 +61,9 @@ const APPROVE: &str = "button[value='approve']";
 const LOGGED: &str = ".done[role='status']";
 /// The selector of the status message about saving a reviewer's typed answers.
 const KEPT: &str = "[data-status]:not(:empty)";
-const FIRST_ANSWER: &str = "return document.querySelector('textarea').value;";
+/// The selector of the yes to the first question, and a script that returns whether it is chosen.
+const FIRST_YES: &str = "#q1";
+const FIRST_ANSWER: &str = "return document.querySelector('#q1').checked;";
 
 /// The selectors of the clerk's file input, and of the button that uploads the files.
 const FILES: &str = "#files";
@@ -288,16 +290,14 @@ impl Story<'_> {
     /// pressed.
     async fn is_called_away(&self, case: &str) -> anyhow::Result<()> {
         let browser = self.browser;
-        self.reach("textarea").await?;
-        browser.press("looked at").await?;
+        self.reach(FIRST_YES).await?;
+        browser.press(" ").await?;
         let told = browser.find(KEPT).await?.text().await?;
         ensure!(told == "Your answers are saved.", "{told}");
-        // On a slow machine only the first words may have been saved so far. The rest is sent when
-        // the page is left.
         let kept = eventually("the answer", ANSWERED, || async {
             browser.open(case).await?;
             let kept = browser.script(FIRST_ANSWER, json!([])).await?;
-            Ok((kept == "looked at").then_some(()))
+            Ok((kept == true).then_some(()))
         });
         kept.await
     }
@@ -328,8 +328,9 @@ impl Story<'_> {
 
     /// Answers every question of the checklist, and continues to the signature page.
     async fn answer_checklist(&self) -> anyhow::Result<()> {
-        self.reach("textarea").await?;
-        let answers = format!("yes{TAB}").repeat(QUESTIONS.len());
+        self.reach(FIRST_YES).await?;
+        // The space bar chooses yes, and the second Tab passes the note.
+        let answers = format!(" {TAB}{TAB}").repeat(QUESTIONS.len());
         self.browser.press(&answers).await?;
         self.use_by_keys(APPROVE).await
     }

@@ -34,6 +34,8 @@ fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 pub(crate) enum SignedAction {
     /// A reviewer's decision.
     Decided,
+    /// An objection whose written reason did not reach the rights panel.
+    ObjectedWithoutReason,
     /// The taking back of an earlier decision.
     TakenBack,
     /// A decision of the rights panel.
@@ -59,6 +61,8 @@ pub(crate) struct Session {
 struct Drafts {
     /// The checklist answers for each request.
     answers: Mutex<VecDeque<(RequestId, String)>>,
+    /// The salted text that was signed for each request. Later changes to the form do not touch it.
+    signed: Mutex<VecDeque<(RequestId, String)>>,
     /// The order drafts, each with the time of its last change. They contain personal data, so none
     /// is kept unchanged for longer than a [`WORKDAY`].
     orders: Mutex<VecDeque<(Digest, Instant, Arc<OrderDraft>)>>,
@@ -68,21 +72,22 @@ impl Session {
     /// Returns the saved checklist answers for a request, in the format of
     /// [`bailiwick_policy::checklist::text_of`], or an empty string if there are none.
     pub(crate) fn draft(&self, of: RequestId) -> String {
-        lock(&self.drafts.answers)
-            .iter()
-            .find(|(request, _)| *request == of)
-            .map(|(_, answers)| answers.clone())
-            .unwrap_or_default()
+        text_for(&lock(&self.drafts.answers), of).unwrap_or_default()
     }
 
     /// Saves the checklist answers for a request, replacing any earlier ones.
     pub(crate) fn keep_draft(&self, of: RequestId, answers: String) {
-        let mut drafts = lock(&self.drafts.answers);
-        drafts.retain(|(request, _)| *request != of);
-        drafts.push_back((of, answers));
-        while drafts.len() > MAX_ANSWER_DRAFTS {
-            drafts.pop_front();
-        }
+        keep_text(&mut lock(&self.drafts.answers), of, answers);
+    }
+
+    /// Returns the checklist text that the user last signed for a request.
+    pub(crate) fn signed_answers(&self, of: RequestId) -> Option<String> {
+        text_for(&lock(&self.drafts.signed), of)
+    }
+
+    /// Saves the checklist text that the user has signed for a request.
+    pub(crate) fn keep_signed(&self, of: RequestId, answers: String) {
+        keep_text(&mut lock(&self.drafts.signed), of, answers);
     }
 
     /// Returns the user's cached draft of an order, or `None` if it has expired or this user has
@@ -125,6 +130,21 @@ impl Session {
 
     fn has_ended(&self, idle: Duration, now: Instant) -> bool {
         now.duration_since(*lock(&self.seen)) >= idle || now.duration_since(self.begun) >= WORKDAY
+    }
+}
+
+fn text_for(texts: &VecDeque<(RequestId, String)>, of: RequestId) -> Option<String> {
+    texts
+        .iter()
+        .find(|(request, _)| *request == of)
+        .map(|(_, text)| text.clone())
+}
+
+fn keep_text(texts: &mut VecDeque<(RequestId, String)>, of: RequestId, text: String) {
+    texts.retain(|(request, _)| *request != of);
+    texts.push_back((of, text));
+    while texts.len() > MAX_ANSWER_DRAFTS {
+        texts.pop_front();
     }
 }
 

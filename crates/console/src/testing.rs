@@ -38,6 +38,8 @@ pub(crate) const ORIGIN: &str = "https://decide.example.org";
 pub(crate) const CASE: &str =
     "/cases/DE/0101010101010101010101010101010101010101010101010101010101010101";
 
+/// The written reason that the test user gives for an objection.
+pub(crate) const OBJECTION: &str = "Иван is a journalist.";
 /// The id of the test user's decision passkey.
 pub(crate) const DECIDES: &str = "ZGVjaWRl";
 /// The HTML that precedes the value of a form's ticket.
@@ -95,6 +97,7 @@ pub(crate) struct Page {
     pub(crate) status: StatusCode,
     pub(crate) headers: HeaderMap,
     pub(crate) text: String,
+    pub(crate) bytes: Vec<u8>,
 }
 
 impl Page {
@@ -200,7 +203,8 @@ impl World {
         Page {
             status: head.status,
             headers: head.headers,
-            text: String::from_utf8(body.to_vec()).expect("text"),
+            text: String::from_utf8_lossy(&body).into_owned(),
+            bytes: body.to_vec(),
         }
     }
 
@@ -260,7 +264,7 @@ impl World {
             .await
     }
 
-    /// Answers the first `answers` questions of a checklist, and submits `decision`. `of` is the
+    /// Answers the first `answers` questions of a checklist with yes, and submits `decision`. `of` is the
     /// path of the case or request.
     pub(crate) async fn review(
         &self,
@@ -272,7 +276,8 @@ impl World {
         let names: Vec<String> = (1..=answers).map(|at| format!("q{at}")).collect();
         let fields: Vec<(&str, &str)> = names
             .iter()
-            .map(|name| (name.as_str(), "looked at"))
+            .map(|name| (name.as_str(), "yes"))
+            .chain([("objection", OBJECTION)])
             .chain(decision)
             .collect();
         self.post(&format!("{of}/review"), &fields, cookie).await

@@ -71,6 +71,11 @@ impl Visit {
         roles.contains(&AccessRole::Clerk) || roles.contains(&AccessRole::AnswerClerk)
     }
 
+    /// Returns whether the user sits on the rights panel.
+    pub(crate) fn is_on_panel(&self) -> bool {
+        self.roles.0.contains(&AccessRole::Panel)
+    }
+
     /// Returns whether the user has a passkey for signing decisions.
     pub(crate) fn can_sign(&self) -> bool {
         let people = self.console.people.now();

@@ -1,11 +1,16 @@
 //! Tests signing in the browser by people outside the committees: the rights panel lets a request
 //! continue, and a clerk states that a court has annulled an order.
 
-use bailiwick_cli::dev::layout::CLERK;
-use bailiwick_cli::dev::people::PANEL;
+use anyhow::{Context, ensure};
+use bailiwick_cli::dev::court;
+use bailiwick_cli::dev::layout::{AUDITOR, CLERK, Layout};
+use bailiwick_cli::dev::people::{PANEL, PANEL_KEY};
 use bailiwick_tests::development::Development;
+use bailiwick_tests::eventually;
+use serde_json::Value;
 
-use super::{APPROVE, DEVELOPMENT, LOGGED, SIGN, Story, TASK, passkey};
+use super::second_thoughts::OBJECTION;
+use super::{ANSWERED, APPROVE, DEVELOPMENT, LOGGED, SIGN, Story, TASK, passkey, said};
 
 const ANNULLED: &str = "button[value='annulled']";
 
@@ -21,6 +26,11 @@ impl Story<'_> {
         let clerks = format!("/{CLERK}/");
         let [first, second, _] =
             PANEL.map(|(_, member)| request.replace(&clerks, &format!("/{member}/")));
+        browser.open(request).await?;
+        let read = browser.find("main").await?.text().await?;
+        ensure!(!read.contains(OBJECTION), "the clerk reads the reason");
+        Box::pin(objection_is_audited(&cluster.layout, request)).await?;
+
         let authenticator = browser.authenticator(true).await?;
         authenticator.add(&passkey(cluster, &first)?).await?;
         browser.open(&first).await?;
@@ -37,6 +47,10 @@ impl Story<'_> {
         self.use_by_keys(&task).await?;
         browser.find(APPROVE).await?;
         self.inspect("panel-request").await?;
+        let reason = browser.find("#objections blockquote").await?.text().await?;
+        ensure!(reason == OBJECTION, "{reason}");
+        let read = browser.find("main").await?.text().await?;
+        ensure!(read.contains("example-"), "the panel lacks the order: {read}");
         self.answer_checklist().await?;
         browser.find(SIGN).await?;
         self.inspect("panel-decision").await?;
@@ -61,4 +75,37 @@ impl Story<'_> {
         self.inspect("stated").await?;
         self.stands("Recalled").await
     }
+}
+
+/// Checks on the command line that only the panel's key opens the objection, that the order came
+/// with it, and that an auditor finds the signed answers in the log.
+async fn objection_is_audited(layout: &Layout, request: &str) -> anyhow::Result<()> {
+    let id = request.rsplit('/').next().unwrap_or_default();
+    let code = court::jurisdiction().to_string();
+    let run = async |person: &str, words: &[&str]| -> anyhow::Result<Value> {
+        let profile = layout.profile(person).display().to_string();
+        said([&["--profile", profile.as_str()][..], words].concat()).await
+    };
+    let open = async |key: &str| {
+        let key = layout.key(key).display().to_string();
+        run(PANEL[0].1, &["panel", "objections", id, "--jurisdiction", &code, "--key", &key]).await
+    };
+    let other = open("desk-1").await?;
+    let is_closed = other["objections"][0]["code"] == "overbroad" && other["objections"][0]["answers"].is_null();
+    ensure!(is_closed, "{other}");
+    let opened = open(PANEL_KEY).await?;
+    ensure!(opened["order"].is_string(), "{opened}");
+    let answers = opened["objections"][0]["answers"].as_str().context("the answers")?;
+
+    let file = layout.root().join("signed.txt").display().to_string();
+    let check = ["log", "answers", &code, &file];
+    std::fs::write(&file, answers)?;
+    let found = eventually("the logged objection", ANSWERED, || async {
+        run(AUDITOR, &check).await.map(Some)
+    })
+    .await?;
+    ensure!(found[0]["says"] == "workflow 1 overbroad, by a passkey", "{found}");
+    std::fs::write(&file, answers.replace("longer", "shorter"))?;
+    ensure!(run(AUDITOR, &check).await.is_err(), "changed answers match");
+    Ok(())
 }

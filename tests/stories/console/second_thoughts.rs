@@ -20,6 +20,8 @@ use super::{ANSWERED, LOGGED, SIGN, Story, passkey, said};
 const REVIEWER: &str = "anna";
 const COLLEAGUE: &str = "ben";
 const REASON: &str = "#reason option[value='overbroad']";
+/// The written reason for every objection.
+pub(super) const OBJECTION: &str = "The period is longer than the fraud lasted.";
 const REFUSE: &str = "button[value='refuse']";
 const TAKE_BACK: &str = "form[action$='/take-back'] button";
 /// The selector of the sentence that says what a signature is for.
@@ -149,6 +151,9 @@ impl Story<'_> {
     pub(crate) async fn refuse(&self, case: &str) -> anyhow::Result<()> {
         self.browser.open(case).await?;
         self.browser.find(REASON).await?.click().await?;
+        let clear = "document.querySelector('#objection').value = '';";
+        self.browser.script(clear, json!([])).await?;
+        self.browser.find("#objection").await?.write(OBJECTION).await?;
         self.use_by_keys(REFUSE).await?;
         self.browser.find(SIGN).await.map(drop)
     }

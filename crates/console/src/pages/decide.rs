@@ -27,7 +27,7 @@ pub(crate) async fn review(
 ) -> Result<Response, Trouble> {
     visit.session.keep_draft(of.request, answers.text());
     let file: CaseFile = visit.read(&of).await?;
-    let (decision, text) = match answers.decided()? {
+    let (decision, text) = match answers.decided(file.now.panel)? {
         Ok(decided) => decided,
         Err(open) => return Ok(incomplete(&visit, &of, &file, &open)),
     };
@@ -152,11 +152,12 @@ fn consequences(w: &DecideWords, file: &CaseFile, decision: Decision) -> Vec<Str
 mod tests {
     use bailiwick_api::console::OwnDecision;
     use bailiwick_envelope::approval::RefusalCode;
-    use bailiwick_policy::checklist::QUESTIONS;
+    use bailiwick_policy::checklist::{QUESTIONS, objection};
 
     use super::super::sign::TIMES;
+    use super::super::signed_answers::FOLDER;
     use super::*;
-    use crate::testing::{CASE, Page, TICKET, World};
+    use crate::testing::{CASE, OBJECTION, Page, TICKET, World};
 
     /// Submits a case's form with the given number of answers filled in.
     async fn review(world: &World, answers: usize, decision: [(&str, &str); 2], ada: &str) -> Page {
@@ -182,10 +183,15 @@ mod tests {
             panic!("{} decisions", taken.len());
         };
         assert_eq!(approval.verify(), Ok(()));
-        let text: String = QUESTIONS
-            .map(|question| format!("{question} looked at\n"))
-            .concat();
+        // The reviewer's download and the console's copy for auditors both have the logged digest.
+        let text = world.get(&format!("{CASE}/answers"), &ada).await.text;
+        let bare = QUESTIONS.map(|question| format!("{question} yes\n")).concat();
+        assert!(text.starts_with(&bare), "{text}");
         assert_eq!(approval.statement.checklist, checklist_digest(&text));
+        assert_ne!(approval.statement.checklist, checklist_digest(&bare));
+        let mut kept = std::fs::read_dir(world.data().join(FOLDER)).expect("a folder");
+        let kept = kept.next().expect("a file").expect("a file").path();
+        assert_eq!(std::fs::read_to_string(kept).expect("a text"), text);
         assert_eq!(approval.statement.decision, Decision::Approve);
 
         let logged = "Your decision is logged";
@@ -193,6 +199,89 @@ mod tests {
         assert!(!world.get(CASE, &ada).await.text.contains(logged), "once");
         let again = sign(&world, &page, &ada).await;
         assert_eq!(again.status, 410, "a ticket is taken once");
+    }
+
+    /// Follows a routine order from the list to its logged approval, using only what the pages offer.
+    #[tokio::test]
+    async fn a_routine_order_takes_a_click_for_each_question_and_no_typing() {
+        let world = World::new();
+        let ada = world.cookie();
+        let mut clicks = 0;
+        let mut click = |page: &Page, control: &str| {
+            assert!(page.text.contains(control), "{control}: {}", page.text);
+            clicks += 1;
+        };
+        click(&world.get("/", &ada).await, &format!("href=\"{CASE}\""));
+        let case = world.get(CASE, &ada).await;
+        assert!(!case.text.contains(" checked>"), "nothing is preselected");
+        let names: Vec<&str> = case
+            .text
+            .split("<input type=\"radio\"")
+            .skip(1)
+            .filter_map(|radio| radio.split_once(" name=\"")?.1.split_once('"'))
+            .filter(|(_, rest)| rest.starts_with(" value=\"yes\""))
+            .map(|(name, _)| name)
+            .collect();
+        assert_eq!(names.len(), QUESTIONS.len());
+        let mut fields = vec![("decision", "approve")];
+        for name in names {
+            click(&case, name);
+            fields.push((name, "yes"));
+        }
+        click(&case, "name=\"decision\" value=\"approve\"");
+        let prompt = world.post(&format!("{CASE}/review"), &fields, &ada).await;
+        click(&prompt, "Sign with your passkey</button>");
+        // The reviewer also touches the passkey.
+        click(&prompt, "data-challenge");
+        assert_eq!(sign(&world, &prompt, &ada).await.location(), CASE);
+        assert_eq!(world.approver.decisions.lock().expect("unpoisoned").len(), 1);
+        assert!(clicks <= QUESTIONS.len() + 5, "{clicks} clicks");
+    }
+
+    #[tokio::test]
+    async fn a_no_blocks_an_approval() {
+        let world = World::new();
+        let ada = world.cookie();
+        let names: Vec<String> = (1..=QUESTIONS.len()).map(|at| format!("q{at}")).collect();
+        for name in &names {
+            for (answer, error) in [("no", "You answered no"), ("x", "1 is missing")] {
+                let fields: Vec<(&str, &str)> = names
+                    .iter()
+                    .map(|one| (one.as_str(), if one == name { answer } else { "yes" }))
+                    .chain([("n1", "It is <forged>"), ("decision", "approve")])
+                    .collect();
+                let page = world.post(&format!("{CASE}/review"), &fields, &ada).await;
+                assert_eq!(page.status, 422);
+                let is_told = page.text.contains(&format!("href=\"#{name}\""))
+                    && page.text.contains(error)
+                    && page.text.contains("It is &#60;forged&#62;</textarea>");
+                assert!(is_told, "{}", page.text);
+            }
+        }
+    }
+
+    #[tokio::test]
+    async fn an_objection_needs_a_reason_that_goes_to_the_panel() {
+        let world = World::new();
+        let ada = world.cookie();
+        let refuse = [("decision", "refuse"), ("reason", "overbroad")];
+        let page = world.post(&format!("{CASE}/review"), &refuse, &ada).await;
+        let is_asked = page.text.contains("href=\"#objection\"")
+            && page.text.contains("value=\"overbroad\" selected");
+        assert!(page.status == 422 && is_asked, "{}", page.text);
+
+        sign(&world, &review(&world, 1, refuse, &ada).await, &ada).await;
+        let logged = world.approver.decisions.lock().expect("unpoisoned")[0].clone();
+        let sent = world.approver.objections.lock().expect("unpoisoned").take();
+        let sent = sent.expect("the approver has a key");
+        assert_eq!(objection(&sent[0]), OBJECTION);
+        assert_eq!(checklist_digest(&sent[0]), logged.statement.checklist);
+        assert!(!world.data().join(FOLDER).exists(), "the reason is not on disk");
+
+        // The approver now lacks the panel's key. The objection still counts.
+        sign(&world, &review(&world, 1, refuse, &ada).await, &ada).await;
+        let page = world.get(CASE, &ada).await.text;
+        assert!(page.contains("logged, but its reason was not sent"), "{page}");
     }
 
     /// Approving a search discloses nothing. The committees decide on the subject's records in a
@@ -228,7 +317,7 @@ mod tests {
             page.text
                 .contains("An approval needs an answer to every question. 2 are missing.")
         );
-        assert_eq!(page.text.matches("looked at</textarea>").count(), 12);
+        assert_eq!(page.text.matches(r#"value="yes" checked"#).count(), 12);
         assert_eq!(page.text.matches("autofocus").count(), 1);
         let refuse = [("decision", "refuse"), ("reason", "")];
         let page = review(&world, 0, refuse, &ada).await;

@@ -11,6 +11,7 @@ pub(crate) mod queue;
 pub mod second_look;
 pub(crate) mod sign;
 pub(crate) mod sign_in;
+pub(crate) mod signed_answers;
 
 use std::sync::Arc;
 
@@ -161,7 +162,6 @@ pub(crate) async fn choose_language(
 #[cfg(test)]
 mod tests {
     use bailiwick_policy::Reason;
-    use bailiwick_policy::checklist::QUESTIONS;
 
     use super::*;
     use crate::testing::{CASE, World, queue};
@@ -232,7 +232,7 @@ mod tests {
     async fn case_page_explains_why_a_reviewer_cannot_decide() {
         let world = World::new();
         let ada = world.cookie();
-        let answers = [("q1", "looked at"), ("quiet", "yes")];
+        let answers = [("n1", "looked at"), ("quiet", "yes")];
         let kept = world.post(&format!("{CASE}/answers"), &answers, &ada).await;
         assert_eq!(kept.status, 204);
         assert!(
@@ -252,8 +252,7 @@ mod tests {
             let page = world.get(CASE, &ada).await;
             let is_told = page.text.contains(text) && !page.text.contains("<textarea");
             assert!(is_told, "{}", page.text);
-            let signed = format!("{} looked at", QUESTIONS[0]);
-            assert_eq!(page.text.contains(&signed), obstacle == "decided");
+            assert!(!page.text.contains("looked at"), "they were never signed");
         }
     }
 

@@ -291,6 +291,7 @@ fn download_ending(file: &Attachment) -> &'static str {
     let named = file.name.rsplit('.').next().unwrap_or_default();
     let by_contents = match file.contents.as_slice() {
         [b'I', b'I', b'*', 0, ..] | [b'M', b'M', 0, b'*', ..] => "tif",
+        signed if bailiwick_signature::unpack(signed).is_some() => "p7m",
         text if std::str::from_utf8(text).is_ok() => "txt",
         _ => "bin",
     };

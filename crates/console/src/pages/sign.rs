@@ -17,9 +17,10 @@ use bailiwick_envelope::passkey::Assertion;
 use bailiwick_envelope::second_look::{SecondLook, SecondLookStatement};
 use bailiwick_envelope::statement::CaseStatement;
 use bailiwick_types::{Digest, Name, RequestId};
-use serde::Deserialize;
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
 
-use super::{Shell, page};
+use super::{Shell, page, signed_answers};
 use crate::ceremony::{PasskeyForm, PasskeyUse, SignedForm};
 use crate::session::SignedAction;
 use crate::trouble::Trouble;
@@ -78,6 +79,8 @@ pub(crate) struct ToSign {
     person: Name,
     of: OfRequest,
     statement: Statement,
+    /// The checklist text whose digest is in the statement, or an empty string.
+    answers: String,
 }
 
 /// A signed statement, kept so that it can be sent again.
@@ -86,6 +89,7 @@ pub(crate) struct Signed {
     of: OfRequest,
     deed: SignedAction,
     object: SignedObject,
+    answers: String,
 }
 
 #[derive(Template)]
@@ -116,6 +120,7 @@ pub(super) fn to_sign(
     let console = &visit.console;
     let person = &visit.person;
     let challenge = statement.challenge();
+    let answers = shown.answers.clone();
     page(&SignPage {
         shell: Shell::of(visit, shown.title),
         shown,
@@ -124,6 +129,7 @@ pub(super) fn to_sign(
             person: person.clone(),
             of,
             statement,
+            answers,
         }),
         button: words(visit.language).decide.sign,
     })
@@ -146,7 +152,7 @@ pub(crate) async fn decide(
     Fields(form): Fields<Answered>,
 ) -> Result<Response, Trouble> {
     let console = &visit.console;
-    let ToSign { statement, .. } = console
+    let ToSign { statement, answers, .. } = console
         .prepared
         .take(&form.ticket)
         .filter(|waiting| waiting.person == visit.person && waiting.of == of)
@@ -158,8 +164,15 @@ pub(crate) async fn decide(
     assertion
         .verify(&statement.challenge())
         .map_err(Trouble::NotVerified)?;
-    let signed = (statement.deed(), statement.signed(assertion));
-    hand_in(&visit, of, signed).await
+    signed_answers::keep(&visit, &of, &answers);
+    let signed = Signed {
+        person,
+        of,
+        deed: statement.deed(),
+        object: statement.signed(assertion),
+        answers,
+    };
+    hand_in(&visit, signed).await
 }
 
 /// The form that resends a signed statement whose delivery was not confirmed. It has the token
@@ -182,14 +195,14 @@ pub(crate) async fn again(
         .take(&form.ticket)
         .filter(|signed| signed.person == visit.person && signed.of == of)
         .ok_or(Trouble::Expired)?;
-    hand_in(&visit, of, (signed.deed, signed.object)).await
+    hand_in(&visit, signed).await
 }
 
 /// Returns the last segment of the API path at the approver or intake desk to which this kind of
 /// statement is sent.
 pub(super) fn path_of(deed: SignedAction) -> &'static str {
     match deed {
-        SignedAction::Decided => "decisions",
+        SignedAction::Decided | SignedAction::ObjectedWithoutReason => "decisions",
         SignedAction::TakenBack => "second-look",
         SignedAction::DecidedForPanel => "panel-decisions",
         SignedAction::Stated => "statements",
@@ -204,41 +217,46 @@ pub(super) fn logged(visit: &Visit, request: RequestId) -> Option<[&'static str;
     let desk = &all.desk;
     Some(match visit.session.just_done(request)? {
         SignedAction::Decided => [w.logged, w.logged_hint],
+        SignedAction::ObjectedWithoutReason => [w.reason_unsent, w.reason_unsent_hint],
         SignedAction::TakenBack => [w.taken_back, w.taken_back_hint],
         SignedAction::DecidedForPanel => [w.logged, desk.look_again],
         SignedAction::Stated => [desk.stated, desk.stated_hint],
     })
 }
 
-async fn hand_in(
-    visit: &Visit,
-    of: OfRequest,
-    (deed, object): (SignedAction, SignedObject),
-) -> Result<Response, Trouble> {
+async fn hand_in(visit: &Visit, signed: Signed) -> Result<Response, Trouble> {
     let console = &visit.console;
-    let path = format!("{}/{}", visit.upstream_path(&of), path_of(deed));
-    for time in 1..=TIMES {
-        let sent: Result<RequestDetail, Trouble> = visit.post(&path, &object).await;
-        match sent {
-            Ok(_) => {
-                visit.session.note_done(of.request, deed);
-                return Ok(Redirect::to(&console.address(&visit.path)).into_response());
-            }
-            Err(trouble) if !is_transient(&trouble) => return Err(trouble),
-            Err(_) if time < TIMES => tokio::time::sleep(RETRY_DELAY).await,
-            Err(_) => {}
-        }
+    let of = signed.of;
+    let path = format!("{}/{}", visit.upstream_path(&of), path_of(signed.deed));
+    let sent: Result<RequestDetail, Trouble> = send(visit, &path, &signed.object).await;
+    if sent.as_ref().is_err_and(is_transient) {
+        return Err(Trouble::Unconfirmed {
+            action: console.address(&format!("{}/again", visit.path)),
+            ticket: console.signed.keep(signed),
+        });
     }
-    let ticket = console.signed.keep(Signed {
-        person: visit.person.clone(),
-        of,
-        deed,
-        object,
-    });
-    Err(Trouble::Unconfirmed {
-        action: console.address(&format!("{}/again", visit.path)),
-        ticket,
-    })
+    sent?;
+    let deed = signed_answers::send_reason(visit, &of, signed.answers)
+        .await
+        .map_or(SignedAction::ObjectedWithoutReason, |()| signed.deed);
+    visit.session.note_done(of.request, deed);
+    Ok(Redirect::to(&console.address(&visit.path)).into_response())
+}
+
+/// Posts `body` to the service behind the console, and tries again after a transient failure.
+pub(super) async fn send<B: Serialize, R: DeserializeOwned>(
+    visit: &Visit,
+    path: &str,
+    body: &B,
+) -> Result<R, Trouble> {
+    for _ in 1..TIMES {
+        match visit.post(path, body).await {
+            Err(trouble) if is_transient(&trouble) => {}
+            sent => return sent,
+        }
+        tokio::time::sleep(RETRY_DELAY).await;
+    }
+    visit.post(path, body).await
 }
 
 /// Returns whether a failure is transient: the statement may have arrived, or a retry may succeed.

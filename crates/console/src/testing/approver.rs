@@ -13,11 +13,12 @@ use bailiwick_api::console::{
     Prepared, RuleSheet, SeatDetail, ToPrepare,
 };
 use bailiwick_api::desk::{
-    AskedElsewhere, AuthorityTitle, CaseDetail, DecisionDetail, OfRequest, QueueReply,
+    AskedElsewhere, AuthorityTitle, CaseDetail, DecisionDetail, Nothing, OfRequest, QueueReply,
     RequestDetail, SignedObject, StatementDetail, ToSign,
 };
 use bailiwick_api::edge::{ErrorBody, FieldError};
 use bailiwick_api::moment::Moment;
+use bailiwick_api::objection::WrittenObjection;
 use bailiwick_api::queue::{LegalCategory, Needed, QueueEntry, Seat, Urgency};
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::approval::{Approval, ApprovalStatement, Decision};
@@ -38,6 +39,8 @@ pub(crate) struct Approver {
     pub(crate) titles: Mutex<Vec<AuthorityTitle>>,
     /// All decisions received.
     pub(crate) decisions: Mutex<Vec<Approval>>,
+    /// The signed texts of all objections received, or `None` if there is no key to seal them to.
+    pub(crate) objections: Mutex<Option<Vec<String>>>,
     /// All second looks received.
     pub(crate) looks: Mutex<Vec<SecondLook>>,
     /// The number of upcoming submissions that fail with an unknown outcome.
@@ -51,6 +54,7 @@ impl Approver {
             case: Mutex::new(case_file()),
             titles: Mutex::default(),
             decisions: Mutex::default(),
+            objections: Mutex::new(Some(Vec::new())),
             looks: Mutex::default(),
             silent: Mutex::default(),
         }
@@ -65,6 +69,7 @@ impl Approver {
             .route(case, get(show_case))
             .route(&format!("{case}/prepared"), post(prepare))
             .route(&format!("{case}/decisions"), post(decide))
+            .route(&format!("{case}/objection"), post(object))
             .route(
                 &format!("{case}/second-look"),
                 get(prepare_look).post(look_again),
@@ -117,6 +122,16 @@ async fn decide(State(approver): State<Arc<Approver>>, Json(sent): Json<SignedOb
         .expect("unpoisoned")
         .push(approval);
     taken(&approver)
+}
+
+async fn object(State(approver): State<Arc<Approver>>, Json(sent): Json<WrittenObjection>) -> Response {
+    let mut objections = approver.objections.lock().expect("unpoisoned");
+    let Some(received) = objections.as_mut() else {
+        let error = FieldError::new("answers", "unsent", "the trust file has no panel_key");
+        return (StatusCode::CONFLICT, Json(ErrorBody { error })).into_response();
+    };
+    received.push(sent.answers);
+    Json(Nothing {}).into_response()
 }
 
 async fn prepare_look(Path(of): Path<OfRequest>) -> Json<Prepared> {

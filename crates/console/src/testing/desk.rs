@@ -15,6 +15,7 @@ use bailiwick_api::desk::{
     RequestDetail, SignedObject, SignerDetail, Task, TaskKind, TaskList, ToSign, Withdrawal,
 };
 use bailiwick_api::edge::{ErrorBody, FieldError};
+use bailiwick_api::objection::{ObjectionList, OpenedObjection};
 use bailiwick_api::packages::{PackageLine, PackageList, ToOpen};
 use bailiwick_casework::entry::read_package;
 use bailiwick_casework::found::FoundFile;
@@ -96,6 +97,7 @@ impl Desk {
             .route("/v1/found/{jurisdiction}/requests", post(enter_found))
             .route(of, get(read))
             .route(&format!("{of}/withdrawal"), post(withdraw))
+            .route(&format!("{of}/objections"), get(objections))
             .route(&format!("{of}/statements"), post(state))
             .route(&format!("{of}/panel-decisions"), post(decide))
             .route("/v1/signers/{jurisdiction}", get(signer))
@@ -387,6 +389,16 @@ fn escalated(desk: &Desk) -> RequestDetail {
         },
         ..request()
     }
+}
+
+async fn objections() -> Json<ObjectionList> {
+    let mut objection = OpenedObjection::new(Role::Workflow, Slot::new(2).expect("a slot"), "overbroad");
+    objection.person = Some(name("ben"));
+    objection.answers = Some(format!("Is the order authentic? no: no seal\nObjection: {}\n", super::OBJECTION));
+    let mut list = ObjectionList::default();
+    list.objections.push(objection);
+    list.order = Some(include_str!("../../../../config/order.json").to_owned());
+    Json(list)
 }
 
 async fn signer(State(desk): State<Arc<Desk>>) -> Response {

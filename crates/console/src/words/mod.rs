@@ -178,6 +178,19 @@ pub(crate) struct CaseWords {
     pub(crate) take_back: &'static str,
     pub(crate) answers: &'static str,
     pub(crate) keep_answers: &'static str,
+    pub(crate) yes: &'static str,
+    pub(crate) no: &'static str,
+    pub(crate) add_note: &'static str,
+    pub(crate) contradicts: &'static str,
+    pub(crate) contradicted: &'static str,
+    pub(crate) objection: &'static str,
+    pub(crate) objection_hint: &'static str,
+    pub(crate) objection_error: &'static str,
+    pub(crate) reason_unsent: &'static str,
+    pub(crate) reason_unsent_hint: &'static str,
+    pub(crate) download_answers: &'static str,
+    pub(crate) objections: &'static str,
+    pub(crate) no_written_reason: &'static str,
 }
 
 /// The details of a request that a signing prompt mentions.

@@ -7,7 +7,7 @@
 use axum::http::StatusCode;
 use bailiwick_answer::impossibility::Certificate;
 use bailiwick_answer::reply::is_wrongly_entered;
-use bailiwick_answer::{Heading, Language, Reply};
+use bailiwick_answer::{Heading, Reply};
 use bailiwick_api::desk::{
     AskedHoldings, EnteredRequest, LetterKind, LetterPart, LetterText, Nothing, OfJurisdiction,
     OfRequest, OfficeDetail, RecordPlaces, Task, TaskKind, TaskList,

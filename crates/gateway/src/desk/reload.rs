@@ -72,6 +72,7 @@ impl Desk {
         if let Some(file) = &self.config.file {
             let on_disk = DeskConfig::load(file)?;
             config.callers = on_disk.callers;
+            config.panel_key = on_disk.panel_key;
             config.policies = on_disk.policies;
             config.pseudonym_keys = on_disk.pseudonym_keys;
             config.recipients = on_disk.recipients;

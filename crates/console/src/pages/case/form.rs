@@ -4,12 +4,12 @@ use std::collections::BTreeMap;
 
 use bailiwick_api::console::Possible;
 use bailiwick_envelope::approval::{Decision, RefusalCode};
-use bailiwick_policy::checklist::{self, QUESTIONS};
+use bailiwick_policy::checklist::{self, OBJECTION_CHARS, QUESTIONS};
 use serde::Deserialize;
 
 use crate::trouble::Trouble;
 use crate::visit::Visit;
-use crate::words::{capitalised, codes, words};
+use crate::words::{CaseWords, capitalised, codes, words};
 
 /// The display data of a case's decision form.
 pub(in crate::pages) struct Form {
@@ -24,16 +24,29 @@ pub(in crate::pages) struct Form {
     pub(in crate::pages) lacks_reason: bool,
     /// The code and the display text of each possible reason for a refusal.
     pub(in crate::pages) reasons: Vec<(&'static str, String)>,
+    /// The reason that was chosen.
+    pub(in crate::pages) reason: Option<RefusalCode>,
+    /// The written reason so far, if a refusal is an objection that goes to the rights panel.
+    pub(in crate::pages) objection: Option<String>,
+    pub(in crate::pages) lacks_objection: bool,
+}
+
+impl Form {
+    /// Returns whether the reason with this code was chosen.
+    pub(in crate::pages) fn is_chosen(&self, code: &str) -> bool {
+        self.reason.is_some_and(|chosen| chosen.as_str() == code)
+    }
 }
 
 /// A checklist question, with the answer given so far.
 pub(in crate::pages) struct Question {
-    pub(in crate::pages) name: String,
+    pub(in crate::pages) number: usize,
     pub(in crate::pages) text: &'static str,
-    pub(in crate::pages) answer: String,
-    pub(in crate::pages) is_open: bool,
-    /// Whether this is the first unanswered question, which gets the focus.
-    pub(in crate::pages) is_first: bool,
+    pub(in crate::pages) is_yes: bool,
+    pub(in crate::pages) is_no: bool,
+    pub(in crate::pages) note: String,
+    /// Why this answer prevents the approval that the reviewer has asked for.
+    pub(in crate::pages) error: Option<&'static str>,
 }
 
 /// The fields of a submitted decision form.
@@ -41,46 +54,67 @@ pub(in crate::pages) struct Question {
 #[serde(transparent)]
 pub(crate) struct Answers(BTreeMap<String, String>);
 
-/// The missing input that prevents a decision from being signed.
+/// The input that prevents a decision from being signed.
 pub(crate) enum Open {
-    /// An approval needs every answer.
+    /// An approval needs a yes to every question.
     Questions,
     /// A refusal needs a reason.
     Reason,
-}
-
-fn field(question: usize) -> String {
-    format!("q{}", question + 1)
+    /// An objection with this code also needs a written reason.
+    Objection(RefusalCode),
 }
 
 impl Answers {
+    fn field(&self, name: &str) -> &str {
+        self.0.get(name).map_or("", String::as_str)
+    }
+
     /// Returns the answers, in the order of the questions.
-    pub(crate) fn given(&self) -> Vec<String> {
-        let answer = |at: usize| self.0.get(&field(at)).cloned().unwrap_or_default();
-        (0..QUESTIONS.len()).map(answer).collect()
+    fn given(&self) -> Vec<String> {
+        let answer = |number: usize| {
+            let verdict = match self.field(&format!("q{number}")) {
+                "yes" => Some(true),
+                "no" => Some(false),
+                _ => None,
+            };
+            checklist::answer_of(verdict, self.field(&format!("n{number}")))
+        };
+        (1..=QUESTIONS.len()).map(answer).collect()
     }
 
-    /// Returns the checklist as the text that is saved, and whose digest is signed.
+    /// Returns the answers and the written reason as the text that is saved.
     pub(crate) fn text(&self) -> String {
-        checklist::text_of(&self.given())
+        checklist::with_objection(&checklist::text_of(&self.given()), self.field("objection"))
     }
 
-    /// Returns the decision for the button that was pressed together with the checklist text, or
-    /// else the input that is still missing.
+    /// Returns the decision for the button that was pressed together with the salted text whose
+    /// digest is signed, or else the input that prevents it. `to_panel` says that a refusal goes to
+    /// the rights panel.
     ///
     /// # Errors
     /// [`Trouble::Malformed`] when the form names no known button.
-    pub(crate) fn decided(&self) -> Result<Result<(Decision, String), Open>, Trouble> {
-        let field = |name: &str| self.0.get(name).map_or("", String::as_str);
-        Ok(match field("decision") {
+    pub(crate) fn decided(&self, to_panel: bool) -> Result<Result<(Decision, String), Open>, Trouble> {
+        let decided = match self.field("decision") {
             "approve" => checklist::answered(&self.given())
                 .map(|text| (Decision::Approve, text))
                 .map_err(|_| Open::Questions),
-            "refuse" => RefusalCode::from_word(field("reason"))
-                .map(|code| (Decision::Refuse(code), self.text()))
-                .ok_or(Open::Reason),
+            "refuse" => self.refusal(to_panel),
             _ => return Err(Trouble::Malformed),
-        })
+        };
+        Ok(decided.map(|(decision, text)| (decision, checklist::salted(&text, rand::random()))))
+    }
+
+    fn refusal(&self, to_panel: bool) -> Result<(Decision, String), Open> {
+        let code = RefusalCode::from_word(self.field("reason")).ok_or(Open::Reason)?;
+        if !to_panel {
+            return Ok((Decision::Refuse(code), checklist::text_of(&self.given())));
+        }
+        let text = self.text();
+        if (1..=OBJECTION_CHARS).contains(&checklist::objection(&text).chars().count()) {
+            Ok((Decision::Refuse(code), text))
+        } else {
+            Err(Open::Objection(code))
+        }
     }
 
     /// Returns whether the page's script submitted the form automatically, to save the answers.
@@ -97,25 +131,23 @@ pub(in crate::pages) fn form(
     open: Option<&Open>,
 ) -> Form {
     let w = &words(visit.language).case;
-    let answers = QUESTIONS.map(|question| checklist::answer(draft, question).unwrap_or_default());
-    let wants_answers = matches!(open, Some(Open::Questions));
-    let lacks_reason = matches!(open, Some(Open::Reason));
-    let is_open = |at: usize| wants_answers && answers[at].is_empty();
-    let first = (0..QUESTIONS.len()).find(|at| is_open(*at));
-    let missing = (0..QUESTIONS.len()).filter(|at| is_open(*at)).count();
-    let question = |at: usize| Question {
-        name: field(at),
-        text: w.questions[at],
-        answer: answers[at].to_owned(),
-        is_open: is_open(at),
-        is_first: first == Some(at),
+    let question = |at: usize| {
+        let answer = checklist::answer(draft, QUESTIONS[at]).unwrap_or_default();
+        let verdict = checklist::verdict(answer);
+        let error = verdict.map_or(Some(w.unanswered), |is_yes| (!is_yes).then_some(w.contradicts));
+        Question {
+            number: at + 1,
+            text: w.questions[at],
+            is_yes: verdict == Some(true),
+            is_no: verdict == Some(false),
+            note: checklist::note(answer).to_owned(),
+            error: error.filter(|_| matches!(open, Some(Open::Questions))),
+        }
     };
+    let questions: Vec<Question> = (0..QUESTIONS.len()).map(question).collect();
     Form {
-        problem: match first {
-            Some(at) => Some((field(at), (w.open_questions)(missing))),
-            None => lacks_reason.then(|| ("reason".to_owned(), w.choose_error.to_owned())),
-        },
-        questions: (0..QUESTIONS.len()).map(question).collect(),
+        problem: open.and_then(|open| problem(w, open, &questions)),
+        questions,
         approve: w.approve,
         can_approve: now.approve,
         can_refuse: now.refuse,
@@ -124,9 +156,32 @@ pub(in crate::pages) fn form(
         } else {
             w.refusal_final
         },
-        lacks_reason,
+        lacks_reason: matches!(open, Some(Open::Reason)),
         reasons: reasons(visit),
+        reason: match open {
+            Some(Open::Objection(code)) => Some(*code),
+            _ => None,
+        },
+        objection: now.panel.then(|| checklist::objection(draft)),
+        lacks_objection: matches!(open, Some(Open::Objection(_))),
     }
+}
+
+/// Returns the id of the first field to correct, and the message about it. A no comes first,
+/// because answering the other questions would not help.
+fn problem(w: &CaseWords, open: &Open, questions: &[Question]) -> Option<(String, String)> {
+    let id = |question: &Question| format!("q{}", question.number);
+    Some(match open {
+        Open::Reason => ("reason".to_owned(), w.choose_error.to_owned()),
+        Open::Objection(_) => ("objection".to_owned(), w.objection_error.to_owned()),
+        Open::Questions => match questions.iter().find(|one| one.is_no) {
+            Some(first) => (id(first), w.contradicted.to_owned()),
+            None => {
+                let mut missing = questions.iter().filter(|one| !one.is_yes);
+                (id(missing.next()?), (w.open_questions)(1 + missing.count()))
+            }
+        },
+    })
 }
 
 /// Lists all reasons for a refusal. The two that the authority can fix come first, because

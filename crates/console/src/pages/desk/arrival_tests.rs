@@ -251,6 +251,25 @@ async fn no_original_is_served_as_a_page() {
     assert_eq!(stranger.status, 303, "to the page for signing in");
 }
 
+/// A browser cannot display a `.p7m` file, so the reviewer must be shown the document in it.
+#[tokio::test]
+async fn a_p7m_original_shows_the_document_that_was_signed() {
+    let wrapped: &[u8] = include_bytes!("../../../../signature/src/fuzz_tests/order.p7m");
+    let world = World::at(&desk(""));
+    let mila = world.cookie();
+    let mail = mail_with(&[wrapped]);
+    for file in [wrapped, &mail] {
+        let (order, _) = dropped(&world, &[file], &mila).await;
+        let frame = world.get(&format!("{order}/original"), &mila).await;
+        assert_eq!(frame.text.matches("account-1, please").count(), 1, "{}", frame.text);
+    }
+    let (order, _) = dropped(&world, &[wrapped], &mila).await;
+    let served = world.get(&format!("{order}/original/0/0"), &mila).await;
+    assert_eq!(served.bytes, wrapped);
+    let disposition = served.headers["content-disposition"].to_str().expect("text");
+    assert!(disposition.ends_with(".p7m\""), "{disposition}");
+}
+
 /// Builds an e-mail with these attachments.
 fn mail_with(attachments: &[&[u8]]) -> Vec<u8> {
     let mut mail = "From: Amtsgericht <post@court.example.org>\nSubject: Beschluss\n\

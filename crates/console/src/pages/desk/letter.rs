@@ -1,23 +1,50 @@
 //! The page for letters to an authority whose order is refused or cannot be answered yet. The
-//! intake desk drafts a letter, and a clerk reads, edits and sends it.
+//! intake desk drafts a letter, and a clerk edits it, downloads it as a PDF and sends it. The console
+//! keeps neither the text nor the PDF.
 
 use askama::Template;
+use axum::http::StatusCode;
+use axum::http::header::{CONTENT_DISPOSITION, CONTENT_TYPE};
 use axum::response::{IntoResponse, Redirect, Response};
+use bailiwick_answer::pdf::print_letter;
 use bailiwick_api::desk::{LetterKind, LetterPart, LetterText, Nothing};
 use serde::Deserialize;
 
 use crate::pages::{Shell, page};
 use crate::trouble::Trouble;
-use crate::visit::{Fields, OfCase, Visit};
+use crate::visit::{Fields, OfCase, Visit, own_path};
 use crate::words::words;
+
+/// The maximum number of unprintable characters that a warning lists.
+const LISTED: usize = 8;
 
 #[derive(Template)]
 #[template(path = "desk/letter.html")]
 struct LetterPage {
     shell: Shell,
-    text: String,
-    /// The letter's language, if the clerk has chosen one.
-    language: Option<String>,
+    letter: Editor,
+    /// Whether the letter is about a request, which can then be marked as answered.
+    is_of_request: bool,
+}
+
+/// The form in which a letter is edited and downloaded. A page includes `desk/letter_editor.html`,
+/// and has this as its field `letter`.
+pub(super) struct Editor {
+    pub(super) text: String,
+    /// The letter's language, if it is known.
+    pub(super) language: Option<String>,
+    /// The characters that the PDF cannot show, with their codes. It is empty if there are none.
+    pub(super) unprintable: String,
+}
+
+impl Editor {
+    pub(super) fn new(text: String, language: Option<String>) -> Self {
+        Self {
+            text,
+            language,
+            unprintable: String::new(),
+        }
+    }
 }
 
 /// The form that selects the kind and language of a letter.
@@ -44,9 +71,58 @@ pub(crate) async fn write(
     let letter: LetterText = visit.post(&path, &part).await?;
     Ok(page(&LetterPage {
         shell: Shell::of(&visit, words(visit.language).desk.letter),
-        text: letter.text,
-        language,
+        letter: Editor::new(letter.text, language),
+        is_of_request: true,
     }))
+}
+
+/// The fields of a submitted [`Editor`].
+#[derive(Deserialize)]
+pub(crate) struct Edited {
+    text: String,
+    /// The path of the page to which the letter belongs.
+    #[serde(default)]
+    back: String,
+    /// The unprintable characters of which the clerk has been warned.
+    #[serde(default)]
+    warned: String,
+}
+
+/// `POST /letter.pdf`: downloads an edited letter as a PDF. If the PDF cannot show some of its
+/// characters, first shows the text again with a warning.
+pub(crate) async fn download(visit: Visit, Fields(edited): Fields<Edited>) -> Result<Response, Trouble> {
+    let text = edited.text.clone();
+    let printed = tokio::task::spawn_blocking(move || print_letter(&text))
+        .await
+        .map_err(|_| Trouble::Malformed)?;
+    let described: Vec<String> = printed
+        .escaped
+        .iter()
+        .take(LISTED)
+        .map(|one| format!("{} (U+{:04X})", one.escape_debug(), u32::from(*one)))
+        .collect();
+    let unprintable = described.join(", ");
+    if unprintable.is_empty() || unprintable == edited.warned {
+        let headers = [
+            (CONTENT_TYPE, "application/pdf"),
+            (CONTENT_DISPOSITION, "attachment; filename=\"letter.pdf\""),
+        ];
+        return Ok((headers, printed.bytes).into_response());
+    }
+    let back = own_path(&edited.back);
+    let shown = page(&LetterPage {
+        shell: Shell {
+            here: visit.console.address(back),
+            back: back.to_owned(),
+            ..Shell::of(&visit, words(visit.language).desk.letter)
+        },
+        letter: Editor {
+            unprintable,
+            ..Editor::new(edited.text, None)
+        },
+        is_of_request: back.starts_with("/requests/"),
+    });
+    Ok((StatusCode::UNPROCESSABLE_ENTITY, shown).into_response())
 }
 
 /// `POST /requests/{jurisdiction}/{request}/sent`: marks the letter as sent, which removes it from
@@ -60,4 +136,37 @@ pub(crate) async fn sent(visit: Visit, OfCase(of): OfCase) -> Result<Response, T
     }
     let next = visit.console.address("/");
     Ok(Redirect::to(&next).into_response())
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use bailiwick_answer::pdf::text_of;
+
+    use crate::testing::World;
+
+    #[tokio::test]
+    async fn an_edited_letter_is_downloaded_as_a_pdf() {
+        let world = World::at(&Arc::default());
+        let mila = world.cookie();
+        let request = format!("/requests/DE/{}", "08".repeat(32));
+        let page = world.post(&format!("{request}/letter"), &[("kind", "letter")], &mila).await;
+        assert!(page.text.contains("Dear Sir or Madam, []</textarea>"), "{}", page.text);
+
+        let edited = [("text", "Дело-7\r\n===\r\n王伟 & <Łukasz>")];
+        let file = world.post("/letter.pdf", &edited, &mila).await;
+        assert_eq!(file.headers["content-type"], "application/pdf");
+        let text = text_of(&file.bytes).expect("a PDF");
+        assert!(text.starts_with("Дело-7\n王伟 & <Łukasz>\n"), "{text}");
+
+        let fields = [("text", "Account 𓀀"), ("back", request.as_str())];
+        let page = world.post("/letter.pdf", &fields, &mila).await;
+        let is_kept = page.text.contains("Account 𓀀</textarea>") && page.text.contains(&format!("{request}/sent"));
+        assert!(page.status == 422 && is_kept, "{}", page.text);
+        let warned = page.value(r#"name="warned" value"#);
+        let file = world.post("/letter.pdf", &[fields[0], ("warned", &warned)], &mila).await;
+        let text = text_of(&file.bytes).expect("a PDF");
+        assert!(text.starts_with("Account [U+13000]\n"), "{text}");
+    }
 }

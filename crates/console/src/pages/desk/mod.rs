@@ -21,6 +21,7 @@ mod find_order;
 mod found;
 mod letter;
 mod lists;
+mod objections;
 mod order;
 mod packages;
 mod panel;
@@ -46,7 +47,7 @@ use axum::routing::{get, post};
 
 pub(crate) use draft::OrderDraft;
 
-use super::{case, original, sign};
+use super::{case, original, sign, signed_answers};
 use crate::Console;
 use crate::visit::Visit;
 use crate::words::words;
@@ -70,10 +71,11 @@ pub(crate) fn routes() -> Router<Arc<Console>> {
         .route(&request(""), get(request::show))
         .route(&request("/withdraw"), post(request::withdraw))
         .route(&request("/letter"), post(letter::write))
+        .route("/letter.pdf", post(letter::download))
         .route(&request("/sent"), post(letter::sent))
         .route(&request("/answer"), post(packages::open).layer(files))
         .route(&request("/state"), post(statement::review).layer(files))
-        .route(&request("/answers"), post(case::keep_answers))
+        .route(&request("/answers"), get(signed_answers::download).post(case::keep_answers))
         .route(&request("/review"), post(panel::review))
         .route(&request("/decide"), post(sign::decide))
         .route(&request("/again"), post(sign::again))

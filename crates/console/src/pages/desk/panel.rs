@@ -46,9 +46,8 @@ pub(super) fn signed_answers(
     detail: &RequestDetail,
     signer: &SignerDetail,
 ) -> Option<String> {
-    let answers = visit.session.draft(detail.id);
     let is_signed = signer.seat.is_some_and(|seat| is_decided(detail, seat));
-    (is_signed && !answers.is_empty()).then_some(answers)
+    visit.session.signed_answers(detail.id).filter(|_| is_signed)
 }
 
 /// Returns whether the visitor has decided on a request for the panel. Returns `None` if they have
@@ -95,7 +94,7 @@ pub(crate) async fn review(
     // This member of the rights panel may no longer be able to decide, because another member has
     // decided meanwhile, or this member has in another tab.
     let seat = open_seat(&visit, &detail, &signer).ok_or(Trouble::Expired)?;
-    let (decision, text) = match answers.decided()? {
+    let (decision, text) = match answers.decided(false)? {
         Ok(decided) => decided,
         Err(open) => return incomplete(&visit, &of, detail, &signer, &open).await,
     };

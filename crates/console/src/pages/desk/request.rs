@@ -19,6 +19,7 @@ use bailiwick_types::RequestState;
 use serde::Deserialize;
 
 use super::duty::Duty;
+use super::objections::{self, Objection};
 use super::panel::{has_decided, panel_form, signed_answers};
 use super::signer::signer;
 use super::statement::{StateForm, facts_in, facts_of, state_form};
@@ -48,6 +49,8 @@ struct RequestPage {
     sections: Vec<Section>,
     has_original: bool,
     events: Vec<Event>,
+    /// The reviewers' objections, if the visitor sits on the rights panel.
+    objections: Vec<Objection>,
     /// The decision form, if the visitor can decide for the rights panel.
     panel: Option<Form>,
     /// The checklist answers that the panel member has signed.
@@ -91,8 +94,11 @@ struct Step {
 pub(crate) async fn show(visit: Visit, OfCase(of): OfCase) -> Result<Response, Trouble> {
     let detail: RequestDetail = visit.read(&of).await?;
     let signer = signer(&visit, of.jurisdiction).await?;
-    let file = with_order(&visit, &of, detail).await?;
-    Ok(page(&request_page(&visit, &of, file, &signer, None)))
+    let mut file = with_order(&visit, &of, detail).await?;
+    Ok(page(&RequestPage {
+        objections: objections::read(&visit, &of, &mut file).await?,
+        ..request_page(&visit, &of, file, &signer, None)
+    }))
 }
 
 /// Shows the request's page again, with the input marked that a panel member has yet to give.
@@ -103,8 +109,11 @@ pub(super) async fn incomplete(
     signer: &SignerDetail,
     open: &Open,
 ) -> Result<Response, Trouble> {
-    let file = with_order(visit, of, detail).await?;
-    let shown = page(&request_page(visit, of, file, signer, Some(open)));
+    let mut file = with_order(visit, of, detail).await?;
+    let shown = page(&RequestPage {
+        objections: objections::read(visit, of, &mut file).await?,
+        ..request_page(visit, of, file, signer, Some(open))
+    });
     Ok((StatusCode::UNPROCESSABLE_ENTITY, shown).into_response())
 }
 
@@ -191,6 +200,7 @@ fn request_page(
             .filter(|section| section.id != "whom" || file.order.is_some())
             .collect(),
         events: events(language, &file),
+        objections: Vec::new(),
         panel,
         signed_answers: signed_answers(visit, detail, signer),
         replace: visit.console.address(&replace),

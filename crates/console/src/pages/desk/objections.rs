@@ -1,0 +1,114 @@
+//! Shows members of the rights panel why reviewers objected to a request. The desk opens the sealed
+//! reasons, and only for them.
+
+use axum::http::StatusCode;
+use bailiwick_answer::Language;
+use bailiwick_api::console::{CaseFile, OrderSheet};
+use bailiwick_api::desk::OfRequest;
+use bailiwick_api::objection::{ObjectionList, OpenedObjection};
+use bailiwick_policy::Order;
+use bailiwick_policy::checklist::{self, QUESTIONS};
+use bailiwick_types::RequestState;
+
+use crate::trouble::Trouble;
+use crate::visit::Visit;
+use crate::words::{codes, words};
+
+/// A reviewer's objection, formatted for display.
+pub(super) struct Objection {
+    pub(super) who: String,
+    /// The refusal's code, in words.
+    pub(super) what: String,
+    /// The paragraphs of the written reason. There are none if it did not arrive.
+    pub(super) reason: Vec<String>,
+    /// The questions that the reviewer answered with no or with a note, each with that answer.
+    pub(super) doubts: Vec<(&'static str, String)>,
+}
+
+/// Returns the objections to a request, or none if the visitor may not read them. If `file` lacks
+/// the order because it was entered elsewhere, adds the copy that came with an objection.
+pub(super) async fn read(
+    visit: &Visit,
+    of: &OfRequest,
+    file: &mut CaseFile,
+) -> Result<Vec<Objection>, Trouble> {
+    let request = &file.request;
+    let is_before_panel = request.state == RequestState::Escalated
+        || request.case.as_ref().is_some_and(|case| !case.panel.is_empty());
+    if !visit.is_on_panel() || !is_before_panel {
+        return Ok(Vec::new());
+    }
+    let path = format!("{}/objections", visit.upstream_path(of));
+    let list: ObjectionList = match visit.get(&path).await {
+        // The desk is of an earlier release, or the visitor sits on another jurisdiction's panel.
+        Err(Trouble::NotFound) => return Ok(Vec::new()),
+        Err(Trouble::Refused { status, .. }) if status == StatusCode::FORBIDDEN => {
+            return Ok(Vec::new());
+        }
+        list => list?,
+    };
+    if file.order.is_none() {
+        file.order = list.order.and_then(sheet);
+    }
+    let shown = |one: &OpenedObjection| objection(visit.language, one);
+    Ok(list.objections.iter().map(shown).collect())
+}
+
+fn sheet(order: String) -> Option<OrderSheet> {
+    Some(OrderSheet {
+        accounts: Order::parse(&order).ok()?.scope.subjects,
+        files: Vec::new(),
+        text: Some(order),
+        refusal: None,
+        policies: Vec::new(),
+    })
+}
+
+fn objection(language: Language, opened: &OpenedObjection) -> Objection {
+    let w = &words(language).case;
+    let seat = codes::seat(language, opened.role, opened.slot);
+    let text = opened.answers.as_deref().unwrap_or_default();
+    let doubt = |(question, shown): (&str, &'static str)| {
+        let answer = checklist::answer(text, question)?;
+        let note = checklist::note(answer);
+        let said = match checklist::verdict(answer) {
+            Some(true) if note.is_empty() => return None,
+            Some(true) => format!("{}. {note}", w.yes),
+            Some(false) => format!("{}. {note}", w.no),
+            None => note.to_owned(),
+        };
+        Some((shown, said))
+    };
+    Objection {
+        who: match &opened.person {
+            Some(person) => format!("{person} ({seat})"),
+            None => seat,
+        },
+        what: (w.refused)(codes::refusal(language, &opened.code)),
+        reason: checklist::objection(text).lines().map(str::to_owned).collect(),
+        doubts: QUESTIONS.into_iter().zip(w.questions).filter_map(doubt).collect(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use bailiwick_service::access::AccessRole;
+
+    use crate::testing::{OBJECTION, World};
+
+    #[tokio::test]
+    async fn only_the_panel_reads_an_objection_beside_its_order() {
+        let world = World::at(&Arc::default());
+        let escalated = format!("/requests/DE/{}", "03".repeat(32));
+        for (role, may_read) in [(AccessRole::Panel, true), (AccessRole::Clerk, false)] {
+            world.give_roles(&[role]);
+            let page = world.get(&escalated, &world.cookie()).await;
+            assert_eq!(page.status, 200);
+            for text in [OBJECTION, "No. no seal", "sold goods that never existed"] {
+                assert_eq!(page.text.contains(text), may_read, "{text}: {}", page.text);
+            }
+        }
+    }
+}

@@ -1,0 +1,72 @@
+//! Handles the checklist text behind a signed decision. The log has only its salted digest, so an
+//! auditor needs the text itself, and the rights panel needs the reason for an objection in it.
+
+use axum::http::header::{CONTENT_DISPOSITION, CONTENT_TYPE};
+use axum::response::{IntoResponse, Response};
+use bailiwick_api::desk::{Nothing, OfRequest};
+use bailiwick_api::objection::WrittenObjection;
+use bailiwick_envelope::approval::checklist_digest;
+use bailiwick_policy::checklist;
+use bailiwick_service::files;
+
+use super::sign::send;
+use crate::trouble::Trouble;
+use crate::visit::{OfCase, Visit};
+
+/// The folder, in the console's data folder, that has signed answers for auditors.
+pub(super) const FOLDER: &str = "answers";
+
+fn file_name(visit: &Visit, of: &OfRequest, answers: &str) -> String {
+    let digest = checklist_digest(answers).short();
+    let request = &of.request.to_string()[..16];
+    format!("{}-{request}-{}-{digest}.txt", of.jurisdiction, visit.person)
+}
+
+/// Keeps the answers that the visitor has signed, so that the visitor can download them.
+///
+/// Answers without free text are also written to disk, so a routine approval can be audited even if
+/// its reviewer keeps nothing. Notes and reasons may name people, and stay in memory.
+pub(super) fn keep(visit: &Visit, of: &OfRequest, answers: &str) {
+    if answers.is_empty() {
+        return;
+    }
+    visit.session.keep_signed(of.request, answers.to_owned());
+    if checklist::is_impersonal(answers) {
+        let folder = visit.console.config.data.join(FOLDER);
+        let path = folder.join(file_name(visit, of, answers));
+        let written = files::create_private_folder(&folder)
+            .and_then(|()| files::replace(&path, answers.as_bytes()));
+        if let Err(error) = written {
+            tracing::warn!(%error, "cannot keep signed answers for auditors");
+        }
+    }
+}
+
+/// Has the approver seal the reason for a logged objection to the rights panel. Does nothing if the
+/// answers have no such reason.
+pub(super) async fn send_reason(visit: &Visit, of: &OfRequest, answers: String) -> Result<(), Trouble> {
+    if checklist::objection(&answers).is_empty() {
+        return Ok(());
+    }
+    let path = format!("{}/objection", visit.upstream_path(of));
+    let sent: Result<Nothing, Trouble> = send(visit, &path, &WrittenObjection::new(answers)).await;
+    if let Err(Trouble::Refused { error, .. }) = &sent {
+        tracing::warn!(cause = error.message, "the reason for an objection was not sent");
+    }
+    sent.map(drop)
+}
+
+/// `GET ../answers`, below the URL of a case or a request: downloads the answers that the visitor
+/// has signed.
+pub(crate) async fn download(visit: Visit, OfCase(of): OfCase) -> Result<Response, Trouble> {
+    let answers = visit
+        .session
+        .signed_answers(of.request)
+        .ok_or(Trouble::NotFound)?;
+    let name = file_name(&visit, &of, &answers);
+    let headers = [
+        (CONTENT_TYPE, "text/plain; charset=utf-8".to_owned()),
+        (CONTENT_DISPOSITION, format!("attachment; filename=\"{name}\"")),
+    ];
+    Ok((headers, answers).into_response())
+}
