@@ -38,7 +38,11 @@ impl Grounds {
     /// Returns the first sentence of a refusal of the whole order, or of a part of it.
     pub(crate) fn opening(&self, is_part: bool, language: Language) -> String {
         let dated = self.issued_at.map_or_else(String::new, |at| {
-            format!(" {} {}", language.of(["of", "du", "vom"]), language.date(at))
+            format!(
+                " {} {}",
+                language.of(["of", "du", "vom"]),
+                language.date(at)
+            )
         });
         let text = if is_part {
             [

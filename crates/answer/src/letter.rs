@@ -42,7 +42,11 @@ impl Letter {
 
     /// Renders the letter as plain text in `language`. A refusal states these grounds.
     pub fn write_with(&self, heading: &Heading, grounds: &Grounds, language: Language) -> String {
-        heading.letter(language, self.subject(language), &self.body(grounds, language))
+        heading.letter(
+            language,
+            self.subject(language),
+            &self.body(grounds, language),
+        )
     }
 
     /// Returns the letter's subject line, which also serves as the subject of a message.

@@ -101,13 +101,27 @@ fn a_refusal_states_its_reasons_and_its_legal_basis() {
         ..national.clone()
     };
     for (grounds, basis) in [
-        (european(Certificate::Production), "2023/1543, Article 10(8) in conjunction with Article 5(2)."),
-        (european(Certificate::Preservation), "2023/1543, Article 11(7) in conjunction with Article 6(2)."),
-        (national.clone(), "2016/679, Article 6(1)). We have examined your order under the provisions that it cites: § 100g StPO."),
+        (
+            european(Certificate::Production),
+            "2023/1543, Article 10(8) in conjunction with Article 5(2).",
+        ),
+        (
+            european(Certificate::Preservation),
+            "2023/1543, Article 11(7) in conjunction with Article 6(2).",
+        ),
+        (
+            national.clone(),
+            "2016/679, Article 6(1)). We have examined your order under the provisions that it cites: § 100g StPO.",
+        ),
     ] {
         let letter = Letter::Refusal(RefusalCode::Overbroad);
         let letter = letter.write_with(&heading(), &grounds, Language::English);
-        for said in [basis, "order of 19 December 2026", "Reason: The order asks for more", "The period that it covers is too long"] {
+        for said in [
+            basis,
+            "order of 19 December 2026",
+            "Reason: The order asks for more",
+            "The period that it covers is too long",
+        ] {
             assert!(letter.contains(said), "{said}: {letter}");
         }
     }
@@ -136,15 +150,24 @@ fn the_european_form_has_every_section_and_a_reason_for_every_code() {
         let sections: Vec<&str> = text.split("\nSECTION ").skip(1).collect();
         let letters: String = sections.iter().map(|one| &one[..1]).collect();
         assert_eq!(letters, "ABCDEFGH");
-        let ticks: Vec<usize> = sections.iter().map(|one| one.matches("[x]").count()).collect();
+        let ticks: Vec<usize> = sections
+            .iter()
+            .map(|one| one.matches("[x]").count())
+            .collect();
         assert_eq!(ticks, [1, 0, 0, 1, 0, 0, 1, 0], "{text}");
         assert!(sections[1].contains("Date of issue of the EPOC/EPOC-PR: 19 December 2026"));
         assert!(sections[3].contains("Legal basis: Regulation (EU) 2023/1543, Article 1"));
         let is_for_a_lawyer = sections[4].contains("______");
-        assert_eq!(is_for_a_lawyer, code == RefusalCode::ConflictOfLaw, "{text}");
+        assert_eq!(
+            is_for_a_lawyer,
+            code == RefusalCode::ConflictOfLaw,
+            "{text}"
+        );
     }
     let mut heading = heading();
-    heading.sender.extend(["Tel Aviv", "Tel.: +33 1 99 00 12 14", "legal@example.org"].map(str::to_owned));
+    heading
+        .sender
+        .extend(["Tel Aviv", "Tel.: +33 1 99 00 12 14", "legal@example.org"].map(str::to_owned));
     let text = form(RefusalCode::Overbroad).write(&heading, Language::English);
     for said in [
         "[x] Other reason, not listed under point (a):\n    The order asks for more data",

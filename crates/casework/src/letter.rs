@@ -97,7 +97,9 @@ impl Draft<'_> {
         Grounds {
             issued_at: self.order.issued_at,
             cited: self.view.map(|view| view.request.legal_basis.clone()),
-            certificate: entered.or(self.order.instrument.as_ref()).and_then(Certificate::of),
+            certificate: entered
+                .or(self.order.instrument.as_ref())
+                .and_then(Certificate::of),
             custody: self.view.map(|view| view.request.jurisdiction),
             rules: rules.collect(),
         }
@@ -325,9 +327,7 @@ mod tests {
 
     use bailiwick_api::order::CaseView;
     use bailiwick_envelope::approval::{Approval, ApprovalStatement, Decision};
-    use bailiwick_envelope::assessment::{
-        Assessment, CaseTerms, ReviewQuorum,
-    };
+    use bailiwick_envelope::assessment::{Assessment, CaseTerms, ReviewQuorum};
     use bailiwick_envelope::search::GapCause;
     use bailiwick_envelope::ticket::{OrderTicket, TicketPriority};
     use bailiwick_envelope::{Signature, SigningKey};
@@ -562,7 +562,8 @@ mod tests {
         for theirs in [[2, 2], [30, 2]] {
             let letter = refused(theirs).unwrap();
             let is_explained = letter.contains("von Ihrer Behörde stammt. Sie trägt keine gültige")
-                && letter.contains("Rechtsgrundlage: Verordnung (EU) 2023/1543, Artikel 10 Absatz 8.");
+                && letter
+                    .contains("Rechtsgrundlage: Verordnung (EU) 2023/1543, Artikel 10 Absatz 8.");
             assert!(is_explained, "{letter}");
         }
     }

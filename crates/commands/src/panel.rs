@@ -10,8 +10,8 @@ use bailiwick_casework::review::objection::read_objections;
 use bailiwick_client::case::PanelPerson;
 use bailiwick_client::named::RequestName;
 use bailiwick_envelope::approval::Decision;
-use bailiwick_service::failure::{Failure, ForFile, OrFail};
 use bailiwick_service::failure::calls::review_failure;
+use bailiwick_service::failure::{Failure, ForFile, OrFail};
 use bailiwick_service::files::read_secret;
 use bailiwick_threshold::DecapsulationKey;
 use bailiwick_types::Jurisdiction;
@@ -61,7 +61,11 @@ pub fn run(verb: &PanelVerb, global: &GlobalOptions) -> Result<(), Failure> {
         let (options, decision) = match verb {
             PanelVerb::Clear(options) => (options, Decision::Approve),
             PanelVerb::Refuse { review, code } => (review, Decision::Refuse(refusal_code(code)?)),
-            PanelVerb::Objections { request, jurisdiction, key } => {
+            PanelVerb::Objections {
+                request,
+                jurisdiction,
+                key,
+            } => {
                 return Box::pin(show_objections(caller, (request, *jurisdiction), key)).await;
             }
         };
@@ -118,7 +122,10 @@ async fn show_objections(
     }
     let mut fields = vec![("objections", list.objections.len().to_string())];
     for one in &list.objections {
-        fields.push(("objection", format!("{} by {} {}", one.code, one.role, one.slot)));
+        fields.push((
+            "objection",
+            format!("{} by {} {}", one.code, one.role, one.slot),
+        ));
         let missing = "no reason was sent, or it is sealed to another key";
         let answers = one.answers.as_deref().unwrap_or(missing);
         fields.extend(answers.lines().map(|line| ("signed", line.to_owned())));

@@ -156,7 +156,10 @@ fn reviewer_routes() -> Router<Arc<Console>> {
         .route("/", get(pages::queue::show))
         .route(CASE, get(pages::case::show))
         .merge(pages::original::routes(CASE))
-        .route(&of_case("answers"), get(pages::signed_answers::download).post(pages::case::keep_answers))
+        .route(
+            &of_case("answers"),
+            get(pages::signed_answers::download).post(pages::case::keep_answers),
+        )
         .route(&of_case("review"), post(pages::decide::review))
         .route(&of_case("take-back"), post(pages::decide::take_back))
         .route(&of_case("decide"), post(pages::sign::decide))

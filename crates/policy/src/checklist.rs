@@ -124,7 +124,11 @@ pub fn answered(answers: &[String]) -> Result<String, usize> {
 /// Returns the non-empty rest of each line that begins with `start`.
 fn lines_after<'a>(text: &'a str, start: &str) -> impl Iterator<Item = &'a str> {
     text.lines()
-        .filter_map(move |line| line.trim_start_matches('\u{feff}').trim().strip_prefix(start))
+        .filter_map(move |line| {
+            line.trim_start_matches('\u{feff}')
+                .trim()
+                .strip_prefix(start)
+        })
         .map(str::trim)
         .filter(|rest| !rest.is_empty())
 }
@@ -159,7 +163,9 @@ pub fn with_objection(text: &str, reason: &str) -> String {
         .lines()
         .map(str::trim)
         .filter(|line| !line.is_empty())
-        .fold(text.to_owned(), |text, line| with_line(text, OBJECTION, line))
+        .fold(text.to_owned(), |text, line| {
+            with_line(text, OBJECTION, line)
+        })
 }
 
 /// Returns the written reason for an objection in a checklist text, or an empty string.
@@ -220,7 +226,14 @@ mod tests {
     #[test]
     fn a_no_blocks_an_approval_in_either_wording() {
         for questions in [QUESTIONS, EARLIER_QUESTIONS] {
-            for no in ["No, it is forged", "no it is not", "NO", "- Nein.", "non", "no signature"] {
+            for no in [
+                "No, it is forged",
+                "no it is not",
+                "NO",
+                "- Nein.",
+                "non",
+                "no signature",
+            ] {
                 let text = file(questions, "x").replacen("? x", &format!("? {no}"), 1);
                 assert_eq!(contradicted(&text), Some(QUESTIONS[0]), "{no}");
             }

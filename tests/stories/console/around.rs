@@ -50,7 +50,10 @@ impl Story<'_> {
         let reason = browser.find("#objections blockquote").await?.text().await?;
         ensure!(reason == OBJECTION, "{reason}");
         let read = browser.find("main").await?.text().await?;
-        ensure!(read.contains("example-"), "the panel lacks the order: {read}");
+        ensure!(
+            read.contains("example-"),
+            "the panel lacks the order: {read}"
+        );
         self.answer_checklist().await?;
         browser.find(SIGN).await?;
         self.inspect("panel-decision").await?;
@@ -88,14 +91,29 @@ async fn objection_is_audited(layout: &Layout, request: &str) -> anyhow::Result<
     };
     let open = async |key: &str| {
         let key = layout.key(key).display().to_string();
-        run(PANEL[0].1, &["panel", "objections", id, "--jurisdiction", &code, "--key", &key]).await
+        run(
+            PANEL[0].1,
+            &[
+                "panel",
+                "objections",
+                id,
+                "--jurisdiction",
+                &code,
+                "--key",
+                &key,
+            ],
+        )
+        .await
     };
     let other = open("desk-1").await?;
-    let is_closed = other["objections"][0]["code"] == "overbroad" && other["objections"][0]["answers"].is_null();
+    let is_closed = other["objections"][0]["code"] == "overbroad"
+        && other["objections"][0]["answers"].is_null();
     ensure!(is_closed, "{other}");
     let opened = open(PANEL_KEY).await?;
     ensure!(opened["order"].is_string(), "{opened}");
-    let answers = opened["objections"][0]["answers"].as_str().context("the answers")?;
+    let answers = opened["objections"][0]["answers"]
+        .as_str()
+        .context("the answers")?;
 
     let file = layout.root().join("signed.txt").display().to_string();
     let check = ["log", "answers", &code, &file];
@@ -104,7 +122,10 @@ async fn objection_is_audited(layout: &Layout, request: &str) -> anyhow::Result<
         run(AUDITOR, &check).await.map(Some)
     })
     .await?;
-    ensure!(found[0]["says"] == "workflow 1 overbroad, by a passkey", "{found}");
+    ensure!(
+        found[0]["says"] == "workflow 1 overbroad, by a passkey",
+        "{found}"
+    );
     std::fs::write(&file, answers.replace("longer", "shorter"))?;
     ensure!(run(AUDITOR, &check).await.is_err(), "changed answers match");
     Ok(())

@@ -153,7 +153,11 @@ impl Story<'_> {
         self.browser.find(REASON).await?.click().await?;
         let clear = "document.querySelector('#objection').value = '';";
         self.browser.script(clear, json!([])).await?;
-        self.browser.find("#objection").await?.write(OBJECTION).await?;
+        self.browser
+            .find("#objection")
+            .await?
+            .write(OBJECTION)
+            .await?;
         self.use_by_keys(REFUSE).await?;
         self.browser.find(SIGN).await.map(drop)
     }

@@ -77,7 +77,10 @@ impl Impossibility {
             heading.case.clone(),
         ];
         let sections = [
-            lines.either(wording::CERTIFICATES, self.certificate == Certificate::Production),
+            lines.either(
+                wording::CERTIFICATES,
+                self.certificate == Certificate::Production,
+            ),
             self.authorities(heading, lines),
             lines.fields(wording::ADDRESSEE, addressee),
             self.reasons(lines),
@@ -136,7 +139,11 @@ impl Impossibility {
             self.explanation,
             grounds.legal_basis(self.code, language)
         );
-        section.extend(explanation.lines().map(|line| format!("{INDENT}{}", line.trim())));
+        section.extend(
+            explanation
+                .lines()
+                .map(|line| format!("{INDENT}{}", line.trim())),
+        );
         section
     }
 
@@ -162,7 +169,10 @@ impl Impossibility {
     fn further_information(&self, lines: Lines) -> Vec<String> {
         let remedy = lines.say(reason(self.code).1);
         let answers: Vec<String> = if !self.questions.is_empty() {
-            self.questions.iter().map(|one| format!("- {one}")).collect()
+            self.questions
+                .iter()
+                .map(|one| format!("- {one}"))
+                .collect()
         } else if remedy.is_empty() {
             vec![lines.say(wording::NOT_APPLICABLE)]
         } else {
@@ -199,7 +209,11 @@ fn contact(heading: &Heading, lines: Lines) -> Vec<String> {
         Some(lines.0.date(heading.written_at)),
     ];
     let mut section = lines.fields(wording::CONTACT, values.map(or_blank));
-    section.extend([String::new(), BLANK.repeat(5), lines.say(wording::SIGNATURE)]);
+    section.extend([
+        String::new(),
+        BLANK.repeat(5),
+        lines.say(wording::SIGNATURE),
+    ]);
     section
 }
 

@@ -14,7 +14,10 @@ macro_rules! font {
         font!($name, ".ttf")
     };
     ($name:literal, $ending:literal) => {
-        ($name, include_bytes!(concat!("../../fonts/", $name, $ending)))
+        (
+            $name,
+            include_bytes!(concat!("../../fonts/", $name, $ending)),
+        )
     };
 }
 

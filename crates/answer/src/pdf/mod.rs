@@ -104,7 +104,9 @@ impl Document {
             full_pages: Vec::new(),
             page: Content::new(),
             top: PAGE_HEIGHT - MARGIN,
-            glyphs: Weight::ALL.map(|weight| UsedGlyphs::new(weight.font())).into(),
+            glyphs: Weight::ALL
+                .map(|weight| UsedGlyphs::new(weight.font()))
+                .into(),
             escaped: BTreeSet::new(),
         }
     }

@@ -41,6 +41,11 @@ pub(super) async fn hand_in(
 fn unsent(error: SendError) -> Problem {
     match error {
         SendError::Call(failure) => failure.into(),
-        error => Problem::new(StatusCode::CONFLICT, "answers", "unsent", &error.to_string()),
+        error => Problem::new(
+            StatusCode::CONFLICT,
+            "answers",
+            "unsent",
+            &error.to_string(),
+        ),
     }
 }

@@ -83,7 +83,11 @@ impl OrderSaid {
         let received = files
             .into_iter()
             .flat_map(|file| match Mail::parse(&file) {
-                Some(mail) => mail.attachments.into_iter().map(|one| one.contents).collect(),
+                Some(mail) => mail
+                    .attachments
+                    .into_iter()
+                    .map(|one| one.contents)
+                    .collect(),
                 None => vec![file],
             })
             .find_map(|file| bailiwick_intake::read(&file).ok());

@@ -2,7 +2,9 @@
 
 use std::path::{Path, PathBuf};
 
-use bailiwick_casework::keys::{RecipientCard, generate_panel_key, generate_recipient_key, generate_signing_key};
+use bailiwick_casework::keys::{
+    RecipientCard, generate_panel_key, generate_recipient_key, generate_signing_key,
+};
 use bailiwick_envelope::sha256;
 use bailiwick_service::failure::{Failure, ForFile};
 use bailiwick_types::{Digest, Name};
@@ -52,10 +54,7 @@ pub(super) fn run(options: &GenerateOptions, output: Output) -> Result<(), Failu
         } else {
             generate_signing_key(out)?.to_string()
         };
-        output.fields(&[
-            ("private", out.display().to_string()),
-            ("public", key),
-        ]);
+        output.fields(&[("private", out.display().to_string()), ("public", key)]);
         return Ok(());
     }
     let (Some(name), Some(certificate)) = (&options.name, &options.certificate) else {

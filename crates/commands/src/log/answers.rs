@@ -24,7 +24,10 @@ pub(super) async fn run(caller: &Caller, code: Jurisdiction, file: &Path) -> Res
     if leaves.is_empty() {
         return Err(Failure::refused(
             "the answers do not match the log",
-            format!("no decision in the log of {code} has the digest of {}", file.display()),
+            format!(
+                "no decision in the log of {code} has the digest of {}",
+                file.display()
+            ),
             "check the jurisdiction, and that the file is unchanged and ends with its salt",
         ));
     }

@@ -62,7 +62,10 @@ impl KeptAnswers {
             .map(|path| path.with_extension(format!("{digest}.signed")))
             .filter(|path| write_new(path, text.as_bytes()).is_ok());
         match saved {
-            Some(path) => note(&format!("Your answers are in {}. Keep that file for audits.", path.display())),
+            Some(path) => note(&format!(
+                "Your answers are in {}. Keep that file for audits.",
+                path.display()
+            )),
             None => note(&format!("Keep this text for audits:\n{}", text.trim_end())),
         }
         text
@@ -182,7 +185,9 @@ pub(super) fn with_reason(text: &str, reason: Option<&str>, yes: bool) -> Result
         text = with_objection(&text, &typed);
     }
     match objection(&text).chars().count() {
-        0 => note("The rights panel will see only the code of your objection, because --reason is missing."),
+        0 => note(
+            "The rights panel will see only the code of your objection, because --reason is missing.",
+        ),
         1..=OBJECTION_CHARS => {}
         _ => {
             let why = format!("the reason is longer than {OBJECTION_CHARS} characters");
@@ -309,7 +314,8 @@ mod tests {
 
         let file = tempfile::NamedTempFile::new().expect("a file");
         let text = QUESTIONS.map(|question| format!("{question} x\n")).concat();
-        std::fs::write(file.path(), text.replacen("? x", "? No, it is forged", 1)).expect("written");
+        std::fs::write(file.path(), text.replacen("? x", "? No, it is forged", 1))
+            .expect("written");
         let signed = |decision| answers(Some(file.path()), true, decision, &NOWHERE);
         assert!(signed(Decision::Approve).is_err());
         assert!(signed(Decision::Refuse(RefusalCode::Authenticity)).is_ok());
@@ -321,9 +327,15 @@ mod tests {
         let kept = KeptAnswers::of(Some(&folder.path().join("anna.toml")), RequestId([1; 32]));
         let text = with_reason("", Some("Too wide."), true).expect("a reason");
         let signed = kept.salt(&text);
-        assert!(signed.starts_with("Objection: Too wide.\nSalt: "), "{signed}");
+        assert!(
+            signed.starts_with("Objection: Too wide.\nSalt: "),
+            "{signed}"
+        );
         assert_ne!(signed, kept.salt(&text));
-        let name = format!("anna.0101010101010101.{}.signed", checklist_digest(&signed).short());
+        let name = format!(
+            "anna.0101010101010101.{}.signed",
+            checklist_digest(&signed).short()
+        );
         let saved = std::fs::read_to_string(folder.path().join(name)).expect("a file");
         assert_eq!(saved, signed);
         assert!(with_reason("", Some(&"é".repeat(OBJECTION_CHARS + 1)), true).is_err());

@@ -147,9 +147,20 @@ pub fn run(verb: &ReviewVerb, global: &GlobalOptions) -> Result<(), Failure> {
                 jurisdiction,
             } => return show(caller, (request, *jurisdiction)).await,
             ReviewVerb::Approve(options) => (options, Decision::Approve, None),
-            ReviewVerb::Refuse { review, code, reason } | ReviewVerb::Escalate { review, code, reason } => {
-                (review, Decision::Refuse(refusal_code(code)?), reason.as_deref())
+            ReviewVerb::Refuse {
+                review,
+                code,
+                reason,
             }
+            | ReviewVerb::Escalate {
+                review,
+                code,
+                reason,
+            } => (
+                review,
+                Decision::Refuse(refusal_code(code)?),
+                reason.as_deref(),
+            ),
         };
         let (section, reviewer) = caller.reviewer()?;
         let view = read_named(caller, &options.request, options.jurisdiction).await?;
@@ -174,7 +185,13 @@ pub fn run(verb: &ReviewVerb, global: &GlobalOptions) -> Result<(), Failure> {
             .map_err(|error| review_failure(&error))?;
         kept.delete();
         if objects {
-            Box::pin(send_reason(&caller.cluster, &after, trust.as_ref(), checklist)).await;
+            Box::pin(send_reason(
+                &caller.cluster,
+                &after,
+                trust.as_ref(),
+                checklist,
+            ))
+            .await;
         }
         caller.output.fields(&[
             ("request", after.id.to_string()),

@@ -185,7 +185,9 @@ mod tests {
         assert_eq!(approval.verify(), Ok(()));
         // The reviewer's download and the console's copy for auditors both have the logged digest.
         let text = world.get(&format!("{CASE}/answers"), &ada).await.text;
-        let bare = QUESTIONS.map(|question| format!("{question} yes\n")).concat();
+        let bare = QUESTIONS
+            .map(|question| format!("{question} yes\n"))
+            .concat();
         assert!(text.starts_with(&bare), "{text}");
         assert_eq!(approval.statement.checklist, checklist_digest(&text));
         assert_ne!(approval.statement.checklist, checklist_digest(&bare));
@@ -234,7 +236,10 @@ mod tests {
         // The reviewer also touches the passkey.
         click(&prompt, "data-challenge");
         assert_eq!(sign(&world, &prompt, &ada).await.location(), CASE);
-        assert_eq!(world.approver.decisions.lock().expect("unpoisoned").len(), 1);
+        assert_eq!(
+            world.approver.decisions.lock().expect("unpoisoned").len(),
+            1
+        );
         assert!(clicks <= QUESTIONS.len() + 5, "{clicks} clicks");
     }
 
@@ -276,12 +281,18 @@ mod tests {
         let sent = sent.expect("the approver has a key");
         assert_eq!(objection(&sent[0]), OBJECTION);
         assert_eq!(checklist_digest(&sent[0]), logged.statement.checklist);
-        assert!(!world.data().join(FOLDER).exists(), "the reason is not on disk");
+        assert!(
+            !world.data().join(FOLDER).exists(),
+            "the reason is not on disk"
+        );
 
         // The approver now lacks the panel's key. The objection still counts.
         sign(&world, &review(&world, 1, refuse, &ada).await, &ada).await;
         let page = world.get(CASE, &ada).await.text;
-        assert!(page.contains("logged, but its reason was not sent"), "{page}");
+        assert!(
+            page.contains("logged, but its reason was not sent"),
+            "{page}"
+        );
     }
 
     /// Approving a search discloses nothing. The committees decide on the subject's records in a

@@ -152,7 +152,9 @@ pub(crate) async fn decide(
     Fields(form): Fields<Answered>,
 ) -> Result<Response, Trouble> {
     let console = &visit.console;
-    let ToSign { statement, answers, .. } = console
+    let ToSign {
+        statement, answers, ..
+    } = console
         .prepared
         .take(&form.ticket)
         .filter(|waiting| waiting.person == visit.person && waiting.of == of)

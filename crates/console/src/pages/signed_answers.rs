@@ -19,7 +19,10 @@ pub(super) const FOLDER: &str = "answers";
 fn file_name(visit: &Visit, of: &OfRequest, answers: &str) -> String {
     let digest = checklist_digest(answers).short();
     let request = &of.request.to_string()[..16];
-    format!("{}-{request}-{}-{digest}.txt", of.jurisdiction, visit.person)
+    format!(
+        "{}-{request}-{}-{digest}.txt",
+        of.jurisdiction, visit.person
+    )
 }
 
 /// Keeps the answers that the visitor has signed, so that the visitor can download them.
@@ -44,14 +47,21 @@ pub(super) fn keep(visit: &Visit, of: &OfRequest, answers: &str) {
 
 /// Has the approver seal the reason for a logged objection to the rights panel. Does nothing if the
 /// answers have no such reason.
-pub(super) async fn send_reason(visit: &Visit, of: &OfRequest, answers: String) -> Result<(), Trouble> {
+pub(super) async fn send_reason(
+    visit: &Visit,
+    of: &OfRequest,
+    answers: String,
+) -> Result<(), Trouble> {
     if checklist::objection(&answers).is_empty() {
         return Ok(());
     }
     let path = format!("{}/objection", visit.upstream_path(of));
     let sent: Result<Nothing, Trouble> = send(visit, &path, &WrittenObjection::new(answers)).await;
     if let Err(Trouble::Refused { error, .. }) = &sent {
-        tracing::warn!(cause = error.message, "the reason for an objection was not sent");
+        tracing::warn!(
+            cause = error.message,
+            "the reason for an objection was not sent"
+        );
     }
     sent.map(drop)
 }
@@ -66,7 +76,10 @@ pub(crate) async fn download(visit: Visit, OfCase(of): OfCase) -> Result<Respons
     let name = file_name(&visit, &of, &answers);
     let headers = [
         (CONTENT_TYPE, "text/plain; charset=utf-8".to_owned()),
-        (CONTENT_DISPOSITION, format!("attachment; filename=\"{name}\"")),
+        (
+            CONTENT_DISPOSITION,
+            format!("attachment; filename=\"{name}\""),
+        ),
     ];
     Ok((headers, answers).into_response())
 }

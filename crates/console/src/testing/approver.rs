@@ -124,7 +124,10 @@ async fn decide(State(approver): State<Arc<Approver>>, Json(sent): Json<SignedOb
     taken(&approver)
 }
 
-async fn object(State(approver): State<Arc<Approver>>, Json(sent): Json<WrittenObjection>) -> Response {
+async fn object(
+    State(approver): State<Arc<Approver>>,
+    Json(sent): Json<WrittenObjection>,
+) -> Response {
     let mut objections = approver.objections.lock().expect("unpoisoned");
     let Some(received) = objections.as_mut() else {
         let error = FieldError::new("answers", "unsent", "the trust file has no panel_key");

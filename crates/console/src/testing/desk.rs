@@ -392,9 +392,13 @@ fn escalated(desk: &Desk) -> RequestDetail {
 }
 
 async fn objections() -> Json<ObjectionList> {
-    let mut objection = OpenedObjection::new(Role::Workflow, Slot::new(2).expect("a slot"), "overbroad");
+    let mut objection =
+        OpenedObjection::new(Role::Workflow, Slot::new(2).expect("a slot"), "overbroad");
     objection.person = Some(name("ben"));
-    objection.answers = Some(format!("Is the order authentic? no: no seal\nObjection: {}\n", super::OBJECTION));
+    objection.answers = Some(format!(
+        "Is the order authentic? no: no seal\nObjection: {}\n",
+        super::OBJECTION
+    ));
     let mut list = ObjectionList::default();
     list.objections.push(objection);
     list.order = Some(include_str!("../../../../config/order.json").to_owned());

@@ -10,7 +10,9 @@ use std::path::{Path, PathBuf};
 
 use anyhow::Context;
 use bailiwick_approver::config::ApproverConfig;
-use bailiwick_casework::keys::{RecipientCard, draw, generate_panel_key, generate_recipient_key, generate_signing_key};
+use bailiwick_casework::keys::{
+    RecipientCard, draw, generate_panel_key, generate_recipient_key, generate_signing_key,
+};
 use bailiwick_casework::profile::{PanelSection, Profile, ReviewerSection};
 use bailiwick_client::normalise::Unplanned;
 use bailiwick_envelope::passkey::Credential;

@@ -131,7 +131,11 @@ impl Desk {
                 Ok(OrderSaid::of_kept(&entry.order, files))
             })
             .await?;
-        if let Some(id) = said.validated_by.as_ref().and_then(|id| id.parse::<Name>().ok()) {
+        if let Some(id) = said
+            .validated_by
+            .as_ref()
+            .and_then(|id| id.parse::<Name>().ok())
+        {
             said.validated_by = Some(title(&self.register, &id));
         }
         Ok(said)

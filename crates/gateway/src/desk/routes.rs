@@ -7,8 +7,8 @@ use bailiwick_service::http::{Route, get, post};
 
 use super::Desk;
 use super::{
-    arrivals, authorities, cases, erasures, holds, objections, office, orders, pending, reports, requests,
-    signers,
+    arrivals, authorities, cases, erasures, holds, objections, office, orders, pending, reports,
+    requests, signers,
 };
 
 /// Returns all of the desk's routes.

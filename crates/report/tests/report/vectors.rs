@@ -261,3 +261,21 @@ fn a_published_page_is_checked_as_it_was_drawn() {
     let changed = change("<b>2</b>answered", "<b>1</b>answered").unwrap_err();
     assert_eq!(changed.row, "line 13");
 }
+
+/// Release 05093598 published this report of three jurisdictions, in a quarter with a search. Later
+/// releases count searches differently, which must not change what the report's own leaves say.
+#[test]
+fn a_report_of_release_05093598_still_verifies() {
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/report/05093598");
+    let read = |name: &str| std::fs::read_to_string(folder.join(name)).unwrap();
+    let parts = ["DE", "FR", "US"]
+        .map(|code| part(&Openings::parse(&read(&format!("openings/{code}.jsonl"))).unwrap()));
+    let mut files: BTreeMap<String, String> =
+        ["report.csv", "report.json", "short.csv", "index.html"]
+            .map(|name| (name.to_owned(), read(name)))
+            .into();
+    assert_eq!(check(&files, &parts).map(drop), Ok(()));
+    let short = files.get_mut("short.csv").unwrap();
+    *short = short.replacen("unfinished,2,", "unfinished,1,", 1);
+    assert!(check(&files, &parts).is_err(), "a changed number");
+}

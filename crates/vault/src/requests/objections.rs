@@ -39,7 +39,8 @@ impl Vault {
     ) -> Result<Option<Bytes>, Refusal> {
         self.check_enrolled(peer, of.shard).await?;
         let view = self.leader_view(of.shard).await?;
-        let sealed = read_inline(|| query::sealed_objection(&view, of.request, (of.role, of.slot)))?;
+        let sealed =
+            read_inline(|| query::sealed_objection(&view, of.request, (of.role, of.slot)))?;
         Ok(sealed.map(Bytes::from))
     }
 }

@@ -93,7 +93,10 @@ impl Answers {
     ///
     /// # Errors
     /// [`Trouble::Malformed`] when the form names no known button.
-    pub(crate) fn decided(&self, to_panel: bool) -> Result<Result<(Decision, String), Open>, Trouble> {
+    pub(crate) fn decided(
+        &self,
+        to_panel: bool,
+    ) -> Result<Result<(Decision, String), Open>, Trouble> {
         let decided = match self.field("decision") {
             "approve" => checklist::answered(&self.given())
                 .map(|text| (Decision::Approve, text))
@@ -134,7 +137,9 @@ pub(in crate::pages) fn form(
     let question = |at: usize| {
         let answer = checklist::answer(draft, QUESTIONS[at]).unwrap_or_default();
         let verdict = checklist::verdict(answer);
-        let error = verdict.map_or(Some(w.unanswered), |is_yes| (!is_yes).then_some(w.contradicts));
+        let error = verdict.map_or(Some(w.unanswered), |is_yes| {
+            (!is_yes).then_some(w.contradicts)
+        });
         Question {
             number: at + 1,
             text: w.questions[at],

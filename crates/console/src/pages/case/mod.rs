@@ -128,7 +128,10 @@ fn case_page(visit: &Visit, of: &OfRequest, file: &CaseFile, open: Option<&Open>
             .as_ref()
             .is_some_and(|order| !order.files.is_empty()),
         order: order_text(file),
-        signed_answers: visit.session.signed_answers(of.request).filter(|_| has_decided),
+        signed_answers: visit
+            .session
+            .signed_answers(of.request)
+            .filter(|_| has_decided),
         form: obstacle
             .is_none()
             .then(|| form(visit, &file.now, &draft, open)),

@@ -261,12 +261,19 @@ async fn a_p7m_original_shows_the_document_that_was_signed() {
     for file in [wrapped, &mail] {
         let (order, _) = dropped(&world, &[file], &mila).await;
         let frame = world.get(&format!("{order}/original"), &mila).await;
-        assert_eq!(frame.text.matches("account-1, please").count(), 1, "{}", frame.text);
+        assert_eq!(
+            frame.text.matches("account-1, please").count(),
+            1,
+            "{}",
+            frame.text
+        );
     }
     let (order, _) = dropped(&world, &[wrapped], &mila).await;
     let served = world.get(&format!("{order}/original/0/0"), &mila).await;
     assert_eq!(served.bytes, wrapped);
-    let disposition = served.headers["content-disposition"].to_str().expect("text");
+    let disposition = served.headers["content-disposition"]
+        .to_str()
+        .expect("text");
     assert!(disposition.ends_with(".p7m\""), "{disposition}");
 }
 

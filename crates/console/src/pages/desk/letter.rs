@@ -90,7 +90,10 @@ pub(crate) struct Edited {
 
 /// `POST /letter.pdf`: downloads an edited letter as a PDF. If the PDF cannot show some of its
 /// characters, first shows the text again with a warning.
-pub(crate) async fn download(visit: Visit, Fields(edited): Fields<Edited>) -> Result<Response, Trouble> {
+pub(crate) async fn download(
+    visit: Visit,
+    Fields(edited): Fields<Edited>,
+) -> Result<Response, Trouble> {
     let text = edited.text.clone();
     let printed = tokio::task::spawn_blocking(move || print_letter(&text))
         .await
@@ -151,8 +154,14 @@ mod tests {
         let world = World::at(&Arc::default());
         let mila = world.cookie();
         let request = format!("/requests/DE/{}", "08".repeat(32));
-        let page = world.post(&format!("{request}/letter"), &[("kind", "letter")], &mila).await;
-        assert!(page.text.contains("Dear Sir or Madam, []</textarea>"), "{}", page.text);
+        let page = world
+            .post(&format!("{request}/letter"), &[("kind", "letter")], &mila)
+            .await;
+        assert!(
+            page.text.contains("Dear Sir or Madam, []</textarea>"),
+            "{}",
+            page.text
+        );
 
         let edited = [("text", "Дело-7\r\n===\r\n王伟 & <Łukasz>")];
         let file = world.post("/letter.pdf", &edited, &mila).await;
@@ -162,10 +171,13 @@ mod tests {
 
         let fields = [("text", "Account 𓀀"), ("back", request.as_str())];
         let page = world.post("/letter.pdf", &fields, &mila).await;
-        let is_kept = page.text.contains("Account 𓀀</textarea>") && page.text.contains(&format!("{request}/sent"));
+        let is_kept = page.text.contains("Account 𓀀</textarea>")
+            && page.text.contains(&format!("{request}/sent"));
         assert!(page.status == 422 && is_kept, "{}", page.text);
         let warned = page.value(r#"name="warned" value"#);
-        let file = world.post("/letter.pdf", &[fields[0], ("warned", &warned)], &mila).await;
+        let file = world
+            .post("/letter.pdf", &[fields[0], ("warned", &warned)], &mila)
+            .await;
         let text = text_of(&file.bytes).expect("a PDF");
         assert!(text.starts_with("Account [U+13000]\n"), "{text}");
     }

@@ -75,7 +75,10 @@ pub(crate) fn routes() -> Router<Arc<Console>> {
         .route(&request("/sent"), post(letter::sent))
         .route(&request("/answer"), post(packages::open).layer(files))
         .route(&request("/state"), post(statement::review).layer(files))
-        .route(&request("/answers"), get(signed_answers::download).post(case::keep_answers))
+        .route(
+            &request("/answers"),
+            get(signed_answers::download).post(case::keep_answers),
+        )
         .route(&request("/review"), post(panel::review))
         .route(&request("/decide"), post(sign::decide))
         .route(&request("/again"), post(sign::again))

@@ -34,7 +34,10 @@ pub(super) async fn read(
 ) -> Result<Vec<Objection>, Trouble> {
     let request = &file.request;
     let is_before_panel = request.state == RequestState::Escalated
-        || request.case.as_ref().is_some_and(|case| !case.panel.is_empty());
+        || request
+            .case
+            .as_ref()
+            .is_some_and(|case| !case.panel.is_empty());
     if !visit.is_on_panel() || !is_before_panel {
         return Ok(Vec::new());
     }
@@ -85,8 +88,15 @@ fn objection(language: Language, opened: &OpenedObjection) -> Objection {
             None => seat,
         },
         what: (w.refused)(codes::refusal(language, &opened.code)),
-        reason: checklist::objection(text).lines().map(str::to_owned).collect(),
-        doubts: QUESTIONS.into_iter().zip(w.questions).filter_map(doubt).collect(),
+        reason: checklist::objection(text)
+            .lines()
+            .map(str::to_owned)
+            .collect(),
+        doubts: QUESTIONS
+            .into_iter()
+            .zip(w.questions)
+            .filter_map(doubt)
+            .collect(),
     }
 }
 

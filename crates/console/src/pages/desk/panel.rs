@@ -47,7 +47,10 @@ pub(super) fn signed_answers(
     signer: &SignerDetail,
 ) -> Option<String> {
     let is_signed = signer.seat.is_some_and(|seat| is_decided(detail, seat));
-    visit.session.signed_answers(detail.id).filter(|_| is_signed)
+    visit
+        .session
+        .signed_answers(detail.id)
+        .filter(|_| is_signed)
 }
 
 /// Returns whether the visitor has decided on a request for the panel. Returns `None` if they have
