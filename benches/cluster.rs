@@ -1,11 +1,12 @@
 //! Measures how many records per second reach the disks of a majority of vaults. Three vaults, six
 //! approvers and an edge run as ten processes on the loopback interface, with mutual TLS
-//! everywhere. Records are sent in three ways:
+//! everywhere. Records are sent in two ways:
 //!
 //! - as blocks of 1,000 that were sealed before the timer starts, which measures replication alone;
 //! - as the same blocks, sealed by this process while it sends them, as a backend with the SDK
-//!   does;
-//! - as JSON in batches of 1,000, over HTTPS through the edge process.
+//!   does.
+//!
+//! The example `peers` measures JSON through the edge process.
 //!
 //! The benchmark also prints how much of the rate remains when the vaults index all records too.
 //!
@@ -20,10 +21,10 @@ use std::time::{Duration, Instant};
 use anyhow::{Context, ensure};
 use bailiwick_api::evidence::{CompareReplica, OwnReplica};
 use bailiwick_benches::blocks::Blocks;
-use bailiwick_benches::cluster::{BenchCluster, Lanes, hand_in, shard};
+use bailiwick_benches::cluster::{BenchCluster, Lanes, shard};
 use bailiwick_benches::goal::{Goal, median};
 use bailiwick_benches::processor::Reading;
-use bailiwick_benches::records::{BATCH, to_hand_in, to_seal};
+use bailiwick_benches::records::{BATCH, to_seal};
 use bailiwick_benches::service::serve_if_asked;
 use bailiwick_benches::world::apply;
 use bailiwick_client::now;
@@ -35,7 +36,7 @@ use criterion::measurement::WallTime;
 use criterion::{BenchmarkGroup, Criterion, SamplingMode, Throughput};
 use tokio::runtime::Runtime;
 
-/// The number of blocks that each lane or client sends, one after the other, in one round.
+/// The number of blocks that each lane sends, one after the other, in one round.
 const BLOCKS: usize = 5;
 /// The number of vaults that store and index each record.
 const VAULTS: f64 = 3.0;
@@ -65,12 +66,10 @@ fn measure() -> anyhow::Result<()> {
     let (put, cost) = sealed_ahead(&mut criterion, &runtime, &cluster)?;
     sealed_on_the_way(&mut criterion, &runtime, &cluster)?;
     drop(cluster);
-    let json = through_the_edge(&mut criterion, &runtime, &start()?)?;
     let asked = while_members_ask(&runtime, &start()?)?;
     criterion.final_summary();
     put.print();
     asked.print();
-    json.print();
     print_indexed(cost)
 }
 
@@ -295,27 +294,4 @@ fn sealed_on_the_way(
     rounds.end(None)?;
     group.finish();
     Ok(())
-}
-
-fn through_the_edge(
-    criterion: &mut Criterion,
-    runtime: &Runtime,
-    cluster: &BenchCluster,
-) -> anyhow::Result<Goal> {
-    let what = "JSON through an edge process to durable, batches of 1,000, 4 clients";
-    let mut goal = Goal::new(what, 20_000.0);
-    let backend = cluster.backend()?;
-    let mut group = group(criterion, "JSON batches of 1,000 through the edge");
-    for count in [4, 1] {
-        let clients = vec![backend.clone(); count];
-        let mut rounds = Rounds::new(format!("{count} clients"), count * BLOCKS);
-        rounds.run(&mut group, || {
-            let batch = |_| to_hand_in(BATCH, now());
-            let batches = (0..count).map(|_| (0..BLOCKS).map(batch).collect());
-            runtime.block_on(hand_in(&clients, batches.collect()))
-        });
-        rounds.end((count == 4).then_some(&mut goal))?;
-    }
-    group.finish();
-    Ok(goal)
 }

@@ -4,19 +4,18 @@
 //!
 //! The code that the processes run is in [`crate::service`].
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
 use bailiwick_api::cluster::{Accepted, Enrolment};
-use bailiwick_api::edge::{PutRecords, RecordStatus};
 use bailiwick_api::session::{AppendBlock, BlockStored, OpenSession, ReadSession, SessionState};
 use bailiwick_cli::commands::key::certify::{certify, plan};
 use bailiwick_cli::commands::operator::{NodesFile, command_key, read_new_policy};
 use bailiwick_cli::connect;
 use bailiwick_cli::dev::ceremony::wait_ready;
 use bailiwick_cli::dev::create::create;
-use bailiwick_cli::dev::layout::{BACKEND, EDGE, JURISDICTIONS, Layout, OPERATOR, name};
+use bailiwick_cli::dev::layout::{BACKEND, EDGE, JURISDICTIONS, Layout, OPERATOR, Service, name};
 use bailiwick_cli::dev::ports::Ports;
 use bailiwick_cli::dev::stage::home;
 use bailiwick_cli::dev::supervise::Fleet;
@@ -67,9 +66,18 @@ impl BenchCluster {
     /// # Errors
     /// Returns the error of the first step that fails.
     pub async fn start(parent: &Path) -> anyhow::Result<Self> {
+        let program = std::env::current_exe().context("find this program")?;
+        Self::start_from(program, parent).await
+    }
+
+    /// Starts a cluster like [`BenchCluster::start`], from another benchmark executable.
+    ///
+    /// # Errors
+    /// Returns the error of the first step that fails.
+    pub async fn start_from(program: PathBuf, parent: &Path) -> anyhow::Result<Self> {
         let folder = tempfile::tempdir_in(parent).context("make a folder")?;
         let layout = create(&folder.path().join("cluster"), free_ports()?, now())?;
-        let mut fleet = Fleet::new(&layout.logs())?;
+        let mut fleet = Fleet::with_binary(program, &layout.logs())?;
         for service in layout.services() {
             let far =
                 (NODES + 1..=6).any(|number| service.name.as_str() == format!("vault-{number}"));
@@ -91,6 +99,28 @@ impl BenchCluster {
         cluster.ceremony().await?;
         cluster.wait(EDGE, "/readyz").await?;
         Ok(cluster)
+    }
+
+    /// Returns the name and id of each process. All approvers have the name `approvers`.
+    pub fn processes(&self) -> Vec<(String, u32)> {
+        let process = |service: Service| {
+            let id = self.fleet.process_id(service.name.as_str())?;
+            let name = match service.verb {
+                "approver" => "approvers",
+                _ => service.name.as_str(),
+            };
+            Some((name.to_owned(), id))
+        };
+        self.layout
+            .services()
+            .into_iter()
+            .filter_map(process)
+            .collect()
+    }
+
+    /// Returns the data folder of the first vault.
+    pub fn vault_data(&self) -> PathBuf {
+        self.layout.root().join("vault-1/data")
     }
 
     async fn wait(&self, id: &str, path: &str) -> anyhow::Result<()> {
@@ -308,30 +338,4 @@ async fn confirmed(cluster: &Cluster, sealer: &Sealer) -> anyhow::Result<()> {
         .await?;
     ensure!(state == SessionState::Confirmed, "the session is {state:?}");
     Ok(())
-}
-
-/// Sends each client's batches to the edge in sequence, with the clients in parallel. Returns the
-/// time until the last record was stored.
-///
-/// # Errors
-/// Fails if a call fails or a record is not stored.
-pub async fn hand_in(
-    clients: &[EdgeClient],
-    batches: Vec<Vec<PutRecords>>,
-) -> anyhow::Result<Duration> {
-    let begun = Instant::now();
-    let lanes = clients
-        .iter()
-        .zip(batches)
-        .map(|(client, batches)| async move {
-            for batch in batches {
-                let reply = client.put(&batch).await?;
-                let stored = |status| status == RecordStatus::Stored;
-                let other = reply.results.iter().find(|result| !stored(result.status));
-                ensure!(other.is_none(), "a record is {other:?}");
-            }
-            Ok(())
-        });
-    futures::future::try_join_all(lanes).await?;
-    Ok(begun.elapsed())
 }

@@ -2,8 +2,7 @@
 //! vault processes, generated records, and the goals with which a run is compared.
 //!
 //! The measurements themselves are in `construction.rs`, `shard.rs` and `cluster.rs` next to this
-//! folder, and docs/benchmarks.md explains them. This crate does not compare Bailiwick with other
-//! products.
+//! folder, and in `examples`. docs/benchmarks.md explains them.
 
 pub mod blocks;
 pub mod cluster;

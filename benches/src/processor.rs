@@ -31,7 +31,10 @@ impl Reading {
             else {
                 continue;
             };
-            let Some((parent, seconds)) = stat(pid) else {
+            let Some(Stat {
+                parent, seconds, ..
+            }) = stat(pid)
+            else {
                 continue;
             };
             if pid == own {
@@ -72,16 +75,40 @@ impl Reading {
     }
 }
 
-/// Returns a process's parent id, and its seconds of user and system time.
-fn stat(pid: u32) -> Option<(u32, f64)> {
+/// Returns the processor seconds of this process, and of its children that have ended.
+pub fn own_seconds() -> f64 {
+    stat(std::process::id()).map_or(0.0, |stat| stat.seconds + stat.ended_children_seconds)
+}
+
+/// Returns the processor seconds of a process and all its descendants, whether running or ended.
+pub fn seconds_with_descendants(pid: u32) -> f64 {
+    let children = fs::read_to_string(format!("/proc/{pid}/task/{pid}/children"));
+    let running: f64 = children
+        .unwrap_or_default()
+        .split_whitespace()
+        .filter_map(|child| child.parse().ok())
+        .map(seconds_with_descendants)
+        .sum();
+    running + stat(pid).map_or(0.0, |stat| stat.seconds + stat.ended_children_seconds)
+}
+
+/// A process's parent, and its user and system time.
+struct Stat {
+    parent: u32,
+    seconds: f64,
+    ended_children_seconds: f64,
+}
+
+fn stat(pid: u32) -> Option<Stat> {
     let text = fs::read_to_string(format!("/proc/{pid}/stat")).ok()?;
     // The program's name is in parentheses and may contain any character.
     let fields: Vec<&str> = text.rsplit_once(')')?.1.split_ascii_whitespace().collect();
     let ticks = |at: usize| fields.get(at)?.parse::<f64>().ok();
-    Some((
-        fields.get(1)?.parse().ok()?,
-        (ticks(11)? + ticks(12)?) / TICKS,
-    ))
+    Some(Stat {
+        parent: fields.get(1)?.parse().ok()?,
+        seconds: (ticks(11)? + ticks(12)?) / TICKS,
+        ended_children_seconds: (ticks(13)? + ticks(14)?) / TICKS,
+    })
 }
 
 /// Returns a child's kind, which is the plural of the subcommand that it was started with.

@@ -22,8 +22,6 @@ use bailiwick_node::vault::VaultOptions;
 pub const NODES: usize = 3;
 /// The first argument that makes a benchmark executable run as a server.
 pub const SERVE: &str = "serve";
-/// The number of blocks that the edge may have in flight at once.
-pub const EDGE_LANES: u8 = 4;
 
 /// Runs a server if the command line asks for one, and returns the exit code for `main`. Returns
 /// `None` if the process should run the benchmark instead.
@@ -78,7 +76,6 @@ fn serve(verb: &str, path: &Path) -> Result<(), Failure> {
             config
                 .pseudonym_keys
                 .retain(|code, _| code.as_str() == JURISDICTIONS[0].0);
-            config.lanes = EDGE_LANES;
             block_on(async {
                 check_exit(
                     "edge",

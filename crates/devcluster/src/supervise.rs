@@ -160,6 +160,11 @@ impl Fleet {
         self.children.contains_key(name)
     }
 
+    /// Returns the process id of the child `name`.
+    pub fn process_id(&self, name: &str) -> Option<u32> {
+        self.children.get(name).map(|child| child.process.id())
+    }
+
     /// Kills a child at once (SIGKILL), as a power failure would.
     ///
     /// # Errors

@@ -1,0 +1,227 @@
+//! Defines the jobs, and lets the systems take turns at them, because a machine's speed changes from
+//! minute to minute.
+
+use std::collections::BTreeMap;
+use std::fs::File;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use anyhow::{Context, ensure};
+use bailiwick_benches::goal::median;
+use bailiwick_benches::processor::{own_seconds, seconds_with_descendants};
+use bailiwick_cli::output::note;
+use clap::ValueEnum;
+
+use crate::machine::megabytes;
+use crate::system::{Load, Sample, System};
+
+/// The size of the stores when batches of 1,000 are first measured.
+const SMALL_STORE: u64 = 100_000;
+/// A size at which the job `growth` measures on its way to a larger one.
+const MEDIUM_STORE: u64 = 3_000_000;
+/// The most records that a system adds in one turn while the stores are filled.
+const FILL_TURN: u64 = 1_000_000;
+/// After its turn, a system is watched in steps of this length until it is nearly idle.
+const SETTLE_STEP: Duration = Duration::from_millis(200);
+const SETTLE_STEPS: u32 = 25;
+const IDLE_SHARE: f64 = 0.15;
+
+/// A job. The jobs run in this order, and the stores keep all records.
+#[derive(Clone, Copy, PartialEq, Eq, ValueEnum)]
+pub(crate) enum Job {
+    /// Batches of 1,000 records from 4 clients, in stores of 100,000 records.
+    #[value(name = "batches-1000")]
+    Batches1000,
+    /// Batches of 100 records from 4 clients.
+    #[value(name = "batches-100")]
+    Batches100,
+    /// Single records from 64 clients.
+    #[value(name = "singles-64")]
+    Singles64,
+    /// Single records from 16 clients.
+    #[value(name = "singles-16")]
+    Singles16,
+    /// Batches of 1,000 records again, in large stores.
+    Growth,
+}
+
+/// One system's results in one row of the report.
+#[derive(Clone, Default)]
+pub(crate) struct Figures {
+    pub(crate) samples: Vec<Sample>,
+    /// The number of records that were sent.
+    pub(crate) sent: u64,
+    /// Processor seconds by the processes' role, including the work that followed each turn.
+    pub(crate) seconds: BTreeMap<String, f64>,
+}
+
+impl Figures {
+    pub(crate) fn stored(&self) -> u64 {
+        self.samples.iter().map(|sample| sample.stored).sum()
+    }
+
+    pub(crate) fn rates(&self) -> Vec<f64> {
+        let rate = |sample: &Sample| sample.stored as f64 / sample.took.as_secs_f64();
+        self.samples.iter().map(rate).collect()
+    }
+
+    /// Returns the median of the rounds in records a second, or `None` if there were none.
+    pub(crate) fn rate(&self) -> Option<f64> {
+        median(&self.rates())
+    }
+}
+
+/// The results of one job.
+pub(crate) struct Row {
+    pub(crate) job: Job,
+    pub(crate) title: String,
+    /// The figures of each system, in the order of [`Comparison::systems`].
+    pub(crate) figures: Vec<Figures>,
+    /// The resident memory of the largest vault after the job, and its peak so far.
+    pub(crate) vault_megabytes: [f64; 2],
+}
+
+/// The running systems, with Bailiwick first, and their results so far.
+pub(crate) struct Comparison {
+    pub(crate) systems: Vec<Box<dyn System>>,
+    pub(crate) rows: Vec<Row>,
+    folder: PathBuf,
+    is_short: bool,
+}
+
+impl Comparison {
+    pub(crate) fn new(systems: Vec<Box<dyn System>>, folder: &Path, is_short: bool) -> Self {
+        Self {
+            systems,
+            rows: Vec::new(),
+            folder: folder.to_owned(),
+            is_short,
+        }
+    }
+
+    pub(crate) async fn run(&mut self, job: Job, grow_to: u64) -> anyhow::Result<()> {
+        let title = match job {
+            Job::Batches1000 => {
+                self.fill(job, SMALL_STORE).await?;
+                "Batches of 1,000, 4 clients"
+            }
+            Job::Batches100 => "Batches of 100, 4 clients",
+            Job::Singles64 => "Single records, 64 clients",
+            Job::Singles16 => "Single records, 16 clients",
+            Job::Growth => {
+                let on_the_way = (grow_to > MEDIUM_STORE).then_some(MEDIUM_STORE);
+                for size in on_the_way.into_iter().chain([grow_to]) {
+                    self.fill(job, size).await?;
+                    // The earlier jobs may have stored more than a small `grow_to`.
+                    let millions = (self.systems[0].records() / 100_000) as f64 / 10.0;
+                    let title = format!("Batches of 1,000, at {millions} million records");
+                    self.measure(job, title).await?;
+                }
+                return Ok(());
+            }
+        };
+        self.measure(job, title.to_owned()).await
+    }
+
+    /// Stores batches until each system has `size` records.
+    async fn fill(&mut self, job: Job, size: u64) -> anyhow::Result<()> {
+        note(&format!("Filling to {size} records"));
+        for system in &mut self.systems {
+            while takes_part(system.as_ref(), job) && system.records() < size {
+                let load = Load::new(1000, 4, (size - system.records()).min(FILL_TURN));
+                turn(system.as_mut(), load, &self.folder, &mut Figures::default()).await?;
+            }
+        }
+        Ok(())
+    }
+
+    async fn measure(&mut self, job: Job, title: String) -> anyhow::Result<()> {
+        note(&title);
+        let (batch, clients, records) = match job {
+            Job::Batches1000 | Job::Growth => (1000, 4, 200_000),
+            Job::Batches100 => (100, 4, 80_000),
+            Job::Singles64 => (1, 64, 12_800),
+            Job::Singles16 => (1, 16, 8_000),
+        };
+        let (rounds, share) = if self.is_short { (3, 5) } else { (5, 1) };
+        let load = Load::new(batch, clients, records / share);
+        let count = self.systems.len();
+        let mut figures = vec![Figures::default(); count];
+        for round in 0..rounds {
+            for at in (0..count).map(|place| (place + round) % count) {
+                let system = &mut self.systems[at];
+                if takes_part(system.as_ref(), job) {
+                    turn(system.as_mut(), load, &self.folder, &mut figures[at]).await?;
+                }
+            }
+        }
+        let largest = |figure| {
+            self.systems[0]
+                .processes()
+                .into_iter()
+                .filter(|(role, _)| role.starts_with("vault"))
+                .map(|(_, process)| megabytes(process, figure))
+                .fold(0.0, f64::max)
+        };
+        let vault_megabytes = ["VmRSS", "VmHWM"].map(largest);
+        self.rows.push(Row {
+            job,
+            title,
+            figures,
+            vault_megabytes,
+        });
+        Ok(())
+    }
+}
+
+fn takes_part(system: &dyn System, job: Job) -> bool {
+    job != Job::Growth || system.grows()
+}
+
+/// Runs one round of one system, and adds it to `figures`. It then waits for the system's
+/// background work and writes, so that they do not slow down the next system.
+async fn turn(
+    system: &mut dyn System,
+    load: Load,
+    folder: &Path,
+    figures: &mut Figures,
+) -> anyhow::Result<()> {
+    let name = system.name();
+    let before = seconds(system);
+    let sample = system
+        .store(load)
+        .await
+        .with_context(|| format!("{name} failed"))?;
+    ensure!(sample.stored > 0, "{name} stored none of the records");
+    let mut after = seconds(system);
+    for _ in 0..SETTLE_STEPS {
+        tokio::time::sleep(SETTLE_STEP).await;
+        let earlier = std::mem::replace(&mut after, seconds(system));
+        let used = after.values().sum::<f64>() - earlier.values().sum::<f64>();
+        if used <= IDLE_SHARE * SETTLE_STEP.as_secs_f64() {
+            break;
+        }
+    }
+    rustix::fs::syncfs(File::open(folder)?)?;
+    for (role, seconds) in after {
+        let used = seconds - before[&role];
+        *figures.seconds.entry(role).or_default() += used;
+    }
+    figures.samples.push(sample);
+    figures.sent += load.records();
+    note(&format!(
+        "  {name}: {} records in {:.2} s",
+        sample.stored,
+        sample.took.as_secs_f64()
+    ));
+    Ok(())
+}
+
+/// Returns the processor seconds that a system and the clients have used so far, by role.
+fn seconds(system: &dyn System) -> BTreeMap<String, f64> {
+    let mut roles = BTreeMap::from([("clients".to_owned(), own_seconds())]);
+    for (role, process) in system.processes() {
+        *roles.entry(role).or_default() += seconds_with_descendants(process);
+    }
+    roles
+}

@@ -1,0 +1,132 @@
+//! Compares how fast Bailiwick, PostgreSQL and etcd store records on this machine.
+//!
+//! ```text
+//! cargo run --release -p bailiwick-benches --example peers [-- --help]
+//! ```
+//! The program starts all three on the loopback interface, lets them take turns at each job, prints
+//! the results as Markdown tables, and stops them again. It needs Linux, and the packages of
+//! PostgreSQL and etcd. docs/benchmarks.md describes the method.
+
+mod bailiwick;
+mod credentials;
+mod etcd;
+mod jobs;
+mod machine;
+mod postgres;
+mod report;
+mod system;
+
+use std::path::PathBuf;
+use std::process::ExitCode;
+
+use anyhow::Context;
+use bailiwick_benches::service::serve_if_asked;
+use bailiwick_cli::output::note;
+use bailiwick_cli::runtime::shutdown_signal;
+use clap::{Parser, ValueEnum};
+
+use crate::bailiwick::Bailiwick;
+use crate::etcd::Etcd;
+use crate::jobs::{Comparison, Job};
+use crate::postgres::Postgres;
+use crate::system::System;
+
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+
+/// Compares how fast Bailiwick, PostgreSQL and etcd store records on this machine.
+#[derive(Parser)]
+struct Options {
+    /// Run only these jobs.
+    #[arg(long, value_delimiter = ',')]
+    jobs: Vec<Job>,
+    /// Leave these peers out.
+    #[arg(long, value_delimiter = ',')]
+    without: Vec<Peer>,
+    /// Run three short rounds of each job instead of five long ones.
+    #[arg(long)]
+    short: bool,
+    /// The number of records to which the job `growth` fills the stores. On the way to a larger
+    /// number, it also measures at 3 million. The default is 3 million, or 500,000 with `--short`.
+    #[arg(long, value_name = "RECORDS")]
+    grow_to: Option<u64>,
+    /// The folder in which all systems keep their data. It must be on the disk to measure.
+    #[arg(long, default_value = "/var/tmp")]
+    folder: PathBuf,
+    /// The folder with PostgreSQL's programs, if they are not under /usr/lib/postgresql.
+    #[arg(long, value_name = "FOLDER")]
+    postgres: Option<PathBuf>,
+    /// Run Bailiwick's servers from another build of this program, to compare two commits.
+    #[arg(long, value_name = "PROGRAM")]
+    servers: Option<PathBuf>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, ValueEnum)]
+enum Peer {
+    Postgres,
+    Etcd,
+}
+
+fn main() -> ExitCode {
+    if let Some(code) = serve_if_asked() {
+        return code;
+    }
+    match run(&Options::parse()) {
+        Ok(()) => ExitCode::SUCCESS,
+        Err(error) => {
+            note(&format!("{error:#}"));
+            ExitCode::FAILURE
+        }
+    }
+}
+
+/// Runs the comparison on one thread, as `pgbench` does. A signal drops the systems, which stops
+/// their processes and deletes their data.
+fn run(options: &Options) -> anyhow::Result<()> {
+    let runtime = tokio::runtime::Builder::new_current_thread()
+        .enable_all()
+        .build()?;
+    runtime.block_on(async {
+        tokio::select! {
+            biased;
+            () = shutdown_signal(false) => anyhow::bail!("stopped by a signal"),
+            compared = Box::pin(compare(options)) => compared,
+        }
+    })
+}
+
+async fn compare(options: &Options) -> anyhow::Result<()> {
+    let folder = options
+        .folder
+        .canonicalize()
+        .with_context(|| format!("cannot use the folder {}", options.folder.display()))?;
+    let mut systems: Vec<Box<dyn System>> = Vec::new();
+    if !options.without.contains(&Peer::Postgres) {
+        let postgres = Postgres::start(&folder, options.postgres.as_deref())
+            .await
+            .context("cannot start PostgreSQL (`--without postgres` leaves it out)")?;
+        systems.push(Box::new(postgres));
+    }
+    if !options.without.contains(&Peer::Etcd) {
+        let etcd = Etcd::start(&folder)
+            .await
+            .context("cannot start etcd (`--without etcd` leaves it out)")?;
+        systems.push(Box::new(etcd));
+    }
+    let bailiwick = Box::pin(Bailiwick::start(&folder, options.servers.as_deref()))
+        .await
+        .context("cannot start Bailiwick")?;
+    systems.insert(0, Box::new(bailiwick));
+    for system in &systems {
+        note(&format!("{}: {:?}", system.name(), system.processes()));
+    }
+    let usual_size = if options.short { 500_000 } else { 3_000_000 };
+    let mut comparison = Comparison::new(systems, &folder, options.short);
+    for job in Job::value_variants() {
+        if options.jobs.is_empty() || options.jobs.contains(job) {
+            let grow_to = options.grow_to.unwrap_or(usual_size);
+            comparison.run(*job, grow_to).await?;
+        }
+    }
+    report::print(&comparison, &folder).await
+}

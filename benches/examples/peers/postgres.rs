@@ -1,0 +1,265 @@
+//! PostgreSQL with a synchronous standby, TLS and pgcrypto, driven by `pgbench` with prepared
+//! statements. `schema.sql`, `single.sql` and `batch.sql` define its work.
+
+use std::fs::{self, File, OpenOptions};
+use std::io::Write;
+use std::os::unix::fs::chown;
+use std::os::unix::process::CommandExt;
+use std::path::{Path, PathBuf};
+use std::process::{Child, Command, Stdio};
+use std::time::Duration;
+
+use anyhow::{Context, ensure};
+use futures::future::LocalBoxFuture;
+use rustix::process::{Pid, Signal, geteuid, kill_process};
+use tempfile::TempDir;
+
+use crate::credentials::{self, AUTHORITY, CERTIFICATE, KEY, USER};
+use crate::machine::free_ports;
+use crate::system::{Footprint, Load, Sample, System, eventually, output_of};
+
+/// The folder in which Debian and Ubuntu install each version.
+const VERSIONS: &str = "/usr/lib/postgresql";
+
+pub(crate) struct Postgres {
+    programs: PathBuf,
+    /// The user and group that run the programs if this process is root, which PostgreSQL refuses.
+    owner: Option<(u32, u32)>,
+    port: u16,
+    version: String,
+    servers: Vec<(&'static str, Child)>,
+    records: u64,
+    folder: TempDir,
+}
+
+impl Postgres {
+    pub(crate) async fn start(parent: &Path, programs: Option<&Path>) -> anyhow::Result<Self> {
+        let [port, standby_port] = free_ports()?;
+        let mut postgres = Self {
+            programs: match programs {
+                Some(folder) => folder.canonicalize().context("cannot find --postgres")?,
+                None => newest_version()?,
+            },
+            owner: geteuid().is_root().then(unprivileged_user).transpose()?,
+            port,
+            version: String::new(),
+            servers: Vec::new(),
+            records: 0,
+            folder: credentials::create(parent)?,
+        };
+        postgres.create_primary().await?;
+        postgres.serve("primary", port)?;
+        postgres.version = eventually(async || postgres.query("SHOW server_version").await)
+            .await
+            .with_context(|| postgres.log("primary"))?;
+        let copy = "--pgdata=standby --write-recovery-conf --checkpoint=fast --no-sync";
+        output_of(postgres.command("pg_basebackup", copy)).await?;
+        postgres.serve("standby", standby_port)?;
+        eventually(async || postgres.check_standby().await)
+            .await
+            .with_context(|| postgres.log("standby"))?;
+        postgres.query(include_str!("schema.sql")).await?;
+        Ok(postgres)
+    }
+
+    async fn create_primary(&self) -> anyhow::Result<()> {
+        let folder = self.folder.path();
+        fs::write(folder.join("single.sql"), include_str!("single.sql"))?;
+        fs::write(folder.join("batch.sql"), include_str!("batch.sql"))?;
+        if let Some((user, group)) = self.owner {
+            for entry in fs::read_dir(folder)? {
+                chown(entry?.path(), Some(user), Some(group))?;
+            }
+            chown(folder, Some(user), Some(group))?;
+        }
+        let create = format!("--pgdata=primary --username={USER} --locale=C --auth=reject");
+        output_of(self.command("initdb", &create)).await?;
+        let access = ["all", "replication"]
+            .map(|database| format!("hostssl {database} {USER} 127.0.0.1/32 cert\n"));
+        fs::write(folder.join("primary/pg_hba.conf"), access.concat())?;
+        OpenOptions::new()
+            .append(true)
+            .open(folder.join("primary/postgresql.conf"))?
+            .write_all(include_bytes!("postgresql.conf"))?;
+        Ok(())
+    }
+
+    /// Prepares one of PostgreSQL's programs. The environment is cleared, so that the user's own
+    /// settings cannot direct it to another server.
+    fn command(&self, program: &str, arguments: &str) -> Command {
+        let folder = self.folder.path();
+        let mut command = Command::new(self.programs.join(program));
+        command
+            .args(arguments.split_whitespace())
+            .current_dir(folder)
+            .stdin(Stdio::null())
+            .env_clear()
+            .env("PGHOST", "127.0.0.1")
+            .env("PGPORT", self.port.to_string())
+            .env("PGUSER", USER)
+            .env("PGDATABASE", "postgres")
+            .env("PGSSLMODE", "verify-ca")
+            .env("PGSSLROOTCERT", folder.join(AUTHORITY))
+            .env("PGSSLCERT", folder.join(CERTIFICATE))
+            .env("PGSSLKEY", folder.join(KEY));
+        if let Some((user, group)) = self.owner {
+            command.uid(user).gid(group);
+        }
+        command
+    }
+
+    fn serve(&mut self, role: &'static str, port: u16) -> anyhow::Result<()> {
+        let server = self
+            .command("postgres", &format!("-D {role} -p {port}"))
+            .stderr(File::create(self.log_path(role))?)
+            .spawn()
+            .context("cannot run postgres")?;
+        self.servers.push((role, server));
+        Ok(())
+    }
+
+    fn log_path(&self, role: &str) -> PathBuf {
+        self.folder.path().join(format!("{role}.log"))
+    }
+
+    fn log(&self, role: &str) -> String {
+        let log = fs::read_to_string(self.log_path(role)).unwrap_or_default();
+        format!("the log of the {role}:\n{log}")
+    }
+
+    async fn query(&self, sql: &str) -> anyhow::Result<String> {
+        let mut psql = self.command("psql", "--no-psqlrc --no-align --tuples-only --quiet");
+        psql.arg(format!("--command={sql}"));
+        output_of(psql).await
+    }
+
+    async fn number(&self, sql: &str) -> anyhow::Result<u64> {
+        let answer = self.query(sql).await?;
+        answer
+            .parse()
+            .with_context(|| format!("`{sql}` gave `{answer}`"))
+    }
+
+    async fn check_standby(&self) -> anyhow::Result<()> {
+        let sql = "SELECT count(*) FROM pg_stat_replication JOIN pg_stat_ssl USING (pid) \
+                   WHERE sync_state = 'sync' AND ssl";
+        let standbys = self.number(sql).await?;
+        ensure!(standbys == 1, "there is no synchronous standby with TLS");
+        Ok(())
+    }
+
+    /// Returns the number of rows that were inserted into a table. A session reports its rows when
+    /// it ends, so this first waits for those of `pgbench`.
+    async fn inserted(&self, table: &str) -> anyhow::Result<u64> {
+        let sessions = "SELECT count(*) FROM pg_stat_activity WHERE application_name = 'pgbench'";
+        eventually(async || {
+            ensure!(
+                self.number(sessions).await? == 0,
+                "pgbench is still connected"
+            );
+            Ok(())
+        })
+        .await?;
+        let rows = format!("SELECT n_tup_ins FROM pg_stat_user_tables WHERE relname = '{table}'");
+        self.number(&rows).await
+    }
+}
+
+impl System for Postgres {
+    fn name(&self) -> String {
+        let version = self.version.split(' ').next().unwrap_or_default();
+        format!("PostgreSQL {version}")
+    }
+
+    fn processes(&self) -> Vec<(String, u32)> {
+        self.servers
+            .iter()
+            .map(|(role, server)| ((*role).to_owned(), server.id()))
+            .collect()
+    }
+
+    fn records(&self) -> u64 {
+        self.records
+    }
+
+    fn store(&mut self, load: Load) -> LocalBoxFuture<'_, anyhow::Result<Sample>> {
+        Box::pin(async move {
+            let Load {
+                batch,
+                clients,
+                calls,
+            } = load;
+            let (table, script) = match batch {
+                1 => ("plain_records", "single.sql"),
+                _ => ("records", "batch.sql"),
+            };
+            let before = self.inserted(table).await?;
+            let arguments = format!(
+                "--no-vacuum --protocol=prepared --client={clients} --transactions={calls} \
+                 --define=batch={batch} --file={script}"
+            );
+            let report = output_of(self.command("pgbench", &arguments)).await?;
+            let calls_per_second: f64 = report
+                .lines()
+                .filter_map(|line| line.strip_prefix("tps = ")?.split(' ').next()?.parse().ok())
+                .next_back()
+                .with_context(|| format!("pgbench reported no rate:\n{report}"))?;
+            let stored = self.inserted(table).await? - before;
+            if batch > 1 {
+                self.records += stored;
+            }
+            Ok(Sample {
+                stored,
+                took: Duration::from_secs_f64((clients * calls) as f64 / calls_per_second),
+            })
+        })
+    }
+
+    fn footprint(&self) -> LocalBoxFuture<'_, anyhow::Result<Footprint>> {
+        Box::pin(async move {
+            Ok(Footprint {
+                data_bytes: self
+                    .number("SELECT pg_total_relation_size('records')")
+                    .await?,
+                log_bytes: self.number("SELECT sum(size) FROM pg_ls_waldir()").await?,
+            })
+        })
+    }
+}
+
+impl Drop for Postgres {
+    /// Asks for an immediate shutdown. Unlike SIGKILL, it also frees the shared memory.
+    fn drop(&mut self) {
+        for (_, server) in &mut self.servers {
+            if kill_process(Pid::from_child(server), Signal::QUIT).is_ok() {
+                let _ = server.wait();
+            }
+        }
+    }
+}
+
+/// Returns the folder with the programs of the newest installed version.
+fn newest_version() -> anyhow::Result<PathBuf> {
+    fs::read_dir(VERSIONS)
+        .into_iter()
+        .flatten()
+        .filter_map(|entry| entry.ok()?.file_name().to_str()?.parse::<u32>().ok())
+        .map(|version| (version, PathBuf::from(format!("{VERSIONS}/{version}/bin"))))
+        .filter(|(_, programs)| programs.join("postgres").exists())
+        .max()
+        .map(|(_, programs)| programs)
+        .context("install the package postgresql, or name its programs' folder with --postgres")
+}
+
+/// Returns the user and group ids of the account `postgres`, or else of `nobody`.
+fn unprivileged_user() -> anyhow::Result<(u32, u32)> {
+    let accounts = fs::read_to_string("/etc/passwd")?;
+    let ids = |name: &str| -> Option<(u32, u32)> {
+        let line = accounts.lines().find_map(|line| line.strip_prefix(name))?;
+        let mut fields = line.split(':').skip(1);
+        Some((fields.next()?.parse().ok()?, fields.next()?.parse().ok()?))
+    };
+    ids("postgres:")
+        .or_else(|| ids("nobody:"))
+        .context("PostgreSQL does not run as root, and there is no account `postgres` or `nobody`")
+}

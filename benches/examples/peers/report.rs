@@ -1,0 +1,138 @@
+//! Prints the results as Markdown tables, in the form that docs/benchmarks.md uses.
+#![allow(clippy::print_stdout, reason = "a measurement prints its figures")]
+
+use std::path::Path;
+
+use crate::jobs::{Comparison, Figures, Job, Row};
+use crate::machine;
+
+pub(crate) async fn print(comparison: &Comparison, folder: &Path) -> anyhow::Result<()> {
+    let names: Vec<String> = comparison.systems.iter().map(|one| one.name()).collect();
+    let rows = &comparison.rows;
+    println!(
+        "Processor: {}. Disk: {}.",
+        machine::processor(),
+        machine::disk(folder)
+    );
+    if cfg!(debug_assertions) {
+        println!("This build is not optimised, so its figures mean nothing. Add --release.");
+    }
+    print_rates(&names, rows);
+    print_growth(rows);
+    print_processor_time(&names, rows);
+    print_head(&[
+        "System",
+        "Records",
+        "Bytes per record and node",
+        "With the write-ahead log",
+    ]);
+    for system in &comparison.systems {
+        let records = system.records();
+        if records > 0 {
+            let footprint = system.footprint().await?;
+            let each = |bytes: u64| grouped(bytes as f64 / records as f64);
+            print_line(&[
+                system.name(),
+                grouped(records as f64),
+                each(footprint.data_bytes),
+                each(footprint.data_bytes + footprint.log_bytes),
+            ]);
+        }
+    }
+    print_head(&["After the job", "A vault's memory", "Its peak so far"]);
+    for row in rows {
+        let [now, peak] = row.vault_megabytes.map(|size| format!("{size:.0} MB"));
+        print_line(&[row.title.clone(), now, peak]);
+    }
+    Ok(())
+}
+
+fn print_rates(names: &[String], rows: &[Row]) {
+    let mut head = vec!["Records a second", names[0].as_str()];
+    head.extend(names[1..].iter().flat_map(|peer| [peer.as_str(), "Ratio"]));
+    print_head(&head);
+    for row in rows {
+        let ours = row.figures[0].rate().unwrap_or_default();
+        let mut cells = vec![row.title.clone(), grouped(ours)];
+        for theirs in row.figures[1..].iter().map(Figures::rate) {
+            cells.push(theirs.map(grouped).unwrap_or_default());
+            cells.push(
+                theirs
+                    .map(|rate| format!("{:.2}", ours / rate))
+                    .unwrap_or_default(),
+            );
+        }
+        print_line(&cells);
+    }
+}
+
+/// Compares Bailiwick's rate in each large store with its rate in the small one.
+fn print_growth(rows: &[Row]) {
+    let small = rows.iter().find(|row| row.job == Job::Batches1000);
+    let Some(small) = small.and_then(|row| row.figures[0].rate()) else {
+        return;
+    };
+    for row in rows.iter().filter(|row| row.job == Job::Growth) {
+        let share = row.figures[0].rate().unwrap_or_default() / small;
+        println!(
+            "\n{}: {share:.2} of Bailiwick's rate at 100,000.",
+            row.title
+        );
+    }
+}
+
+fn print_processor_time(names: &[String], rows: &[Row]) {
+    print_head(&[
+        "Job",
+        "System",
+        "µs per record",
+        "By process",
+        "Slowest and fastest round",
+        "Not stored",
+    ]);
+    for row in rows {
+        for (name, figures) in names.iter().zip(&row.figures) {
+            let stored = figures.stored();
+            if stored == 0 {
+                continue;
+            }
+            let micros = |seconds: f64| format!("{:.1}", seconds * 1e6 / stored as f64);
+            let parts: Vec<String> = figures
+                .seconds
+                .iter()
+                .map(|(role, seconds)| format!("{role} {}", micros(*seconds)))
+                .collect();
+            let slowest = figures.rates().into_iter().fold(f64::MAX, f64::min);
+            let fastest = figures.rates().into_iter().fold(0.0, f64::max);
+            print_line(&[
+                row.title.clone(),
+                name.clone(),
+                micros(figures.seconds.values().sum()),
+                parts.join(", "),
+                format!("{} to {}", grouped(slowest), grouped(fastest)),
+                figures.sent.saturating_sub(stored).to_string(),
+            ]);
+        }
+    }
+}
+
+fn print_head(titles: &[&str]) {
+    println!(
+        "\n| {} |\n|{}",
+        titles.join(" | "),
+        "---|".repeat(titles.len())
+    );
+}
+
+fn print_line(cells: &[String]) {
+    println!("| {} |", cells.join(" | "));
+}
+
+/// Rounds a number, and separates its thousands with commas.
+fn grouped(number: f64) -> String {
+    let mut text = format!("{number:.0}");
+    for at in (1..text.len().saturating_sub(2)).rev().step_by(3) {
+        text.insert(at, ',');
+    }
+    text
+}

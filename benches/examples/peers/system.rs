@@ -1,0 +1,122 @@
+//! The interface through which the benchmark drives each of the compared systems.
+
+use std::time::{Duration, Instant};
+
+use anyhow::{Context, ensure};
+use futures::future::LocalBoxFuture;
+
+/// How long a system may take to start.
+const START_TIMEOUT: Duration = Duration::from_secs(60);
+
+/// The work of one round. Each client has its own connection, and makes one call at a time.
+#[derive(Clone, Copy)]
+pub(crate) struct Load {
+    /// The number of records in a call.
+    pub(crate) batch: usize,
+    pub(crate) clients: usize,
+    /// The number of calls that each client makes.
+    pub(crate) calls: usize,
+}
+
+impl Load {
+    /// Creates a load of at least `records` records.
+    pub(crate) fn new(batch: usize, clients: usize, records: u64) -> Self {
+        Self {
+            batch,
+            clients,
+            calls: (records as usize).div_ceil(batch * clients),
+        }
+    }
+
+    pub(crate) fn records(self) -> u64 {
+        (self.batch * self.clients * self.calls) as u64
+    }
+}
+
+/// The result of one round.
+#[derive(Clone, Copy)]
+pub(crate) struct Sample {
+    /// The number of records that the system reported as newly stored.
+    pub(crate) stored: u64,
+    /// The time of the round, without connecting.
+    pub(crate) took: Duration,
+}
+
+/// The disk space that one node of a system uses.
+pub(crate) struct Footprint {
+    pub(crate) data_bytes: u64,
+    /// The size of the write-ahead log.
+    pub(crate) log_bytes: u64,
+}
+
+/// A running, replicated system. Dropping it stops its processes and deletes its data.
+pub(crate) trait System {
+    /// Returns the product's name and version.
+    fn name(&self) -> String;
+
+    /// Returns the role and id of each server process. Processes of one role are added up.
+    fn processes(&self) -> Vec<(String, u32)>;
+
+    /// Returns the number of records in the store that batches go to.
+    fn records(&self) -> u64;
+
+    /// Returns whether the system takes part in the job `growth`.
+    fn grows(&self) -> bool {
+        true
+    }
+
+    /// Generates and stores new records.
+    fn store(&mut self, load: Load) -> LocalBoxFuture<'_, anyhow::Result<Sample>>;
+
+    /// Measures the disk space that the [`System::records`] take.
+    fn footprint(&self) -> LocalBoxFuture<'_, anyhow::Result<Footprint>>;
+}
+
+/// Runs all clients at once. Each returns the number of records that it has stored.
+pub(crate) async fn timed(
+    clients: impl Iterator<Item = impl Future<Output = anyhow::Result<u64>>>,
+) -> anyhow::Result<Sample> {
+    let begun = Instant::now();
+    // Unlike `try_join_all`, this polls only the clients that have an answer.
+    let clients: futures::stream::FuturesUnordered<_> = clients.collect();
+    let stored: Vec<u64> = futures::TryStreamExt::try_collect(clients).await?;
+    Ok(Sample {
+        stored: stored.iter().sum(),
+        took: begun.elapsed(),
+    })
+}
+
+/// Repeats `attempt` until it succeeds, and returns its last error after a minute.
+pub(crate) async fn eventually<T>(
+    attempt: impl AsyncFn() -> anyhow::Result<T>,
+) -> anyhow::Result<T> {
+    let attempts = async {
+        let begun = Instant::now();
+        loop {
+            let result = attempt().await;
+            if result.is_ok() || begun.elapsed() > START_TIMEOUT {
+                return result;
+            }
+            tokio::time::sleep(Duration::from_millis(200)).await;
+        }
+    };
+    tokio::time::timeout(2 * START_TIMEOUT, attempts)
+        .await
+        .context("no answer")?
+}
+
+/// Runs a program to its end, and returns its output.
+pub(crate) async fn output_of(command: std::process::Command) -> anyhow::Result<String> {
+    let program = command.get_program().to_string_lossy().into_owned();
+    let output = tokio::process::Command::from(command)
+        .kill_on_drop(true)
+        .output()
+        .await
+        .with_context(|| format!("cannot run {program}"))?;
+    ensure!(
+        output.status.success(),
+        "{program} failed: {}",
+        String::from_utf8_lossy(&output.stderr).trim()
+    );
+    Ok(String::from_utf8_lossy(&output.stdout).trim().to_owned())
+}
