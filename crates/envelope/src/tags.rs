@@ -113,6 +113,8 @@ tags! {
         Search = "search",
         /// A record's search token.
         SearchToken = "token",
+        /// A code, a digest or a shared key of the set-up.
+        Setup = "setup",
     }
 }
 
@@ -202,6 +204,8 @@ tags! {
         Signers = "signers",
         /// An operator or a service signs a command.
         Command = "command",
+        /// A card, a roster or a bundle of the set-up.
+        Setup = "setup",
     }
 }
 
@@ -242,6 +246,8 @@ tags! {
         Resupply = "resupply",
         /// Sealed documents for a member.
         Documents = "documents",
+        /// The shared keys of the set-up, for an organisation or one of its members.
+        Setup = "setup",
     }
 }
 
@@ -355,12 +361,13 @@ mod tests {
             "cert period ctx hb sid edgecert lp alpha x leaf man req selection recipient commit salt \
              checklist policy hold holdorder update command document order files findings partition \
              authority contact receipt user stored tombstone record identifier credential challenge search \
-             token"
+             token setup"
         );
         assert_eq!(
             signatures.join(" "),
             "cert offer hdr man ok complaint approve rel refuse erase erased roster resupply hold \
-             capsules order validate statement assess panel continue change issued second signers command"
+             capsules order validate statement assess panel continue change issued second signers command \
+             setup"
         );
         assert_eq!(
             macs,
@@ -368,7 +375,7 @@ mod tests {
                 "com", "root", "blk", "next", "rho", "prf", "hold", "user", "record", "search"
             ]
         );
-        assert_eq!(hpke, ["part", "rel", "resupply", "documents"]);
+        assert_eq!(hpke, ["part", "rel", "resupply", "documents", "setup"]);
         assert_eq!(MacTag::Value.bytes(), *b"prf\0\0\0\0\0");
         let as_hash = hash(HashTag::Certificate, |_| {});
         assert_ne!(as_hash, signature_hash(SignatureTag::Certificate, |_| {}));

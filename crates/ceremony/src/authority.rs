@@ -1,0 +1,217 @@
+//! An organisation's certificate authority, which issues TLS certificates and revocation lists.
+//!
+//! The authority takes only the public key from a signing request. It sets the name and all
+//! extensions itself.
+
+use std::ops::Range;
+
+use bailiwick_envelope::sha256;
+use bailiwick_types::{Digest, Identity, Timestamp};
+use rcgen::{
+    BasicConstraints, CertificateParams, CertificateRevocationListParams,
+    CertificateSigningRequestParams, DnType, ExtendedKeyUsagePurpose, IsCa, Issuer, KeyIdMethod,
+    KeyPair, KeyUsagePurpose, RevokedCertParams, SanType,
+};
+use time::OffsetDateTime;
+use x509_parser::pem::Pem;
+use x509_parser::prelude::{CertificateRevocationList, FromDer};
+use zeroize::Zeroizing;
+
+use crate::error::{CeremonyError, require};
+
+/// A certificate authority with its private key.
+pub struct Authority {
+    issuer: Issuer<'static, KeyPair>,
+    certificate: String,
+}
+
+impl Authority {
+    /// Creates a certificate authority with a new key.
+    ///
+    /// # Errors
+    /// Fails if the TLS library cannot make the key or the certificate.
+    pub fn create(title: &str, validity: Range<Timestamp>) -> Result<Self, CeremonyError> {
+        let mut params = CertificateParams::default();
+        params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
+        params.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::CrlSign];
+        params.distinguished_name.push(DnType::CommonName, title);
+        params.not_before = date(validity.start)?;
+        params.not_after = date(validity.end)?;
+        let key = KeyPair::generate()?;
+        Ok(Self {
+            certificate: params.self_signed(&key)?.pem(),
+            issuer: Issuer::new(params, key),
+        })
+    }
+
+    /// Loads a certificate authority from its certificate and its private key, both as PEM.
+    ///
+    /// # Errors
+    /// Fails if either cannot be parsed.
+    pub fn load(certificate: &str, key: &str) -> Result<Self, CeremonyError> {
+        Ok(Self {
+            issuer: Issuer::from_ca_cert_pem(certificate, KeyPair::from_pem(key)?)?,
+            certificate: certificate.to_owned(),
+        })
+    }
+
+    /// Returns the authority's own certificate, as PEM.
+    pub fn certificate(&self) -> &str {
+        &self.certificate
+    }
+
+    /// Returns the authority's private key, as PEM.
+    pub fn private_key(&self) -> Zeroizing<String> {
+        Zeroizing::new(self.issuer.key().serialize_pem())
+    }
+
+    /// Issues a certificate for the key in a signing request. Returns it as PEM, with the SHA-256 of
+    /// its DER encoding. `hosts` are the DNS names and IP addresses that other programs check.
+    ///
+    /// # Errors
+    /// Fails if the request is not signed by its own key, or a host name is invalid.
+    pub fn issue(
+        &self,
+        identity: &Identity,
+        hosts: &[&str],
+        request: &str,
+        serial: u64,
+        validity: Range<Timestamp>,
+    ) -> Result<(String, Digest), CeremonyError> {
+        let key = CertificateSigningRequestParams::from_pem(request)?.public_key;
+        let hosts: Vec<String> = hosts.iter().map(|host| (*host).to_owned()).collect();
+        let mut params = CertificateParams::new(hosts)?;
+        params
+            .subject_alt_names
+            .insert(0, SanType::URI(identity.to_string().try_into()?));
+        params
+            .distinguished_name
+            .push(DnType::CommonName, identity.id.as_str());
+        params.serial_number = Some(serial.into());
+        // Strict verifiers, such as Python 3.13, need this extension.
+        params.use_authority_key_identifier_extension = true;
+        params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
+        params.extended_key_usages = vec![
+            ExtendedKeyUsagePurpose::ServerAuth,
+            ExtendedKeyUsagePurpose::ClientAuth,
+        ];
+        params.not_before = date(validity.start)?;
+        params.not_after = date(validity.end)?;
+        let certificate = params.signed_by(&key, &self.issuer)?;
+        Ok((certificate.pem(), sha256(certificate.der())))
+    }
+
+    /// Signs a revocation list, and returns it as PEM. `revoked` has the serial number and the time
+    /// of each revocation.
+    ///
+    /// # Errors
+    /// Fails if the validity is empty.
+    pub fn revocation_list(
+        &self,
+        number: u64,
+        revoked: impl IntoIterator<Item = (u64, Timestamp)>,
+        validity: Range<Timestamp>,
+    ) -> Result<String, CeremonyError> {
+        let mut revoked_certs = Vec::new();
+        for (serial, at) in revoked {
+            revoked_certs.push(RevokedCertParams {
+                serial_number: serial.into(),
+                revocation_time: date(at)?,
+                reason_code: None,
+                invalidity_date: None,
+            });
+        }
+        let params = CertificateRevocationListParams {
+            this_update: date(validity.start)?,
+            next_update: date(validity.end)?,
+            crl_number: number.into(),
+            issuing_distribution_point: None,
+            revoked_certs,
+            key_identifier_method: KeyIdMethod::Sha256,
+        };
+        Ok(params.signed_by(&self.issuer)?.pem()?)
+    }
+}
+
+/// Generates a private TLS key, as PEM.
+///
+/// # Errors
+/// Fails if the TLS library cannot make a key.
+pub fn new_tls_key() -> Result<Zeroizing<String>, CeremonyError> {
+    Ok(Zeroizing::new(KeyPair::generate()?.serialize_pem()))
+}
+
+/// Returns a signing request for a private TLS key, both as PEM.
+///
+/// # Errors
+/// Fails if the key cannot be parsed.
+pub fn signing_request(key: &str, name: &str) -> Result<String, CeremonyError> {
+    let mut params = CertificateParams::default();
+    params.distinguished_name.push(DnType::CommonName, name);
+    Ok(params.serialize_request(&KeyPair::from_pem(key)?)?.pem()?)
+}
+
+/// Checks that a signing request is signed by its own key.
+pub(crate) fn check_request(request: &str) -> Result<(), CeremonyError> {
+    CertificateSigningRequestParams::from_pem(request)?;
+    Ok(())
+}
+
+/// Returns the subject names of the certificates in a PEM text.
+///
+/// # Errors
+/// Fails if the text has no certificate, or has anything else, such as a private key.
+pub(crate) fn subjects(authorities: &str) -> Result<Vec<Vec<u8>>, CeremonyError> {
+    blocks(authorities, "CERTIFICATE")?
+        .iter()
+        .map(|block| {
+            let certificate = block.parse_x509().map_err(unreadable)?;
+            Ok(certificate.subject().as_raw().to_vec())
+        })
+        .collect()
+}
+
+/// Checks that each revocation list is signed by one of the authorities. A list under the other
+/// organisation's name could otherwise lock that organisation out.
+pub(crate) fn check_lists(lists: &str, authorities: &str) -> Result<(), CeremonyError> {
+    let authorities = blocks(authorities, "CERTIFICATE")?;
+    for block in blocks(lists, "X509 CRL")? {
+        let (_, list) = CertificateRevocationList::from_der(&block.contents).map_err(unreadable)?;
+        let is_own = authorities.iter().any(|block| {
+            block.parse_x509().is_ok_and(|authority| {
+                authority.subject().as_raw() == list.issuer().as_raw()
+                    && list.verify_signature(authority.public_key()).is_ok()
+            })
+        });
+        require!(
+            is_own,
+            "a revocation list is not signed by the organisation's certificate authority"
+        );
+    }
+    Ok(())
+}
+
+/// Parses a PEM text whose blocks must all have the given label.
+fn blocks(text: &str, label: &str) -> Result<Vec<Pem>, CeremonyError> {
+    /// The most certificates or lists that one organisation needs, with room for a changeover.
+    const MOST: usize = 16;
+    let blocks: Vec<Pem> = Pem::iter_from_buffer(text.as_bytes())
+        .take(MOST + 1)
+        .collect::<Result<_, _>>()
+        .map_err(unreadable)?;
+    let expected = format!("-----BEGIN {label}-----");
+    require!(
+        (1..=MOST).contains(&blocks.len()) && text.matches(&expected).count() == blocks.len(),
+        "expected 1 to {MOST} PEM blocks of the type {label}, and no others"
+    );
+    Ok(blocks)
+}
+
+fn unreadable(error: impl ToString) -> CeremonyError {
+    CeremonyError::Certificate(error.to_string())
+}
+
+fn date(at: Timestamp) -> Result<OffsetDateTime, CeremonyError> {
+    let seconds = i64::try_from(at.seconds()).map_err(unreadable)?;
+    OffsetDateTime::from_unix_timestamp(seconds).map_err(unreadable)
+}

@@ -1,0 +1,191 @@
+//! A bundle: the one file that an organisation signs for all of its own machines. It is public.
+//!
+//! Each machine unpacks it into these files:
+//!
+//! ```text
+//! tls/certificate.pem                   the machine's own certificate
+//! tls/workflow.pem, legal-review.pem    the certificate authorities of both organisations
+//! tls/revocations.pem                   their revocation lists
+//! keys/pseudonym-<CODE>.key, record.key the shared keys, for the roles that need them
+//! keys/<recipient>.card.toml            the recipients that a request may name
+//! policies/<CODE>.toml, register.toml, trust.toml
+//! ```
+
+use std::collections::BTreeMap;
+
+use bailiwick_envelope::{IdentityKey, SigningKey};
+use bailiwick_threshold::DecapsulationKey;
+use bailiwick_types::{Digest, Name};
+use serde::{Deserialize, Serialize};
+use zeroize::Zeroizing;
+
+use crate::card::Kind;
+use crate::error::{CeremonyError, invalid, require};
+use crate::roster::{Member, Roster, Rosters};
+use crate::shared_keys::SharedKeys;
+use crate::signed::Document;
+
+/// Everything that an organisation's machines need, apart from their own private keys.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Bundle {
+    /// The text of the organisation's trust file.
+    pub trust: String,
+    /// The text of the organisation's register of authorities.
+    pub register: Option<String>,
+    /// Each member's certificate, as PEM. It is empty if the organisation has its own issuer.
+    pub certificates: BTreeMap<Name, String>,
+    /// The shared keys of each member that needs some, sealed to that member.
+    pub sealed_keys: BTreeMap<Name, String>,
+    /// The organisation's own roster.
+    pub own: Roster,
+    /// The roster that it has accepted from the other organisation.
+    pub peer: Roster,
+}
+
+/// One file of an unpacked bundle.
+pub struct UnpackedFile {
+    /// The path within the unpacked folder.
+    pub path: String,
+    /// The file's content.
+    pub content: Zeroizing<String>,
+}
+
+impl Bundle {
+    /// Returns the bundle's file.
+    ///
+    /// # Errors
+    /// Fails if the file would be too large.
+    pub fn sign(&self, key: &SigningKey) -> Result<String, CeremonyError> {
+        Document::Bundle.sign(self, key)
+    }
+
+    /// Parses a bundle's file. `organisation` is the key that the machine has accepted. Without it,
+    /// the caller must compare the [organisation's code](Roster::code) before it uses the bundle.
+    ///
+    /// # Errors
+    /// Fails if the file is not a bundle, was changed, or is signed by another organisation.
+    pub fn verify(text: &str, organisation: Option<IdentityKey>) -> Result<Self, CeremonyError> {
+        let bundle: Self = Document::Bundle.verify(text, |bundle: &Self| bundle.own.key)?;
+        if organisation.is_some_and(|key| key != bundle.own.key) {
+            return Err(CeremonyError::OtherSigner(Document::Bundle));
+        }
+        Ok(bundle)
+    }
+
+    /// Checks that this bundle may replace the one that a machine has accepted.
+    ///
+    /// # Errors
+    /// Fails if it is another bundle, and its version is not higher.
+    pub fn check_follows(&self, accepted: &Self) -> Result<(), CeremonyError> {
+        if self.version() > accepted.version() || self == accepted {
+            return Ok(());
+        }
+        Err(CeremonyError::PlayedBack {
+            document: Document::Bundle,
+            version: self.version(),
+            accepted: accepted.version(),
+        })
+    }
+
+    /// Returns the bundle's version, which rises with every bundle of the organisation.
+    pub fn version(&self) -> u64 {
+        self.own.version
+    }
+
+    /// Returns both rosters.
+    pub fn rosters(&self) -> Rosters<'_> {
+        Rosters::new(&self.own, &self.peer)
+    }
+
+    /// Finds a machine's own entry.
+    ///
+    /// # Errors
+    /// Fails if the organisation has not admitted this name with this key.
+    pub fn member(&self, name: &Name, identity: IdentityKey) -> Result<&Member, CeremonyError> {
+        let organisation = &self.own.organisation;
+        let member = (self.own.member(name))
+            .ok_or_else(|| invalid(format!("{name} is not in the roster of {organisation}")))?;
+        require!(
+            member.card.identity == identity,
+            "{organisation} has admitted another card with the name {name}"
+        );
+        Ok(member)
+    }
+
+    /// Returns the revocation lists of both organisations. TLS needs a list for every authority, so
+    /// there are none unless both organisations have one.
+    pub fn revocations(&self) -> Option<String> {
+        let own = self.own.revocations.as_ref()?.trim_end();
+        Some(format!("{own}\n{}", self.peer.revocations.as_ref()?))
+    }
+
+    /// Returns a member's files. The trust file comes last, because services reload when it changes.
+    ///
+    /// # Errors
+    /// Fails if the member needs shared keys, and `key` does not open them.
+    pub fn unpack(
+        &self,
+        member: &Member,
+        key: Option<&DecapsulationKey>,
+    ) -> Result<Vec<UnpackedFile>, CeremonyError> {
+        let name = &member.card.name;
+        let rosters = self.rosters();
+        let mut files = Vec::new();
+        let mut add = |path: &str, content: Option<String>| {
+            files.extend(content.map(|content| UnpackedFile {
+                path: path.to_owned(),
+                content: Zeroizing::new(content),
+            }));
+        };
+        for roster in rosters.both() {
+            let path = format!("tls/{}.pem", roster.committee);
+            add(&path, Some(roster.authority.clone()));
+        }
+        add("tls/revocations.pem", self.revocations());
+        add("tls/certificate.pem", self.certificates.get(name).cloned());
+        let keys = match self.sealed_keys.get(name).zip(key) {
+            Some((sealed, key)) => SharedKeys::open(sealed, name, key)?,
+            None => SharedKeys::default(),
+        };
+        for (path, digest) in rosters.shared_keys_of(member.card.kind) {
+            add(&path, Some(hex::encode(keys.key(&digest)?) + "\n"));
+        }
+        for recipient in rosters.provider.all(Kind::Recipient) {
+            let card = recipient.card.encryption.as_ref().map(|key| {
+                format!(
+                    "name = \"{}\"\ncertificate = \"{}\"\nkey = \"{}\"\n",
+                    recipient.card.name,
+                    recipient.certificate,
+                    hex::encode(key.0.as_bytes())
+                )
+            });
+            add(&format!("keys/{}.card.toml", recipient.card.name), card);
+        }
+        for served in &rosters.provider.jurisdictions {
+            let path = format!("policies/{}.toml", served.code);
+            add(&path, Some(served.policy.clone()));
+        }
+        add("register.toml", self.register.clone());
+        add("trust.toml", Some(self.trust.clone()));
+        Ok(files)
+    }
+}
+
+impl Rosters<'_> {
+    /// Returns the path and the digest of each shared key that a role gets.
+    pub(crate) fn shared_keys_of(self, kind: Kind) -> Vec<(String, Digest)> {
+        let provider = self.provider;
+        let record = (provider.record_key)
+            .filter(|_| kind == Kind::Edge)
+            .map(|digest| ("keys/record.key".to_owned(), digest));
+        (provider.jurisdictions.iter())
+            .filter(|_| kind.has_pseudonym_keys())
+            .filter_map(|served| {
+                let digest = provider.pseudonym_keys.get(&served.code)?;
+                Some((format!("keys/pseudonym-{}.key", served.code), *digest))
+            })
+            .chain(record)
+            .collect()
+    }
+}

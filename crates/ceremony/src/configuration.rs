@@ -1,0 +1,247 @@
+//! Generates a service's configuration, or a person's profile, from a bundle. docs/configuration.md
+//! describes the keys.
+
+use std::collections::BTreeMap;
+use std::net::SocketAddr;
+use std::path::{Path, PathBuf};
+
+use bailiwick_types::{Jurisdiction, Name};
+use serde_json::{Value, json};
+
+use crate::bundle::Bundle;
+use crate::card::Kind;
+use crate::error::{CeremonyError, invalid};
+use crate::roster::Member;
+
+/// The places of a machine's files, as its configuration names them.
+#[derive(Clone, Debug)]
+pub struct Paths {
+    /// The service's data folder.
+    pub data: PathBuf,
+    /// The folder of the unpacked bundle.
+    pub unpacked: PathBuf,
+    /// The private identity key.
+    pub identity_key: PathBuf,
+    /// The private encryption key.
+    pub encryption_key: PathBuf,
+    /// The key that encrypts an approver's other keys on disk.
+    pub wrapping_key: PathBuf,
+    /// The private TLS key.
+    pub tls_key: PathBuf,
+    /// The TLS certificate, if it comes from the organisation's own issuer.
+    pub own_certificate: PathBuf,
+}
+
+/// Generates the configuration or profile of one member.
+#[derive(Clone, Copy, Debug)]
+pub struct Generator<'a> {
+    /// The bundle of the member's organisation.
+    pub bundle: &'a Bundle,
+    /// The member.
+    pub member: &'a Member,
+    /// The places of the member's files.
+    pub paths: &'a Paths,
+}
+
+impl Generator<'_> {
+    /// Returns the configuration of a service, or the profile of any other member.
+    ///
+    /// # Errors
+    /// Fails if a value cannot be written as TOML.
+    pub fn configuration(self) -> Result<toml::Table, CeremonyError> {
+        let card = &self.member.card;
+        let (port, own) = match card.kind {
+            Kind::Vault => (7421, self.vault()),
+            Kind::Approver => (7431, self.approver()),
+            Kind::Edge => (7401, self.edge()),
+            Kind::Desk => (7421, self.desk()),
+            _ => return self.profile(),
+        };
+        let service = json!({
+            "data": text(&self.paths.data),
+            "health": format!("127.0.0.1:{port}"),
+            "listen": card.address.as_deref().map(listen),
+            "trust_signer": (card.kind != Kind::Vault).then_some(self.bundle.own.key),
+        });
+        table([self.common(), service, own])
+    }
+
+    /// Returns the member's profile for the command line.
+    ///
+    /// # Errors
+    /// Fails if a value cannot be written as TOML.
+    pub fn profile(self) -> Result<toml::Table, CeremonyError> {
+        let Member { card, slot, .. } = self.member;
+        let key = text(&self.paths.identity_key);
+        let own = match card.kind {
+            Kind::Operator | Kind::Desk => json!({"signing_key": key}),
+            Kind::Clerk => json!({"signing_key": key, "caseworker_key": key}),
+            Kind::Recipient => json!({"recipient_key": text(&self.paths.encryption_key)}),
+            Kind::Panel => json!({"panel": {"seat": slot, "key": key}}),
+            Kind::Reviewer => json!({"reviewer": {
+                "role": self.bundle.own.committee,
+                "slot": slot,
+                "person": card.name,
+                "key": key,
+            }}),
+            Kind::Backend => {
+                let edge = (self.bundle.own.all(Kind::Edge))
+                    .find_map(|edge| edge.card.address.as_ref())
+                    .map(|address| format!("https://{address}"));
+                json!({"edge": edge, "seeds": null, "trust": null})
+            }
+            Kind::Vault | Kind::Approver | Kind::Edge | Kind::Auditor => json!({}),
+        };
+        let has_policies = matches!(card.kind, Kind::Operator | Kind::Desk | Kind::Clerk);
+        let writes_letters = matches!(card.kind, Kind::Recipient | Kind::Desk | Kind::Clerk);
+        let profile = json!({
+            "jurisdiction": self.codes().first(),
+            "policies": has_policies.then(|| self.unpacked("policies")),
+            "register": self.register().filter(|_| writes_letters),
+        });
+        table([self.common(), profile, own])
+    }
+
+    fn common(self) -> Value {
+        let card = &self.member.card;
+        let seeds: Vec<String> = (self.bundle.rosters().provider.vaults().into_iter())
+            .map(|vault| vault.address)
+            .collect();
+        let pseudonym_keys: BTreeMap<Jurisdiction, String> = (self.codes().into_iter())
+            .map(|code| (code, self.unpacked(&format!("keys/pseudonym-{code}.key"))))
+            .collect();
+        json!({
+            "name": card.name,
+            "trust_domain": self.bundle.own.trust_domain,
+            "seeds": seeds,
+            "trust": self.unpacked("trust.toml"),
+            "pseudonym_keys": card.kind.has_pseudonym_keys().then_some(pseudonym_keys),
+            "tls": self.tls(),
+        })
+    }
+
+    /// Each organisation's authority vouches only for that organisation's roles.
+    fn tls(self) -> Value {
+        let certificate = if self.bundle.certificates.contains_key(&self.member.card.name) {
+            self.unpacked("tls/certificate.pem")
+        } else {
+            text(&self.paths.own_certificate)
+        };
+        let mut tls = json!({
+            "certificate": certificate,
+            "key": text(&self.paths.tls_key),
+            "authorities": self.unpacked("tls/workflow.pem"),
+            "families": [
+                {"roles": ["reviewer"], "authorities": self.unpacked("tls/workflow.pem")},
+                {
+                    "roles": ["approver-legal-review", "reviewer"],
+                    "authorities": self.unpacked("tls/legal-review.pem"),
+                },
+            ],
+        });
+        if self.bundle.revocations().is_some() {
+            tls["revocations"] = json!(self.unpacked("tls/revocations.pem"));
+        }
+        tls
+    }
+
+    fn vault(self) -> Value {
+        json!({
+            "node": self.member.node,
+            "region": self.member.card.region,
+            "seeds": self.bundle.own.vaults(),
+            "trust": null,
+        })
+    }
+
+    fn approver(self) -> Value {
+        json!({
+            "role": self.bundle.own.committee,
+            "slot": self.member.slot,
+            "organisation": self.bundle.own.organisation,
+            "identity_key": text(&self.paths.identity_key),
+            "wrapping": {"key-file": text(&self.paths.wrapping_key)},
+            "jurisdictions": self.codes(),
+            "least_days": 30,
+        })
+    }
+
+    fn edge(self) -> Value {
+        json!({
+            "signing_key": text(&self.paths.identity_key),
+            "record_key": self.unpacked("keys/record.key"),
+            "unknown": self.codes().first(),
+            "opaque_accounts": true,
+        })
+    }
+
+    fn desk(self) -> Value {
+        let provider = &self.bundle.own;
+        let callers: Vec<&Name> = (provider.members.iter().map(|one| &one.card))
+            .filter(|card| card.calls_desk || matches!(card.kind, Kind::Clerk | Kind::Panel))
+            .map(|card| &card.name)
+            .chain(&provider.clerks)
+            .collect();
+        let recipients: Vec<String> = (provider.all(Kind::Recipient))
+            .map(|one| self.unpacked(&format!("keys/{}.card.toml", one.card.name)))
+            .collect();
+        json!({
+            "callers": callers,
+            "recipients": recipients,
+            "policies": self.unpacked("policies"),
+            "register": self.register(),
+            "signing_key": text(&self.paths.identity_key),
+        })
+    }
+
+    fn codes(self) -> Vec<Jurisdiction> {
+        (self.bundle.rosters().provider.jurisdictions.iter())
+            .map(|served| served.code)
+            .collect()
+    }
+
+    fn register(self) -> Option<String> {
+        (self.bundle.register.is_some()).then(|| self.unpacked("register.toml"))
+    }
+
+    fn unpacked(self, path: &str) -> String {
+        text(&self.paths.unpacked.join(path))
+    }
+}
+
+/// Applies a file's own keys to generated ones. An own key replaces the generated one whole, except
+/// that the keys of `[tls]` are replaced one by one.
+pub fn overlay(generated: &mut toml::Table, own: toml::Table) {
+    for (key, value) in own {
+        match (generated.get_mut(&key), value) {
+            (Some(toml::Value::Table(tls)), toml::Value::Table(own)) if key == "tls" => {
+                tls.extend(own);
+            }
+            (_, value) => {
+                generated.insert(key, value);
+            }
+        }
+    }
+}
+
+/// Returns the address on which a service listens, given the one at which others reach it.
+fn listen(address: &str) -> String {
+    match address.parse::<SocketAddr>() {
+        Ok(socket) if socket.ip().is_loopback() => address.to_owned(),
+        Ok(SocketAddr::V6(socket)) => format!("[::]:{}", socket.port()),
+        _ => format!("0.0.0.0:{}", address.rsplit(':').next().unwrap_or_default()),
+    }
+}
+
+/// Joins JSON objects into one table. A later key replaces an earlier one, and null removes it.
+fn table(parts: [Value; 3]) -> Result<toml::Table, CeremonyError> {
+    let mut all: BTreeMap<&String, &Value> = (parts.iter().filter_map(Value::as_object))
+        .flatten()
+        .collect();
+    all.retain(|_, value| !value.is_null());
+    toml::Table::try_from(all).map_err(invalid)
+}
+
+fn text(path: &Path) -> String {
+    path.display().to_string()
+}

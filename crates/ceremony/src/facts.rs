@@ -1,0 +1,135 @@
+//! The facts on which both organisations must agree. One list gives both the changes that an
+//! organisation is shown and the digest that it compares, so the digest covers no hidden change.
+//!
+//! Versions, revocation lists, renewed certificates, backends and auditors are left out. They change
+//! no trust file, so they need no acceptance.
+
+use std::collections::BTreeSet;
+
+use bailiwick_policy::policy::policy_digest;
+use bailiwick_types::Digest;
+use serde::Serialize;
+
+use crate::card::{Card, Kind};
+use crate::code::{Code, digest_of};
+use crate::roster::{Member, Roster, Rosters};
+
+/// A description for people, and the digest of all values behind it.
+struct Fact {
+    text: String,
+    digest: Digest,
+}
+
+fn fact(label: &str, text: String, values: &impl Serialize) -> Fact {
+    let digest = digest_of(label, values);
+    Fact { text, digest }
+}
+
+impl Roster {
+    fn facts(&self) -> Vec<Fact> {
+        let Self {
+            organisation,
+            committee,
+            trust_domain,
+            ..
+        } = self;
+        let (needed, size) = self.quorum();
+        let keys = (self.key, &self.encryption, &self.authority, self.record_key);
+        let mut facts = vec![
+            fact(
+                "keys",
+                format!("organisation {organisation}, with its keys and certificate authority"),
+                &(organisation, committee, trust_domain, keys),
+            ),
+            fact(
+                "quorum",
+                format!("committee {committee}, which needs {needed} of {size}"),
+                &(needed, size),
+            ),
+        ];
+        facts.extend(self.jurisdictions.iter().map(|served| {
+            let regions: Vec<&str> = served.regions.iter().map(|one| one.as_str()).collect();
+            let text = format!(
+                "jurisdiction {} in {}, with policy {}",
+                served.code,
+                regions.join(", "),
+                policy_digest(&served.policy)
+            );
+            let key = self.pseudonym_keys.get(&served.code);
+            fact("jurisdiction", text, &(served, key))
+        }));
+        facts.extend(
+            (self.members.iter())
+                .filter(|one| !matches!(one.card.kind, Kind::Backend | Kind::Auditor))
+                .map(|member| self.member_fact(member)),
+        );
+        facts.extend(
+            (self.clerks.iter()).map(|name| fact("clerk", format!("console clerk {name}"), name)),
+        );
+        facts.extend((self.passkeys.iter()).map(|one| fact("passkey", one.to_string(), one)));
+        facts.extend(self.former.iter().map(|one| {
+            let people: Vec<&str> = (one.reviewers.iter())
+                .map(|reviewer| reviewer.person.as_str())
+                .collect();
+            let is_present = (self.members.iter()).any(|now| now.card.identity == one.identity);
+            let text = if is_present {
+                format!("former reviewer {} of {}", people.join(", "), one.name)
+            } else {
+                format!("former approver {} ({})", one.name, one.departure.as_str())
+            };
+            fact("former", text, one)
+        }));
+        facts.extend(self.retired_edges().map(|one| {
+            let text = format!("retired edge {}, whose records still open", one.name);
+            fact("retired edge", text, one)
+        }));
+        facts
+    }
+
+    fn member_fact(&self, member: &Member) -> Fact {
+        // Trust files go by a reviewer's slot, so show the approver that has this slot.
+        let approver = (self.all(Kind::Approver))
+            .find(|one| member.card.kind == Kind::Reviewer && one.slot == member.slot)
+            .map(|one| one.card.name.clone());
+        let card = Card {
+            approver,
+            request: String::new(),
+            ..member.card.clone()
+        };
+        let values = (&card, member.node, member.slot, member.certificate);
+        fact("member", card.to_string(), &values)
+    }
+
+    /// Describes the roster, with one line for each fact.
+    pub fn lines(&self) -> Vec<String> {
+        let others = (self.all(Kind::Backend))
+            .chain(self.all(Kind::Auditor))
+            .map(|member| member.card.to_string());
+        (self.facts().into_iter().map(|fact| fact.text))
+            .chain(others)
+            .collect()
+    }
+
+    /// Describes how this roster differs from an earlier one. Each line begins with `-` or `+`.
+    pub fn changes_since(&self, earlier: Option<&Self>) -> Vec<String> {
+        let only_in = |sign: char, these: &[Fact], those: &[Fact]| -> Vec<String> {
+            let known: BTreeSet<Digest> = those.iter().map(|fact| fact.digest).collect();
+            (these.iter().filter(|fact| !known.contains(&fact.digest)))
+                .map(|fact| format!("{sign} {}", fact.text))
+                .collect()
+        };
+        let before = earlier.map(Self::facts).unwrap_or_default();
+        let after = self.facts();
+        [only_in('-', &before, &after), only_in('+', &after, &before)].concat()
+    }
+}
+
+impl Rosters<'_> {
+    /// Returns the digest that the two organisations compare.
+    pub fn digest(self) -> Code {
+        let facts = self.both().map(|roster| -> Vec<Digest> {
+            roster.facts().iter().map(|fact| fact.digest).collect()
+        });
+        Code::long(digest_of("rosters", &facts))
+    }
+}

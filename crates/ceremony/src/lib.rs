@@ -1,0 +1,43 @@
+//! The set-up of a cluster by two organisations that do not trust each other. It follows
+//! docs/cryptography.md section 18, and docs/install.md shows the commands.
+//!
+//! ```text
+//! card     a host's or person's public keys, signed by its owner       -> its own organisation
+//! roster   the cards that an organisation vouches for                  -> the other organisation
+//! bundle   both rosters, the trust file, certificates and sealed keys  -> the organisation's machines
+//! ```
+//!
+//! The *provider* is the organisation of the workflow committee. It also runs the vaults and the
+//! other services. The other organisation runs only the legal-review committee.
+//!
+//! This crate uses no file, socket or clock. TLS keys and their signatures take their randomness
+//! from the TLS library, and everything else takes `rng`.
+
+pub mod authority;
+mod bundle;
+mod card;
+mod code;
+pub mod configuration;
+mod error;
+mod facts;
+mod membership;
+mod organisation;
+mod roster;
+mod shared_keys;
+mod signed;
+#[cfg(test)]
+mod tests;
+mod trust;
+
+pub use authority::Authority;
+pub use bundle::{Bundle, UnpackedFile};
+pub use card::{Card, EncryptionKey, Kind, Passkey};
+pub use code::Code;
+pub use error::CeremonyError;
+pub use organisation::{
+    CERTIFICATE_DAYS, LIST_DAYS, Organisation, OrganisationKeys, OwnFiles, Proposal, Published,
+    State,
+};
+pub use roster::{Departed, Member, Roster, Rosters, Served};
+pub use signed::{DOCUMENT_BYTES, Document};
+pub use trust::DEFAULT_SETTINGS;

@@ -1,0 +1,300 @@
+//! The changes that an organisation makes to its own roster. [`Organisation::publish`] checks the
+//! result as a whole, so that one command can remove a member and admit its successor.
+
+use bailiwick_envelope::certificate::TrustedReviewer;
+use bailiwick_envelope::departed_members::FormerMember;
+use bailiwick_envelope::roster::Departure;
+use bailiwick_types::{Jurisdiction, Name, NodeId, Slot, Timestamp};
+use rand_core::CryptoRng;
+
+use crate::card::{Card, Kind, Passkey};
+use crate::error::{CeremonyError, invalid, require};
+use crate::organisation::Organisation;
+use crate::roster::{Departed, Member, Roster, Served};
+
+impl Organisation {
+    /// Admits cards whose codes were compared with their owners, and issues their certificates. A
+    /// card that is already in the roster is skipped. A member's new card with the same keys replaces
+    /// the old one, so that its address or its rights can change.
+    ///
+    /// # Errors
+    /// Fails if a reviewer's approver is unknown, or no slot is free.
+    pub fn admit(
+        &mut self,
+        mut cards: Vec<Card>,
+        now: Timestamp,
+        rng: &mut impl CryptoRng,
+    ) -> Result<(), CeremonyError> {
+        // Reviewers come last, because they need the slots of their approvers.
+        cards.sort_by_key(|card| card.kind == Kind::Reviewer);
+        for card in cards {
+            let roster = self.roster();
+            if roster.has(&card) {
+                continue;
+            }
+            if let Some(known) = roster.position_of_owner(&card) {
+                self.issue(&card, now, rng)?;
+                self.state.roster.members[known].card = card;
+                continue;
+            }
+            let slot = match (&card.approver, card.kind) {
+                (Some(approver), _) => {
+                    let found = (roster.all(Kind::Approver)).find(|one| one.card.name == *approver);
+                    let unknown = || invalid(format!("{card}: the roster has no such approver"));
+                    found.ok_or_else(unknown)?.slot
+                }
+                (None, Kind::Approver | Kind::Panel) => Some(roster.free_slot(card.kind)?),
+                (None, _) => None,
+            };
+            let node = (card.kind == Kind::Vault).then(|| {
+                self.state.last_node += 1;
+                NodeId(self.state.last_node)
+            });
+            let certificate = self.issue(&card, now, rng)?;
+            self.state.roster.members.push(Member {
+                node,
+                slot,
+                certificate,
+                card,
+            });
+        }
+        Ok(())
+    }
+
+    /// Admits a clerk who uses only a desk's console.
+    pub fn admit_clerk(&mut self, name: Name) {
+        if !self.roster().clerks.contains(&name) {
+            self.state.roster.clerks.push(name);
+        }
+    }
+
+    /// Admits a passkey. It replaces the person's earlier passkey for the same page.
+    ///
+    /// # Errors
+    /// Fails if the passkey was removed earlier.
+    pub fn admit_passkey(&mut self, new: Passkey) -> Result<(), CeremonyError> {
+        let roster = &mut self.state.roster;
+        if roster.passkeys.contains(&new) {
+            return Ok(());
+        }
+        let key = new.passkey.identity();
+        require!(
+            (roster.former.iter().flat_map(|one| &one.reviewers)).all(|old| old.key != key),
+            "this {new} was removed earlier, and cannot be admitted again"
+        );
+        let replaced: Vec<TrustedReviewer> = roster
+            .passkeys
+            .extract_if(.., |old| {
+                old.person == new.person && old.passkey.origin() == new.passkey.origin()
+            })
+            .map(|old| TrustedReviewer {
+                key: old.passkey.identity(),
+                person: old.person,
+            })
+            .collect();
+        if let Some(member) = roster.member(&new.person).cloned() {
+            roster.retire_reviewer_keys(&member, replaced);
+        }
+        roster.passkeys.push(new);
+        Ok(())
+    }
+
+    /// Sets the committee's quorum.
+    pub fn set_quorum(&mut self, needed: u8) {
+        self.state.roster.needed = Some(needed);
+    }
+
+    /// Adds a jurisdiction, or replaces the entry of one. A new jurisdiction gets `pseudonym_key`, or
+    /// else a random key.
+    ///
+    /// # Errors
+    /// Fails if this is not the provider, or the change would replace a pseudonym key, or would
+    /// replace the policy without raising its version.
+    pub fn serve(
+        &mut self,
+        served: Served,
+        pseudonym_key: Option<&[u8; 32]>,
+        rng: &mut impl CryptoRng,
+    ) -> Result<(), CeremonyError> {
+        let code = served.code;
+        require!(
+            self.roster().is_provider(),
+            "only the organisation of the workflow committee adds jurisdictions"
+        );
+        let mut keys = self.shared_keys()?.unwrap_or_default();
+        let roster = &mut self.state.roster;
+        let given = pseudonym_key.map(|key| keys.insert(key));
+        let digest = *(roster.pseudonym_keys.entry(code))
+            .or_insert_with(|| given.unwrap_or_else(|| keys.generate(rng)));
+        require!(
+            given.is_none_or(|given| given == digest),
+            "{code} already has another pseudonym key"
+        );
+        let version = served.parsed_policy()?.version();
+        let is_in_use = self.peer().is_some();
+        let roster = &mut self.state.roster;
+        match roster.jurisdictions.iter_mut().find(|one| one.code == code) {
+            Some(known) => {
+                let present = known.parsed_policy()?.version();
+                require!(
+                    !is_in_use || known.policy == served.policy || version > present,
+                    "a new policy of {code} needs a version above {present}"
+                );
+                *known = served;
+            }
+            None => roster.jurisdictions.push(served),
+        }
+        self.keep_shared_keys(&keys, rng)
+    }
+
+    /// Removes a jurisdiction. Its pseudonym key is kept, so that it can be added again.
+    ///
+    /// # Errors
+    /// Fails if the roster does not have the jurisdiction.
+    pub fn stop_serving(&mut self, code: Jurisdiction) -> Result<(), CeremonyError> {
+        let served = &mut self.state.roster.jurisdictions;
+        require!(
+            served.iter().any(|one| one.code == code),
+            "{code} is not in your roster"
+        );
+        served.retain(|one| one.code != code);
+        Ok(())
+    }
+
+    /// Removes a host or person, and revokes its certificates. An approver that is no longer trusted
+    /// takes its reviewers with it.
+    ///
+    /// # Errors
+    /// Fails if the roster does not have the name.
+    pub fn remove(
+        &mut self,
+        name: &Name,
+        departure: Departure,
+        now: Timestamp,
+    ) -> Result<(), CeremonyError> {
+        let roster = &mut self.state.roster;
+        let Some(member) = roster.member(name).cloned() else {
+            return roster.remove_without_card(name, departure);
+        };
+        let mut leaving = vec![member.clone()];
+        if member.card.kind == Kind::Approver {
+            let reviewers = (roster.reviewers_of(&member))
+                .flat_map(|one| roster.keys_of(one))
+                .collect();
+            if departure.lowers_the_threshold() {
+                leaving.extend(roster.reviewers_of(&member).cloned());
+            }
+            roster.add_former(&member, reviewers, departure);
+        } else {
+            let keys = roster.keys_of(&member);
+            roster.retire_reviewer_keys(&member, keys);
+        }
+        for Member { card, .. } in leaving {
+            self.revoke(&card.name, now);
+            let roster = &mut self.state.roster;
+            roster.members.retain(|one| one.card.name != card.name);
+            roster.passkeys.retain(|one| one.person != card.name);
+            roster.departed.push(Departed {
+                kind: card.kind,
+                name: card.name,
+                identity: card.identity,
+                departure,
+            });
+        }
+        Ok(())
+    }
+}
+
+impl Roster {
+    /// Returns whether this card was admitted, possibly with an earlier signing request.
+    pub fn has(&self, card: &Card) -> bool {
+        self.member(&card.name).is_some_and(|member| {
+            let request = card.request.clone();
+            *card
+                == Card {
+                    request,
+                    ..member.card.clone()
+                }
+        })
+    }
+
+    /// Finds the member that has this card's name, role, keys and place.
+    fn position_of_owner(&self, card: &Card) -> Option<usize> {
+        self.members.iter().position(|Member { card: known, .. }| {
+            (known.kind, &known.name, known.identity) == (card.kind, &card.name, card.identity)
+                && known.encryption == card.encryption
+                && known.region == card.region
+                && known.approver == card.approver
+        })
+    }
+
+    fn free_slot(&self, kind: Kind) -> Result<Slot, CeremonyError> {
+        (1..=u8::MAX)
+            .map_while(|number| Slot::new(number).ok())
+            .find(|slot| self.all(kind).all(|one| one.slot != Some(*slot)))
+            .ok_or_else(|| invalid(format!("all places for the role {kind} are taken")))
+    }
+
+    /// Returns a person's key file and passkeys, as trust files list them.
+    fn keys_of(&self, member: &Member) -> Vec<TrustedReviewer> {
+        let person = &member.card.name;
+        std::iter::once(member.card.identity)
+            .chain(self.passkeys_of(person).map(|one| one.passkey.identity()))
+            .map(|key| TrustedReviewer {
+                person: person.clone(),
+                key,
+            })
+            .collect()
+    }
+
+    /// Lists a reviewer's keys as former, so that the key certificates that name them stay valid.
+    /// Does nothing for other roles.
+    fn retire_reviewer_keys(&mut self, member: &Member, keys: Vec<TrustedReviewer>) {
+        let approver = (self.all(Kind::Approver))
+            .find(|one| member.card.kind == Kind::Reviewer && one.slot == member.slot)
+            .cloned();
+        if let Some(approver) = approver.filter(|_| !keys.is_empty()) {
+            // A reviewer holds no share of any key, so no departure of one lowers the threshold.
+            self.add_former(&approver, keys, Departure::Retired);
+        }
+    }
+
+    fn add_former(&mut self, of: &Member, reviewers: Vec<TrustedReviewer>, departure: Departure) {
+        if reviewers.is_empty() {
+            // The reviewers have left before. Their entries must now carry the approver's departure.
+            let is_own = |one: &&mut FormerMember| one.identity == of.card.identity;
+            for earlier in self.former.iter_mut().filter(is_own) {
+                earlier.departure = departure;
+            }
+        } else if let Some(slot) = of.slot {
+            self.former.push(FormerMember {
+                role: self.committee,
+                slot,
+                name: of.card.name.clone(),
+                organisation: self.organisation.clone(),
+                identity: of.card.identity,
+                reviewers,
+                departure,
+            });
+        }
+    }
+
+    /// Removes a console clerk, or stops trusting the records of a retired edge.
+    fn remove_without_card(
+        &mut self,
+        name: &Name,
+        departure: Departure,
+    ) -> Result<(), CeremonyError> {
+        let edge = (self.departed.iter_mut())
+            .rfind(|one| one.kind == Kind::Edge && one.name == *name)
+            .filter(|_| departure.lowers_the_threshold());
+        if let Some(edge) = edge {
+            edge.departure = departure;
+            return Ok(());
+        }
+        require!(self.clerks.contains(name), "{name} is not in your roster");
+        self.clerks.retain(|clerk| clerk != name);
+        self.passkeys.retain(|one| one.person != *name);
+        Ok(())
+    }
+}

@@ -1,0 +1,466 @@
+//! An organisation's side of the set-up: its keys, the roster that it has accepted from the other
+//! organisation, and the signing of its own roster and bundle.
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+use std::time::Duration;
+
+use bailiwick_envelope::{IdentityKey, SigningKey, sha256};
+use bailiwick_threshold::DecapsulationKey;
+use bailiwick_types::{Digest, Name, Role, Timestamp};
+use rand_core::CryptoRng;
+use serde::{Deserialize, Serialize};
+
+use crate::authority::Authority;
+use crate::bundle::Bundle;
+use crate::card::{Card, EncryptionKey};
+use crate::code::Code;
+use crate::error::{CeremonyError, invalid, require};
+use crate::roster::{Roster, Rosters};
+use crate::shared_keys::SharedKeys;
+use crate::signed::Document;
+use crate::trust::trust_file;
+
+/// The validity of a member's certificate, in days.
+pub const CERTIFICATE_DAYS: u64 = 365;
+/// The validity of a revocation list, in days.
+pub const LIST_DAYS: u64 = 30;
+/// The validity of an organisation's certificate authority, in days.
+const AUTHORITY_DAYS: u64 = 3650;
+/// How long before its issue a certificate is valid, for machines whose clocks are behind.
+const BACKDATED: Duration = Duration::from_secs(3600);
+
+/// An organisation's private keys.
+pub struct OrganisationKeys {
+    /// The key that signs rosters, bundles and trust files.
+    pub signing: SigningKey,
+    /// The key that opens the shared keys.
+    pub encryption: DecapsulationKey,
+    /// The certificate authority, unless the organisation has an issuer of its own.
+    pub authority: Option<Authority>,
+}
+
+/// Everything that an organisation remembers, except its private keys.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct State {
+    /// The number of the last revocation list.
+    list_number: u64,
+    /// The number of the last vault. A number is never used twice.
+    pub(crate) last_node: u64,
+    /// Whether the certificates come from the organisation's own issuer.
+    has_own_issuer: bool,
+    /// The provider's shared keys, sealed to the provider itself.
+    sealed_keys: Option<String>,
+    pub(crate) roster: Roster,
+    peer: Option<Roster>,
+    #[serde(default)]
+    issued: Vec<Issued>,
+}
+
+impl State {
+    /// Returns the certificate of the organisation's authority, as PEM.
+    pub fn authority(&self) -> &str {
+        &self.roster.authority
+    }
+}
+
+/// A certificate that has not expired yet.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Issued {
+    name: Name,
+    serial: u64,
+    not_after: Timestamp,
+    revoked_at: Option<Timestamp>,
+    certificate: String,
+}
+
+/// The files that an organisation keeps for itself. The other organisation never sees the first two.
+#[derive(Clone, Debug, Default)]
+pub struct OwnFiles {
+    /// Its budgets and other settings, in the form of [`crate::DEFAULT_SETTINGS`].
+    pub settings: String,
+    /// Its register of authorities.
+    pub register: Option<String>,
+    /// The revocation lists of its own issuer, if it has one.
+    pub revocations: Option<String>,
+}
+
+/// The result of [`Organisation::publish`].
+#[derive(Clone, Debug)]
+pub struct Published {
+    /// The roster's file, for the other organisation.
+    pub roster: String,
+    /// The bundle for the organisation's machines. There is none until the other organisation's
+    /// roster is accepted and the pseudonym keys have arrived.
+    pub bundle: Option<Bundle>,
+}
+
+/// A roster of the other organisation that has passed every check except the comparison by phone.
+#[derive(Clone, Debug)]
+pub struct Proposal {
+    roster: Roster,
+    /// The digest that the other organisation must also have.
+    pub digest: Code,
+    /// The differences from the roster that was accepted before.
+    pub changes: Vec<String>,
+}
+
+/// One of the two organisations that run a cluster.
+///
+/// After any method has failed, the value may be partly changed and must not be saved.
+pub struct Organisation {
+    keys: OrganisationKeys,
+    pub(crate) state: State,
+}
+
+impl Organisation {
+    /// Creates an organisation with new keys. If it has an issuer of its own, `issuer` has that
+    /// issuer's certificates as PEM. Otherwise a certificate authority is created.
+    ///
+    /// # Errors
+    /// Fails if `issuer` holds anything but certificates.
+    pub fn create(
+        name: Name,
+        committee: Role,
+        trust_domain: Name,
+        issuer: Option<String>,
+        now: Timestamp,
+        rng: &mut impl CryptoRng,
+    ) -> Result<Self, CeremonyError> {
+        let mut seed = zeroize::Zeroizing::new([0; 32]);
+        rng.fill_bytes(seed.as_mut());
+        let signing = SigningKey::from_bytes(&seed);
+        let (encryption, public) = DecapsulationKey::generate(rng);
+        let has_own_issuer = issuer.is_some();
+        let (certificate, authority) = match issuer {
+            Some(certificate) => (certificate, None),
+            None => {
+                let title = format!("Bailiwick {committee} authority");
+                let authority = Authority::create(&title, validity(now, AUTHORITY_DAYS))?;
+                (authority.certificate().to_owned(), Some(authority))
+            }
+        };
+        let roster = Roster {
+            organisation: name,
+            committee,
+            trust_domain,
+            version: 0,
+            needed: None,
+            key: IdentityKey::of(&signing),
+            encryption: EncryptionKey(public),
+            authority: certificate,
+            revocations: None,
+            record_key: None,
+            sealed_keys: None,
+            pseudonym_keys: BTreeMap::new(),
+            clerks: Vec::new(),
+            jurisdictions: Vec::new(),
+            members: Vec::new(),
+            passkeys: Vec::new(),
+            former: Vec::new(),
+            departed: Vec::new(),
+        };
+        roster.check()?;
+        let mut organisation = Self {
+            keys: OrganisationKeys {
+                signing,
+                encryption,
+                authority,
+            },
+            state: State {
+                list_number: 0,
+                last_node: 0,
+                has_own_issuer,
+                sealed_keys: None,
+                roster,
+                peer: None,
+                issued: Vec::new(),
+            },
+        };
+        if committee == Role::Workflow {
+            let mut keys = SharedKeys::default();
+            organisation.state.roster.record_key = Some(keys.generate(rng));
+            organisation.keep_shared_keys(&keys, rng)?;
+        }
+        Ok(organisation)
+    }
+
+    /// Restores an organisation from its saved keys and state.
+    ///
+    /// # Errors
+    /// Fails if the keys belong to another organisation.
+    pub fn restore(keys: OrganisationKeys, state: State) -> Result<Self, CeremonyError> {
+        require!(
+            IdentityKey::of(&keys.signing) == state.roster.key,
+            "the private key is not the key of {}",
+            state.roster.organisation
+        );
+        require!(
+            state.has_own_issuer || keys.authority.is_some(),
+            "the private key of the certificate authority is missing"
+        );
+        Ok(Self { keys, state })
+    }
+
+    /// Returns the organisation's private keys.
+    pub fn keys(&self) -> &OrganisationKeys {
+        &self.keys
+    }
+
+    /// Returns the state, which must be saved after every change.
+    pub fn state(&self) -> &State {
+        &self.state
+    }
+
+    /// Returns the organisation's own roster.
+    pub fn roster(&self) -> &Roster {
+        &self.state.roster
+    }
+
+    /// Returns the other organisation's roster, once one is accepted.
+    pub fn peer(&self) -> Option<&Roster> {
+        self.state.peer.as_ref()
+    }
+
+    /// Returns both rosters, once the other organisation's is accepted.
+    pub fn rosters(&self) -> Option<Rosters<'_>> {
+        Some(Rosters::new(self.roster(), self.peer()?))
+    }
+
+    /// Checks a roster of the other organisation, and computes the digest to compare.
+    ///
+    /// # Errors
+    /// Fails if the roster was changed, is older than the accepted one, has another signer, is
+    /// incomplete, or claims this organisation's committee, roles, names or keys.
+    pub fn examine(&self, text: &str) -> Result<Proposal, CeremonyError> {
+        let roster = Roster::verify(text)?;
+        require!(
+            roster.key != self.roster().key,
+            "this is your own roster, not the other organisation's"
+        );
+        if let Some(accepted) = self.peer() {
+            if roster.key != accepted.key {
+                return Err(CeremonyError::OtherSigner(Document::Roster));
+            }
+            if roster.version <= accepted.version && roster != *accepted {
+                return Err(CeremonyError::PlayedBack {
+                    document: Document::Roster,
+                    version: roster.version,
+                    accepted: accepted.version,
+                });
+            }
+            for (code, digest) in &accepted.pseudonym_keys {
+                require!(
+                    roster.pseudonym_keys.get(code) == Some(digest),
+                    "the roster changes the pseudonym key of {code}, so stored records would be lost"
+                );
+            }
+        }
+        let rosters = Rosters::new(self.roster(), &roster);
+        rosters.check()?;
+        Ok(Proposal {
+            digest: rosters.digest(),
+            changes: roster.changes_since(self.peer()),
+            roster,
+        })
+    }
+
+    /// Accepts the other organisation's roster.
+    ///
+    /// # Security
+    /// Call this only after both organisations have compared the proposal's digest. The provider's
+    /// next roster seals the pseudonym keys to the accepted organisation.
+    pub fn accept(&mut self, proposal: Proposal) {
+        // From now on the quorum changes only on request, and not because the committee grows.
+        self.state.roster.needed = Some(self.roster().quorum().0);
+        self.state.peer = Some(proposal.roster);
+    }
+
+    /// Signs the next version of the roster, and builds the bundle. Both have a new revocation list,
+    /// and certificates that are past half their validity are renewed.
+    ///
+    /// # Errors
+    /// Fails if the roster breaks a rule or conflicts with the other one. Once the other roster is
+    /// accepted, it also fails if this one is incomplete.
+    pub fn publish(
+        &mut self,
+        own: &OwnFiles,
+        now: Timestamp,
+        rng: &mut impl CryptoRng,
+    ) -> Result<Published, CeremonyError> {
+        self.state.issued.retain(|one| now <= one.not_after);
+        let half = now.plus(days(CERTIFICATE_DAYS / 2));
+        let due: Vec<Card> = (self.roster().members.iter())
+            .map(|member| &member.card)
+            .filter(|card| (self.current(&card.name)).is_none_or(|one| one.not_after < half))
+            .cloned()
+            .collect();
+        for card in &due {
+            self.issue(card, now, rng)?;
+        }
+        self.state.roster.revocations = (self.revocation_list(now)?).or(own.revocations.clone());
+        self.state.roster.version += 1;
+        self.roster().check()?;
+        self.rosters().map(Rosters::check).transpose()?;
+        let keys = self.shared_keys()?;
+        if let (Some(peer), Some(keys)) = (self.peer(), &keys)
+            && self.roster().is_provider()
+        {
+            let digests: Vec<Digest> = self.roster().pseudonym_keys.values().copied().collect();
+            let sealed = keys.seal(&digests, &peer.organisation, &peer.encryption, rng)?;
+            self.state.roster.sealed_keys = Some(sealed);
+        }
+        let bundle = (self.peer().zip(keys.as_ref()))
+            .map(|(peer, keys)| self.bundle(peer, keys, own, rng))
+            .transpose()?;
+        Ok(Published {
+            roster: Document::Roster.sign(self.roster(), &self.keys.signing)?,
+            bundle,
+        })
+    }
+
+    fn bundle(
+        &self,
+        peer: &Roster,
+        keys: &SharedKeys,
+        own: &OwnFiles,
+        rng: &mut impl CryptoRng,
+    ) -> Result<Bundle, CeremonyError> {
+        let rosters = Rosters::new(self.roster(), peer);
+        let mut certificates = BTreeMap::new();
+        let mut sealed_keys = BTreeMap::new();
+        for card in self.roster().members.iter().map(|member| &member.card) {
+            let name = &card.name;
+            if let Some(issued) = self.current(name) {
+                certificates.insert(name.clone(), issued.certificate.clone());
+            }
+            let digests: Vec<Digest> = (rosters.shared_keys_of(card.kind).into_iter())
+                .map(|(_, digest)| digest)
+                .collect();
+            if let Some(to) = card.encryption.as_ref().filter(|_| !digests.is_empty()) {
+                sealed_keys.insert(name.clone(), keys.seal(&digests, name, to, rng)?);
+            }
+        }
+        Ok(Bundle {
+            trust: trust_file(rosters, own)?,
+            register: own.register.clone(),
+            certificates,
+            sealed_keys,
+            own: self.roster().clone(),
+            peer: peer.clone(),
+        })
+    }
+
+    /// Signs the next revocation list, as PEM. Returns `None` if the organisation has its own issuer.
+    ///
+    /// # Errors
+    /// Fails if the TLS library cannot sign.
+    pub fn revocation_list(&mut self, now: Timestamp) -> Result<Option<String>, CeremonyError> {
+        self.state.list_number += 1;
+        let number = self.state.list_number;
+        let revoked = (self.state.issued.iter()).filter_map(|one| Some((one.serial, one.revoked_at?)));
+        (self.keys.authority.as_ref())
+            .map(|it| it.revocation_list(number, revoked, now..now.plus(days(LIST_DAYS))))
+            .transpose()
+    }
+
+    /// Issues a member a certificate for the key in a new signing request. The next bundle has it.
+    ///
+    /// # Errors
+    /// Fails if there is no such member, or the request is invalid.
+    pub fn renew(
+        &mut self,
+        name: &Name,
+        request: String,
+        now: Timestamp,
+        rng: &mut impl CryptoRng,
+    ) -> Result<(), CeremonyError> {
+        let member = (self.state.roster.members.iter_mut())
+            .find(|member| member.card.name == *name)
+            .ok_or_else(|| invalid(format!("{name} is not in the roster")))?;
+        member.card.request = request;
+        let card = member.card.clone();
+        self.issue(&card, now, rng).map(drop)
+    }
+
+    /// Issues a certificate, and returns its digest. With an own issuer, nothing is issued and the
+    /// digest is that of the signing request.
+    pub(crate) fn issue(
+        &mut self,
+        card: &Card,
+        now: Timestamp,
+        rng: &mut impl CryptoRng,
+    ) -> Result<Digest, CeremonyError> {
+        let Some(authority) = &self.keys.authority else {
+            return Ok(sha256(card.request.as_bytes()));
+        };
+        // TOML has only signed integers.
+        let serial = (rng.next_u64() >> 1) | 1;
+        let validity = validity(now, CERTIFICATE_DAYS);
+        let not_after = validity.end;
+        let (certificate, digest) = authority.issue(
+            &self.state.roster.identity_of(card),
+            card.host().as_slice(),
+            &card.request,
+            serial,
+            validity,
+        )?;
+        self.state.issued.push(Issued {
+            name: card.name.clone(),
+            serial,
+            not_after,
+            revoked_at: None,
+            certificate,
+        });
+        Ok(digest)
+    }
+
+    /// Revokes all certificates of a member, because a thief may have kept an older one.
+    pub(crate) fn revoke(&mut self, name: &Name, now: Timestamp) {
+        for issued in self.state.issued.iter_mut().filter(|one| one.name == *name) {
+            issued.revoked_at.get_or_insert(now);
+        }
+    }
+
+    fn current(&self, name: &Name) -> Option<&Issued> {
+        (self.state.issued.iter()).rfind(|one| one.name == *name && one.revoked_at.is_none())
+    }
+
+    /// Opens the shared keys. Returns `None` if the provider has not sent them yet.
+    pub(crate) fn shared_keys(&self) -> Result<Option<SharedKeys>, CeremonyError> {
+        let sealed = if self.roster().is_provider() {
+            self.state.sealed_keys.as_ref()
+        } else {
+            self.peer().and_then(|peer| peer.sealed_keys.as_ref())
+        };
+        let name = &self.roster().organisation;
+        sealed
+            .map(|sealed| SharedKeys::open(sealed, name, &self.keys.encryption))
+            .transpose()
+    }
+
+    /// Seals all shared keys that the roster names to the provider itself.
+    pub(crate) fn keep_shared_keys(
+        &mut self,
+        keys: &SharedKeys,
+        rng: &mut impl CryptoRng,
+    ) -> Result<(), CeremonyError> {
+        let roster = self.roster();
+        let digests: Vec<Digest> = (roster.pseudonym_keys.values().copied())
+            .chain(roster.record_key)
+            .collect();
+        let sealed = keys.seal(&digests, &roster.organisation, &roster.encryption, rng)?;
+        self.state.sealed_keys = Some(sealed);
+        Ok(())
+    }
+}
+
+fn days(count: u64) -> Duration {
+    Duration::from_secs(count * 86_400)
+}
+
+fn validity(now: Timestamp, count: u64) -> Range<Timestamp> {
+    now.minus(BACKDATED)..now.plus(days(count))
+}

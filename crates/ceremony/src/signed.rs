@@ -1,0 +1,123 @@
+//! The signed text form of cards, rosters and bundles.
+//!
+//! ```text
+//! # Bailiwick roster, format 1. This file is public. Any change breaks its signature.
+//! <TOML>
+//! # signature <base64 of Sig(key, "setup", "roster", all lines above)>
+//! ```
+//! The files travel by e-mail, so a byte order mark, Windows line endings and blank lines at either
+//! end are ignored.
+
+use std::fmt;
+
+use bailiwick_envelope::{IdentityKey, Signature, SignatureTag, SigningKey, keys};
+use bailiwick_policy::describe_toml_error;
+use bailiwick_types::worded_enum;
+use base64::prelude::{BASE64_STANDARD, Engine as _};
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+
+use crate::error::{CeremonyError, invalid, require};
+
+/// The maximum size of a card, roster or bundle in bytes. A member takes about 4 KB, and a
+/// jurisdiction about 40 KB.
+pub const DOCUMENT_BYTES: usize = 16 << 20;
+
+const SIGNATURE_LINE: &str = "# signature ";
+
+worded_enum! {
+    /// The kind of a signed file.
+    #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+    pub enum Document {
+        /// A host's or person's card.
+        Card => "card",
+        /// An organisation's roster.
+        Roster => "roster",
+        /// An organisation's bundle.
+        Bundle => "bundle",
+    }
+}
+
+impl Document {
+    fn heading(self) -> String {
+        format!("# Bailiwick {self}, format 1.")
+    }
+
+    /// Returns the kind of document that a text says it is.
+    pub fn of(text: &str) -> Option<Self> {
+        let text = text.trim_start_matches('\u{feff}').trim_start();
+        Self::ALL
+            .into_iter()
+            .find(|kind| text.starts_with(&kind.heading()))
+    }
+
+    pub(crate) fn sign(
+        self,
+        value: &impl Serialize,
+        key: &SigningKey,
+    ) -> Result<String, CeremonyError> {
+        let body = format!(
+            "{} This file is public. Any change breaks its signature.\n{}",
+            self.heading(),
+            toml::to_string(value).map_err(invalid)?
+        );
+        let signature = keys::sign(key, SignatureTag::Setup, |e| {
+            e.text(self.as_str()).bytes(body.as_bytes());
+        });
+        let signature = BASE64_STANDARD.encode(signature.0);
+        let text = format!("{body}{SIGNATURE_LINE}{signature}\n");
+        require!(
+            text.len() <= DOCUMENT_BYTES,
+            "the {self} would be larger than {DOCUMENT_BYTES} bytes"
+        );
+        Ok(text)
+    }
+
+    /// Parses a document, and verifies it with the key that `signer` finds in it. The caller must
+    /// still decide whether it trusts that key.
+    pub(crate) fn verify<T: DeserializeOwned>(
+        self,
+        text: &str,
+        signer: impl FnOnce(&T) -> IdentityKey,
+    ) -> Result<T, CeremonyError> {
+        let malformed = |reason: String| CeremonyError::Malformed {
+            document: self,
+            reason,
+        };
+        if text.len() > DOCUMENT_BYTES {
+            return Err(malformed(format!("it has over {DOCUMENT_BYTES} bytes")));
+        }
+        match Self::of(text) {
+            Some(found) if found == self => {}
+            Some(found) => return Err(malformed(format!("it is a {found}"))),
+            None => return Err(malformed(format!("expected `{}`", self.heading()))),
+        }
+        let text = text.trim_start_matches('\u{feff}').replace("\r\n", "\n");
+        let (body, signature) = text
+            .trim()
+            .rsplit_once(SIGNATURE_LINE)
+            .and_then(|(body, signature)| {
+                let bytes = BASE64_STANDARD.decode(signature).ok()?;
+                Some((body, Signature(bytes.try_into().ok()?)))
+            })
+            .ok_or_else(|| malformed("its last line is not a signature".to_owned()))?;
+        let value: T =
+            toml::from_str(body).map_err(|error| malformed(describe_toml_error(body, &error)))?;
+        signer(&value)
+            .verify(
+                SignatureTag::Setup,
+                |e| {
+                    e.text(self.as_str()).bytes(body.as_bytes());
+                },
+                &signature,
+            )
+            .map_err(|_| CeremonyError::Signature(self))?;
+        Ok(value)
+    }
+}
+
+impl fmt::Display for Document {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.write_str(self.as_str())
+    }
+}

@@ -1,0 +1,462 @@
+//! Tests the set-up between two organisations, with honest and with hostile files.
+#![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
+
+use std::time::Duration;
+
+use bailiwick_disclosure::TrustFile;
+use bailiwick_envelope::roster::Departure;
+use bailiwick_envelope::{IdentityKey, SigningKey, sha256};
+use bailiwick_threshold::DecapsulationKey;
+use bailiwick_types::{Name, Role, Timestamp};
+use rand::SeedableRng;
+use rand::rngs::StdRng;
+use x509_parser::pem::parse_x509_pem;
+use x509_parser::prelude::{CertificateRevocationList, FromDer};
+
+use super::authority::{new_tls_key, signing_request};
+use super::*;
+
+const POLICY: &str = include_str!("../../../config/policies/minimal.toml");
+
+fn now() -> Timestamp {
+    Timestamp::from_seconds(1_800_000_000)
+}
+
+fn name(text: &str) -> Name {
+    text.parse().unwrap()
+}
+
+fn identity_key(id: &str) -> SigningKey {
+    SigningKey::from_bytes(&sha256(id.as_bytes()).0)
+}
+
+fn encryption_key(id: &str) -> DecapsulationKey {
+    DecapsulationKey::from_bytes(&sha256(format!("encryption {id}").as_bytes()).0)
+}
+
+fn card(kind: Kind, id: &str) -> Card {
+    let request = signing_request(&new_tls_key().unwrap(), id).unwrap();
+    let encryption = || EncryptionKey(encryption_key(id).encapsulation_key());
+    Card {
+        region: (kind == Kind::Vault).then(|| name("eu")),
+        address: kind.port().map(|port| format!("{id}.example.org:{port}")),
+        encryption: kind.has_encryption_key().then(encryption),
+        ..Card::new(kind, name(id), IdentityKey::of(&identity_key(id)), request)
+    }
+}
+
+fn reviewer(id: &str, approver: &str) -> Card {
+    Card {
+        approver: Some(name(approver)),
+        ..card(Kind::Reviewer, id)
+    }
+}
+
+fn served(code: &str) -> Served {
+    Served {
+        code: code.parse().unwrap(),
+        regions: vec![name("eu")],
+        replicas: 3,
+        partitions: 1,
+        policy: POLICY.replace("\"FR\"", &format!("\"{code}\"")),
+    }
+}
+
+/// An organisation with its own files.
+struct Side {
+    organisation: Organisation,
+    own: OwnFiles,
+    rng: StdRng,
+}
+
+impl Side {
+    /// Creates an organisation with four approvers, `<prefix>-1` and so on, and their reviewers.
+    fn new(title: &str, committee: Role, prefix: &str, seed: u64) -> Self {
+        let mut rng = StdRng::seed_from_u64(seed);
+        let domain = name("example.org");
+        let organisation =
+            Organisation::create(name(title), committee, domain, None, now(), &mut rng).unwrap();
+        let own = OwnFiles {
+            settings: DEFAULT_SETTINGS.to_owned(),
+            ..OwnFiles::default()
+        };
+        let mut side = Self {
+            organisation,
+            own,
+            rng,
+        };
+        for number in 1..=4 {
+            let approver = format!("{prefix}-{number}");
+            let person = reviewer(&format!("{approver}-person"), &approver);
+            side.admit(vec![person, card(Kind::Approver, &approver)]);
+        }
+        side
+    }
+
+    fn provider() -> Self {
+        let mut side = Self::new("provider", Role::Workflow, "workflow", 1);
+        side.admit(vec![
+            card(Kind::Vault, "vault-1"),
+            card(Kind::Vault, "vault-2"),
+            card(Kind::Vault, "vault-3"),
+            card(Kind::Edge, "edge-1"),
+            card(Kind::Operator, "olga"),
+            card(Kind::Recipient, "answers"),
+        ]);
+        side.serve("FR");
+        side
+    }
+
+    fn counsel() -> Self {
+        Self::new("counsel", Role::LegalReview, "legal", 2)
+    }
+
+    fn admit(&mut self, cards: Vec<Card>) {
+        (self.organisation.admit(cards, now(), &mut self.rng)).unwrap();
+    }
+
+    fn serve(&mut self, code: &str) {
+        (self.organisation.serve(served(code), None, &mut self.rng)).unwrap();
+    }
+
+    fn remove(&mut self, id: &str, departure: Departure) {
+        (self.organisation.remove(&name(id), departure, now())).unwrap();
+    }
+
+    fn publish(&mut self) -> Result<Published, CeremonyError> {
+        self.organisation.publish(&self.own, now(), &mut self.rng)
+    }
+
+    fn roster(&mut self) -> String {
+        self.publish().unwrap().roster
+    }
+
+    fn bundle(&mut self) -> Bundle {
+        self.publish().unwrap().bundle.unwrap()
+    }
+
+    fn accept(&mut self, roster: &str) -> Proposal {
+        let proposal = self.organisation.examine(roster).unwrap();
+        self.organisation.accept(proposal.clone());
+        proposal
+    }
+
+    /// Signs a changed roster without any check, as a hostile organisation could.
+    fn forge(&self, change: impl FnOnce(&mut Roster)) -> String {
+        let mut roster = self.organisation.roster().clone();
+        roster.version += 1;
+        change(&mut roster);
+        (Document::Roster.sign(&roster, &self.organisation.keys().signing)).unwrap()
+    }
+
+    fn refusal(&self, roster: &str) -> String {
+        self.organisation.examine(roster).unwrap_err().to_string()
+    }
+}
+
+/// Returns the provider and its counsel after a complete set-up.
+fn both() -> (Side, Side) {
+    let mut provider = Side::provider();
+    let mut counsel = Side::counsel();
+    provider.accept(&counsel.roster());
+    counsel.accept(&provider.roster());
+    (provider, counsel)
+}
+
+fn unpack(bundle: &Bundle, id: &str) -> Result<Vec<UnpackedFile>, CeremonyError> {
+    let member = bundle.member(&name(id), IdentityKey::of(&identity_key(id)))?;
+    bundle.unpack(member, Some(&encryption_key(id)))
+}
+
+fn file(bundle: &Bundle, id: &str, path: &str) -> Option<String> {
+    let files = unpack(bundle, id).unwrap();
+    let found = files.iter().find(|file| file.path == path)?;
+    Some(found.content.as_str().to_owned())
+}
+
+#[test]
+fn both_organisations_compute_one_digest_and_keep_their_own_budgets() {
+    let mut provider = Side::provider();
+    let mut counsel = Side::counsel();
+    let first = provider.roster();
+    let digest = provider.accept(&counsel.roster()).digest;
+    assert_eq!(counsel.accept(&first).digest, digest);
+    assert!(digest.matches(&digest.to_string().to_lowercase().replace('-', " ")));
+
+    // The provider sends the pseudonym key only after it has accepted the other roster.
+    assert!(counsel.publish().unwrap().bundle.is_none());
+    let second = counsel.accept(&provider.roster());
+    assert_eq!((second.digest, second.changes), (digest, Vec::new()));
+
+    counsel.own.settings += "[FR.budget]\nrecords_per_request = 7\nrecords_per_day = 7\n";
+    for (side, budget) in [(&mut provider, 1000), (&mut counsel, 7)] {
+        let trust = TrustFile::parse(&side.bundle().trust).unwrap();
+        let france = trust.jurisdictions().next().unwrap();
+        assert_eq!(france.budget().records_per_request, budget);
+        assert_eq!(france.roster().legal_review.needed, 3);
+        assert_eq!(france.voters().len(), 3);
+        assert_eq!(france.recipients()[0].authorities, [name("tribunal-paris")]);
+    }
+    counsel.own.settings = "voters = []".to_owned();
+    let refused = counsel.publish().unwrap_err().to_string();
+    assert!(refused.contains("unknown key `voters`"), "{refused}");
+}
+
+#[test]
+fn shared_keys_travel_sealed_and_only_to_those_who_need_them() {
+    let (mut provider, mut counsel) = both();
+    let ours = provider.bundle();
+    let theirs = counsel.bundle();
+    let path = "keys/pseudonym-FR.key";
+    let key = file(&ours, "edge-1", path).unwrap();
+    assert_eq!(file(&theirs, "legal-2", path).as_ref(), Some(&key));
+    let record = file(&ours, "edge-1", "keys/record.key").unwrap();
+    assert_eq!(file(&ours, "workflow-1", "keys/record.key"), None);
+    for id in ["vault-1", "olga", "answers", "workflow-1-person"] {
+        assert_eq!(file(&ours, id, path), None, "{id}");
+    }
+    let signed = ours.sign(&provider.organisation.keys().signing).unwrap();
+    let state = toml::to_string(provider.organisation.state()).unwrap();
+    for text in [signed, state, provider.roster()] {
+        assert!(!text.contains(key.trim()) && !text.contains(record.trim()));
+    }
+    let member = ours.own.member(&name("edge-1")).unwrap();
+    assert!(ours.unpack(member, Some(&encryption_key("thief"))).is_err());
+}
+
+#[test]
+fn a_forged_card_is_refused() {
+    let genuine = reviewer("dora", "legal-1");
+    let text = genuine.sign(&identity_key("dora")).unwrap();
+    let mailed = format!("\u{feff}{}\r\n", text.replace('\n', "\r\n"));
+    assert_eq!(Card::verify(&mailed).as_ref(), Ok(&genuine));
+
+    let changed = Err(CeremonyError::Signature(Document::Card));
+    assert_eq!(Card::verify(&text.replace("legal-1", "legal-2")), changed);
+    let by_thief = genuine.sign(&identity_key("thief")).unwrap();
+    assert_eq!(Card::verify(&by_thief), changed);
+
+    // A thief can sign a card of their own in Dora's name, but its code differs.
+    let impostor = Card {
+        identity: IdentityKey::of(&identity_key("thief")),
+        ..genuine.clone()
+    };
+    assert!(!impostor.code().matches(&genuine.code().to_string()));
+    for length in (0..text.len() - 1).step_by(37) {
+        assert!(Card::verify(&text[..length]).is_err(), "{length}");
+    }
+    let hostile = Card {
+        address: Some("a\u{1b}[2J:1".to_owned()),
+        ..card(Kind::Edge, "edge-1")
+    };
+    assert!(hostile.check().is_err());
+}
+
+#[test]
+fn a_changed_roster_is_refused() {
+    let (provider, mut counsel) = both();
+    let roster = counsel.roster();
+    let lowered = roster.replace("needed = 3", "needed = 2");
+    assert_eq!(
+        provider.refusal(&lowered),
+        "the roster was changed after it was signed"
+    );
+
+    // An attacker who signs a whole roster gets another digest at first, and is refused later.
+    let mut attacker = Side::new("counsel", Role::LegalReview, "legal", 3);
+    let fresh = Side::provider().organisation;
+    assert_ne!(
+        fresh.examine(&attacker.roster()).unwrap().digest,
+        fresh.examine(&roster).unwrap().digest
+    );
+    let forged = attacker.forge(|roster| roster.version = 99);
+    assert_eq!(
+        provider.organisation.examine(&forged).unwrap_err(),
+        CeremonyError::OtherSigner(Document::Roster)
+    );
+}
+
+#[test]
+fn a_roster_that_is_played_back_is_refused() {
+    let (mut provider, mut counsel) = both();
+    counsel.admit(vec![reviewer("gus", "legal-1")]);
+    let with_gus = counsel.roster();
+    assert_eq!(
+        provider.accept(&with_gus).changes,
+        ["+ reviewer gus for legal-1"]
+    );
+    counsel.remove("gus", Departure::RemovedForCause);
+    let without = counsel.roster();
+    assert_eq!(
+        provider.accept(&without).changes,
+        [
+            "- reviewer gus for legal-1",
+            "+ former reviewer gus of legal-1"
+        ]
+    );
+    assert_eq!(
+        provider.refusal(&with_gus),
+        "the roster has version 2, but version 3 was already accepted"
+    );
+    assert!(provider.accept(&without).changes.is_empty());
+
+    // His old card cannot be played back either.
+    counsel.admit(vec![reviewer("gus", "legal-1")]);
+    let refused = counsel.publish().unwrap_err().to_string();
+    assert!(refused.contains("removed earlier"), "{refused}");
+}
+
+#[test]
+fn a_roster_cannot_claim_the_other_organisations_roles_or_names() {
+    let (provider, counsel) = both();
+    let own = provider.organisation.roster();
+    let copied = |id: &str| own.member(&name(id)).unwrap().clone();
+    let rename = |roster: &mut Roster, to: &str| roster.members[1].card.name = name(to);
+    let mut olgas_key = counsel.organisation.roster().members.clone();
+    olgas_key[1].card.identity = copied("olga").card.identity;
+    for (roster, reason) in [
+        (
+            counsel.forge(|it| it.committee = Role::Workflow),
+            "both rosters claim the committee workflow",
+        ),
+        (
+            counsel.forge(|it| it.members.push(copied("vault-1"))),
+            "cannot vouch for vault vault-1",
+        ),
+        (
+            counsel.forge(|it| it.members.push(copied("olga"))),
+            "cannot vouch for operator olga",
+        ),
+        (
+            counsel.forge(|it| it.jurisdictions.push(served("US"))),
+            "cannot add jurisdictions",
+        ),
+        (
+            counsel.forge(|it| rename(it, "workflow-1-person")),
+            "both rosters have the name workflow-1-person",
+        ),
+        (
+            counsel.forge(|it| it.members = olgas_key),
+            "and olga have the same key",
+        ),
+        (
+            counsel.forge(|it| it.organisation = name("provider")),
+            "both organisations are named provider",
+        ),
+        (
+            counsel.forge(|it| it.trust_domain = name("other.example")),
+            "different trust domains",
+        ),
+        (
+            counsel.forge(|it| it.revocations.clone_from(&own.revocations)),
+            "a revocation list is not signed",
+        ),
+        (
+            counsel.forge(|it| it.needed = Some(1)),
+            "a quorum from 2 to 3",
+        ),
+    ] {
+        let refused = provider.refusal(&roster);
+        assert!(refused.contains(reason), "{refused}");
+    }
+    let rekeyed = provider.forge(|it| {
+        it.pseudonym_keys.insert(served("FR").code, sha256(b"other"));
+    });
+    let refused = counsel.refusal(&rekeyed);
+    assert!(refused.contains("changes the pseudonym key"), "{refused}");
+}
+
+#[test]
+fn removal_revokes_every_certificate_and_keeps_old_records_readable() {
+    let (mut provider, _) = both();
+    provider.admit(vec![reviewer("gus", "workflow-1"), card(Kind::Edge, "edge-2")]);
+    let first = provider.bundle().certificates[&name("gus")].clone();
+    let later = now().plus(Duration::from_secs(200 * 86_400));
+    let Side {
+        organisation,
+        own,
+        rng,
+    } = &mut provider;
+    let renewed = organisation.publish(own, later, rng).unwrap().bundle.unwrap();
+    let second = renewed.certificates[&name("gus")].clone();
+    assert_ne!(first, second);
+
+    provider.remove("gus", Departure::Retired);
+    provider.remove("edge-1", Departure::Retired);
+    let bundle = provider.bundle();
+    let (_, list) = parse_x509_pem(bundle.own.revocations.as_ref().unwrap().as_bytes()).unwrap();
+    let (_, list) = CertificateRevocationList::from_der(&list.contents).unwrap();
+    for certificate in [first, second] {
+        let (_, block) = parse_x509_pem(certificate.as_bytes()).unwrap();
+        let serial = block.parse_x509().unwrap().serial.clone();
+        assert!((list.iter_revoked_certificates()).any(|one| *one.serial() == serial));
+    }
+    assert!(unpack(&bundle, "gus").is_err());
+    let trusts_edge = |bundle: &Bundle| {
+        let trust = TrustFile::parse(&bundle.trust).unwrap();
+        let france = trust.jurisdictions().next().unwrap();
+        assert_eq!(france.former()[0].reviewers[0].person, name("gus"));
+        france.edge(&name("edge-1")).is_some()
+    };
+    assert!(trusts_edge(&bundle));
+    provider.remove("edge-1", Departure::Stolen);
+    assert!(!trusts_edge(&provider.bundle()));
+}
+
+#[test]
+fn a_successor_takes_the_slot_and_a_committee_is_never_left_short() {
+    let (mut provider, mut counsel) = both();
+    counsel.remove("legal-2", Departure::Stolen);
+    assert!(matches!(
+        counsel.publish(),
+        Err(CeremonyError::Incomplete { .. })
+    ));
+    counsel.admit(vec![card(Kind::Approver, "legal-5"), reviewer("nora", "legal-5")]);
+    let changes = provider.accept(&counsel.roster()).changes;
+    assert!(changes.contains(&"+ former approver legal-2 (stolen)".to_owned()));
+    let trust = TrustFile::parse(&provider.bundle().trust).unwrap();
+    let france = trust.jurisdictions().next().unwrap();
+    let second = &france.roster().legal_review.members[1];
+    assert_eq!((second.name.as_str(), second.reviewers.len()), ("legal-5", 1));
+}
+
+#[test]
+fn a_new_jurisdiction_takes_one_acceptance_and_a_backend_takes_none() {
+    let (mut provider, mut counsel) = both();
+    provider.admit(vec![card(Kind::Backend, "backend-1")]);
+    assert!(counsel.accept(&provider.roster()).changes.is_empty());
+    let before = file(&counsel.bundle(), "legal-1", "keys/pseudonym-FR.key");
+    provider.serve("BE");
+    assert_eq!(counsel.accept(&provider.roster()).changes.len(), 1);
+    let bundle = counsel.bundle();
+    assert_eq!(file(&bundle, "legal-1", "keys/pseudonym-FR.key"), before);
+    let belgian = file(&bundle, "legal-1", "keys/pseudonym-BE.key");
+    assert!(belgian.is_some() && belgian != before);
+}
+
+#[test]
+fn an_own_issuer_gets_no_certificates_and_no_key_is_published() {
+    let mut rng = StdRng::seed_from_u64(4);
+    let issuer = Authority::create("Own issuer", now()..now().plus(Duration::from_secs(9))).unwrap();
+    let mut create = |issuer: String| {
+        let domain = name("example.org");
+        let role = Role::LegalReview;
+        Organisation::create(name("counsel"), role, domain, Some(issuer), now(), &mut rng)
+    };
+    let with_key = issuer.certificate().to_owned() + &issuer.private_key();
+    assert!(create(with_key).is_err());
+
+    let mut counsel = Side::counsel();
+    let cards = (counsel.organisation.roster().members.iter())
+        .map(|member| member.card.clone())
+        .collect();
+    counsel.organisation = create(issuer.certificate().to_owned()).unwrap();
+    counsel.admit(cards);
+    let mut provider = Side::provider();
+    provider.accept(&counsel.roster());
+    counsel.accept(&provider.roster());
+    let bundle = counsel.bundle();
+    assert_eq!(file(&bundle, "legal-1", "tls/certificate.pem"), None);
+    let believed = file(&provider.bundle(), "vault-1", "tls/legal-review.pem");
+    assert_eq!(believed.as_deref(), Some(issuer.certificate()));
+}

@@ -1,0 +1,224 @@
+//! Builds an organisation's trust file from both rosters and its own settings.
+
+use bailiwick_envelope::statement::Stated;
+use bailiwick_policy::{Policy, describe_toml_error};
+use bailiwick_types::{Jurisdiction, Name};
+use serde_json::{Map, Value, json};
+
+use crate::card::Kind;
+use crate::error::{CeremonyError, invalid, require};
+use crate::organisation::OwnFiles;
+use crate::roster::{Member, Roster, Rosters, Served};
+
+/// The settings with which a new organisation starts.
+pub const DEFAULT_SETTINGS: &str = "\
+# This organisation's own limits, which go into its trust file. The other organisation cannot change them.
+# docs/trust-files.md explains the keys. A table such as [FR.budget] replaces a key for one jurisdiction.
+# After a change, run `bailiwick org renew` and copy the new bundle to your machines.
+
+second_look = { minutes = 10 }
+
+# The most records that each of your approvers releases, even if more were approved.
+[budget]
+records_per_request = 1000
+records_per_day = 10000
+
+[budget.orders]
+requests_per_authority_day = 50
+requests_per_officer_day = 10
+subjects_per_authority_day = 100
+subjects_per_officer_day = 20
+";
+
+/// The keys of a trust file that an organisation may set. All others come from the rosters.
+const OWN_KEYS: [&str; 9] = [
+    "budget",
+    "second_look",
+    "unfreeze_signers",
+    "search",
+    "witnesses",
+    "cosignatures",
+    "origin",
+    "continues",
+    "indexes_from",
+];
+
+/// Returns the text of the trust file. Its paths are those of an unpacked bundle.
+pub(crate) fn trust_file(rosters: Rosters<'_>, own: &OwnFiles) -> Result<String, CeremonyError> {
+    let settings: Map<String, Value> = toml::from_str(&own.settings).map_err(|error| {
+        let reason = describe_toml_error(&own.settings, &error);
+        invalid(format!("settings: {reason}"))
+    })?;
+    let mut tables = Vec::new();
+    for served in &rosters.provider.jurisdictions {
+        let mut table = jurisdiction(rosters, served)?;
+        if own.register.is_some() {
+            table["register"] = json!("register.toml");
+        }
+        let general = (settings.iter()).filter(|(key, _)| !is_jurisdiction(key));
+        let special = settings.get(served.code.as_str()).and_then(Value::as_object);
+        for (key, value) in general.chain(special.into_iter().flatten()) {
+            require!(
+                OWN_KEYS.contains(&key.as_str()),
+                "settings: unknown key `{key}`; expected a jurisdiction or one of {}",
+                OWN_KEYS.join(", ")
+            );
+            table[key] = value.clone();
+        }
+        tables.push(table);
+    }
+    toml::to_string(&json!({"jurisdictions": tables})).map_err(invalid)
+}
+
+fn is_jurisdiction(key: &str) -> bool {
+    key.parse::<Jurisdiction>()
+        .is_ok_and(|code| code.as_str() == key)
+}
+
+fn jurisdiction(rosters: Rosters<'_>, served: &Served) -> Result<Value, CeremonyError> {
+    let Rosters { provider, counsel } = rosters;
+    let code = served.code;
+    let policy = served.parsed_policy()?;
+    let named = |one: &Member| json!({"name": one.card.name, "key": one.card.identity});
+    let is_placed = |vault: &&Member| served.regions.iter().any(|it| vault.card.region.as_ref() == Some(it));
+    let retired = (provider.retired_edges())
+        .map(|edge| json!({"name": edge.name, "key": edge.identity, "retired": true}));
+    let lists: [(&str, Vec<Value>); 9] = [
+        (
+            "voters",
+            provider.all(Kind::Vault).filter(is_placed).map(named).collect(),
+        ),
+        (
+            "edges",
+            provider.all(Kind::Edge).map(named).chain(retired).collect(),
+        ),
+        (
+            "intakes",
+            (provider.all(Kind::Desk).chain(provider.all(Kind::Clerk)))
+                .map(named)
+                .collect(),
+        ),
+        (
+            "operators",
+            (provider.all(Kind::Operator))
+                .flat_map(|one| entries(provider, one))
+                .collect(),
+        ),
+        (
+            "recipients",
+            (provider.all(Kind::Recipient))
+                .filter_map(|one| recipient(one, &policy))
+                .collect(),
+        ),
+        ("panel", panel(provider)),
+        ("caseworkers", caseworkers(rosters)),
+        (
+            "clerks",
+            (provider.clerks.iter())
+                .filter(|clerk| provider.passkeys_of(clerk).next().is_none())
+                .map(|clerk| json!(clerk))
+                .collect(),
+        ),
+        (
+            "former",
+            (provider.former.iter().chain(&counsel.former))
+                .map(|one| json!(one))
+                .collect(),
+        ),
+    ];
+    let mut table = json!({
+        "jurisdiction": code,
+        "origin": format!("{}/{code}", provider.trust_domain),
+        "roster": {"workflow": committee(provider), "legal-review": committee(counsel)},
+        "policies": [{
+            "jurisdiction": code,
+            "path": format!("policies/{code}.toml"),
+            "digest": policy.digest(),
+        }],
+    });
+    for (key, list) in lists.into_iter().filter(|(_, list)| !list.is_empty()) {
+        table[key] = Value::Array(list);
+    }
+    if let Some(search) = policy.search() {
+        table["search"] = json!(search.kinds);
+    }
+    Ok(table)
+}
+
+fn committee(roster: &Roster) -> Value {
+    let mut approvers: Vec<&Member> = roster.all(Kind::Approver).collect();
+    approvers.sort_by_key(|one| one.slot);
+    let members: Vec<Value> = approvers
+        .into_iter()
+        .map(|approver| {
+            let reviewers: Vec<Value> = (roster.reviewers_of(approver))
+                .flat_map(|one| entries(roster, one))
+                .collect();
+            json!({
+                "slot": approver.slot,
+                "name": approver.card.name,
+                "organisation": roster.organisation,
+                "identity": approver.card.identity,
+                "reviewers": reviewers,
+            })
+        })
+        .collect();
+    json!({"needed": roster.quorum().0, "members": members})
+}
+
+/// Returns one entry for a person's key file, and one for each passkey.
+fn entries(roster: &Roster, member: &Member) -> Vec<Value> {
+    let person = &member.card.name;
+    std::iter::once(json!({"person": person, "key": member.card.identity}))
+        .chain(roster.passkeys_of(person).map(|one| json!(one)))
+        .collect()
+}
+
+fn panel(provider: &Roster) -> Vec<Value> {
+    let mut panel = Vec::new();
+    for member in provider.all(Kind::Panel) {
+        for mut entry in entries(provider, member) {
+            entry["seat"] = json!(member.slot);
+            panel.push(entry);
+        }
+    }
+    panel
+}
+
+/// Lists the clerks who can sign, and the reviewers who are also caseworkers. Such a reviewer makes
+/// statements on the command line, so the reviewer's passkeys are not listed.
+fn caseworkers(rosters: Rosters<'_>) -> Vec<Value> {
+    let Rosters { provider, counsel } = rosters;
+    (provider.members.iter().chain(&counsel.members))
+        .filter(|one| one.card.caseworker)
+        .map(|one| json!({"person": one.card.name, "key": one.card.identity}))
+        .chain((provider.all(Kind::Clerk)).flat_map(|one| entries(provider, one)))
+        .chain(
+            (provider.clerks.iter())
+                .flat_map(|clerk| provider.passkeys_of(clerk))
+                .map(|one| json!(one)),
+        )
+        .map(|mut entry| {
+            entry["states"] = json!(Stated::KNOWN_WORDS);
+            entry
+        })
+        .collect()
+}
+
+fn recipient(member: &Member, policy: &Policy) -> Option<Value> {
+    let card = &member.card;
+    let known = &policy.reach().authorities;
+    let authorities: Vec<&Name> = if card.authorities.is_empty() {
+        known.iter().collect()
+    } else {
+        (card.authorities.iter().filter(|one| known.contains(*one))).collect()
+    };
+    let key = hex::encode(card.encryption.as_ref()?.0.as_bytes());
+    Some(json!({
+        "name": card.name,
+        "key": key,
+        "certificate": member.certificate,
+        "authorities": authorities,
+        "searches": card.searches && policy.search().is_some(),
+    }))
+}
