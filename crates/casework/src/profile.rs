@@ -11,6 +11,7 @@ use bailiwick_envelope::SigningKey;
 use bailiwick_policy::{Policy, Register};
 use bailiwick_service::failure::{Failure, ForFile, WithRemedy, chain};
 use bailiwick_service::files::{PSEUDONYM_VERSION, read_secret};
+use bailiwick_service::joined::{Joined, complete};
 use bailiwick_threshold::{DecapsulationKey, PseudonymKey};
 use bailiwick_transport::TlsFiles;
 use bailiwick_types::{Jurisdiction, Name, Role, Slot};
@@ -113,6 +114,11 @@ impl Profile {
     pub fn load(path: &Path) -> Result<Self, Failure> {
         let text = std::fs::read_to_string(path).for_file(path)?;
         let base = path.parent().unwrap_or(Path::new("."));
+        if let Ok(Some(joined)) = Joined::of_config(path)
+            && let Err(error) = joined.refresh()
+        {
+            bailiwick_service::terminal::note(&format!("warning: {error:#}"));
+        }
         Self::parse(&text, base).or_usage(
             format!("{} is not a valid profile", path.display()),
             "compare it with the samples config/profile-*.toml",
@@ -124,7 +130,8 @@ impl Profile {
     /// # Errors
     /// Returns a one-line description of the problem.
     pub fn parse(text: &str, base: &Path) -> Result<Self, String> {
-        let mut profile: Self = toml::from_str(text).map_err(|error| chain(&error))?;
+        let text = complete(text, base).map_err(|error| format!("bundle: {error:#}"))?;
+        let mut profile: Self = toml::from_str(&text).map_err(|error| chain(&error))?;
         for code in profile.pseudonym_keys.keys() {
             code.parse::<Jurisdiction>()
                 .map_err(|error| format!("pseudonym_keys: {code}: {error}"))?;

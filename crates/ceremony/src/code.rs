@@ -34,7 +34,11 @@ impl Code {
             char::from(ALPHABET[value])
         };
         let groups: Vec<String> = (0..groups)
-            .map(|group| (group * GROUP..(group + 1) * GROUP).map(character).collect())
+            .map(|group| {
+                (group * GROUP..(group + 1) * GROUP)
+                    .map(character)
+                    .collect()
+            })
             .collect();
         Self(groups.join("-"))
     }

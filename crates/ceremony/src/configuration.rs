@@ -122,7 +122,11 @@ impl Generator<'_> {
 
     /// Each organisation's authority vouches only for that organisation's roles.
     fn tls(self) -> Value {
-        let certificate = if self.bundle.certificates.contains_key(&self.member.card.name) {
+        let certificate = if self
+            .bundle
+            .certificates
+            .contains_key(&self.member.card.name)
+        {
             self.unpacked("tls/certificate.pem")
         } else {
             text(&self.paths.own_certificate)

@@ -360,7 +360,8 @@ impl Organisation {
     pub fn revocation_list(&mut self, now: Timestamp) -> Result<Option<String>, CeremonyError> {
         self.state.list_number += 1;
         let number = self.state.list_number;
-        let revoked = (self.state.issued.iter()).filter_map(|one| Some((one.serial, one.revoked_at?)));
+        let revoked =
+            (self.state.issued.iter()).filter_map(|one| Some((one.serial, one.revoked_at?)));
         (self.keys.authority.as_ref())
             .map(|it| it.revocation_list(number, revoked, now..now.plus(days(LIST_DAYS))))
             .transpose()

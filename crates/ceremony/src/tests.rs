@@ -360,7 +360,8 @@ fn a_roster_cannot_claim_the_other_organisations_roles_or_names() {
         assert!(refused.contains(reason), "{refused}");
     }
     let rekeyed = provider.forge(|it| {
-        it.pseudonym_keys.insert(served("FR").code, sha256(b"other"));
+        it.pseudonym_keys
+            .insert(served("FR").code, sha256(b"other"));
     });
     let refused = counsel.refusal(&rekeyed);
     assert!(refused.contains("changes the pseudonym key"), "{refused}");
@@ -369,7 +370,10 @@ fn a_roster_cannot_claim_the_other_organisations_roles_or_names() {
 #[test]
 fn removal_revokes_every_certificate_and_keeps_old_records_readable() {
     let (mut provider, _) = both();
-    provider.admit(vec![reviewer("gus", "workflow-1"), card(Kind::Edge, "edge-2")]);
+    provider.admit(vec![
+        reviewer("gus", "workflow-1"),
+        card(Kind::Edge, "edge-2"),
+    ]);
     let first = provider.bundle().certificates[&name("gus")].clone();
     let later = now().plus(Duration::from_secs(200 * 86_400));
     let Side {
@@ -377,7 +381,11 @@ fn removal_revokes_every_certificate_and_keeps_old_records_readable() {
         own,
         rng,
     } = &mut provider;
-    let renewed = organisation.publish(own, later, rng).unwrap().bundle.unwrap();
+    let renewed = organisation
+        .publish(own, later, rng)
+        .unwrap()
+        .bundle
+        .unwrap();
     let second = renewed.certificates[&name("gus")].clone();
     assert_ne!(first, second);
 
@@ -411,13 +419,19 @@ fn a_successor_takes_the_slot_and_a_committee_is_never_left_short() {
         counsel.publish(),
         Err(CeremonyError::Incomplete { .. })
     ));
-    counsel.admit(vec![card(Kind::Approver, "legal-5"), reviewer("nora", "legal-5")]);
+    counsel.admit(vec![
+        card(Kind::Approver, "legal-5"),
+        reviewer("nora", "legal-5"),
+    ]);
     let changes = provider.accept(&counsel.roster()).changes;
     assert!(changes.contains(&"+ former approver legal-2 (stolen)".to_owned()));
     let trust = TrustFile::parse(&provider.bundle().trust).unwrap();
     let france = trust.jurisdictions().next().unwrap();
     let second = &france.roster().legal_review.members[1];
-    assert_eq!((second.name.as_str(), second.reviewers.len()), ("legal-5", 1));
+    assert_eq!(
+        (second.name.as_str(), second.reviewers.len()),
+        ("legal-5", 1)
+    );
 }
 
 #[test]
@@ -437,7 +451,8 @@ fn a_new_jurisdiction_takes_one_acceptance_and_a_backend_takes_none() {
 #[test]
 fn an_own_issuer_gets_no_certificates_and_no_key_is_published() {
     let mut rng = StdRng::seed_from_u64(4);
-    let issuer = Authority::create("Own issuer", now()..now().plus(Duration::from_secs(9))).unwrap();
+    let issuer =
+        Authority::create("Own issuer", now()..now().plus(Duration::from_secs(9))).unwrap();
     let mut create = |issuer: String| {
         let domain = name("example.org");
         let role = Role::LegalReview;

@@ -56,7 +56,9 @@ pub(crate) fn trust_file(rosters: Rosters<'_>, own: &OwnFiles) -> Result<String,
             table["register"] = json!("register.toml");
         }
         let general = (settings.iter()).filter(|(key, _)| !is_jurisdiction(key));
-        let special = settings.get(served.code.as_str()).and_then(Value::as_object);
+        let special = settings
+            .get(served.code.as_str())
+            .and_then(Value::as_object);
         for (key, value) in general.chain(special.into_iter().flatten()) {
             require!(
                 OWN_KEYS.contains(&key.as_str()),
@@ -80,13 +82,22 @@ fn jurisdiction(rosters: Rosters<'_>, served: &Served) -> Result<Value, Ceremony
     let code = served.code;
     let policy = served.parsed_policy()?;
     let named = |one: &Member| json!({"name": one.card.name, "key": one.card.identity});
-    let is_placed = |vault: &&Member| served.regions.iter().any(|it| vault.card.region.as_ref() == Some(it));
+    let is_placed = |vault: &&Member| {
+        served
+            .regions
+            .iter()
+            .any(|it| vault.card.region.as_ref() == Some(it))
+    };
     let retired = (provider.retired_edges())
         .map(|edge| json!({"name": edge.name, "key": edge.identity, "retired": true}));
     let lists: [(&str, Vec<Value>); 9] = [
         (
             "voters",
-            provider.all(Kind::Vault).filter(is_placed).map(named).collect(),
+            provider
+                .all(Kind::Vault)
+                .filter(is_placed)
+                .map(named)
+                .collect(),
         ),
         (
             "edges",

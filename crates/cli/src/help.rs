@@ -22,6 +22,8 @@ pub(crate) const GROUPS: [(&str, &[&str]); 8] = [
         "For operators",
         &[
             "status",
+            "org",
+            "node",
             "operator",
             "key",
             "roster",
@@ -84,6 +86,17 @@ const EXAMPLES: &[(&str, &str)] = &[
     ("report build", "--period 2026-Q4 --out report"),
     ("receipt verify", "receipt.json --trust trust.toml"),
     ("status", "--profile operator-1.toml --jurisdiction FR"),
+    (
+        "org init",
+        "counsel --committee legal-review --domain example.org",
+    ),
+    ("org admit", "legal-1.card dora.card"),
+    ("org trust", "provider.roster"),
+    (
+        "node init",
+        "vault vault-1 --region eu --address vault-1.example.org",
+    ),
+    ("node join", "provider.bundle --start"),
     ("operator init", "--nodes nodes.toml"),
     (
         "operator jurisdiction create",

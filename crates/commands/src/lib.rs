@@ -16,6 +16,7 @@
 //! The commands that start a service, and those for operators, are in `bailiwick-cli`.
 
 pub mod authority;
+pub mod bootstrap;
 pub mod caller;
 pub mod confirmation;
 pub mod connect;
@@ -27,8 +28,10 @@ pub mod hold;
 pub mod key;
 pub mod log;
 pub mod lookup;
+pub mod node;
 pub mod options;
 pub mod order;
+pub mod org;
 pub mod output;
 pub mod panel;
 pub mod policy;

@@ -15,7 +15,7 @@ use crate::runtime;
 /// Options of all commands.
 #[derive(Clone, Debug, Args)]
 pub struct GlobalOptions {
-    /// The profile: who you are, and where the cluster is (TOML; see config/profile-*.toml).
+    /// The profile: who you are, and where the cluster is (TOML; by default ~/.config/bailiwick/profile.toml).
     #[arg(long, global = true, env = "BAILIWICK_PROFILE", value_name = "FILE")]
     pub profile: Option<PathBuf>,
     /// The output format.
@@ -34,14 +34,22 @@ impl GlobalOptions {
     /// # Errors
     /// [`Failure`] (usage) when no profile was given, or it is invalid.
     pub fn profile(&self) -> Result<Profile, Failure> {
-        let path = self.profile.as_ref().ok_or_else(|| {
+        Profile::load(&self.profile_path()?)
+    }
+
+    /// Returns the path that `--profile` names, or else that of the user's own profile.
+    ///
+    /// # Errors
+    /// [`Failure`] (usage) when there is neither.
+    pub fn profile_path(&self) -> Result<PathBuf, Failure> {
+        let own = || Some(personal_folder()?.join("profile.toml")).filter(|path| path.exists());
+        self.profile.clone().or_else(own).ok_or_else(|| {
             Failure::usage(
                 "no profile was given",
                 "the profile says who you are, and where the cluster is",
                 "give --profile FILE or set BAILIWICK_PROFILE; see config/profile-*.toml",
             )
-        })?;
-        Profile::load(path)
+        })
     }
 
     /// Loads the trust file `named`, or the profile's trust file if none is named.
@@ -66,6 +74,15 @@ impl GlobalOptions {
         let profile = self.profile()?;
         runtime::block_on(async { command(&Caller::new(profile, self.output())?).await })
     }
+}
+
+/// Returns the folder in which `bailiwick node` keeps a person's keys and profile.
+pub(crate) fn personal_folder() -> Option<PathBuf> {
+    let named = |name| std::env::var_os(name).filter(|value| !value.is_empty());
+    let base = named("XDG_CONFIG_HOME")
+        .map(PathBuf::from)
+        .or_else(|| Some(Path::new(&named("HOME")?).join(".config")))?;
+    Some(base.join("bailiwick"))
 }
 
 /// Parses an RFC 3339 time given for the command line option `option`.

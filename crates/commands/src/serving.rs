@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use bailiwick_approver::wrapping::KeystoreError;
 use bailiwick_service::config::ConfigError;
 use bailiwick_service::failure::{Failure, FailureKind, WithRemedy};
+use bailiwick_service::joined::Joined;
 use bailiwick_service::lifecycle::supervise;
 use clap::Args;
 use futures::future::BoxFuture;
@@ -40,6 +41,9 @@ pub fn run(
     options: &ServiceOptions,
     start: impl FnOnce(CancellationToken) -> BoxFuture<'static, anyhow::Result<()>>,
 ) -> Result<(), Failure> {
+    if let Some(joined) = Joined::of_config(&options.config)? {
+        joined.watch();
+    }
     let stop = options.exit_with_parent;
     let service = async move { check_exit(what, start(shutdown_token(stop)).await) };
     block_on(supervise(Some(options.config.clone()), service))

@@ -3,6 +3,7 @@
 //! ```text
 //! access         who may use which route and page, and the log of who read what
 //! config         the parts that all configurations share, and the vault's configuration
+//! joined         a machine's folder, and the bundle from which its configuration is generated
 //! service        how a service starts and listens
 //! lifecycle      how its process reacts to a panic and to SIGHUP
 //! http           the HTTPS server with its routes and errors; the local socket of a console
@@ -21,6 +22,7 @@ pub mod current;
 pub mod failure;
 mod host;
 pub mod http;
+pub mod joined;
 pub mod lifecycle;
 mod observability;
 pub mod revocations;

@@ -20,7 +20,9 @@ use bailiwick_commands::erase::EraseVerb;
 use bailiwick_commands::hold::HoldVerb;
 use bailiwick_commands::key::KeyVerb;
 use bailiwick_commands::log::LogVerb;
+use bailiwick_commands::node::{self, NodeVerb};
 use bailiwick_commands::order::OrderVerb;
+use bailiwick_commands::org::{self, OrgOptions};
 use bailiwick_commands::panel::PanelVerb;
 use bailiwick_commands::policy::PolicyFileVerb;
 use bailiwick_commands::receipt::ReceiptVerb;
@@ -109,6 +111,11 @@ pub enum Verb {
         #[arg(long)]
         check: bool,
     },
+    /// Run an organisation: its roster, certificates and trust file.
+    Org(OrgOptions),
+    /// Make this host's or person's keys, and join an organisation.
+    #[command(subcommand)]
+    Node(NodeVerb),
     /// Set up and change a cluster.
     #[command(subcommand)]
     Operator(OperatorVerb),
@@ -212,6 +219,8 @@ pub fn run(arguments: &Arguments) -> Result<(), Failure> {
             jurisdiction,
             check,
         } => status::run(*jurisdiction, *check, global),
+        Verb::Org(options) => org::run(options, global.output()),
+        Verb::Node(verb) => node::run(verb, global.output()),
         Verb::Operator(verb) => operator::run(verb, global),
         Verb::Key(verb) => key::run(verb, global),
         Verb::Record(verb) => record::run(verb, global),

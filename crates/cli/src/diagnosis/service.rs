@@ -56,7 +56,9 @@ impl ServiceFile {
     pub fn load(path: &Path) -> Result<Self, String> {
         let text = std::fs::read_to_string(path)
             .map_err(|error| format!("cannot read {}: {error}", path.display()))?;
-        let table: toml::Table = text
+        let base = path.parent().unwrap_or(Path::new("."));
+        let table: toml::Table = bailiwick_service::joined::complete(&text, base)
+            .map_err(|error| format!("bundle: {error:#}"))?
             .parse()
             .map_err(|error: toml::de::Error| chain(&error))?;
         let loaded = if table.contains_key("node") {

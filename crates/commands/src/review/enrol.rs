@@ -5,8 +5,9 @@
 //! owner with the values that were sent to them. They then compare the printed digits, which depend
 //! on the public key, the relying party id and the page's origin.
 
+use bailiwick_ceremony::Passkey;
 use bailiwick_envelope::passkey::{Credential, CredentialError, PasskeyKey};
-use bailiwick_service::failure::{Failure, WithRemedy};
+use bailiwick_service::failure::{Failure, ForFile, WithRemedy};
 use bailiwick_types::Name;
 use base64::prelude::{BASE64_STANDARD_NO_PAD, Engine as _};
 use clap::Args;
@@ -28,6 +29,9 @@ pub struct EnrolOptions {
     /// The name that the passkey was made for; defaults to the whole host name of the origin.
     #[arg(long, value_name = "HOST")]
     pub rp_id: Option<String>,
+    /// Write the passkey to this file, for `bailiwick org admit`.
+    #[arg(long, value_name = "FILE")]
+    pub out: Option<std::path::PathBuf>,
 }
 
 /// Prints the trust file entry for a passkey, and the check digits that its owner and the trust
@@ -40,6 +44,14 @@ pub(super) fn run(options: &EnrolOptions, output: Output) -> Result<(), Failure>
         format!("could not write {}'s entry for trust files", options.person),
         "copy the whole line from the page on which the passkey was created",
     )?;
+    if let Some(path) = &options.out {
+        let compare = passkey.digits_to_compare();
+        let person = options.person.clone();
+        let text = toml::to_string(&Passkey { person, passkey }).for_file(path)?;
+        std::fs::write(path, text).for_file(path)?;
+        output.fields(&[("compare", compare), ("file", path.display().to_string())]);
+        return Ok(());
+    }
     output.fields(&[
         ("compare", passkey.digits_to_compare()),
         ("identity", passkey.identity().to_string()),
@@ -117,6 +129,7 @@ mod tests {
             origin: origin.to_owned(),
             key: key.to_owned(),
             rp_id: None,
+            out: None,
         }
     }
 

@@ -81,7 +81,7 @@ pub enum LogFormat {
 }
 
 /// Parses a configuration file. Returns its content, and the folder that its relative paths start
-/// from.
+/// from. A file with the key `bundle` gets its other keys from [that bundle](crate::joined).
 ///
 /// # Errors
 /// Returns [`ConfigError`] if the file cannot be read or parsed.
@@ -90,11 +90,13 @@ pub fn parse<T: DeserializeOwned>(path: &Path) -> Result<(T, PathBuf), ConfigErr
         path: path.to_owned(),
         source,
     })?;
+    let base = path.parent().unwrap_or(Path::new(".")).to_owned();
+    let text = crate::joined::complete(&text, &base)
+        .map_err(|error| refuse(path, "bundle", &format!("{error:#}")))?;
     let value = toml::from_str(&text).map_err(|error| ConfigError::Parse {
         path: path.to_owned(),
         reason: error.to_string(),
     })?;
-    let base = path.parent().unwrap_or(Path::new(".")).to_owned();
     Ok((value, base))
 }
 

@@ -115,6 +115,7 @@ pub trait Health: Send + Sync + 'static {
 pub(super) fn all_degraded(service: &dyn Health) -> Vec<String> {
     let mut lines = service.degraded();
     lines.extend(super::telemetry::log_fault());
+    lines.extend(crate::joined::fault());
     lines
 }
 

@@ -21,6 +21,7 @@ use bailiwick_gateway::witness::WitnessConfig;
 use bailiwick_policy::{Policy, Register};
 use bailiwick_service::config::VaultConfig;
 use bailiwick_service::failure::{Failure, ForFile, WithRemedy, chain};
+use bailiwick_service::joined::complete;
 use clap::{Subcommand, ValueEnum};
 
 use super::operator::diagnose;
@@ -76,6 +77,7 @@ pub(super) fn run(verb: &ConfigVerb, global: &GlobalOptions) -> Result<(), Failu
     let output = global.output();
     let ConfigVerb::Check { file, kind } = verb;
     let text = std::fs::read_to_string(file).for_file(file)?;
+    let text = complete(&text, file.parent().unwrap_or(Path::new(".")))?;
     let kind = match kind {
         Some(kind) => *kind,
         None => guess(&text).ok_or_else(|| unknown_kind(file))?,

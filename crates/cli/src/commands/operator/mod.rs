@@ -15,6 +15,7 @@ pub mod snapshot;
 
 use std::path::{Path, PathBuf};
 
+use bailiwick_commands::bootstrap::{self, BootstrapOptions};
 use bailiwick_commands::options::GlobalOptions;
 use bailiwick_service::failure::{Failure, OrFail};
 use bailiwick_types::Jurisdiction;
@@ -35,6 +36,8 @@ pub use bailiwick_commands::setup::{NodesFile, command_key, read_new_policy};
 /// `bailiwick operator`.
 #[derive(Debug, Subcommand)]
 pub enum OperatorVerb {
+    /// Make the cluster match your bundle: initialise it, create jurisdictions, enrol, certify keys.
+    Bootstrap(BootstrapOptions),
     /// Initialise a new cluster from a list of its nodes.
     Init {
         /// The nodes (TOML: a table array `nodes` of id, name, region, address).
@@ -85,6 +88,7 @@ pub enum OperatorVerb {
 /// [`Failure`] when an input is wrong, or the cluster refuses or does not answer.
 pub(super) fn run(verb: &OperatorVerb, global: &GlobalOptions) -> Result<(), Failure> {
     match verb {
+        OperatorVerb::Bootstrap(options) => bootstrap::run(options, global),
         OperatorVerb::Init { nodes } => init(nodes, global),
         OperatorVerb::Cluster(verb) => cluster::run(verb, global),
         OperatorVerb::Jurisdiction(verb) => jurisdiction::run(verb, global),

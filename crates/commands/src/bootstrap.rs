@@ -1,0 +1,398 @@
+//! `bailiwick operator bootstrap`: makes a cluster match the operator's bundle. It initialises the
+//! cluster, creates jurisdictions, enrols and revokes services, and has keys certified.
+//!
+//! Every step first checks whether it is needed, or changes nothing when it is repeated. The command
+//! never deletes anything: removing a vault or a jurisdiction stays a separate decision.
+
+use std::collections::BTreeSet;
+use std::path::Path;
+use std::time::Duration;
+
+use bailiwick_api::Refusal;
+use bailiwick_api::cluster::{Enrolment, EnrolmentKind, VersionsInForce};
+use bailiwick_ceremony::{Bundle, Kind, Member, Roster, Served};
+use bailiwick_client::operator::Operator;
+use bailiwick_client::signing::read_root;
+use bailiwick_client::{CallFailure, Cluster};
+use bailiwick_envelope::sha256;
+use bailiwick_service::failure::{Failure, ForFile, OrFail, ToFailure};
+use bailiwick_service::files;
+use bailiwick_service::joined::{Joined, POLL_INTERVAL};
+use bailiwick_service::reporting::trust_digest;
+use bailiwick_transport::Operation;
+use bailiwick_types::{Jurisdiction, Name, PeerRole, RejectionCode, ShardId, VaultNode};
+use clap::Args;
+use tokio::time::{Instant, sleep};
+
+use crate::caller::Caller;
+use crate::key::rotation::{RotateOptions, rotate};
+use crate::options::GlobalOptions;
+use crate::org::folder::refusal;
+use crate::output::{listed, note, print_failure};
+use crate::runtime;
+
+/// The command version from which a jurisdiction has a root, the list of keys that may sign
+/// commands.
+const SIGNED_COMMANDS: u16 = 15;
+/// How often to ask the cluster while waiting for it.
+const ASK_INTERVAL: Duration = Duration::from_millis(100);
+/// The pause before `--watch` repeats a run that failed.
+const RETRY_PAUSE: Duration = Duration::from_secs(10);
+
+/// `bailiwick operator bootstrap`.
+#[derive(Clone, Debug, Args)]
+pub struct BootstrapOptions {
+    /// Keep running, and apply each new bundle that is copied into the profile's folder.
+    #[arg(long)]
+    pub watch: bool,
+    /// How many seconds to wait for the approvers at each step.
+    #[arg(long, default_value_t = 60)]
+    pub wait_seconds: u64,
+}
+
+/// The enrolments that were made from this machine, each as a digest.
+type Enrolled = BTreeSet<String>;
+
+/// Runs `bailiwick operator bootstrap`.
+///
+/// # Errors
+/// [`Failure`] when the profile has no bundle, or the cluster refuses or does not answer.
+pub fn run(options: &BootstrapOptions, global: &GlobalOptions) -> Result<(), Failure> {
+    let joined = Joined::of_config(&global.profile_path()?)?.ok_or_else(|| {
+        Failure::usage(
+            "the profile has no bundle",
+            "this command takes the vaults, jurisdictions and services from a bundle",
+            "use the profile that `bailiwick node join` wrote, or run `bailiwick operator init`",
+        )
+    })?;
+    if options.watch {
+        return watch(&joined, options, global);
+    }
+    global.with_caller(async |caller| {
+        let bundle = joined.accepted()?;
+        Box::pin(apply(caller, &bundle, &mut Enrolled::new(), options)).await
+    })
+}
+
+/// Applies each new bundle until the process is stopped. An enrolment is made only once, so that a
+/// later bundle does not undo an `operator revoke`.
+fn watch(
+    joined: &Joined,
+    options: &BootstrapOptions,
+    global: &GlobalOptions,
+) -> Result<(), Failure> {
+    let path = joined.state().join("enrolled");
+    let mut enrolled = read_enrolled(&path)?;
+    let mut applied = None;
+    loop {
+        let mut outcome = joined.refresh().map(drop).map_err(Failure::from);
+        // Another command with the same profile may have installed the bundle.
+        let stamp = std::fs::metadata(joined.accepted_path())
+            .and_then(|file| file.modified())
+            .ok();
+        if applied.is_none() || applied != stamp {
+            let before = enrolled.len();
+            let run = global.profile().and_then(|profile| {
+                runtime::block_on(async {
+                    let caller = Caller::new(profile, global.output())?;
+                    Box::pin(apply(&caller, &joined.accepted()?, &mut enrolled, options)).await
+                })
+            });
+            if enrolled.len() > before {
+                let text: String = enrolled
+                    .iter()
+                    .flat_map(|one| [one.as_str(), "\n"])
+                    .collect();
+                files::replace(&path, text.as_bytes()).for_file(&path)?;
+            }
+            applied = stamp.filter(|_| run.is_ok());
+            outcome = outcome.and(run);
+        }
+        if let Err(failure) = outcome {
+            print_failure(&failure);
+            std::thread::sleep(RETRY_PAUSE);
+        }
+        std::thread::sleep(POLL_INTERVAL);
+    }
+}
+
+fn read_enrolled(path: &Path) -> Result<Enrolled, Failure> {
+    let text = files::optional(std::fs::read_to_string(path)).for_file(path)?;
+    Ok(text
+        .unwrap_or_default()
+        .lines()
+        .map(str::to_owned)
+        .collect())
+}
+
+async fn apply(
+    caller: &Caller,
+    bundle: &Bundle,
+    enrolled: &mut Enrolled,
+    options: &BootstrapOptions,
+) -> Result<(), Failure> {
+    let Caller {
+        cluster, output, ..
+    } = caller;
+    let provider = bundle.rosters().provider;
+    let vaults = provider.vaults();
+    if initialise(cluster, vaults.clone()).await? {
+        output.say(&format!(
+            "initialised the cluster with {} vaults",
+            vaults.len()
+        ));
+    } else {
+        let described = cluster
+            .describe()
+            .await
+            .or_fail("could not list the vaults")?;
+        let is_new = |vault: &&VaultNode| described.nodes.iter().all(|node| node.id != vault.id);
+        for VaultNode { name, .. } in vaults.iter().filter(is_new) {
+            note(&format!(
+                "{name} is not in the cluster yet; add it with `bailiwick operator join` or `replace`"
+            ));
+        }
+    }
+    for served in &provider.jurisdictions {
+        settle(caller, provider, served, enrolled).await?;
+    }
+    let wait = Duration::from_secs(options.wait_seconds);
+    wait_for_approvers(caller, wait).await?;
+    let rotation = RotateOptions {
+        codes: Vec::new(),
+        ahead_days: 14,
+        days: 28,
+        wait_seconds: options.wait_seconds,
+        dry_run: false,
+    };
+    Box::pin(rotate(caller, &rotation)).await?;
+    for served in &provider.jurisdictions {
+        wait_for_root(cluster, served.code, wait).await?;
+    }
+    output.say(&format!(
+        "bundle version {} is in force, and commands must be signed",
+        bundle.version()
+    ));
+    Ok(())
+}
+
+/// Initialises the cluster unless that was done before, and returns whether it did.
+///
+/// # Errors
+/// [`Failure`] when the vaults refuse or do not answer.
+pub async fn initialise(cluster: &Cluster, nodes: Vec<VaultNode>) -> Result<bool, Failure> {
+    let what = "could not initialise the cluster";
+    if cluster.describe().await.or_fail(what)?.cluster.is_some() {
+        return Ok(false);
+    }
+    match Operator::new(cluster.clone()).initialise(nodes).await {
+        Ok(_) => Ok(true),
+        // The response may have been lost, so check whether the cluster was initialised anyway.
+        Err(error) => match cluster.describe().await {
+            Ok(described) if described.cluster.is_some() => Ok(true),
+            _ => Err(error.to_failure(what)),
+        },
+    }
+}
+
+/// Creates a jurisdiction unless it exists, and returns whether it did.
+///
+/// # Errors
+/// [`Failure`] when the policy is invalid, or the cluster refuses or does not answer.
+pub async fn create(
+    cluster: &Cluster,
+    operator: &Operator,
+    served: &Served,
+) -> Result<bool, Failure> {
+    let code = served.code;
+    let what = format!("could not create {code}");
+    let described = cluster.describe().await.or_fail(&what)?;
+    if described.group(ShardId::home(code)).is_some() {
+        return Ok(false);
+    }
+    let policy = served.parsed_policy().map_err(refusal(&what))?.digest();
+    let regions = served.regions.clone();
+    operator
+        .create_partitioned(code, regions, served.replicas, served.partitions, policy)
+        .await
+        .or_fail(&what)?;
+    Ok(true)
+}
+
+/// Creates a jurisdiction, sets its first policy, and makes its enrolments match the roster.
+async fn settle(
+    caller: &Caller,
+    provider: &Roster,
+    served: &Served,
+    enrolled: &mut Enrolled,
+) -> Result<(), Failure> {
+    let code = served.code;
+    let operator = caller.operator();
+    let say = |line: String| caller.output.say(&format!("{code}: {line}"));
+    if create(&caller.cluster, &operator, served).await? {
+        say(format!("created in {}", listed(&served.regions, "")));
+    }
+    let what = format!("could not set the policy of {code}");
+    // Once there are keys, a new policy takes two people and `bailiwick policy propose`.
+    if operator
+        .certificates(code)
+        .await
+        .or_fail(&what)?
+        .valid
+        .is_empty()
+    {
+        let policy = served.parsed_policy().map_err(refusal(&what))?;
+        (operator.change_policy(code, policy.statement()).await).or_fail(&what)?;
+    }
+    // Revoke first, so that a successor finds its seat on the rights panel free.
+    for departed in &provider.departed {
+        let name = &departed.name;
+        let successor = (provider.member(name)).and_then(|one| enrolment_kind(one.card.kind));
+        let kind = enrolment_kind(departed.kind).filter(|kind| successor != Some(*kind));
+        if let Some(kind) = kind
+            && revoke(&operator, code, kind, name).await?
+        {
+            say(format!("revoked {name}"));
+        }
+    }
+    let mut names = BTreeSet::new();
+    for member in &provider.members {
+        let name = &member.card.name;
+        for who in enrolments(provider, member) {
+            let mark = sha256(&serde_json::to_vec(&(code, &who)).unwrap_or_default()).to_string();
+            // A clerk's or desk's enrolment has no key, so the mark also names the member's key.
+            let mark = format!("{mark} {}", member.card.identity);
+            if !enrolled.contains(&mark) {
+                let what = format!("could not enrol {name} in {code}");
+                operator.enrol(code, who).await.or_fail(what)?;
+                enrolled.insert(mark);
+                names.insert(name);
+            }
+        }
+    }
+    if !names.is_empty() {
+        say(format!("enrolled {}", listed(names, "")));
+    }
+    Ok(())
+}
+
+fn enrolment_kind(kind: Kind) -> Option<EnrolmentKind> {
+    match kind {
+        Kind::Edge => Some(EnrolmentKind::Edge),
+        Kind::Desk | Kind::Clerk => Some(EnrolmentKind::Intake),
+        Kind::Recipient => Some(EnrolmentKind::Recipient),
+        Kind::Panel => Some(EnrolmentKind::Panel),
+        _ => None,
+    }
+}
+
+fn enrolments(provider: &Roster, member: &Member) -> Vec<Enrolment> {
+    let card = &member.card;
+    let name = card.name.clone();
+    let key = card.identity;
+    match (enrolment_kind(card.kind), &card.encryption, member.slot) {
+        (Some(EnrolmentKind::Edge), ..) => vec![Enrolment::Edge { name, key }],
+        (Some(EnrolmentKind::Intake), ..) => vec![Enrolment::Intake { name }],
+        (Some(EnrolmentKind::Recipient), Some(key), _) => vec![Enrolment::Recipient {
+            name,
+            key: key.0.clone(),
+            certificate: member.certificate,
+        }],
+        (Some(EnrolmentKind::Panel), _, Some(seat)) => {
+            // The vaults keep one passkey for each person, so the newest is enrolled.
+            let passkey =
+                (provider.passkeys_of(&card.name).last()).map(|one| Enrolment::PanelPasskey {
+                    name: name.clone(),
+                    seat,
+                    key: one.passkey.identity(),
+                });
+            std::iter::once(Enrolment::Panel { name, seat, key })
+                .chain(passkey)
+                .collect()
+        }
+        _ => Vec::new(),
+    }
+}
+
+/// Ends an enrolment, and returns whether there was one.
+async fn revoke(
+    operator: &Operator,
+    code: Jurisdiction,
+    kind: EnrolmentKind,
+    name: &Name,
+) -> Result<bool, Failure> {
+    match operator.revoke(code, kind, name.clone()).await {
+        Ok(()) => Ok(true),
+        Err(CallFailure::Refused(Refusal::Rejected {
+            code: RejectionCode::EnrolmentUnknown,
+            ..
+        })) => Ok(false),
+        Err(error) => Err(error.to_failure(&format!("could not revoke {name} in {code}"))),
+    }
+}
+
+/// Waits until no approver reports other committees than the profile's trust file. An approver with
+/// an older bundle would refuse to sign keys that name a new reviewer.
+async fn wait_for_approvers(caller: &Caller, wait: Duration) -> Result<(), Failure> {
+    let trust = caller.profile.trust_file()?;
+    let until = Instant::now() + wait;
+    loop {
+        let services = caller.operator().services().await.unwrap_or_default();
+        let behind: Vec<&Name> = (services.connected.iter())
+            .filter(|service| PeerRole::committee(service.role).is_some())
+            .filter(|service| {
+                trust.jurisdictions.iter().any(|own| {
+                    (service.in_jurisdiction(own.jurisdiction))
+                        .is_some_and(|it| it.trust != trust_digest(&own.origin, &own.roster))
+                })
+            })
+            .map(|service| &service.name)
+            .collect();
+        if behind.is_empty() {
+            return Ok(());
+        }
+        if Instant::now() >= until {
+            return Err(Failure::refused(
+                "no new keys were requested",
+                format!("{} have another trust file", listed(behind, "")),
+                "have both organisations accept the newest rosters and hand out their bundles",
+            ));
+        }
+        sleep(5 * ASK_INTERVAL).await;
+    }
+}
+
+/// Waits until the approvers have told the vaults who may sign commands and statements. Returns at
+/// once if a vault is too old for that.
+///
+/// # Errors
+/// [`Failure`] when the cluster does not answer, or the time is up.
+pub async fn wait_for_root(
+    cluster: &Cluster,
+    code: Jurisdiction,
+    wait: Duration,
+) -> Result<(), Failure> {
+    let until = Instant::now() + wait;
+    let what = format!("could not read the signers of {code}");
+    loop {
+        let versions: VersionsInForce = cluster
+            .call(None, Operation::ReadVersions, &())
+            .await
+            .or_fail(&what)?;
+        let is_old = |newest: &Option<u16>| newest.is_some_and(|it| it < SIGNED_COMMANDS);
+        if versions.nodes.iter().any(|(_, newest)| is_old(newest)) {
+            return Ok(());
+        }
+        let status = read_root(cluster, ShardId::home(code))
+            .await
+            .or_fail(&what)?;
+        if status.root.is_some() {
+            return Ok(());
+        }
+        if Instant::now() >= until {
+            let why = "too few approvers have sent their rosters";
+            return Err(Failure::refused(what, why, "read the approvers' logs"));
+        }
+        sleep(ASK_INTERVAL).await;
+    }
+}

@@ -1,0 +1,217 @@
+//! `bailiwick node join`: accepts the organisation's bundle, and writes the configuration or profile.
+//! The first run pins the organisation's key. Later runs accept only newer bundles with that key.
+
+use std::path::{Path, PathBuf};
+
+use bailiwick_ceremony::{Bundle, CeremonyError, Kind};
+use bailiwick_console::ConsoleConfig;
+use bailiwick_service::failure::{Failure, ForFile, WithRemedy};
+use bailiwick_service::joined::{BUNDLE_FILE, Joined, NODE_FILE};
+use clap::Args;
+
+use super::personal_folder;
+use super::system::{self, CONFIGURATION};
+use crate::confirmation::ensure_yes;
+use crate::org::folder::{refusal, write_public};
+use crate::org::read;
+use crate::output::Output;
+
+/// The address on which a console listens, for a proxy with TLS on the same machine.
+const CONSOLE_LISTEN: &str = "127.0.0.1:7443";
+
+/// `bailiwick node join`.
+#[derive(Clone, Debug, Args)]
+pub struct JoinOptions {
+    /// Your organisation's bundle.
+    #[arg(value_name = "FILE")]
+    pub bundle: PathBuf,
+    /// Your organisation's code, from `bailiwick org show`. You are not asked then.
+    #[arg(long)]
+    pub code: Option<String>,
+    /// Do not ask for confirmation.
+    #[arg(long)]
+    pub yes: bool,
+    /// For an approver or a desk: also set up its console, which browsers reach at this address.
+    #[arg(long, value_name = "URL")]
+    pub console: Option<String>,
+    /// Enable and start the systemd units. The folder must be /etc/bailiwick.
+    #[arg(long)]
+    pub start: bool,
+    /// The folder that `bailiwick node init` used.
+    #[arg(long, value_name = "FOLDER")]
+    pub dir: Option<PathBuf>,
+}
+
+pub(super) fn run(options: &JoinOptions, output: Output) -> Result<(), Failure> {
+    let what = format!("{} was not accepted", options.bundle.display());
+    let mut joined = open(options.dir.as_deref())?;
+    let kind = joined.node.kind;
+    let is_system = joined.folder == Path::new(CONFIGURATION);
+    if options.console.is_some() && !matches!(kind, Kind::Approver | Kind::Desk) {
+        let why = "only an approver or a desk has a console";
+        return Err(Failure::usage(what, why, "leave --console out"));
+    }
+    if options.start && !(is_system && (kind.is_service() || kind == Kind::Operator)) {
+        let why = format!("only a service or an operator in {CONFIGURATION} has systemd units");
+        return Err(Failure::usage(what, why, "leave --start out"));
+    }
+    let text = read(&options.bundle)?;
+    let bundle = Bundle::verify(&text, joined.node.organisation).map_err(refusal(&what))?;
+    let member = (bundle.member(&joined.node.name, joined.node.identity)).or_refused(
+        &what,
+        "have your organisation admit your card, and send you its new bundle",
+    )?;
+    if joined.node.organisation.is_none() || options.code.is_some() {
+        compare(&bundle, options, &what)?;
+    }
+    joined.node.organisation = Some(bundle.own.key);
+    joined
+        .install(&text)
+        .map_err(|error| match error.downcast::<CeremonyError>() {
+            Ok(error) => refusal(&what)(error),
+            Err(error) => error.into(),
+        })?;
+    write_public(&joined.offered, &text)?;
+    let node = toml::to_string(&joined.node).for_file(&joined.folder)?;
+    write_public(&joined.folder.join(NODE_FILE), &node)?;
+
+    let committee = bundle.own.committee;
+    let config = joined.folder.join(match kind {
+        Kind::Approver => format!("approver-{committee}.toml"),
+        _ if kind.is_service() || is_system => format!("{kind}.toml"),
+        _ => "profile.toml".to_owned(),
+    });
+    if !config.exists() {
+        let text = format!(
+            "# The bundle supplies all keys of docs/configuration.md. A key that you add here replaces its value.\n\
+             bundle = \"{BUNDLE_FILE}\"\n"
+        );
+        write_public(&config, &text)?;
+    }
+    let label = if kind.is_service() {
+        "config"
+    } else {
+        "profile"
+    };
+    let mut fields = vec![
+        (
+            "joined",
+            format!("{} as {kind} {}", bundle.own.organisation, member.card.name),
+        ),
+        ("digest", bundle.rosters().digest().to_string()),
+        (label, config.display().to_string()),
+    ];
+    let certificate = joined.paths().own_certificate;
+    if !bundle.certificates.contains_key(&member.card.name) && !certificate.exists() {
+        let identity = bundle.own.identity_of(&member.card);
+        let path = certificate.display();
+        fields.push((
+            "missing",
+            format!("{path}, for {identity}, from your issuer"),
+        ));
+    }
+    let mut units = system::units(kind, committee);
+    if let Some(origin) = &options.console {
+        let path = add_console(&joined, &config, origin, is_system)?;
+        fields.push(("console", path.display().to_string()));
+        units.push("bailiwick-console.service".to_owned());
+    }
+    if options.start {
+        system::start(&units)?;
+        fields.push(("started", units.join(", ")));
+    }
+    output.fields(&fields);
+    Ok(())
+}
+
+/// Opens the named folder, or else the one usual folder that holds keys.
+fn open(named: Option<&Path>) -> Result<Joined, Failure> {
+    let candidates: Vec<PathBuf> = match named {
+        Some(folder) => vec![folder.to_owned()],
+        None => (personal_folder().into_iter())
+            .chain([PathBuf::from(CONFIGURATION)])
+            .collect(),
+    };
+    let found: Vec<&PathBuf> = (candidates.iter())
+        .filter(|folder| folder.join(NODE_FILE).exists())
+        .collect();
+    let what = "no bundle was accepted";
+    match found[..] {
+        [folder] => Ok(Joined::open(folder)?),
+        [] => Err(Failure::usage(
+            what,
+            "no keys were found",
+            "run `bailiwick node init` first, or give its folder with --dir",
+        )),
+        _ => Err(Failure::usage(
+            what,
+            format!("both your own folder and {CONFIGURATION} hold keys"),
+            "choose one with --dir",
+        )),
+    }
+}
+
+/// Makes sure that the bundle's signer is the user's own organisation.
+fn compare(bundle: &Bundle, options: &JoinOptions, what: &str) -> Result<(), Failure> {
+    let name = &bundle.own.organisation;
+    let code = bundle.own.code();
+    let remedy = "ask your administrator for the code; a bundle with another code is not theirs";
+    match &options.code {
+        Some(typed) if code.matches(typed) => Ok(()),
+        Some(typed) => {
+            let why = format!("its signer has the code {code}, not {typed}");
+            Err(Failure::refused(what, why, remedy))
+        }
+        None => {
+            let question = format!("Does your organisation, {name}, have the code {code}?");
+            ensure_yes(options.yes, &question, what, remedy)
+        }
+    }
+}
+
+/// Writes the console's configuration, and adds its socket to the service's configuration. Existing
+/// settings are kept. Returns the path of the console's configuration.
+fn add_console(
+    joined: &Joined,
+    config: &Path,
+    origin: &str,
+    is_system: bool,
+) -> Result<PathBuf, Failure> {
+    let kind = joined.node.kind;
+    let place = if is_system {
+        system::prepare_console(kind)?
+    } else {
+        system::Console {
+            config: joined.folder.join("console.toml"),
+            data: "console".to_owned(),
+            socket: "console.sock".to_owned(),
+            user: None,
+        }
+    };
+    if !place.config.exists() {
+        let name = format!("console-{}", joined.node.name);
+        let settings: toml::Table = [
+            ("name", name.as_str()),
+            ("serves", kind.as_str()),
+            ("socket", place.socket.as_str()),
+            ("data", place.data.as_str()),
+            ("origin", origin.trim_end_matches('/')),
+            ("listen", CONSOLE_LISTEN),
+        ]
+        .into_iter()
+        .map(|(key, value)| (key.to_owned(), value.into()))
+        .collect();
+        write_public(&place.config, &settings.to_string())?;
+        if let Err(error) = ConsoleConfig::load(&place.config) {
+            std::fs::remove_file(&place.config).for_file(&place.config)?;
+            return Err(error).or_usage("no console was set up", "correct --console");
+        }
+    }
+    let mut text = read(config)?;
+    if !(text.parse::<toml::Table>().for_file(config)?).contains_key("console") {
+        text += &format!("\n[console]\nsocket = \"{}\"\n", place.socket);
+        text.extend(place.user.map(|user| format!("user = {user}\n")));
+        write_public(config, &text)?;
+    }
+    Ok(place.config)
+}

@@ -1,0 +1,48 @@
+//! `bailiwick node`: the two commands that each host and each person runs. They work on that
+//! machine's own folder, which `bailiwick_service::joined` describes, and need no cluster.
+
+mod init;
+mod join;
+mod system;
+#[cfg(test)]
+mod tests;
+
+use std::path::PathBuf;
+
+use bailiwick_service::failure::Failure;
+use clap::Subcommand;
+
+use crate::output::Output;
+use init::InitOptions;
+use join::JoinOptions;
+
+/// `bailiwick node`.
+#[derive(Debug, Subcommand)]
+pub enum NodeVerb {
+    /// Make the keys of this host or person, and write a public card for your organisation.
+    Init(InitOptions),
+    /// Accept your organisation's bundle, and write the configuration or profile.
+    Join(JoinOptions),
+}
+
+/// Runs `bailiwick node`.
+///
+/// # Errors
+/// [`Failure`] when a file is wrong or refused, or the user does not confirm.
+pub fn run(verb: &NodeVerb, output: Output) -> Result<(), Failure> {
+    match verb {
+        NodeVerb::Init(options) => init::run(options, output),
+        NodeVerb::Join(options) => join::run(options, output),
+    }
+}
+
+/// Returns the folder of the user's own keys and profile.
+fn personal_folder() -> Result<PathBuf, Failure> {
+    crate::options::personal_folder().ok_or_else(|| {
+        Failure::usage(
+            "no folder was given",
+            "HOME is not set",
+            "give the folder with --dir",
+        )
+    })
+}

@@ -1,0 +1,134 @@
+//! Runs `bailiwick org` and `bailiwick node` on folders, and loads the files that they write.
+#![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
+
+use std::path::Path;
+
+use bailiwick_approver::config::ApproverConfig;
+use bailiwick_casework::profile::Profile;
+use bailiwick_ceremony::Card;
+use bailiwick_service::config::VaultConfig;
+use bailiwick_service::joined::Joined;
+use bailiwick_transport::TlsIdentity;
+use clap::Parser;
+
+use super::*;
+use crate::org::{self, OrgOptions};
+
+#[derive(Parser)]
+enum Line {
+    Org(OrgOptions),
+    #[command(subcommand)]
+    Node(NodeVerb),
+}
+
+/// Runs a command in which `@` stands for the test's folder.
+fn command(root: &Path, line: &str) -> Result<(), Failure> {
+    let root = format!("{}/", root.display());
+    let words = line.split(' ').map(|word| word.replace('@', &root));
+    match Line::try_parse_from(std::iter::once(String::new()).chain(words)).unwrap() {
+        Line::Org(options) => org::run(&options, Output::default()),
+        Line::Node(verb) => run(&verb, Output::default()),
+    }
+}
+
+/// Sets up the organisations `p` and `c`, and a folder with a card for each member.
+fn set_up(root: &Path) {
+    let run = |line: String| command(root, &line).unwrap();
+    let init = |kind: &str, name: &str, more: &str| {
+        run(format!(
+            "node init {kind} {name} --dir @{name} --out @{name}.card{more}"
+        ));
+        format!(" @{name}.card")
+    };
+    let policy = include_str!("../../../../config/policies/minimal.toml");
+    std::fs::write(root.join("FR.toml"), policy).unwrap();
+    for (side, committee) in [("p", "workflow"), ("c", "legal-review")] {
+        run(format!(
+            "org init {side} --committee {committee} --domain example.org --dir @{side}"
+        ));
+        let mut rest = String::new();
+        for number in 1..=3 {
+            let approver = format!("{side}{number}");
+            rest += &init("approver", &approver, "");
+            rest += &init(
+                "reviewer",
+                &format!("{approver}r"),
+                &format!(" --for {approver}"),
+            );
+            if side == "p" {
+                rest += &init(
+                    "vault",
+                    &format!("v{number}"),
+                    " --region eu --address localhost",
+                );
+            }
+        }
+        if side == "p" {
+            rest += &init("operator", "olga", "");
+            rest += " --policy @FR.toml";
+        }
+        run(format!("org admit --yes --dir @{side}{rest}"));
+    }
+    run("org trust @c/c.roster --yes --dir @p".to_owned());
+    run("org trust @p/p.roster --yes --dir @c".to_owned());
+}
+
+#[test]
+fn a_joined_machine_accepts_only_newer_bundles_of_its_organisation() {
+    let folder = tempfile::tempdir().unwrap();
+    let root = folder.path();
+    set_up(root);
+    let run = |line: &str| command(root, line).unwrap();
+    let why = |line: &str| command(root, line).unwrap_err().why;
+    assert!(why("node join @c/c.bundle --code AAAAA --dir @c1").contains("has the code"));
+    assert!(why("node join @p/p.bundle --yes --dir @c1").contains("not in the roster"));
+    run("node join @c/c.bundle --yes --dir @c1 --console https://decide.example.org");
+    run("node join @c/c.bundle --yes --dir @c1r");
+    run("node join @p/p.bundle --yes --dir @v2");
+    assert_eq!(
+        VaultConfig::load(&root.join("v2/vault.toml"))
+            .unwrap()
+            .node
+            .0,
+        2
+    );
+    let profile = Profile::load(&root.join("c1r/profile.toml")).unwrap();
+    assert_eq!(profile.reviewer().unwrap().0.slot.number(), 1);
+    let path = root.join("c1/approver-legal-review.toml");
+    let config = ApproverConfig::load(&path).unwrap();
+    assert!(config.wrapping.is_some() && config.console.is_some());
+    let tls = TlsIdentity::load(config.tls, config.trust_domain).unwrap();
+    assert_eq!(
+        tls.identity().to_string(),
+        "spiffe://example.org/approver-legal-review/c1"
+    );
+
+    // A card is admitted only with its own code.
+    let old = std::fs::read_to_string(root.join("c/c.bundle")).unwrap();
+    run("node init reviewer gus --for c1 --dir @gus --out @gus.card");
+    run("node init reviewer gus --for c1 --dir @thief --out @forged.card");
+    let card = Card::verify(&std::fs::read_to_string(root.join("gus.card")).unwrap()).unwrap();
+    let admit = |file: &str| format!("org admit @{file} --code {} --dir @c", card.code());
+    assert!(why(&admit("forged.card")).contains("no --code matches"));
+    run(&admit("gus.card"));
+    assert!(why("org trust @c/c.roster --digest AAAAA --dir @p").contains("your digest is"));
+
+    // Copying the new bundle into the folder is enough. Any other file changes nothing.
+    let joined = Joined::of_config(&path).unwrap().unwrap();
+    let offer = |text: &str| {
+        std::fs::write(&joined.offered, text).unwrap();
+        joined.refresh().map_err(|error| format!("{error:#}"))
+    };
+    let new = std::fs::read_to_string(root.join("c/c.bundle")).unwrap();
+    assert!(offer(&new).unwrap().is_some());
+    let foreign = std::fs::read_to_string(root.join("p/p.bundle")).unwrap();
+    for (text, reason) in [
+        (old, "was already accepted"),
+        (new.replace("gus", "eve"), "changed after it was signed"),
+        (foreign, "another organisation"),
+    ] {
+        assert!(offer(&text).unwrap_err().contains(reason), "{reason}");
+        let trust = ApproverConfig::load(&path).unwrap().trust;
+        assert!(std::fs::read_to_string(trust).unwrap().contains("\"gus\""));
+    }
+}

@@ -1,0 +1,219 @@
+//! `bailiwick org admit`: adds cards, passkeys, jurisdictions and the register to an organisation.
+
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
+
+use bailiwick_ceremony::{Card, Document, Organisation, Passkey, Served};
+use bailiwick_policy::Policy;
+use bailiwick_service::failure::{Failure, ForFile, WithRemedy};
+use bailiwick_service::files::read_secret;
+use bailiwick_types::{Name, Region};
+use clap::Args;
+
+use super::folder::{OrgFolder, refusal};
+use super::read;
+use crate::confirmation::{ConfirmOptions, ensure_yes};
+use crate::output::{Output, note};
+use crate::roster::succession::Leaving;
+use crate::setup::check_retention;
+
+const WHAT: &str = "nothing was admitted";
+
+/// `bailiwick org admit`.
+#[derive(Clone, Debug, Args)]
+pub struct AdmitOptions {
+    /// Cards from `bailiwick node init`, and passkeys from `bailiwick review enrol --out`.
+    #[arg(value_name = "FILE")]
+    pub files: Vec<PathBuf>,
+    /// A code that a card's owner has read to you; repeat it for each card. You are not asked then.
+    #[arg(long = "code", value_name = "CODE")]
+    pub codes: Vec<String>,
+    /// A clerk who uses only a desk's console, and so has no card; may be repeated.
+    #[arg(long = "clerk", value_name = "NAME")]
+    pub clerks: Vec<Name>,
+    /// A member that leaves in the same step. A new approver takes over its slot.
+    #[arg(long, value_name = "NAME")]
+    pub replaces: Option<Name>,
+    /// Why that member leaves.
+    #[arg(long, value_enum, default_value = "retired", requires = "replaces")]
+    pub departure: Leaving,
+    /// The quorum of your committee. The first default is 3 of 4, or 2 of 3.
+    #[arg(long, value_name = "COUNT")]
+    pub needed: Option<u8>,
+    /// The policy of a new jurisdiction, or a new version of a policy; may be repeated.
+    #[arg(long = "policy", value_name = "FILE")]
+    pub policies: Vec<PathBuf>,
+    /// A region that may store that jurisdiction; may be repeated. Needed if vaults are in several.
+    #[arg(long = "region", value_name = "REGION", requires = "policies")]
+    pub regions: Vec<Region>,
+    /// How many vaults hold each group of that jurisdiction; 3 by default.
+    #[arg(long, value_name = "COUNT", requires = "policies")]
+    pub replicas: Option<u8>,
+    /// How many groups that jurisdiction has; 1 by default. This cannot be changed later.
+    #[arg(long, value_name = "COUNT", requires = "policies")]
+    pub partitions: Option<u16>,
+    /// The pseudonym key of a jurisdiction that already has records.
+    #[arg(long, value_name = "FILE", requires = "policies")]
+    pub pseudonym_key: Option<PathBuf>,
+    /// Your own register of authorities.
+    #[arg(long, value_name = "FILE")]
+    pub register: Option<PathBuf>,
+    /// Whether to ask first.
+    #[command(flatten)]
+    pub confirm: ConfirmOptions,
+}
+
+/// A new card or passkey, whose code must be compared with its owner.
+struct Newcomer {
+    code: String,
+    description: String,
+    /// Whether the code was given with `--code`.
+    is_compared: bool,
+}
+
+pub(super) fn run(
+    mut folder: OrgFolder,
+    options: &AdmitOptions,
+    output: Output,
+) -> Result<(), Failure> {
+    let before = folder.organisation.roster().clone();
+    let newcomers = change(&mut folder.organisation, options)?;
+    if let Some(path) = &options.register {
+        folder.own.register = Some(read(path)?);
+    }
+    let signed = folder.sign()?;
+    let roster = folder.organisation.roster();
+    let is_newcomer = |line: &String| newcomers.iter().any(|one| line[2..] == one.description);
+    if before.version > 0 {
+        for line in roster.changes_since(Some(&before)) {
+            if !is_newcomer(&line) {
+                note(&line);
+            }
+        }
+    }
+    for newcomer in &newcomers {
+        note(&format!("{}  {}", newcomer.code, newcomer.description));
+    }
+    if options.confirm.dry_run {
+        output.dry_run("the roster would change as shown");
+        return Ok(());
+    }
+    compare(&newcomers, options)?;
+    folder.write(&signed, output)?;
+    if roster.quorum() == (2, 3) && before.quorum() != (2, 3) {
+        note("warning: with 2 of 3 approvers, a few liars can hide a recall; 3 of 4 is safer");
+    }
+    Ok(())
+}
+
+/// Makes sure that each newcomer's code was compared with its owner.
+fn compare(newcomers: &[Newcomer], options: &AdmitOptions) -> Result<(), Failure> {
+    let remedy = "call the card's owner; a card with another code is not theirs";
+    match newcomers.iter().find(|one| !one.is_compared) {
+        None => Ok(()),
+        Some(_) if options.codes.is_empty() => {
+            let question = "Does each owner have the code that is shown here?";
+            ensure_yes(options.confirm.yes, question, WHAT, remedy)
+        }
+        Some(one) => {
+            let why = format!("no --code matches the code of {}", one.description);
+            Err(Failure::refused(WHAT, why, remedy))
+        }
+    }
+}
+
+fn change(
+    organisation: &mut Organisation,
+    options: &AdmitOptions,
+) -> Result<Vec<Newcomer>, Failure> {
+    let now = bailiwick_client::now();
+    if let Some(name) = &options.replaces {
+        (organisation.remove(name, options.departure.into(), now)).map_err(refusal(WHAT))?;
+    }
+    for clerk in &options.clerks {
+        organisation.admit_clerk(clerk.clone());
+    }
+    let mut newcomers = Vec::new();
+    let mut cards = Vec::new();
+    for path in &options.files {
+        let text = read(path)?;
+        let what = format!("{} was not admitted", path.display());
+        if Document::of(&text).is_none()
+            && let Ok(passkey) = toml::from_str::<Passkey>(&text)
+        {
+            if !organisation.roster().passkeys.contains(&passkey) {
+                newcomers.push(passkey_newcomer(&passkey, &options.codes));
+            }
+            organisation
+                .admit_passkey(passkey)
+                .map_err(refusal(&what))?;
+            continue;
+        }
+        let card = Card::verify(&text).map_err(refusal(&what))?;
+        if !organisation.roster().has(&card) {
+            let code = card.code();
+            newcomers.push(Newcomer {
+                is_compared: options.codes.iter().any(|typed| code.matches(typed)),
+                code: code.to_string(),
+                description: card.to_string(),
+            });
+            cards.push(card);
+        }
+    }
+    (organisation.admit(cards, now, &mut rand::rng())).map_err(refusal(WHAT))?;
+    if let Some(needed) = options.needed {
+        organisation.set_quorum(needed);
+    }
+    for path in &options.policies {
+        serve(organisation, path, options)?;
+    }
+    Ok(newcomers)
+}
+
+fn passkey_newcomer(passkey: &Passkey, codes: &[String]) -> Newcomer {
+    let code = passkey.passkey.digits_to_compare();
+    let plain = |text: &str| text.replace([' ', '-'], "").to_lowercase();
+    Newcomer {
+        is_compared: codes.iter().any(|typed| plain(typed) == plain(&code)),
+        code,
+        description: passkey.to_string(),
+    }
+}
+
+/// Adds the jurisdiction of a policy. A known jurisdiction keeps the values that are not given.
+fn serve(
+    organisation: &mut Organisation,
+    path: &Path,
+    options: &AdmitOptions,
+) -> Result<(), Failure> {
+    let text = read(path)?;
+    let policy = Policy::parse(&text).for_file(path)?;
+    check_retention(&policy).or_usage(WHAT, "correct `retention` in the policy")?;
+    let code = policy.jurisdiction();
+    let roster = organisation.roster();
+    let known = roster.jurisdictions.iter().find(|one| one.code == code);
+    let present: BTreeSet<Region> = (roster.vaults().into_iter())
+        .map(|vault| vault.region)
+        .collect();
+    let regions = match known {
+        _ if !options.regions.is_empty() => options.regions.clone(),
+        Some(known) => known.regions.clone(),
+        // `Organisation::serve` refuses an organisation that is not the provider.
+        None if present.len() == 1 || !roster.is_provider() => present.into_iter().collect(),
+        None => {
+            let why = format!("it is not clear which region may store the records of {code}");
+            return Err(Failure::usage(WHAT, why, "give --region"));
+        }
+    };
+    let served = Served {
+        code,
+        regions,
+        replicas: (options.replicas.or(known.map(|it| it.replicas))).unwrap_or(3),
+        partitions: (options.partitions.or(known.map(|it| it.partitions))).unwrap_or(1),
+        policy: text,
+    };
+    let key = (options.pseudonym_key.as_deref())
+        .map(|path| read_secret(path).for_file(path))
+        .transpose()?;
+    (organisation.serve(served, key.as_deref(), &mut rand::rng())).map_err(refusal(WHAT))
+}

@@ -1,0 +1,244 @@
+//! An organisation's folder on its administrator's machine.
+//!
+//! ```text
+//! private/         organisation.key, encryption.key, authority.key: they never leave this machine
+//! state.toml       the roster, the accepted roster of the other organisation, issued certificates
+//! settings.toml    the organisation's own budgets
+//! register.toml    its own register of authorities, if it has one
+//! revocations.pem  the revocation lists of its own issuer, if it has one
+//! authority.pem    its certificate authority, for programs that call an edge or a desk
+//! <name>.roster    for the other organisation
+//! <name>.bundle    for its own machines
+//! ```
+
+use std::fs::{File, Permissions};
+use std::os::unix::fs::PermissionsExt;
+use std::path::{Path, PathBuf};
+
+use anyhow::Context;
+use bailiwick_casework::files::{parse, write_new};
+use bailiwick_ceremony::{
+    Authority, CeremonyError, DEFAULT_SETTINGS, Organisation, OrganisationKeys, OwnFiles, State,
+};
+use bailiwick_disclosure::TrustFile;
+use bailiwick_policy::Register;
+use bailiwick_service::failure::{Failure, FailureKind, ForFile, WithRemedy};
+use bailiwick_service::files::{self, read_secret, read_signing_key, write_secret};
+use bailiwick_service::signed_trust;
+use bailiwick_threshold::DecapsulationKey;
+
+use crate::output::Output;
+
+const STATE: &str = "state.toml";
+const SETTINGS: &str = "settings.toml";
+const REGISTER: &str = "register.toml";
+const SIGNING_KEY: &str = "private/organisation.key";
+const ENCRYPTION_KEY: &str = "private/encryption.key";
+const AUTHORITY_KEY: &str = "private/authority.key";
+
+/// An organisation's folder, locked against other commands.
+pub struct OrgFolder {
+    path: PathBuf,
+    /// The organisation. Changes take effect with [`OrgFolder::save`] or [`OrgFolder::write`].
+    pub organisation: Organisation,
+    /// The organisation's own files.
+    pub own: OwnFiles,
+    _lock: File,
+}
+
+/// A signed roster and bundle that are checked, but not written yet.
+pub struct Signed {
+    roster: String,
+    bundle: Option<String>,
+}
+
+impl OrgFolder {
+    /// Writes a new organisation's keys and first files.
+    ///
+    /// # Errors
+    /// Fails if the folder already holds an organisation, or cannot be written.
+    pub fn create(path: &Path, organisation: Organisation) -> Result<Self, Failure> {
+        if path.join(STATE).exists() || path.join(SIGNING_KEY).exists() {
+            return Err(Failure::usage(
+                "no organisation was created",
+                format!("{} already holds one", path.display()),
+                "keep it, because all its machines depend on its keys; choose another --dir",
+            ));
+        }
+        files::create_private_folder(&path.join("private")).for_file(path)?;
+        let keys = organisation.keys();
+        write_secret(&path.join(SIGNING_KEY), keys.signing.as_bytes()).for_file(path)?;
+        write_secret(&path.join(ENCRYPTION_KEY), &keys.encryption.to_bytes()).for_file(path)?;
+        if let Some(authority) = &keys.authority {
+            let key = authority.private_key();
+            write_new(&path.join(AUTHORITY_KEY), key.as_bytes())?;
+        }
+        if !path.join(SETTINGS).exists() {
+            write_public(&path.join(SETTINGS), DEFAULT_SETTINGS)?;
+        }
+        write_public(
+            &path.join("authority.pem"),
+            &organisation.roster().authority,
+        )?;
+        let folder = Self {
+            path: path.to_owned(),
+            organisation,
+            own: own_files(path)?,
+            _lock: lock(path)?,
+        };
+        folder.save()?;
+        Ok(folder)
+    }
+
+    /// Opens an organisation's folder.
+    ///
+    /// # Errors
+    /// Fails if the folder holds no organisation, or one of its files is damaged.
+    pub fn open(path: &Path) -> Result<Self, Failure> {
+        if !path.join(STATE).exists() {
+            return Err(Failure::usage(
+                format!("{} is not an organisation's folder", path.display()),
+                format!("it has no {STATE}"),
+                "give the folder with --dir, or create one with `bailiwick org init`",
+            ));
+        }
+        let lock = lock(path)?;
+        let state: State = parse(&path.join(STATE), |text| toml::from_str(text))?;
+        let authority = read_optional(&path.join(AUTHORITY_KEY))?
+            .map(|key| Authority::load(state.authority(), &key))
+            .transpose()
+            .for_file(path.join(AUTHORITY_KEY))?;
+        let seed = read_secret(&path.join(ENCRYPTION_KEY)).for_file(path)?;
+        let keys = OrganisationKeys {
+            signing: read_signing_key(&path.join(SIGNING_KEY)).for_file(path)?,
+            encryption: DecapsulationKey::from_bytes(&seed),
+            authority,
+        };
+        Ok(Self {
+            path: path.to_owned(),
+            organisation: Organisation::restore(keys, state).for_file(path)?,
+            own: own_files(path)?,
+            _lock: lock,
+        })
+    }
+
+    /// Saves the organisation's state.
+    ///
+    /// # Errors
+    /// Fails if the file cannot be written.
+    pub fn save(&self) -> Result<(), Failure> {
+        let path = self.path.join(STATE);
+        let text = toml::to_string(self.organisation.state()).for_file(&path)?;
+        files::replace(&path, text.as_bytes()).for_file(&path)
+    }
+
+    /// Signs the next roster and bundle, and checks that approvers would accept the trust file.
+    ///
+    /// # Errors
+    /// Fails if the roster or the organisation's own files break a rule.
+    pub fn sign(&mut self) -> Result<Signed, Failure> {
+        let what = "nothing was changed";
+        if let Some(register) = &self.own.register {
+            Register::parse(register).or_usage(what, "correct the register of authorities")?;
+        }
+        let published = self
+            .organisation
+            .publish(&self.own, bailiwick_client::now(), &mut rand::rng())
+            .map_err(refusal(what))?;
+        let key = &self.organisation.keys().signing;
+        let mut signed = Signed {
+            roster: published.roster,
+            bundle: None,
+        };
+        if let Some(mut bundle) = published.bundle {
+            let remedy = format!("correct the change, or {SETTINGS}");
+            TrustFile::parse(&bundle.trust).or_usage(what, remedy)?;
+            bundle.trust = signed_trust::sign(&bundle.trust, bundle.version(), key);
+            signed.bundle = Some(bundle.sign(key).map_err(refusal(what))?);
+        }
+        Ok(signed)
+    }
+
+    /// Saves the state, writes the roster and the bundle, and prints the result.
+    ///
+    /// # Errors
+    /// Fails if a file cannot be written.
+    pub fn write(&self, signed: &Signed, output: Output) -> Result<(), Failure> {
+        if let Some(register) = &self.own.register {
+            write_public(&self.path.join(REGISTER), register)?;
+        }
+        // The state comes before the signed files, so that no version is ever signed twice.
+        self.save()?;
+        let roster = self.organisation.roster();
+        let mut fields = vec![("version", roster.version.to_string())];
+        for (kind, text) in [
+            ("roster", Some(&signed.roster)),
+            ("bundle", signed.bundle.as_ref()),
+        ] {
+            if let Some(text) = text {
+                let path = self.path.join(format!("{}.{kind}", roster.organisation));
+                write_public(&path, text)?;
+                let shown = path.strip_prefix(".").unwrap_or(&path);
+                fields.push((kind, shown.display().to_string()));
+            }
+        }
+        if let Some(rosters) = self.organisation.rosters() {
+            fields.push(("digest", rosters.digest().to_string()));
+        }
+        fields.extend(roster.missing().into_iter().map(|line| ("missing", line)));
+        if let Some(peer) = self.organisation.peer().filter(|_| signed.bundle.is_none()) {
+            let name = &peer.organisation;
+            let line = format!("the pseudonym keys, which come with the next roster of {name}");
+            fields.push(("missing", line));
+        }
+        output.fields(&fields);
+        Ok(())
+    }
+
+    /// Signs and writes the next roster and bundle.
+    ///
+    /// # Errors
+    /// Fails as [`OrgFolder::sign`] and [`OrgFolder::write`] do.
+    pub fn publish(&mut self, output: Output) -> Result<(), Failure> {
+        let signed = self.sign()?;
+        self.write(&signed, output)
+    }
+}
+
+/// Returns a function that turns a refusal of the set-up into the failure of the action `what`.
+pub(crate) fn refusal(what: &str) -> impl FnOnce(CeremonyError) -> Failure {
+    move |error| {
+        let kind = match error {
+            CeremonyError::Malformed { .. } => FailureKind::Usage,
+            _ => FailureKind::Refused,
+        };
+        Failure::new(kind, what, error.to_string(), error.remedy())
+    }
+}
+
+/// Replaces a file that holds no secret, and lets all users read it.
+pub(crate) fn write_public(path: &Path, text: &str) -> Result<(), Failure> {
+    files::replace(path, text.as_bytes())
+        .and_then(|()| std::fs::set_permissions(path, Permissions::from_mode(0o644)))
+        .for_file(path)
+}
+
+fn own_files(path: &Path) -> Result<OwnFiles, Failure> {
+    let settings = path.join(SETTINGS);
+    Ok(OwnFiles {
+        settings: std::fs::read_to_string(&settings).for_file(&settings)?,
+        register: read_optional(&path.join(REGISTER))?,
+        revocations: read_optional(&path.join("revocations.pem"))?,
+    })
+}
+
+fn read_optional(path: &Path) -> Result<Option<String>, Failure> {
+    files::optional(std::fs::read_to_string(path)).for_file(path)
+}
+
+fn lock(path: &Path) -> anyhow::Result<File> {
+    let named = || format!("cannot lock {}", path.display());
+    let file = File::open(path.join("private")).with_context(named)?;
+    file.lock().with_context(named)?;
+    Ok(file)
+}

@@ -1,0 +1,309 @@
+//! The folder of a machine or person that has joined an organisation with `bailiwick node join`.
+//!
+//! ```text
+//! <folder>/node.toml              the member's name, and the organisation's key once it has joined
+//! <folder>/organisation.bundle    the newest bundle, which the owner copies here
+//! <folder>/identity.key, encryption.key, wrapping.key, tls/key.pem
+//! <state>/data/                   the service's data
+//! <state>/bundle/                 the files of the accepted bundle, and the bundle itself
+//! ```
+//! A configuration or profile with the key `bundle` gets all keys that it lacks from the accepted
+//! bundle. A bundle is accepted only if the organisation has signed it and it is not older than the
+//! previous one. Bundles come only from this folder, never from the cluster.
+
+use std::fs::File;
+use std::io::Read;
+use std::os::unix::fs::DirBuilderExt;
+use std::path::{Path, PathBuf};
+use std::sync::{Mutex, PoisonError};
+use std::time::Duration;
+
+use anyhow::Context;
+use bailiwick_ceremony::configuration::{Generator, Paths, overlay};
+use bailiwick_ceremony::{Bundle, DOCUMENT_BYTES, Kind};
+use bailiwick_envelope::IdentityKey;
+use bailiwick_threshold::DecapsulationKey;
+use bailiwick_types::Name;
+use serde::{Deserialize, Serialize};
+
+use crate::config::vault::NOTE_KEY;
+use crate::files;
+
+/// The name of the file that describes the member.
+pub const NODE_FILE: &str = "node.toml";
+/// The name under which a new bundle is copied into the folder.
+pub const BUNDLE_FILE: &str = "organisation.bundle";
+/// The key of a configuration or profile that names the bundle.
+const BUNDLE_KEY: &str = "bundle";
+/// How often a running service looks for a new bundle.
+pub const POLL_INTERVAL: Duration = Duration::from_secs(1);
+/// The pause after a bundle was refused.
+const RETRY_PAUSE: Duration = Duration::from_secs(10);
+
+/// The reason that this process has refused the bundle in its folder.
+static FAULT: Mutex<Option<String>> = Mutex::new(None);
+
+/// The content of `node.toml`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct NodeFile {
+    /// The member's id.
+    pub name: Name,
+    /// The member's role.
+    pub kind: Kind,
+    /// The member's public identity key.
+    pub identity: IdentityKey,
+    /// The folder that the service may write to. The default is the member's folder.
+    pub state: Option<PathBuf>,
+    /// The key of the organisation that the member has joined.
+    pub organisation: Option<IdentityKey>,
+}
+
+/// A member's folder.
+#[derive(Clone, Debug)]
+pub struct Joined {
+    /// The folder's absolute path.
+    pub folder: PathBuf,
+    /// The content of its `node.toml`.
+    pub node: NodeFile,
+    /// The file in which new bundles arrive.
+    pub offered: PathBuf,
+}
+
+impl Joined {
+    /// Opens a member's folder.
+    ///
+    /// # Errors
+    /// Fails if the folder has no valid `node.toml`.
+    pub fn open(folder: &Path) -> anyhow::Result<Self> {
+        let folder = std::path::absolute(folder)?;
+        let path = folder.join(NODE_FILE);
+        let node = toml::from_str(&read_document(&path)?)
+            .with_context(|| format!("cannot parse {}", path.display()))?;
+        Ok(Self {
+            offered: folder.join(BUNDLE_FILE),
+            folder,
+            node,
+        })
+    }
+
+    /// Opens the folder of the bundle that a configuration or profile names. Returns `None` if the
+    /// file was written by hand.
+    ///
+    /// # Errors
+    /// Fails if the file cannot be read, or the bundle is not in a member's folder.
+    pub fn of_config(path: &Path) -> anyhow::Result<Option<Self>> {
+        let base = path.parent().unwrap_or(Path::new("."));
+        Ok(Self::named_in(&read_document(path)?, base)?.map(|(joined, _)| joined))
+    }
+
+    /// Returns the folder that a file's key `bundle` names, and the file's other keys.
+    fn named_in(text: &str, base: &Path) -> anyhow::Result<Option<(Self, toml::Table)>> {
+        // The file's own parser reports any syntax error.
+        let mut own: toml::Table = text.parse().unwrap_or_default();
+        let Some(named) = own.remove(BUNDLE_KEY) else {
+            return Ok(None);
+        };
+        let named = named.as_str().context("expected the path of a file")?;
+        let offered = std::path::absolute(base.join(named))?;
+        let folder = offered.parent().context("expected the path of a file")?;
+        let joined = Self::open(folder)?;
+        Ok(Some((Self { offered, ..joined }, own)))
+    }
+
+    /// Returns the folder that the service may write to.
+    pub fn state(&self) -> &Path {
+        self.node.state.as_deref().unwrap_or(&self.folder)
+    }
+
+    /// Returns the places of the member's files.
+    pub fn paths(&self) -> Paths {
+        paths(&self.folder, self.state(), self.node.kind)
+    }
+
+    /// Returns the path of the bundle that is in force.
+    pub fn accepted_path(&self) -> PathBuf {
+        self.paths().unpacked.join("accepted.bundle")
+    }
+
+    fn verify(&self, text: &str) -> anyhow::Result<Bundle> {
+        let key = (self.node.organisation).context("run `bailiwick node join` first")?;
+        Ok(Bundle::verify(text, Some(key))?)
+    }
+
+    /// Reads the bundle that is in force.
+    ///
+    /// # Errors
+    /// Fails if there is none, or it is damaged.
+    pub fn accepted(&self) -> anyhow::Result<Bundle> {
+        let path = self.accepted_path();
+        self.verify(&read_document(&path)?)
+            .with_context(|| format!("cannot use {}", path.display()))
+    }
+
+    /// Verifies a bundle and unpacks it.
+    ///
+    /// # Errors
+    /// Fails if the bundle was changed, is another organisation's, is older than the accepted one,
+    /// or does not list this member. Nothing is changed then. Also fails if a file cannot be written.
+    pub fn install(&self, text: &str) -> anyhow::Result<Bundle> {
+        let bundle = self.verify(text)?;
+        let member = bundle.member(&self.node.name, self.node.identity)?;
+        let paths = self.paths();
+        let key = (self.node.kind.has_encryption_key())
+            .then(|| files::read_secret(&paths.encryption_key))
+            .transpose()?
+            .map(|seed| DecapsulationKey::from_bytes(&seed));
+        let unpacked = bundle.unpack(member, key.as_ref())?;
+        let root = &paths.unpacked;
+        let unwritable = || format!("cannot write to {}", root.display());
+        create_folder(root).with_context(unwritable)?;
+        // The service and a command may both install a bundle at the same time.
+        let lock = File::open(root).with_context(unwritable)?;
+        lock.lock().with_context(unwritable)?;
+        if let Ok(accepted) = self.accepted() {
+            bundle.check_follows(&accepted)?;
+        }
+        let wanted: Vec<PathBuf> = unpacked.iter().map(|file| root.join(&file.path)).collect();
+        for folder in ["tls", "keys", "policies"] {
+            create_folder(&root.join(folder)).with_context(unwritable)?;
+        }
+        for (path, file) in wanted.iter().zip(&unpacked) {
+            write(path, &file.content).with_context(unwritable)?;
+        }
+        write(&self.accepted_path(), text).with_context(unwritable)?;
+        for folder in ["keys", "policies"] {
+            for path in files::entries(&root.join(folder))? {
+                if !wanted.contains(&path) {
+                    std::fs::remove_file(path).with_context(unwritable)?;
+                }
+            }
+        }
+        Ok(bundle)
+    }
+
+    /// Installs the bundle in the member's folder if it is new, and returns it in that case.
+    ///
+    /// # Errors
+    /// Fails as [`Joined::install`] does. The accepted bundle then stays in force.
+    pub fn refresh(&self) -> anyhow::Result<Option<Bundle>> {
+        if !self.offered.exists() {
+            return Ok(None);
+        }
+        let text = read_document(&self.offered)?;
+        if read_document(&self.accepted_path()).is_ok_and(|accepted| accepted == text) {
+            return Ok(None);
+        }
+        self.install(&text)
+            .map(Some)
+            .with_context(|| format!("bundle {} is not used", self.offered.display()))
+    }
+
+    /// Starts a thread that installs each new bundle until the process ends.
+    pub fn watch(self) {
+        std::thread::spawn(move || {
+            loop {
+                std::thread::sleep(POLL_INTERVAL);
+                let refreshed = self.refresh();
+                if let Ok(Some(bundle)) = &refreshed {
+                    let digest = bundle.rosters().digest();
+                    tracing::info!(version = bundle.version(), %digest, "bundle accepted");
+                }
+                let found = refreshed.err().map(|error| format!("{error:#}"));
+                let before = fault();
+                found.clone_into(&mut FAULT.lock().unwrap_or_else(PoisonError::into_inner));
+                if let Some(found) = found {
+                    if before.as_ref() != Some(&found) {
+                        tracing::error!("{found}");
+                    }
+                    std::thread::sleep(RETRY_PAUSE);
+                }
+            }
+        });
+    }
+}
+
+/// Returns the reason that this process has refused the bundle in its folder, if it has.
+pub(crate) fn fault() -> Option<String> {
+    FAULT.lock().unwrap_or_else(PoisonError::into_inner).clone()
+}
+
+/// Returns the places of a member's files, given its two folders.
+pub fn paths(folder: &Path, state: &Path, kind: Kind) -> Paths {
+    let data = state.join("data");
+    Paths {
+        identity_key: if kind == Kind::Vault {
+            data.join(NOTE_KEY)
+        } else {
+            folder.join("identity.key")
+        },
+        data,
+        unpacked: state.join("bundle"),
+        encryption_key: folder.join("encryption.key"),
+        wrapping_key: folder.join("wrapping.key"),
+        tls_key: folder.join("tls/key.pem"),
+        own_certificate: folder.join("tls/certificate.pem"),
+    }
+}
+
+/// Adds the generated keys to the text of a configuration or profile that has the key `bundle`. Any
+/// other text is returned unchanged. `base` is the file's folder.
+///
+/// # Errors
+/// Fails if the member has no usable bundle.
+pub fn complete(text: &str, base: &Path) -> anyhow::Result<String> {
+    let Some((joined, own)) = Joined::named_in(text, base)? else {
+        return Ok(text.to_owned());
+    };
+    let refused = joined.refresh().err();
+    // Wait for any installation in progress, so that the result is not older than the trust file.
+    let _lock = File::open(joined.paths().unpacked).and_then(|it| it.lock_shared().map(|()| it));
+    let bundle = (joined.accepted()).map_err(|error| refused.unwrap_or(error))?;
+    let generator = Generator {
+        bundle: &bundle,
+        member: bundle.member(&joined.node.name, joined.node.identity)?,
+        paths: &joined.paths(),
+    };
+    let mut generated = generator.configuration()?;
+    overlay(&mut generated, own);
+    Ok(toml::to_string(&generated)?)
+}
+
+/// Reads a card, a roster, a bundle or another text of the set-up.
+///
+/// # Errors
+/// Fails if the file cannot be read, is too large, or is not UTF-8.
+pub fn read_document(path: &Path) -> anyhow::Result<String> {
+    let mut text = String::new();
+    File::open(path)
+        .and_then(|file| {
+            file.take(DOCUMENT_BYTES as u64 + 1)
+                .read_to_string(&mut text)
+        })
+        .with_context(|| format!("cannot read {}", path.display()))?;
+    anyhow::ensure!(
+        text.len() <= DOCUMENT_BYTES,
+        "{} is larger than {DOCUMENT_BYTES} bytes",
+        path.display()
+    );
+    Ok(text)
+}
+
+fn create_folder(path: &Path) -> std::io::Result<()> {
+    let mut builder = std::fs::DirBuilder::new();
+    builder.recursive(true).mode(0o700).create(path)?;
+    files::give_to_folder_owner(path)
+}
+
+/// Replaces a file unless it already has this content. A file that root writes must belong to the
+/// service before it takes the old one's place.
+fn write(path: &Path, content: &str) -> std::io::Result<()> {
+    if std::fs::read(path).is_ok_and(|present| present == content.as_bytes()) {
+        return Ok(());
+    }
+    let next = path.with_added_extension("next");
+    files::place(&next, content.as_bytes())?;
+    files::give_to_folder_owner(&next)?;
+    std::fs::rename(&next, path)?;
+    files::sync_parent(path)
+}
