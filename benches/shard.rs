@@ -79,6 +79,7 @@ fn applying(criterion: &mut Criterion, folder: &Path) {
                 // that too.
                 let begun = Instant::now();
                 store.checkpoint().expect("the disk is well");
+                while store.maintain().expect("the disk is well") {}
                 writing + begun.elapsed()
             });
         });

@@ -55,6 +55,8 @@ impl Blocks {
         options: &RecordStoreOptions,
     ) -> RecordStore {
         let store = RecordStore::open(disk, path, options).expect("a new store opens");
+        let layout = bailiwick_consensus::shard_layout(bailiwick_types::GroupId(1));
+        store.use_files(&layout).expect("the disk is well");
         for command in &self.world.history {
             store
                 .write(|tables| apply(tables, command))

@@ -8,10 +8,11 @@
 //! ```text
 //! 1   each table of the record store is one tree
 //! 2   a table with random keys is split into pieces (crates/storage/src/pieces.rs)
+//! 3   large tables are runs of segment files (crates/storage/src/runs/mod.rs)
 //! ```
 //!
 //! To write the folder of a version that has none, set `BAILIWICK_WRITE_FIXTURES`, as in
-//! `BAILIWICK_WRITE_FIXTURES=2 cargo test -p bailiwick-tests files_of_every`.
+//! `BAILIWICK_WRITE_FIXTURES=3 cargo test -p bailiwick-tests files_of_every`.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -20,19 +21,19 @@ use std::sync::{Arc, mpsc};
 
 use anyhow::{Context, ensure};
 use bailiwick_storage::{
-    BackupEncoder, BackupError, BackupFile, Disk, LogRecord, OsDisk, RecordStore,
+    Access, BackupEncoder, BackupError, BackupFile, Disk, Layout, LogRecord, OsDisk, RecordStore,
     RecordStoreOptions, SnapshotError, SnapshotReader, Wal, WalError, WalOptions, write_snapshot,
 };
 use bailiwick_types::store::{ReadStore, Table};
 use bailiwick_types::{GroupId, NodeId};
 use bytes::Bytes;
 
-/// The first version whose record store splits a table into pieces.
+/// The version whose record store splits a table into pieces.
 const IN_PIECES: u32 = 2;
-/// The table that is split into pieces.
+/// The table that is split into pieces, or into runs.
 const SCATTERED: Table = Table::new(26);
-/// The rows written to that table before each store checkpoint. Each range is smaller than the one
-/// before, because pieces of the same size would be merged. The second overlaps the first.
+/// The rows written to that table before each store checkpoint. The second range overlaps the
+/// first.
 const CHECKPOINTS: [Range<u64>; 3] = [0..64, 60..76, 76..80];
 const GROUP: GroupId = GroupId(5);
 const NODE: NodeId = NodeId(7);
@@ -65,6 +66,11 @@ fn copy(version: u32) -> anyhow::Result<(tempfile::TempDir, Arc<dyn Disk>)> {
     }
     let disk: Arc<dyn Disk> = Arc::new(OsDisk::new(to.path().to_owned()));
     Ok((to, disk))
+}
+
+fn layout() -> Layout {
+    let kinds = [(24, Access::Ranges), (SCATTERED.kind, Access::Lookups)];
+    Layout::new(GROUP.0, &kinds).with_file_bytes(4096)
 }
 
 fn wal_options() -> WalOptions {
@@ -134,7 +140,8 @@ fn entry(index: u64, text: &str) -> LogRecord {
 }
 
 fn write(version: u32) -> anyhow::Result<()> {
-    let to = folder(version);
+    // Tests run in their package's folder.
+    let to = PathBuf::from(format!("fixtures/{version}"));
     ensure!(!to.exists(), "fixtures are never written anew");
     std::fs::create_dir_all(&to)?;
     let disk: Arc<dyn Disk> = Arc::new(OsDisk::new(to.clone()));
@@ -152,13 +159,13 @@ fn write(version: u32) -> anyhow::Result<()> {
     durably(|done| log.append(vec![entry(5, "five")], done))?;
     wal.close();
     let store = RecordStore::open(&disk, "records.redb", &RecordStoreOptions::default())?;
+    store.use_files(&layout())?;
     store.write_durably(|store| {
         rows_of_all()
             .into_iter()
             .try_for_each(|(table, key, value)| store.put(table, &key, &value))
     })?;
     if version >= IN_PIECES {
-        store.split_tables(2);
         for (number, mut rows) in (0..).zip(CHECKPOINTS) {
             store.write(|store| {
                 rows.try_for_each(|row| store.put(SCATTERED, &scattered(row), &[number]))
@@ -179,7 +186,7 @@ fn write(version: u32) -> anyhow::Result<()> {
 #[test]
 fn files_of_every_version_are_read() -> anyhow::Result<()> {
     if let Ok(version) = std::env::var("BAILIWICK_WRITE_FIXTURES") {
-        write(version.parse()?)?;
+        return write(version.parse()?);
     }
     for version in versions()? {
         let (folder, disk) = copy(version)?;
@@ -205,7 +212,18 @@ fn files_of_every_version_are_read() -> anyhow::Result<()> {
         let is_in_pieces = file
             .windows(last_piece.len())
             .any(|bytes| bytes == last_piece.as_bytes());
-        ensure!(is_in_pieces == (version >= IN_PIECES), "{last_piece}");
+        ensure!(is_in_pieces == (version == IN_PIECES), "{last_piece}");
+        ensure!(store.has_files() == (version > IN_PIECES));
+        // Converting the store changes none of its rows.
+        drop(view);
+        store.use_files(&layout())?;
+        while store.maintain()? {}
+        ensure!(store.pin()?.rows().last(SCATTERED)?.is_none());
+        write_snapshot(&*disk, "converted.snapshot", METADATA, &store.read())?;
+        check_snapshot(
+            &SnapshotReader::open(&*disk, "converted.snapshot")?,
+            version,
+        )?;
         let snapshot = SnapshotReader::open(&*disk, "group.snapshot")?;
         check_snapshot(&snapshot, version)?;
         let backup = BackupFile::open(&folder.path().join("group.bwsave"))?;

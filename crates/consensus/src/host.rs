@@ -387,6 +387,13 @@ impl Host {
             if let Some(group) = group {
                 // Ignore the error: a task that panicked has stopped too.
                 let _ = group.raft.shutdown().await;
+                // A checkpoint or a merge could otherwise create files after the others are gone.
+                let store = group.machine.store().clone();
+                let abandoned = blocking(move || {
+                    store.abandon();
+                    Ok(())
+                });
+                abandoned.await.map_err(HostError::storage)?;
             }
             written(|done| self.wal.group(id).remove(done)).await?;
             let disk = self.options.disk.clone();
@@ -505,6 +512,7 @@ impl Host {
                 let _ = group.raft.shutdown().await;
                 let machine = group.machine.clone();
                 drop(group);
+                machine.store().stop_maintenance();
                 let in_use = async {
                     while machine.is_shared() {
                         sleep(SHUTDOWN_POLL).await;
@@ -581,6 +589,7 @@ async fn maintain(host: Weak<Host>) {
                     tracing::error!(group = %group.kind, %error, "checkpoint failed");
                 }
             }
+            group.machine.start_background_work();
         }
     }
 }

@@ -131,6 +131,7 @@ impl HostedGroup {
         let config = Arc::new(configuration(spec.id, &options.timings)?);
         let last_stamp = Arc::new(AtomicU64::new(0));
         let machine_options = MachineOptions {
+            group: spec.id,
             disk: options.disk.clone(),
             directory: directory(spec.id),
             // The write-ahead log lists every group stored here, even those not opened yet.

@@ -5,9 +5,12 @@ use std::sync::Arc;
 
 use bailiwick_shard::query::adopted_version;
 use bailiwick_shard::version::{too_new, version_of};
-use bailiwick_shard::{Command, CommandBody, CommandVersion};
+use bailiwick_shard::{
+    Command, CommandBody, CommandVersion, LARGE_LOOKED_UP, LARGE_QUEUES, LARGE_SCANNED,
+};
+use bailiwick_storage::{Access, Layout};
 use bailiwick_types::store::{ReadStore, StoreError, WriteStore};
-use bailiwick_types::{Timestamp, codec};
+use bailiwick_types::{GroupId, Timestamp, codec};
 
 use crate::group::GroupKind;
 use crate::options::Machines;
@@ -19,9 +22,9 @@ const BRIEF_STEP_BYTES: usize = 4 << 10;
 /// about 170 records, which take less than a millisecond.
 const BRIEF_BLOCK_BYTES: usize = 32 << 10;
 
-/// The command version from which a record store may split one table into several redb tables. Once
-/// a cluster has adopted it, no vault can be downgraded to a release that cannot read such a file.
-const SPLIT_TABLES: CommandVersion = CommandVersion(8);
+/// The command version from which a record store keeps its large tables in segment files. Once a
+/// cluster has adopted it, no vault can be downgraded to a release that cannot read them.
+const SEGMENT_FILES: CommandVersion = CommandVersion(16);
 
 /// A deterministic state machine. It reads the store and the command, and nothing else.
 pub trait StateMachine: Send + Sync + 'static {
@@ -50,14 +53,31 @@ pub trait StateMachine: Send + Sync + 'static {
         false
     }
 
-    /// Returns whether every node of the cluster can read stores with split tables, and can no
-    /// longer be downgraded. See [`bailiwick_storage::RecordStore::split_tables`].
+    /// Returns the tables that the group's store should keep in segment files. Returns `None` while
+    /// a node could still be downgraded to a release that cannot read such files.
     ///
     /// # Errors
     /// [`StoreError`] when the disk fails; the process then ends.
-    fn splits_tables(&self, _store: &dyn ReadStore) -> Result<bool, StoreError> {
-        Ok(false)
+    fn layout(
+        &self,
+        _store: &dyn ReadStore,
+        _group: GroupId,
+    ) -> Result<Option<Layout>, StoreError> {
+        Ok(None)
     }
+}
+
+/// Returns the layout of the record store of a jurisdiction's group.
+pub fn shard_layout(group: GroupId) -> Layout {
+    let kinds: Vec<(u16, Access)> = [
+        (LARGE_SCANNED, Access::Ranges),
+        (LARGE_LOOKED_UP, Access::Lookups),
+        (LARGE_QUEUES, Access::Queue),
+    ]
+    .into_iter()
+    .flat_map(|(kinds, access)| kinds.iter().map(move |kind| (*kind, access)))
+    .collect();
+    Layout::new(group.0, &kinds)
 }
 
 /// The jurisdictions' state machine.
@@ -104,8 +124,8 @@ impl StateMachine for Shard {
         command.len() <= BRIEF_BLOCK_BYTES && codec::decode::<Command>(command).is_ok_and(is_block)
     }
 
-    fn splits_tables(&self, store: &dyn ReadStore) -> Result<bool, StoreError> {
-        Ok(adopted_version(store)? >= SPLIT_TABLES)
+    fn layout(&self, store: &dyn ReadStore, group: GroupId) -> Result<Option<Layout>, StoreError> {
+        Ok((adopted_version(store)? >= SEGMENT_FILES).then(|| shard_layout(group)))
     }
 }
 
@@ -171,6 +191,10 @@ impl StateMachine for EarlierBuild {
     fn is_small_block(&self, command: &[u8]) -> bool {
         self.machine.is_small_block(command)
     }
+
+    fn layout(&self, store: &dyn ReadStore, group: GroupId) -> Result<Option<Layout>, StoreError> {
+        self.machine.layout(store, group)
+    }
 }
 
 #[cfg(test)]
@@ -201,9 +225,9 @@ mod tests {
     }
 
     /// Until the version is adopted, a vault could still be downgraded to a release that cannot
-    /// open a store with split tables.
+    /// open a store with segment files.
     #[test]
-    fn tables_are_split_once_the_version_is_adopted() {
+    fn segment_files_are_used_once_the_version_is_adopted() {
         let shard = ShardId::home("FR".parse().expect("a state"));
         let machine = shard_machines()(&GroupKind::Shard(shard));
         let mut store = MemoryStore::default();
@@ -212,9 +236,10 @@ mod tests {
             shard,
             origin: "log.example/fr".to_owned(),
         };
-        let earlier = CommandBody::Adopt(CommandVersion(7));
+        let earlier = CommandBody::Adopt(CommandVersion(15));
         let newest = CommandBody::Adopt(CommandVersion::NEWEST);
-        for (number, body, splits) in [(1, genesis, false), (2, earlier, false), (3, newest, true)]
+        for (number, body, has_files) in
+            [(1, genesis, false), (2, earlier, false), (3, newest, true)]
         {
             let command = Command {
                 key: CommandKey([number; 16]),
@@ -226,7 +251,8 @@ mod tests {
             .expect("encodes");
             let applied = machine.apply(&mut store, Timestamp(1), &command);
             applied.expect("applied");
-            assert_eq!(machine.splits_tables(&store).expect("in memory"), splits);
+            let layout = machine.layout(&store, GroupId(1)).expect("in memory");
+            assert_eq!(layout.is_some(), has_files);
         }
     }
 

@@ -60,5 +60,6 @@ pub use rejection::Rejection;
 pub use requests::{office_queue, queue};
 pub use retention::RetentionView;
 pub use retention::subject_erasure::{ERASURES_A_DAY, TOMBSTONES_SINCE};
+pub use state::tables::{LARGE_LOOKED_UP, LARGE_QUEUES, LARGE_SCANNED};
 pub use version::CommandVersion;
 pub use view::{RequestState, SessionState};

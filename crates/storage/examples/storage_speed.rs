@@ -8,7 +8,7 @@ use std::sync::mpsc;
 use std::time::Instant;
 
 use bailiwick_storage::{
-    Disk, LogRecord, OsDisk, RecordStore, RecordStoreOptions, Wal, WalOptions,
+    Access, Disk, Layout, LogRecord, OsDisk, RecordStore, RecordStoreOptions, Wal, WalOptions,
 };
 use bailiwick_types::store::{StoreError, Table};
 use bailiwick_types::{GroupId, NodeId};
@@ -54,6 +54,8 @@ fn record_store(
         ..RecordStoreOptions::default()
     };
     let store = RecordStore::open(disk, path, &options).expect("opens");
+    let layout = Layout::new(1, &[(1, Access::Ranges)]);
+    store.use_files(&layout).expect("durable");
     let mut rng = rand::rng();
     let start = Instant::now();
     for transaction in 0..TRANSACTIONS {
@@ -68,6 +70,7 @@ fn record_store(
                 Ok::<(), StoreError>(())
             })
             .expect("written");
+        while store.maintain().expect("maintained") {}
     }
     let seconds = start.elapsed().as_secs_f64();
     let rows = TRANSACTIONS * ROWS_PER_TRANSACTION;

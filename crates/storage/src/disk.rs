@@ -71,6 +71,11 @@ pub trait Disk: Send + Sync + 'static {
     /// # Errors
     /// Returns any error from the operating system.
     fn create_directory(&self, path: &str) -> io::Result<()>;
+
+    /// Returns the number of free bytes, or `None` if it is unknown, which is the default.
+    fn free_bytes(&self) -> Option<u64> {
+        None
+    }
 }
 
 /// An open file of a [`Disk`].
@@ -205,6 +210,11 @@ impl Disk for OsDisk {
             File::open(parent.unwrap_or(".".as_ref()))?.sync_all()?;
         }
         Ok(())
+    }
+
+    fn free_bytes(&self) -> Option<u64> {
+        let disk = rustix::fs::statvfs(self.root.as_path()).ok()?;
+        Some(disk.f_bavail.saturating_mul(disk.f_frsize))
     }
 }
 

@@ -1,109 +1,99 @@
-//! A Bloom filter that rules out keys without reading a piece of a table from disk. It has no false
-//! negatives, and about 1 % false positives.
+//! A Bloom filter that rules out a key without reading a segment's pages. It has no false
+//! negatives, and about 0.1 % false positives.
 //!
 //! It is a blocked Bloom filter (Putze, Sanders and Singler, 2009): a key sets one bit in each word
-//! of one block, and a block is one cache line. Keys cannot be removed, so a deleted key still
-//! looks present. [`crate::piece_filters`] decides which pieces have a filter, and keeps the
-//! filters up to date.
+//! of one block, and a block is one cache line. Filters are stored in segment files, so the hash
+//! function and the choice of bits are part of the file format.
 
-use std::hash::{DefaultHasher, Hasher};
-use std::sync::atomic::{AtomicU64, Ordering};
+use crate::key::head;
 
-/// The number of filter bits per key.
-const KEY_BITS: u64 = 10;
 /// The number of 64-bit words in one block of the filter.
 const WORDS: usize = 8;
-const BLOCK_BITS: u64 = 64 * WORDS as u64;
+/// The number of keys per block, which gives each key 16 bits.
+const BLOCK_KEYS: usize = 32;
 /// The multiplier for Fibonacci hashing, 2^64 divided by the golden ratio. It is odd, and mixes the
 /// upper bits of a product well.
 const MIXER: u64 = 0x9e37_79b9_7f4a_7c15;
 
-/// The 64-bit hash of a key, which is all that a filter needs.
+/// A 64-bit hash of a key. It is fast, and not cryptographic.
 #[derive(Clone, Copy)]
-pub(crate) struct KeyHash(u64);
+pub(crate) struct KeyHash(pub(crate) u64);
 
 impl KeyHash {
+    /// Computes the hash that stored filters use.
     pub(crate) fn of(key: &[u8]) -> Self {
-        let mut hasher = DefaultHasher::new();
-        hasher.write(key);
-        Self(hasher.finish())
+        Self::seeded(MIXER, key)
+    }
+
+    /// Computes a hash whose collisions depend on `seed`.
+    pub(crate) fn seeded(seed: u64, key: &[u8]) -> Self {
+        let start = mix(seed ^ key.len() as u64);
+        let state = key
+            .chunks(8)
+            .fold(start, |state, word| mix(state ^ head(word)));
+        Self(mix(state))
     }
 }
 
-#[derive(Default)]
-#[repr(align(64))]
-struct Block([AtomicU64; WORDS]);
-
-/// The Bloom filter of one piece (sorted run of rows) of a table. Readers can use it while keys are
-/// being added. At worst they then look up a key that their view does not have yet.
-pub(crate) struct Filter {
-    blocks: Box<[Block]>,
-    /// The approximate number of keys that have been added.
-    keys: AtomicU64,
+fn mix(value: u64) -> u64 {
+    let product = u128::from(value) * u128::from(MIXER);
+    (product >> 64) as u64 ^ product as u64
 }
+
+#[derive(Clone, Default)]
+#[repr(align(64))]
+struct Block([u64; WORDS]);
+
+/// The Bloom filter of one segment. It has at least one block.
+pub(crate) struct Filter(Vec<Block>);
 
 impl Filter {
-    /// Creates an empty filter sized for `keys` keys.
-    pub(crate) fn new(keys: u64) -> Self {
-        Self {
-            blocks: (0..Self::blocks(keys)).map(|_| Block::default()).collect(),
-            keys: AtomicU64::new(0),
+    pub(crate) fn of(keys: &[KeyHash]) -> Self {
+        let blocks = keys.len().div_ceil(BLOCK_KEYS).max(1);
+        let mut filter = Self(vec![Block::default(); blocks]);
+        for key in keys {
+            let (block, bits) = filter.place(*key);
+            for (word, bit) in filter.0[block].0.iter_mut().zip(bits) {
+                *word |= bit;
+            }
         }
+        filter
     }
 
-    fn blocks(keys: u64) -> u64 {
-        let bits = keys.saturating_mul(KEY_BITS);
-        bits.div_ceil(BLOCK_BITS).max(1)
+    /// Decodes a filter. Returns `None` unless the bytes are one or more whole blocks.
+    pub(crate) fn from_bytes(bytes: &[u8]) -> Option<Self> {
+        let (words, odd_bytes) = bytes.as_chunks::<8>();
+        let (blocks, odd_words) = words.as_chunks::<WORDS>();
+        let is_whole = !blocks.is_empty() && odd_bytes.is_empty() && odd_words.is_empty();
+        let blocks = blocks
+            .iter()
+            .map(|block| Block(block.map(u64::from_le_bytes)));
+        is_whole.then(|| Self(blocks.collect()))
     }
 
-    /// Returns the size in bytes of a filter for `keys` keys.
-    pub(crate) fn bytes_for(keys: u64) -> u64 {
-        Self::blocks(keys).saturating_mul(BLOCK_BITS / 8)
-    }
-
-    /// Returns the size of this filter in bytes.
-    pub(crate) fn bytes(&self) -> u64 {
-        self.blocks.len() as u64 * (BLOCK_BITS / 8)
+    pub(crate) fn to_bytes(&self) -> Vec<u8> {
+        let mut bytes = Vec::with_capacity(self.0.len() * size_of::<Block>());
+        for word in self.0.iter().flat_map(|block| block.0) {
+            bytes.extend_from_slice(&word.to_le_bytes());
+        }
+        bytes
     }
 
     /// Returns the block that a key belongs to, and the key's bit mask for each word of that block.
-    fn place(&self, key: KeyHash) -> (&Block, [u64; WORDS]) {
-        let blocks = self.blocks.len() as u64;
+    fn place(&self, key: KeyHash) -> (usize, [u64; WORDS]) {
         // Scale the upper half of the hash to the number of blocks.
-        let block = ((key.0 >> 32) * blocks) >> 32;
+        let block = ((key.0 >> 32) * self.0.len() as u64) >> 32;
         let mixed = key.0.wrapping_mul(MIXER);
         // Each of the eight words gets a six-bit position from the upper 48 bits.
         let bits = std::array::from_fn(|word| 1_u64 << ((mixed >> (16 + 6 * word)) & 63));
-        (&self.blocks[block as usize], bits)
+        (block as usize, bits)
     }
 
-    pub(crate) fn add(&self, key: KeyHash) {
-        let (block, bits) = self.place(key);
-        let mut is_new = false;
-        for (word, bit) in block.0.iter().zip(bits) {
-            is_new |= word.fetch_or(bit, Ordering::Relaxed) & bit == 0;
-        }
-        self.keys.fetch_add(u64::from(is_new), Ordering::Relaxed);
-    }
-
-    /// Returns whether a key may have been added to this Bloom filter. `false` means that it
-    /// certainly was not.
+    /// Returns whether the key may be in the segment. `false` means that it certainly is not.
     pub(crate) fn may_have(&self, key: KeyHash) -> bool {
         let (block, bits) = self.place(key);
-        // Relaxed loads suffice. A reader that can see the key's row got the file's new state under
-        // a lock, after the key was added.
-        block
-            .0
-            .iter()
-            .zip(bits)
-            .all(|(word, bit)| word.load(Ordering::Relaxed) & bit != 0)
-    }
-
-    /// Returns whether the filter holds more than twice the keys that it was sized for. About one
-    /// absent key in six then looks present.
-    pub(crate) fn is_overfull(&self) -> bool {
-        let room = self.blocks.len() as u64 * BLOCK_BITS / KEY_BITS;
-        self.keys.load(Ordering::Relaxed) > 2 * room
+        let words = self.0[block].0.iter().zip(bits);
+        words.fold(0, |missing, (word, bit)| missing | (bit & !word)) == 0
     }
 }
 
@@ -118,34 +108,23 @@ mod tests {
     }
 
     proptest! {
-        /// The filter has no false negatives, whatever its size and however full it is.
         #[test]
         fn no_key_that_was_added_is_absent(
-            keys in prop::collection::vec(prop::collection::vec(any::<u8>(), 0..40), 0..600),
-            room in 0..1_000_u64,
+            keys in prop::collection::vec(prop::collection::vec(any::<u8>(), 0..40), 0..100),
         ) {
-            let filter = Filter::new(room);
-            for (added, key) in keys.iter().enumerate() {
-                filter.add(KeyHash::of(key));
-                let first = &keys[added / 2];
-                prop_assert!(filter.may_have(KeyHash::of(first)));
-            }
-            prop_assert!(keys.iter().all(|key| filter.may_have(KeyHash::of(key))));
+            let hashes: Vec<KeyHash> = keys.iter().map(|key| KeyHash::of(key)).collect();
+            let filter = Filter::from_bytes(&Filter::of(&hashes).to_bytes()).expect("decodes");
+            prop_assert!(hashes.iter().all(|key| filter.may_have(*key)));
         }
     }
 
     #[test]
     fn few_absent_keys_look_present() {
         const KEYS: u64 = 20_000;
-        let filter = Filter::new(KEYS);
-        (0..KEYS).for_each(|key| filter.add(hash(key)));
+        let filter = Filter::of(&(0..KEYS).map(hash).collect::<Vec<_>>());
         let wrong = (KEYS..2 * KEYS)
             .filter(|key| filter.may_have(hash(*key)))
             .count() as u64;
-        assert!(wrong < KEYS / 50, "{wrong} of {KEYS}");
-        assert!(!filter.is_overfull());
-        assert_eq!(filter.bytes(), Filter::bytes_for(KEYS));
-        (KEYS..3 * KEYS).for_each(|key| filter.add(hash(key)));
-        assert!(filter.is_overfull());
+        assert!(wrong < KEYS / 300, "{wrong} of {KEYS}");
     }
 }

@@ -1,13 +1,46 @@
-//! The in-memory type for row keys. Nearly all keys are short, and are stored inline in the
-//! B-tree's nodes. Finding one among 100,000 then touches about six nodes, rather than a separate
-//! allocation for every key compared.
+//! Fast comparison of row keys, and their in-memory type. Nearly all keys are short, and are stored
+//! inline in a B-tree's nodes. Finding one among 100,000 then touches about six nodes, rather than a
+//! separate allocation for every key compared.
 
 use std::borrow::Borrow;
 use std::cmp::Ordering;
-use std::ops::Deref;
+use std::ops::{Bound, Deref};
 
 /// The maximum length of a key that is stored inline. The keys of records have at most 29 bytes.
 const SHORT_BYTES: usize = 30;
+
+/// Returns a key's first eight bytes as a number, padded with zeros. Keys with different heads sort
+/// like their heads, so most comparisons need nothing else.
+pub(crate) fn head(key: &[u8]) -> u64 {
+    u64::from_be_bytes(key.first_chunk().copied().unwrap_or_else(|| {
+        let mut padded = [0; 8];
+        padded[..key.len()].copy_from_slice(key);
+        padded
+    }))
+}
+
+/// Compares two keys like their bytes.
+pub(crate) fn compare(one: &[u8], other: &[u8]) -> Ordering {
+    head(one).cmp(&head(other)).then_with(|| one.cmp(other))
+}
+
+/// Returns whether a key lies before a range that starts at `from`.
+pub(crate) fn is_before(key: &[u8], from: Bound<&[u8]>) -> bool {
+    match from {
+        Bound::Included(from) => compare(key, from).is_lt(),
+        Bound::Excluded(from) => compare(key, from).is_le(),
+        Bound::Unbounded => false,
+    }
+}
+
+/// Returns whether a key lies after a range that ends at `to`.
+pub(crate) fn is_after(key: &[u8], to: Bound<&[u8]>) -> bool {
+    match to {
+        Bound::Included(to) => compare(key, to).is_gt(),
+        Bound::Excluded(to) => compare(key, to).is_ge(),
+        Bound::Unbounded => false,
+    }
+}
 
 /// A row key that is stored inline if it is short. It compares like its bytes.
 pub(crate) enum Key {
@@ -66,7 +99,7 @@ impl PartialOrd for Key {
 
 impl Ord for Key {
     fn cmp(&self, other: &Self) -> Ordering {
-        (**self).cmp(&**other)
+        compare(self, other)
     }
 }
 

@@ -4,24 +4,29 @@
 //!   unsynced writes for tests.
 //! - [`wal`]: one write-ahead log per node, shared by all its Raft groups, with one `fdatasync` per
 //!   batch of writes.
-//! - [`record_store`]: the state produced by applied commands. Each group has one redb file, and
-//!   keeps the changes since its last checkpoint in memory.
+//! - [`record_store`]: the state produced by applied commands. Each group has one redb file for
+//!   its small tables and segment files for its large ones, and keeps the changes since its last
+//!   checkpoint in memory.
 //! - [`snapshot`]: all rows of a record store in one file with checksums.
 //! - [`backup`]: a snapshot with a readable header and an overall digest, for storing elsewhere.
 //!
 //! This crate knows nothing about Raft, keys or records, and treats payloads as bytes.
 //! docs/lessons.md describes the pitfalls that other systems ran into.
 
+#[macro_use]
+mod planted;
+
 pub mod backup;
 pub mod disk;
 mod filter;
 mod key;
+mod merge;
 mod overlay;
-mod piece_filters;
 mod pieces;
 pub mod record_store;
 mod redb_backend;
 mod redb_tables;
+mod runs;
 pub mod simulated_disk;
 pub mod snapshot;
 mod store_view;
@@ -29,7 +34,10 @@ pub mod wal;
 
 pub use backup::{BackupEncoder, BackupError, BackupFile};
 pub use disk::{Disk, DiskFile, OsDisk};
-pub use record_store::{PIECE_ROWS, RecordStore, RecordStoreOptions, StoreView, UNFINISHED};
+pub use record_store::{
+    FileEntry, FileList, PinnedStore, RecordStore, RecordStoreOptions, StoreView, UNFINISHED,
+};
+pub use runs::{Access, Layout, is_segment_of, segment_owner};
 pub use simulated_disk::SimulatedDisk;
 pub use snapshot::{
     SnapshotError, SnapshotInfo, SnapshotReader, SnapshotReceiver, write_snapshot,

@@ -1,67 +1,62 @@
-//! The record store, which holds the state produced by a Raft group's commands in one redb file.
+//! The record store, which holds the state produced by a Raft group's commands
+//! (docs/decisions/0027-record-store.md).
 //!
-//! Each write is a transaction that stays in memory until [`RecordStore::checkpoint`] writes all of
-//! them to the file, sorted, in one durable transaction. This *checkpoint* is unrelated to those of
-//! the audit log. After a crash the store is back at its last checkpoint, and the write-ahead log
-//! still has the later commands. Reads use snapshots, which neither writes nor checkpoints disturb.
-//! Every call may block on the disk, so do not call them on async workers.
+//! Each write is a transaction that stays in memory until [`RecordStore::checkpoint`] makes all of
+//! them durable. This *checkpoint* is unrelated to those of the audit log. It writes the rows of
+//! large tables to new segment files and syncs them. It then commits the list of files and the rows
+//! of small tables to the redb file, in one transaction. After a crash the store is back at its last
+//! commit, and the write-ahead log still has the later commands.
 //!
-//! Ids and pseudonyms are random, so writing a block of 1,000 records directly would dirty up to
-//! 2,000 pages. Collecting writes first more than doubles the cluster's throughput. With tables
-//! split into pieces, a checkpoint that adds 100,000 records to a table of a million writes 45 MB
-//! on average and 146 MB at most, instead of 245 MB. The cost is 450 bytes of memory per record, up
-//! to twice 128 MiB per group. Beyond that, writes wait for the disk.
-//!
-//! These alternatives were rejected:
-//!
-//! - A log-structured engine. Pieces gain as much within redb's transactions.
-//! - More blocks per transaction. This gains only a factor of 1.2.
-//! - A larger page cache. This gains nothing.
-//! - Ids ordered by time. Callers choose the ids.
-//! - Filters stored in the file. Another format is not worth a few seconds after a start.
+//! Reads use snapshots, which neither writes nor checkpoints disturb. Every call may block on the
+//! disk, so do not call them on async workers.
 
+mod maintenance;
+#[cfg(test)]
+pub(crate) mod simulation;
+mod transfer;
+
+use std::collections::BTreeSet;
 use std::fmt;
 use std::io;
-use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
 
-use bailiwick_types::store::{StoreError, WriteStore};
-use redb::{Builder, Database, Durability, WriteTransaction};
+use bailiwick_types::store::{StoreError, Table, WriteStore};
+use redb::{Builder, Database};
 
 use crate::disk::{Disk, DiskFile};
-use crate::overlay::{Existence, Layer, ValueBuffer, Writes};
-use crate::piece_filters::PieceFilters;
+use crate::overlay::Layer;
 use crate::redb_backend::DiskBackend;
-use crate::redb_tables::{Base, FileStore, failed};
+use crate::redb_tables::{RedbSnapshot, RedbWriter, begin, failed};
+use crate::runs::{Catalogue, Folder, Layout, RunWriter, Target};
 pub use crate::store_view::StoreView;
-use crate::store_view::{LiveViews, SharedLayer, Transaction, locked};
+use crate::store_view::{Base, SharedLayer, Transaction, locked};
 
-/// The suffix of a store file that is still being written. The file is renamed once it is complete,
+pub use transfer::{FileEntry, FileList, PinnedStore};
+
+/// The suffix of a redb file that is still being written. The file is renamed once it is complete,
 /// because a partial file cannot be opened. After a crash, such a file is useless.
 pub const UNFINISHED: &str = ".new";
-
-/// The minimum number of new rows in one table for which it pays to write them to a separate redb
-/// table; see [`RecordStore::split_tables`].
-pub const PIECE_ROWS: usize = 1024;
 
 /// The memory limits of a record store.
 #[derive(Clone, Debug)]
 pub struct RecordStoreOptions {
-    /// The size of the page cache in bytes. Bloom filters may use a quarter of this in addition.
+    /// The size in bytes of the redb file's page cache, and also the limit for the indexes of open
+    /// segment files. Bloom filters that are in use take two bytes per key in addition.
     pub cache_bytes: usize,
-    /// The size in bytes of unflushed rows at which a write first flushes them to the file. Twice
-    /// as much may be in memory during a flush.
+    /// The size in bytes of unflushed rows at which a write first flushes them to disk. Twice as
+    /// much may be in memory during a flush.
     pub overlay_bytes: usize,
 }
 
 impl Default for RecordStoreOptions {
-    /// Allows 64 MiB of cached pages and 128 MiB of unflushed rows, which is about 280,000 records.
+    /// Allows 64 MiB of cached pages and 32 MiB of unflushed rows, which is about 100,000 records.
     /// The store's owner should call [`RecordStore::checkpoint`] well before that, so that no write
     /// waits for the disk.
     fn default() -> Self {
         Self {
             cache_bytes: 64 << 20,
-            overlay_bytes: 128 << 20,
+            overlay_bytes: 32 << 20,
         }
     }
 }
@@ -72,28 +67,30 @@ pub struct RecordStore {
     inner: Arc<Inner>,
 }
 
-/// The state that a store's handles and views share.
+/// The state that a store's handles and views share. The locks `maintaining`, `committing` and
+/// `writing` must be taken in that order.
 pub(crate) struct Inner {
     state: RwLock<State>,
-    live_views: LiveViews,
-    /// The lock that allows one write transaction at a time. It holds the buffer for that
-    /// transaction's values.
-    writing: Mutex<ValueBuffer>,
-    /// The lock that allows one flush or rewrite of the file at a time. It guards the file's Bloom
-    /// filters, and must be taken before `writing`.
-    flushing: Mutex<PieceFilters>,
-    /// Whether syncing the file's name failed after a rewrite. A power cut could then bring the old
-    /// file back, so no further write would be durable.
-    name_lost: AtomicBool,
-    /// The minimum number of new rows with scattered keys that a flush writes to a separate redb
-    /// table, rather than among the existing rows.
-    piece_rows: AtomicUsize,
-    /// Old store files that a rewrite has replaced, but that views may still be reading. Closing a
-    /// file blocks, so the next flush to disk does it rather than the thread that drops the last
-    /// view.
+    /// The lock that allows one change to existing runs or files at a time. It holds the tables
+    /// whose last such change failed.
+    maintaining: Mutex<BTreeSet<Table>>,
+    /// The lock that allows one commit to the redb file at a time.
+    committing: Mutex<()>,
+    /// The lock that allows one write transaction at a time.
+    writing: Mutex<()>,
+    /// Whether a commit failed in such a way that the durable state is unknown. No file may be
+    /// changed or removed then.
+    is_broken: AtomicBool,
+    /// Whether the owner is deleting the store's files.
+    is_abandoned: AtomicBool,
+    /// Whether [`RecordStore::maintain`] may have work to do.
+    has_work: AtomicBool,
+    /// Whether the redb file may have rows that belong in segment files.
+    has_old_rows: AtomicBool,
+    /// Old redb files that a rewrite has replaced, but that views may still be reading. Closing a
+    /// file blocks, so the next checkpoint does it rather than the thread that drops the last view.
     replaced: Mutex<Vec<Arc<Database>>>,
-    disk: Arc<dyn Disk>,
-    path: String,
+    folder: Arc<Folder>,
     options: RecordStoreOptions,
 }
 
@@ -103,11 +100,9 @@ struct State {
     sequence: u64,
     /// The in-memory writes since the last flush to disk began.
     active: SharedLayer,
-    /// The in-memory writes that the running flush, or a failed one, still has to put into the
-    /// file.
+    /// The in-memory writes that the running flush, or a failed one, still has to make durable.
     frozen: Option<SharedLayer>,
-    /// A snapshot of the file as of its last commit.
-    base: Arc<Base>,
+    base: Base,
 }
 
 impl Inner {
@@ -120,36 +115,139 @@ impl Inner {
         self.state.write().unwrap_or_else(PoisonError::into_inner)
     }
 
+    fn base(&self) -> Base {
+        self.state().base.clone()
+    }
+
+    fn catalogue(&self) -> Arc<Catalogue> {
+        Arc::clone(&self.state().base.catalogue)
+    }
+
     /// Closes the replaced files that no view reads any more.
     fn close_replaced(&self) {
-        let mut replaced = self.replaced.lock().unwrap_or_else(PoisonError::into_inner);
-        replaced.retain(|database| Arc::strong_count(database) > 1);
+        turn(&self.replaced).retain(|database| Arc::strong_count(database) > 1);
     }
 
-    /// Returns the current database file, for writing. The caller must hold the `flushing` lock.
-    fn database(&self) -> Arc<Database> {
-        Arc::clone(self.state().base.database())
+    /// Fails if the store's files must not be changed.
+    fn check_usable(&self) -> Result<(), StoreError> {
+        let path = &self.folder.store_path;
+        if self.is_broken.load(Ordering::SeqCst) {
+            return Err(StoreError(format!("an earlier commit to {path} failed")));
+        }
+        if self.is_abandoned.load(Ordering::SeqCst) {
+            return Err(StoreError(format!("{path} is being deleted")));
+        }
+        Ok(())
     }
 
-    /// Syncs the directory that contains the store's file, so that the file's name is durable.
-    fn sync_names(disk: &dyn Disk, path: &str) -> Result<(), StoreError> {
-        let directory = path.rsplit_once('/').map_or("", |(directory, _)| directory);
-        disk.sync_directory(directory).map_err(failed)
+    /// Durably changes the redb file and the catalogue, and then shows the result to new views.
+    /// `publish` can change the in-memory layers at that same moment. The caller must hold the
+    /// `committing` lock.
+    fn commit<T, E: From<StoreError>>(
+        &self,
+        change: impl FnOnce(&mut RedbWriter<'_>, &mut Catalogue) -> Result<T, E>,
+        publish: impl FnOnce(&mut State),
+    ) -> Result<T, E> {
+        self.check_usable()?;
+        let before = self.base();
+        let database = before.redb.database();
+        let transaction = begin(database)?;
+        let mut catalogue = Catalogue::clone(&before.catalogue);
+        let mut writer = RedbWriter::new(&transaction)?;
+        let value = change(&mut writer, &mut catalogue)?;
+        catalogue.save(&before.catalogue, &writer)?;
+        drop(writer);
+        let has_files = catalogue.layout.is_some();
+        let names = if has_files {
+            self.folder.sync_names()
+        } else {
+            Ok(())
+        };
+        // If the commit fails, either catalogue may be the durable one. The flag is set while both
+        // still claim their files.
+        let redb = names
+            .and_then(|()| transaction.commit().map_err(failed))
+            .and_then(|()| RedbSnapshot::of(database))
+            .inspect_err(|_| self.is_broken.store(true, Ordering::SeqCst))?;
+        let mut state = self.state_mut();
+        state.base = Base {
+            redb: Arc::new(redb),
+            catalogue: Arc::new(catalogue),
+        };
+        publish(&mut state);
+        drop(state);
+        self.has_work.fetch_or(has_files, Ordering::SeqCst);
+        Ok(value)
     }
 
-    pub(crate) fn view_ends(&self, sequence: u64) {
-        self.live_views.ends(sequence);
+    /// Returns where a table's new rows go, or `None` if they go to the redb file.
+    fn target<'store>(
+        &'store self,
+        catalogue: &'store Catalogue,
+        table: Table,
+    ) -> Option<Target<'store>> {
+        let layout = catalogue.layout.as_ref()?;
+        let is_large = layout.access(table).is_some() || !catalogue.runs(table).is_empty();
+        is_large.then_some(Target {
+            folder: &self.folder,
+            layout,
+            table,
+        })
+    }
+
+    /// Makes the writes durable that were set aside for flushing. The caller must hold the
+    /// `committing` lock.
+    fn flush(&self) -> Result<(), StoreError> {
+        let Some(frozen) = self.state().frozen.clone() else {
+            return Ok(());
+        };
+        let before = self.base();
+        self.commit(
+            |redb, catalogue| self.write_layer(&locked(&frozen), &before, redb, catalogue),
+            |state| state.frozen = None,
+        )
+    }
+
+    fn write_layer(
+        &self,
+        layer: &Layer,
+        before: &Base,
+        redb: &mut RedbWriter<'_>,
+        catalogue: &mut Catalogue,
+    ) -> Result<(), StoreError> {
+        catalogue.count_checkpoint();
+        for (table, writes, standing) in layer.tables(u64::MAX) {
+            if standing.was_dropped {
+                redb.drop_table(table)?;
+                catalogue.set_runs(table, Vec::new());
+            }
+            if !standing.exists {
+                continue;
+            }
+            let mut small = redb.open(table)?;
+            let mut rows = writes.sorted(standing);
+            let Some(target) = self.target(&before.catalogue, table) else {
+                rows.try_for_each(|row| small.apply(row))?;
+                continue;
+            };
+            let has_older_rows = !standing.was_dropped
+                && (!catalogue.runs(table).is_empty() || before.redb.has_rows(table)?);
+            let mut writer = RunWriter::new(target, has_older_rows);
+            rows.try_for_each(|row| writer.push(row))?;
+            catalogue.add_run(table, writer.finish()?);
+        }
+        Ok(())
     }
 }
 
 /// Locks a mutex, ignoring poisoning. The data in these locks stays consistent after a panic.
-fn turn<T>(lock: &Mutex<T>) -> MutexGuard<'_, T> {
+pub(crate) fn turn<T>(lock: &Mutex<T>) -> MutexGuard<'_, T> {
     lock.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 impl fmt::Debug for RecordStore {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(formatter, "RecordStore({})", self.inner.path)
+        write!(formatter, "RecordStore({})", self.inner.folder.store_path)
     }
 }
 
@@ -159,7 +257,8 @@ impl RecordStore {
         Arc::strong_count(&self.inner) > 1
     }
 
-    /// Opens the store at `path`, durably creating the file if it does not exist.
+    /// Opens the store whose redb file is at `path`, durably creating that file if it does not
+    /// exist. No segment file is read or changed yet.
     ///
     /// # Errors
     /// [`StoreError`] when the disk fails or the file is damaged beyond its last checkpoint.
@@ -176,24 +275,34 @@ impl RecordStore {
             disk.rename(&unfinished, path).map_err(failed)?;
             database
         };
-        Inner::sync_names(&**disk, path)?;
-        let filters = PieceFilters::new(options.cache_bytes);
+        let folder = Arc::new(Folder::open(disk, path, options.cache_bytes)?);
+        folder.sync_names()?;
+        let redb = Arc::new(RedbSnapshot::of(&Arc::new(database))?);
+        let catalogue = Arc::new(Catalogue::load(&redb, &folder)?);
+        let has_files = catalogue.layout.is_some() || folder.file_count() > 0;
+        if has_files {
+            // A killed process may have written its last commit without syncing it. Files that only
+            // the commit before lists must not be removed until it is durable.
+            let synced = disk.open(path).and_then(|file| file.sync_data());
+            synced.map_err(failed)?;
+        }
         let state = State {
             sequence: 0,
             active: SharedLayer::default(),
             frozen: None,
-            base: Arc::new(Base::of(&Arc::new(database), filters.clone())?),
+            base: Base { redb, catalogue },
         };
         let inner = Inner {
             state: RwLock::new(state),
-            live_views: LiveViews::default(),
+            maintaining: Mutex::default(),
+            committing: Mutex::default(),
             writing: Mutex::default(),
-            flushing: Mutex::new(filters),
-            name_lost: AtomicBool::new(false),
-            piece_rows: AtomicUsize::new(usize::MAX),
+            is_broken: AtomicBool::new(false),
+            is_abandoned: AtomicBool::new(false),
+            has_work: AtomicBool::new(has_files),
+            has_old_rows: AtomicBool::new(true),
             replaced: Mutex::default(),
-            disk: Arc::clone(disk),
-            path: path.to_owned(),
+            folder,
             options: options.clone(),
         };
         Ok(Self {
@@ -201,12 +310,49 @@ impl RecordStore {
         })
     }
 
-    /// Allows each table to be stored as several redb tables, called pieces, from now on. Inserting
-    /// random keys into a large table then costs no more than into a small one. A flush to disk
-    /// starts a new piece when it has at least `rows` rows that are scattered among a table's
-    /// existing ones; [`PIECE_ROWS`] is a good value. Earlier releases refuse to open such a file.
-    pub fn split_tables(&self, rows: usize) {
-        self.inner.piece_rows.store(rows, Ordering::Relaxed);
+    /// Checks that all of the store's segment files exist and are long enough. Their contents are
+    /// checked whenever they are read.
+    ///
+    /// # Errors
+    /// A [`StoreError`] that names the first file that is missing or cut off.
+    pub fn check_files(&self) -> Result<(), StoreError> {
+        let catalogue = self.inner.catalogue();
+        let mut segments = catalogue.segments();
+        segments.try_for_each(|segment| segment.check_length())
+    }
+
+    /// Durably makes the store keep its large tables in segment files. Their existing rows move
+    /// there as [`RecordStore::maintain`] is called. Earlier releases refuse to open the store from
+    /// now on. Repeating the call costs nothing.
+    ///
+    /// # Errors
+    /// [`StoreError`] when the disk fails.
+    pub fn use_files(&self, layout: &Layout) -> Result<(), StoreError> {
+        let inner = &self.inner;
+        if inner.catalogue().layout.as_ref() == Some(layout) {
+            return Ok(());
+        }
+        let _committing = turn(&inner.committing);
+        if inner.is_abandoned.load(Ordering::SeqCst) {
+            return Ok(());
+        }
+        inner.commit(
+            |_, catalogue| {
+                catalogue.layout = Some(layout.clone());
+                Ok(())
+            },
+            |_| inner.has_old_rows.store(true, Ordering::SeqCst),
+        )
+    }
+
+    /// Returns whether the store keeps its large tables in segment files.
+    pub fn uses_files(&self) -> bool {
+        self.inner.catalogue().layout.is_some()
+    }
+
+    /// Returns whether the last checkpoint has any segment file.
+    pub fn has_files(&self) -> bool {
+        self.inner.catalogue().tables().next().is_some()
     }
 
     /// Runs `change` as one transaction, which has no effect if it returns an error. Readers see
@@ -219,38 +365,29 @@ impl RecordStore {
         &self,
         change: impl FnOnce(&mut dyn WriteStore) -> Result<T, StoreError>,
     ) -> Result<T, StoreError> {
-        if locked(&self.inner.state().active).bytes() >= self.inner.options.overlay_bytes {
+        if self.unflushed_bytes() >= self.inner.options.overlay_bytes {
             self.checkpoint()?;
         }
-        let mut values = turn(&self.inner.writing);
-        let mut transaction = Transaction {
-            view: self.read(),
-            writes: Writes::new(std::mem::take(&mut *values)),
-        };
+        let _writing = turn(&self.inner.writing);
+        let mut transaction = Transaction::new(self.read());
         let value = change(&mut transaction)?;
-        *values = std::mem::take(&mut transaction.writes.values);
-        self.commit(transaction.writes);
+        let sequence = transaction.keep();
+        self.inner.state_mut().sequence = sequence;
         Ok(value)
     }
 
-    /// Makes a transaction's writes visible.
-    fn commit(&self, writes: Writes) {
-        let inner = &self.inner;
-        let (sequence, active) = {
-            let state = inner.state();
-            (state.sequence, state.active.clone())
-        };
-        // Views that start before the state is updated below still see the old `sequence`.
-        let oldest = inner.live_views.oldest(sequence);
-        active
-            .write()
-            .unwrap_or_else(PoisonError::into_inner)
-            .merge(writes, sequence + 1, oldest);
-        inner.state_mut().sequence = sequence + 1;
+    /// Returns whether half of the memory for unflushed rows is in use. Until then, a write does
+    /// not wait for the disk.
+    pub fn needs_checkpoint(&self) -> bool {
+        self.unflushed_bytes() >= self.inner.options.overlay_bytes / 2
     }
 
-    /// Runs one transaction directly on the file, for changes that are too large to hold in memory.
-    /// When it returns, this transaction and all earlier writes are durable.
+    fn unflushed_bytes(&self) -> usize {
+        let active = self.inner.state().active.clone();
+        locked(&active).bytes()
+    }
+
+    /// Runs one transaction and a checkpoint, so that this and all earlier writes are durable.
     ///
     /// # Errors
     /// As [`RecordStore::write`].
@@ -258,23 +395,8 @@ impl RecordStore {
         &self,
         change: impl FnOnce(&mut dyn WriteStore) -> Result<T, StoreError>,
     ) -> Result<T, StoreError> {
-        self.change_file(change)
-    }
-
-    /// Works like [`RecordStore::write_durably`], with the caller's own error type.
-    pub(crate) fn change_file<T, E: From<StoreError>>(
-        &self,
-        change: impl FnOnce(&mut dyn WriteStore) -> Result<T, E>,
-    ) -> Result<T, E> {
-        let mut filters = turn(&self.inner.flushing);
-        let _writing = turn(&self.inner.writing);
-        self.flush(&mut filters)?;
-        self.freeze();
-        self.flush(&mut filters)?;
-        let database = self.inner.database();
-        let (value, base) = self.transact(&database, &mut filters, |store| change(store))?;
-        // Existing views keep seeing the previous state of the file.
-        self.inner.state_mut().base = base;
+        let value = self.write(change)?;
+        self.checkpoint()?;
         Ok(value)
     }
 
@@ -283,161 +405,59 @@ impl RecordStore {
     /// # Errors
     /// [`StoreError`] when the disk fails; the state after a crash is then an older one.
     pub fn checkpoint(&self) -> Result<(), StoreError> {
-        let mut filters = turn(&self.inner.flushing);
-        // First write any rows that a failed earlier flush left in memory.
-        self.flush(&mut filters)?;
-        {
-            let _writing = turn(&self.inner.writing);
-            self.freeze();
-        }
-        self.inner.close_replaced();
-        self.flush(&mut filters)?;
-        self.make_filters(&mut filters)
-    }
-
-    /// Builds Bloom filters for the redb tables in which many lookups have found nothing, so that
-    /// later lookups can skip those tables.
-    fn make_filters(&self, filters: &mut PieceFilters) -> Result<(), StoreError> {
-        let base = self.inner.state().base.clone();
-        if base.make_filters(filters)? {
-            let filtered = Base::of(base.database(), filters.clone())?;
-            self.inner.state_mut().base = Arc::new(filtered);
-        }
-        Ok(())
-    }
-
-    /// Sets the in-memory writes aside so that they can be flushed to disk, and starts an empty
-    /// layer for new ones. The caller must hold the `writing` lock, and no earlier writes may still
-    /// await a flush.
-    fn freeze(&self) {
-        let mut state = self.inner.state_mut();
-        if !locked(&state.active).is_empty() {
-            state.frozen = Some(std::mem::take(&mut state.active));
-        }
-    }
-
-    /// Durably writes to the file the in-memory writes that were set aside for flushing. The caller
-    /// must hold the `flushing` lock.
-    fn flush(&self, filters: &mut PieceFilters) -> Result<(), StoreError> {
-        let Some(frozen) = self.inner.state().frozen.clone() else {
+        let inner = &self.inner;
+        let _committing = turn(&inner.committing);
+        if inner.is_abandoned.load(Ordering::SeqCst) {
             return Ok(());
-        };
-        let database = self.inner.database();
-        let piece_rows = self.inner.piece_rows.load(Ordering::Relaxed);
-        let ((), base) = self.transact(&database, filters, |store| {
-            put(store, &locked(&frozen), piece_rows)
-        })?;
-        let mut state = self.inner.state_mut();
-        state.base = base;
-        state.frozen = None;
-        Ok(())
-    }
-
-    /// Runs one durable transaction on `database`, and keeps its `filters` up to date. Returns the
-    /// result of `change`, and a snapshot of the file afterwards.
-    fn transact<T, E: From<StoreError>>(
-        &self,
-        database: &Arc<Database>,
-        filters: &mut PieceFilters,
-        change: impl FnOnce(&mut FileStore<'_>) -> Result<T, E>,
-    ) -> Result<(T, Arc<Base>), E> {
-        if self.inner.name_lost.load(Ordering::Acquire) {
-            return Err(StoreError("syncing the file's name failed".to_owned()).into());
         }
-        let mut transaction: WriteTransaction = database.begin_write().map_err(failed)?;
-        transaction
-            .set_durability(Durability::Immediate)
-            .map_err(failed)?;
-        // Save the list of free pages, so that opening after a crash does not have to scan the
-        // file.
-        transaction.set_quick_repair(true);
-        let before = filters.clone();
-        // Clear the filters for now, so that none is used if the transaction's outcome stays
-        // unknown.
-        filters.clear();
-        let mut store = FileStore::new(&transaction, before.clone())?;
-        let result = change(&mut store);
-        let after = store.end();
-        match result {
-            Ok(value) => {
-                transaction.commit().map_err(failed)?;
-                let base = Base::of(database, after.clone())?;
-                *filters = after;
-                Ok((value, Arc::new(base)))
-            }
-            Err(error) => {
-                transaction.abort().map_err(failed)?;
-                *filters = before;
-                Err(error)
+        // First write any rows that a failed earlier flush left in memory.
+        inner.flush()?;
+        {
+            let _writing = turn(&inner.writing);
+            let mut state = inner.state_mut();
+            if !locked(&state.active).is_empty() {
+                state.frozen = Some(std::mem::take(&mut state.active));
             }
         }
+        inner.close_replaced();
+        inner.flush()
     }
 
     /// Returns a consistent view of the state after the last write. While the view exists, the
-    /// space of overwritten rows is not reused.
+    /// space of overwritten and deleted rows is not freed.
     pub fn read(&self) -> StoreView {
         let state = self.inner.state();
-        let base = state.base.clone();
         let layers = [Some(state.active.clone()), state.frozen.clone()];
-        self.inner.live_views.begins(state.sequence);
         StoreView {
             sequence: state.sequence,
             layers: layers.into_iter().flatten().collect(),
-            base,
-            store: self.inner.clone(),
+            base: state.base.clone(),
+            _store: self.inner.clone(),
         }
     }
 
-    /// Returns the length of the store's file in bytes.
+    /// Returns the total length of the store's files in bytes.
     ///
     /// # Errors
     /// [`StoreError`] when the disk fails.
     pub fn file_bytes(&self) -> Result<u64, StoreError> {
-        let file = self.inner.disk.open(&self.inner.path).map_err(failed)?;
-        file.length().map_err(failed)
+        let folder = &self.inner.folder;
+        let file = folder.disk.open(&folder.store_path).map_err(failed)?;
+        let catalogue = self.inner.catalogue();
+        let segments: u64 = catalogue
+            .segments()
+            .map(|segment| segment.description.length())
+            .sum();
+        Ok(file.length().map_err(failed)? + segments)
     }
 
-    /// Durably rewrites the file as of the last checkpoint, so that it has no unused space and no
-    /// trace of rows deleted before then. Compacting would not do, since it leaves copies of
-    /// deleted rows in unused pages.
-    ///
-    /// This takes time in proportion to the file's size, and needs its space twice until all
-    /// current views are dropped. Writes continue meanwhile, but checkpoints wait.
-    ///
-    /// # Errors
-    /// Returns a [`StoreError`] if the disk fails, and leaves the store unchanged. If only the
-    /// final sync of the new file's name fails, all later checkpoints fail too.
-    pub fn rewrite(&self) -> Result<(), StoreError> {
-        let inner = &self.inner;
-        let mut filters = turn(&inner.flushing);
-        let old = inner.state().base.clone();
-        let unfinished = format!("{}{UNFINISHED}", inner.path);
-        let mut rewritten = PieceFilters::new(inner.options.cache_bytes);
-        let written = (|| {
-            let database = Arc::new(database(inner.disk.create(&unfinished), &inner.options)?);
-            let ((), base) =
-                self.transact(&database, &mut rewritten, |store| old.copy_into(store))?;
-            inner
-                .disk
-                .rename(&unfinished, &inner.path)
-                .map_err(failed)
-                .map(|()| base)
-        })();
-        let base = written.inspect_err(|_| {
-            // Report the original error. If the file remains, the next start removes it.
-            let _ = inner.disk.remove(&unfinished);
-        })?;
-        inner.state_mut().base = base;
-        *filters = rewritten;
-        let mut replaced = inner
-            .replaced
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner);
-        replaced.push(Arc::clone(old.database()));
-        drop((replaced, old));
-        inner.close_replaced();
-        let synced = Inner::sync_names(&*inner.disk, &inner.path);
-        synced.inspect_err(|_| inner.name_lost.store(true, Ordering::Release))
+    /// Prepares the store for the deletion of its files. Once this returns, the store changes no
+    /// file any more, and a checkpoint does nothing.
+    pub fn abandon(&self) {
+        self.stop_maintenance();
+        let _maintaining = turn(&self.inner.maintaining);
+        let _committing = turn(&self.inner.committing);
+        self.inner.is_abandoned.store(true, Ordering::SeqCst);
     }
 }
 
@@ -450,27 +470,4 @@ fn database(
     builder.set_cache_size(options.cache_bytes);
     let backend = DiskBackend(file.map_err(failed)?);
     builder.create_with_backend(backend).map_err(failed)
-}
-
-/// Writes a layer of in-memory changes to the file's tables, in key order.
-fn put(store: &mut FileStore<'_>, layer: &Layer, piece_rows: usize) -> Result<(), StoreError> {
-    for changed in layer.result() {
-        if changed.dropped {
-            store.drop_table(changed.table)?;
-        }
-        if changed.exists == Existence::Exists {
-            store.create(changed.table)?;
-        }
-        let mut rows = Vec::new();
-        for (key, value) in changed.rows {
-            match value {
-                Some(value) => rows.push((key, value)),
-                None => store.delete(changed.table, key)?,
-            }
-        }
-        if !rows.is_empty() {
-            store.put_rows(changed.table, &rows, piece_rows)?;
-        }
-    }
-    Ok(())
 }

@@ -567,6 +567,11 @@ impl Disk for SimulatedDisk {
         }
         Ok(())
     }
+
+    fn free_bytes(&self) -> Option<u64> {
+        let state = self.lock();
+        Some(state.capacity?.saturating_sub(state.bytes()))
+    }
 }
 
 /// A handle to a file of a [`SimulatedDisk`].

@@ -21,7 +21,7 @@ use std::sync::Arc;
 use bailiwick_types::store::{ReadStore, StoreError, Table};
 
 use crate::disk::{Disk, DiskFile};
-use crate::record_store::RecordStore;
+use crate::record_store::{FileEntry, FileList, RecordStore};
 
 /// The format's version.
 pub const SNAPSHOT_VERSION: u32 = 1;
@@ -374,12 +374,7 @@ impl SnapshotReader {
     /// Returns [`SnapshotError::Damaged`] with the offset of any damage, and [`SnapshotError::Io`]
     /// or [`SnapshotError::Store`] if the disk fails.
     pub fn load_into(&self, store: &RecordStore) -> Result<SnapshotInfo, SnapshotError> {
-        store.change_file(|store| {
-            for table in store.tables()? {
-                store.drop_table(table)?;
-            }
-            self.rows(&mut |table, key, value| store.put(table, key, value))
-        })
+        store.replace(&FileList::default(), FileEntry::id, |put| self.rows(put))
     }
 
     /// Calls `take` for every row in order. The rows can be trusted only if this returns `Ok`.

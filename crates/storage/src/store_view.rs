@@ -1,42 +1,59 @@
 //! Consistent reads from the record store, which combine the recent writes in memory with the rows
-//! in the file.
+//! on disk.
 //!
-//! A lookup asks the layers from newest to oldest, and the first that knows the key gives the
-//! answer. A scan merges the layers, reading a batch from each at a time.
+//! A table's rows lie in up to four places. From newest to oldest, these are the layer that takes
+//! new writes, the layer that a checkpoint is writing out, the table's runs, and the redb file. The
+//! newest place that knows a key decides.
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::{BTreeSet, VecDeque};
 use std::fmt;
 use std::ops::Bound;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError, RwLock, RwLockReadGuard};
+use std::sync::{Arc, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
 
 use bailiwick_types::store::{
-    ALL_KEYS, KeyRange, ReadStore, Row, StoreError, Table, WriteStore, is_empty_range,
+    KeyRange, ReadStore, Row, StoreError, Table, WriteStore, is_empty_range,
 };
 
-use crate::overlay::{Change, Existence, Found, Layer, Writes};
+use crate::key::is_after;
+use crate::merge::{Merge, Source, Sources, Version};
+use crate::overlay::{Change, Layer};
 use crate::record_store::Inner;
-use crate::redb_tables::Base;
+use crate::redb_tables::RedbSnapshot;
+use crate::runs::{self, Catalogue};
 
-/// The maximum number of rows that a scan reads from one layer at a time.
-const SCAN_BATCH_ROWS: usize = 256;
+/// The number of rows that a scan first reads from an in-memory layer. It doubles with each batch.
+const FIRST_BATCH_ROWS: usize = 8;
+/// The maximum number of rows that a scan reads from an in-memory layer at a time.
+const MAX_BATCH_ROWS: usize = 1024;
+/// The maximum size in bytes of a key and its value together, so that offsets in a segment fit in
+/// 32 bits. A row in a snapshot has at most 64 MiB.
+const MAX_ROW_BYTES: usize = 1 << 30;
 
 /// An in-memory layer of writes, shared between the views and the writer.
 pub(crate) type SharedLayer = Arc<RwLock<Layer>>;
 
 pub(crate) fn locked(layer: &SharedLayer) -> RwLockReadGuard<'_, Layer> {
-    // Poisoning is harmless: a merge only moves finished data, so it cannot panic halfway.
+    // Poisoning is harmless: a transaction that panics is rolled back.
     layer.read().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// A consistent, read-only view of a record store, which later writes do not change.
+/// The store's durable state as of one commit.
+#[derive(Clone)]
+pub(crate) struct Base {
+    pub(crate) redb: Arc<RedbSnapshot>,
+    pub(crate) catalogue: Arc<Catalogue>,
+}
+
+/// A consistent, read-only view of a record store, which later writes do not change. The files that
+/// it reads stay on disk until it is dropped, with any rows that were deleted meanwhile.
 pub struct StoreView {
     /// The sequence number of the last transaction that this view sees.
     pub(crate) sequence: u64,
-    /// The in-memory layers above the file, newest first.
+    /// The in-memory layers, newest first.
     pub(crate) layers: Vec<SharedLayer>,
-    pub(crate) base: Arc<Base>,
-    /// The store, which counts this view as live until it is dropped.
-    pub(crate) store: Arc<Inner>,
+    pub(crate) base: Base,
+    /// The store, which counts as shared while this view exists.
+    pub(crate) _store: Arc<Inner>,
 }
 
 impl fmt::Debug for StoreView {
@@ -45,345 +62,272 @@ impl fmt::Debug for StoreView {
     }
 }
 
-impl Drop for StoreView {
-    fn drop(&mut self) {
-        self.store.view_ends(self.sequence);
-    }
-}
-
 impl StoreView {
-    fn exists(&self, table: Table) -> bool {
+    /// Calls `take` with the key and value of each row in a range, in ascending order, until it
+    /// returns `false`. Unlike a scan, this does not copy the rows.
+    ///
+    /// # Errors
+    /// [`StoreError`] when the disk fails.
+    pub fn visit(
+        &self,
+        table: Table,
+        keys: KeyRange<'_>,
+        mut take: impl FnMut(&[u8], &[u8]) -> bool,
+    ) -> Result<(), StoreError> {
+        if is_empty_range(keys) {
+            return Ok(());
+        }
+        let mut rows = Merge::new(self.sources(table, keys)?);
+        while let Some((key, value)) = rows.row() {
+            if is_after(key, keys.1) || value.is_some_and(|value| !take(key, value)) {
+                break;
+            }
+            rows.advance()?;
+        }
+        Ok(())
+    }
+
+    fn sources<'view>(
+        &'view self,
+        table: Table,
+        keys: KeyRange<'view>,
+    ) -> Result<Sources<'view>, StoreError> {
+        let mut sources: Sources<'view> = Vec::new();
         for layer in &self.layers {
-            match locked(layer).existence(table, self.sequence) {
-                Existence::Exists => return true,
-                Existence::Dropped => return false,
-                Existence::Below => {}
+            let standing = locked(layer)
+                .table(table, self.sequence)
+                .map(|(_, standing)| standing);
+            let Some(standing) = standing else {
+                continue;
+            };
+            sources.push(Box::new(LayerCursor::new(
+                layer,
+                (table, self.sequence),
+                keys,
+            )));
+            if standing.was_dropped {
+                return Ok(sources);
             }
         }
-        self.base.has(table)
+        sources.extend(runs::sources(self.base.catalogue.runs(table), keys)?);
+        sources.extend(self.base.redb.sources(table, keys)?);
+        Ok(sources)
     }
 
-    fn all_tables(&self) -> BTreeSet<Table> {
-        let mut tables: BTreeSet<Table> = self.base.tables().collect();
+    fn exists(&self, table: Table) -> bool {
         for layer in &self.layers {
-            tables.extend(locked(layer).tables());
+            if let Some((_, standing)) = locked(layer).table(table, self.sequence) {
+                return standing.exists;
+            }
         }
-        tables
+        self.base.redb.has(table)
     }
 
-    /// Returns the layers that affect a table. `own` holds a transaction's uncommitted writes,
-    /// which are newer than the view.
-    fn sources<'view>(&'view self, table: Table, own: Option<&'view Writes>) -> Sources<'view> {
-        let own = own
-            .filter(|writes| writes.knows(table))
-            .map(UpperLayer::Own);
-        let layers = self
-            .layers
-            .iter()
-            .filter(|layer| locked(layer).knows(table));
-        let mut sources = Sources {
-            table,
-            view: self,
-            above: own
-                .into_iter()
-                .chain(layers.map(UpperLayer::Layer))
-                .collect(),
-            to_the_file: true,
-        };
-        // Reading zero rows is enough to learn whether a layer of in-memory writes dropped the
-        // table, which hides all older rows.
-        let hides = |above: &UpperLayer<'_>| sources.piece(above, ALL_KEYS, 0).1;
-        if let Some(last) = sources.above.iter().position(hides) {
-            sources.above.truncate(last + 1);
-            sources.to_the_file = false;
-        }
-        sources
+    fn last_from(&self, table: Table, from: Bound<&[u8]>) -> Result<Option<Row>, StoreError> {
+        let mut last: Option<Row> = None;
+        self.visit(table, (from, Bound::Unbounded), |key, value| {
+            let row = last.get_or_insert_default();
+            key.clone_into(&mut row.0);
+            value.clone_into(&mut row.1);
+            true
+        })?;
+        Ok(last)
     }
 }
 
 impl ReadStore for StoreView {
     fn get(&self, table: Table, key: &[u8]) -> Result<Option<Vec<u8>>, StoreError> {
         for layer in &self.layers {
-            match locked(layer).get(table, key, self.sequence) {
-                Found::Value(value) => return Ok(Some(value)),
-                Found::Absent => return Ok(None),
-                Found::Below => {}
+            let layer = locked(layer);
+            let Some((writes, standing)) = layer.table(table, self.sequence) else {
+                continue;
+            };
+            match writes.get(key, (self.sequence, standing)) {
+                Some(value) => return Ok(value.map(<[u8]>::to_vec)),
+                None if standing.was_dropped => return Ok(None),
+                None => {}
             }
         }
-        self.base.get(table, key)
+        match runs::get(self.base.catalogue.runs(table), key)? {
+            Some(value) => Ok(value),
+            None => self.base.redb.get(table, key),
+        }
     }
 
     fn scan(&self, table: Table, keys: KeyRange<'_>, limit: usize) -> Result<Vec<Row>, StoreError> {
-        self.sources(table, None).scan(keys, limit)
+        let mut rows = Vec::new();
+        if limit > 0 {
+            self.visit(table, keys, |key, value| {
+                rows.push((key.to_vec(), value.to_vec()));
+                rows.len() < limit
+            })?;
+        }
+        Ok(rows)
     }
 
+    /// Reads forwards from the greatest key on disk. If that row was deleted, it reads the whole
+    /// table.
     fn last(&self, table: Table) -> Result<Option<Row>, StoreError> {
-        self.sources(table, None).last()
+        let in_runs = runs::greatest_key(self.base.catalogue.runs(table)).map(<[u8]>::to_vec);
+        let greatest = in_runs.max(self.base.redb.greatest_key(table)?);
+        let from = Bound::Included(greatest.as_deref().unwrap_or_default());
+        match self.last_from(table, from)? {
+            None if greatest.is_some() => self.last_from(table, Bound::Unbounded),
+            last => Ok(last),
+        }
     }
 
     fn tables(&self) -> Result<Vec<Table>, StoreError> {
-        let mut tables = self.all_tables();
+        let mut tables: BTreeSet<Table> = self.base.redb.tables().collect();
+        for layer in &self.layers {
+            tables.extend(locked(layer).tables(self.sequence).map(|(table, ..)| table));
+        }
         tables.retain(|table| self.exists(*table));
         Ok(tables.into_iter().collect())
     }
 }
 
-/// A write transaction: its uncommitted writes, on top of the view that it started with.
+/// A write transaction. It writes straight into the newest layer, under a sequence number that no
+/// other view sees yet. Dropping it before [`Transaction::keep`] undoes its writes.
 pub(crate) struct Transaction {
-    pub(crate) view: StoreView,
-    pub(crate) writes: Writes,
+    view: StoreView,
+    is_kept: bool,
 }
 
 impl Transaction {
-    fn exists(&self, table: Table) -> bool {
-        match self.writes.existence(table) {
-            Existence::Exists => true,
-            Existence::Dropped => false,
-            Existence::Below => self.view.exists(table),
+    /// Starts a transaction on a view of the store's latest state.
+    pub(crate) fn new(mut view: StoreView) -> Self {
+        view.sequence += 1;
+        Self {
+            view,
+            is_kept: false,
+        }
+    }
+
+    /// Ends the transaction successfully, and returns its sequence number.
+    pub(crate) fn keep(mut self) -> u64 {
+        self.is_kept = true;
+        self.view.sequence
+    }
+
+    fn layer(&self) -> RwLockWriteGuard<'_, Layer> {
+        let newest = &self.view.layers[0];
+        newest.write().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn push(&self, table: Table, (key, value): Version<'_>) -> Result<(), StoreError> {
+        if key.len() + value.map_or(0, <[u8]>::len) > MAX_ROW_BYTES {
+            return Err(StoreError(format!(
+                "table {table}: a row is longer than 1 GiB"
+            )));
+        }
+        self.layer().push(self.view.sequence, table, (key, value));
+        Ok(())
+    }
+}
+
+impl Drop for Transaction {
+    fn drop(&mut self) {
+        if !self.is_kept {
+            self.layer().roll_back(self.view.sequence);
         }
     }
 }
 
 impl ReadStore for Transaction {
     fn get(&self, table: Table, key: &[u8]) -> Result<Option<Vec<u8>>, StoreError> {
-        match self.writes.get(table, key) {
-            Found::Value(value) => Ok(Some(value)),
-            Found::Absent => Ok(None),
-            Found::Below => self.view.get(table, key),
-        }
+        self.view.get(table, key)
     }
 
     fn scan(&self, table: Table, keys: KeyRange<'_>, limit: usize) -> Result<Vec<Row>, StoreError> {
-        self.view
-            .sources(table, Some(&self.writes))
-            .scan(keys, limit)
+        self.view.scan(table, keys, limit)
     }
 
     fn last(&self, table: Table) -> Result<Option<Row>, StoreError> {
-        self.view.sources(table, Some(&self.writes)).last()
+        self.view.last(table)
     }
 
     fn tables(&self) -> Result<Vec<Table>, StoreError> {
-        let mut tables = self.view.all_tables();
-        tables.extend(self.writes.tables());
-        tables.retain(|table| self.exists(*table));
-        Ok(tables.into_iter().collect())
+        self.view.tables()
     }
 }
 
 impl WriteStore for Transaction {
     fn put(&mut self, table: Table, key: &[u8], value: &[u8]) -> Result<(), StoreError> {
-        self.writes.put(table, key, value);
-        Ok(())
+        self.push(table, (key, Some(value)))
     }
 
     fn delete(&mut self, table: Table, key: &[u8]) -> Result<(), StoreError> {
-        if self.exists(table) {
-            self.writes.delete(table, key);
+        if self.view.exists(table) {
+            self.push(table, (key, None))?;
         }
         Ok(())
     }
 
     fn drop_table(&mut self, table: Table) -> Result<(), StoreError> {
-        self.writes.drop_table(table);
+        self.layer().drop_table(self.view.sequence, table);
         Ok(())
     }
 }
 
-/// One in-memory layer above the file: a transaction's own writes, or committed ones.
-enum UpperLayer<'view> {
-    Own(&'view Writes),
-    Layer(&'view SharedLayer),
-}
-
-/// The layers that a read of one table must merge, newest first.
-struct Sources<'view> {
+/// A scan's position in an in-memory layer. It copies rows in batches, so that it does not keep the
+/// writer waiting.
+struct LayerCursor<'view> {
+    layer: &'view SharedLayer,
     table: Table,
-    view: &'view StoreView,
-    above: Vec<UpperLayer<'view>>,
-    /// Whether the file must be read too. It is `false` if a layer has dropped the table.
-    to_the_file: bool,
+    sequence: u64,
+    to: Bound<&'view [u8]>,
+    batch: VecDeque<Change>,
+    /// The size of the next batch, or 0 if the current one is the last.
+    next_rows: usize,
 }
 
-impl Sources<'_> {
-    fn piece(
-        &self,
-        above: &UpperLayer<'_>,
-        keys: KeyRange<'_>,
-        limit: usize,
-    ) -> (Vec<Change>, bool) {
-        match above {
-            UpperLayer::Own(writes) => writes.changes(self.table, keys, limit),
-            UpperLayer::Layer(layer) => {
-                locked(layer).changes(self.table, keys, limit, self.view.sequence)
-            }
-        }
+impl<'view> LayerCursor<'view> {
+    fn new(
+        layer: &'view SharedLayer,
+        (table, sequence): (Table, u64),
+        (from, to): KeyRange<'view>,
+    ) -> Self {
+        let mut cursor = Self {
+            layer,
+            table,
+            sequence,
+            to,
+            batch: VecDeque::new(),
+            next_rows: FIRST_BATCH_ROWS,
+        };
+        cursor.fill(from);
+        cursor
     }
 
-    /// Reads up to `limit` rows in a key range from in-memory layer number `at`, or from the file
-    /// if `at` is past the last layer.
-    fn read(&self, at: usize, keys: KeyRange<'_>, limit: usize) -> Result<Vec<Change>, StoreError> {
-        match self.above.get(at) {
-            Some(above) => Ok(self.piece(above, keys, limit).0),
-            None => {
-                let changes = self
-                    .view
-                    .base
-                    .scan(self.table, keys, limit)?
-                    .into_iter()
-                    .map(|(key, value)| (key, Some(value)));
-                Ok(changes.collect())
-            }
+    fn fill(&mut self, from: Bound<&[u8]>) {
+        let rows = std::mem::take(&mut self.next_rows);
+        if rows == 0 || is_empty_range((from, self.to)) {
+            return;
         }
-    }
-
-    fn scan(&self, keys: KeyRange<'_>, limit: usize) -> Result<Vec<Row>, StoreError> {
-        if is_empty_range(keys) {
-            return Ok(Vec::new());
+        let layer = locked(self.layer);
+        if let Some((writes, standing)) = layer.table(self.table, self.sequence) {
+            let view = (self.sequence, standing);
+            self.batch = writes.changes((from, self.to), rows, view).into();
         }
-        if self.above.is_empty() {
-            return self.view.base.scan(self.table, keys, limit);
-        }
-        let (from, to) = keys;
-        let count = self.above.len() + usize::from(self.to_the_file);
-        let mut cursors: Vec<Cursor> = (0..count).map(|_| Cursor::new(from)).collect();
-        let mut rows = Vec::new();
-        while rows.len() < limit {
-            let piece = (limit - rows.len()).min(SCAN_BATCH_ROWS);
-            for (at, cursor) in cursors.iter_mut().enumerate() {
-                cursor.fill(to, piece, |keys| self.read(at, keys, piece))?;
-            }
-            // Take the smallest key. If several in-memory layers or the file have it, the newest
-            // wins.
-            let Some((_, at)) = cursors
-                .iter()
-                .enumerate()
-                .filter_map(|(at, cursor)| Some((&cursor.piece.front()?.0, at)))
-                .min()
-            else {
-                break;
-            };
-            let Some((key, value)) = cursors[at].piece.pop_front() else {
-                break;
-            };
-            for cursor in &mut cursors {
-                cursor.pass(&key);
-            }
-            rows.extend(value.map(|value| (key, value)));
-        }
-        Ok(rows)
-    }
-
-    fn last(&self) -> Result<Option<Row>, StoreError> {
-        let mut before: Option<Vec<u8>> = None;
-        loop {
-            let to = before.as_deref().map_or(Bound::Unbounded, Bound::Excluded);
-            let mut last: Option<Change> = None;
-            for above in &self.above {
-                let change = match above {
-                    UpperLayer::Own(writes) => writes.last_change(self.table, to).0,
-                    UpperLayer::Layer(layer) => {
-                        locked(layer)
-                            .last_change(self.table, to, self.view.sequence)
-                            .0
-                    }
-                };
-                last = later(last, change);
-            }
-            if self.to_the_file {
-                let row = self.view.base.last(self.table, to)?;
-                last = later(last, row.map(|(key, value)| (key, Some(value))));
-            }
-            match last {
-                None => return Ok(None),
-                Some((key, Some(value))) => return Ok(Some((key, value))),
-                Some((key, None)) => before = Some(key),
-            }
+        if self.batch.len() == rows {
+            self.next_rows = MAX_BATCH_ROWS.min(2 * rows);
         }
     }
 }
 
-/// Returns the change with the greater key, or `newer` if the keys are equal.
-fn later(newer: Option<Change>, older: Option<Change>) -> Option<Change> {
-    match (newer, older) {
-        (Some(newer), Some(older)) if older.0 > newer.0 => Some(older),
-        (Some(newer), _) => Some(newer),
-        (None, older) => older,
-    }
-}
-
-/// A scan's position in one in-memory layer or in the file, with the rows read ahead from there.
-struct Cursor {
-    piece: VecDeque<Change>,
-    from: Bound<Vec<u8>>,
-    /// Whether this cursor has no more rows to read after those that it has buffered.
-    ended: bool,
-}
-
-impl Cursor {
-    fn new(from: Bound<&[u8]>) -> Self {
-        Self {
-            piece: VecDeque::new(),
-            from: from.map(<[u8]>::to_vec),
-            ended: false,
-        }
+impl Source for LayerCursor<'_> {
+    fn row(&self) -> Option<Version<'_>> {
+        let (key, value) = self.batch.front()?;
+        Some((key, value.as_deref()))
     }
 
-    /// Reads the next batch of rows if the current one is used up.
-    fn fill(
-        &mut self,
-        to: Bound<&[u8]>,
-        limit: usize,
-        read: impl FnOnce(KeyRange<'_>) -> Result<Vec<Change>, StoreError>,
-    ) -> Result<(), StoreError> {
-        let keys = (self.from.as_ref().map(|key| &key[..]), to);
-        if !self.piece.is_empty() || self.ended || is_empty_range(keys) {
-            return Ok(());
-        }
-        self.piece = read(keys)?.into();
-        self.ended = self.piece.len() < limit;
-        if let Some((key, _)) = self.piece.back() {
-            self.from = Bound::Excluded(key.clone());
+    fn advance(&mut self) -> Result<(), StoreError> {
+        if let Some((key, _)) = self.batch.pop_front()
+            && self.batch.is_empty()
+        {
+            self.fill(Bound::Excluded(&key[..]));
         }
         Ok(())
-    }
-
-    /// Skips the next row if it is an older version of `key`.
-    fn pass(&mut self, key: &[u8]) {
-        if self.piece.front().is_some_and(|(head, _)| head == key) {
-            self.piece.pop_front();
-        }
-    }
-}
-
-/// The number of live views at each sequence number.
-#[derive(Default)]
-pub(crate) struct LiveViews(Mutex<BTreeMap<u64, usize>>);
-
-impl LiveViews {
-    fn counts(&self) -> MutexGuard<'_, BTreeMap<u64, usize>> {
-        // Each count changes in a single step, so a poisoned lock is still consistent.
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
-    pub(crate) fn begins(&self, sequence: u64) {
-        *self.counts().entry(sequence).or_default() += 1;
-    }
-
-    pub(crate) fn ends(&self, sequence: u64) {
-        let mut counts = self.counts();
-        if let Some(count) = counts.get_mut(&sequence) {
-            *count -= 1;
-            if *count == 0 {
-                counts.remove(&sequence);
-            }
-        }
-    }
-
-    /// Returns the lowest sequence number of any live view, or `otherwise` if that is lower.
-    pub(crate) fn oldest(&self, otherwise: u64) -> u64 {
-        let counts = self.counts();
-        let oldest = counts.first_key_value().map(|(sequence, _)| *sequence);
-        oldest.map_or(otherwise, |oldest| oldest.min(otherwise))
     }
 }

@@ -12,11 +12,9 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::{Duration, Instant};
 
-use bailiwick_storage::{
-    Disk, PIECE_ROWS, RecordStore, RecordStoreOptions, SnapshotReader, StoreView,
-};
-use bailiwick_types::Timestamp;
+use bailiwick_storage::{Disk, RecordStore, RecordStoreOptions, SnapshotReader, StoreView};
 use bailiwick_types::store::{ReadStore, StoreError, Table, WriteStore};
+use bailiwick_types::{GroupId, Timestamp};
 use bytes::Bytes;
 use futures::{Stream, StreamExt};
 use openraft::storage::{
@@ -37,6 +35,7 @@ use crate::raft::{
     record_length,
 };
 use crate::state_machine::StateMachine;
+use crate::storage::background::BackgroundWork;
 use crate::storage::snapshot_receivers::SnapshotReceivers;
 
 /// The table for this crate's own rows in every group's record store. The state machines number
@@ -57,8 +56,8 @@ const MAX_BRIEF_ENTRIES: usize = 16;
 /// The maximum size in bytes of such a batch: a few blocks of 100 records.
 const MAX_BRIEF_BYTES: usize = 96 << 10;
 
-/// The size of the largest store file that is rewritten while the group is running. Copying it
-/// takes about a second.
+/// The size of the largest store without segment files that is rewritten while the group is
+/// running. Copying it takes about a second.
 const MAX_REWRITE_BYTES: u64 = 256 << 20;
 
 /// The last applied entry, with the membership and log time at that point. It is stored in the
@@ -123,6 +122,7 @@ pub(crate) enum SnapshotData {
 
 /// The settings and hooks needed to open a `GroupMachine`.
 pub(crate) struct MachineOptions {
+    pub(crate) group: GroupId,
     pub(crate) disk: Arc<dyn Disk>,
     /// The group's directory on the disk.
     pub(crate) directory: String,
@@ -138,6 +138,7 @@ pub(crate) struct MachineOptions {
 struct Inner {
     options: MachineOptions,
     store: RecordStore,
+    background: BackgroundWork,
     applied: Mutex<Applied>,
     applied_index: watch::Sender<u64>,
     /// The index of the first entry that the store could lose in a power cut.
@@ -173,6 +174,7 @@ impl GroupMachine {
         let path = format!("{}/records.redb", options.directory);
         let store =
             RecordStore::open(&options.disk, &path, &options.store).map_err(io::Error::other)?;
+        store.check_files().map_err(io::Error::other)?;
         let view = store.read();
         let applied = Applied::of(&view)?;
         let index = index_of(applied.last);
@@ -185,6 +187,7 @@ impl GroupMachine {
         Ok(Self(Arc::new(Inner {
             options,
             store,
+            background: BackgroundWork::default(),
             applied: Mutex::new(applied),
             applied_index: watch::Sender::new(index),
             durable_before: AtomicU64::new(before),
@@ -297,25 +300,32 @@ impl GroupMachine {
         }
         let before = self.applied().next_index();
         self.0.bytes_since.store(0, Ordering::Relaxed);
-        let splits = self.0.options.machine.splits_tables(&self.view());
-        if splits.map_err(|error| self.failed(&error))? {
-            self.0.store.split_tables(PIECE_ROWS);
-        }
-        self.0
-            .store
-            .checkpoint()
+        self.follow_layout()
+            .and_then(|()| self.0.store.checkpoint())
             .map_err(|error| self.failed(&error))?;
         self.0.durable_before.fetch_max(before, Ordering::AcqRel);
         *last = Instant::now();
         Ok(())
     }
 
-    /// Rewrites the store's file so that it contains no deleted data. Returns `false` without
-    /// rewriting if the file exceeds `MAX_REWRITE_BYTES` or half of the disk's `free` bytes. The
-    /// unused pages of such a file are overwritten only when they are reused. Blocks the thread.
+    /// Makes the store use segment files as soon as the state machine allows them.
+    fn follow_layout(&self) -> Result<(), StoreError> {
+        let options = &self.0.options;
+        let layout = options.machine.layout(&self.view(), options.group)?;
+        layout.map_or(Ok(()), |layout| self.0.store.use_files(&layout))
+    }
+
+    /// Starts the store's background work, if it has any.
+    pub(crate) fn start_background_work(&self) {
+        self.0.background.start(&self.0.store);
+    }
+
+    /// Removes all deleted data from the store's files. A store without segment files has to be
+    /// copied whole for that, so this returns `false` if it exceeds `MAX_REWRITE_BYTES` or half of
+    /// the disk's `free` bytes. Blocks the thread.
     pub(crate) fn rewrite(&self, free: u64) -> io::Result<bool> {
         self.checkpoint()?;
-        if self.store_bytes() > MAX_REWRITE_BYTES.min(free / 2) {
+        if !self.0.store.uses_files() && self.store_bytes() > MAX_REWRITE_BYTES.min(free / 2) {
             return Ok(false);
         }
         self.0.store.rewrite().map_err(io::Error::other)?;
@@ -326,7 +336,8 @@ impl GroupMachine {
     /// were applied or `period` has passed.
     pub(crate) fn checkpoint_due(&self, period: Duration) -> bool {
         let changed = self.0.durable_before.load(Ordering::Acquire) < self.applied().next_index();
-        let full = self.0.bytes_since.load(Ordering::Relaxed) >= self.0.options.checkpoint_bytes;
+        let full = self.0.bytes_since.load(Ordering::Relaxed) >= self.0.options.checkpoint_bytes
+            || self.0.store.needs_checkpoint();
         // If the lock is taken, the store is being flushed to disk right now.
         let old = self
             .0
@@ -427,6 +438,7 @@ impl GroupMachine {
         entries.len() <= MAX_BRIEF_ENTRIES
             && entries.iter().map(record_length).sum::<usize>() <= MAX_BRIEF_BYTES
             && self.0.bytes_since.load(Ordering::Relaxed) < options.checkpoint_bytes
+            && !self.0.store.needs_checkpoint()
             && entries.iter().all(is_brief)
     }
 

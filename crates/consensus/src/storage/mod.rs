@@ -1,6 +1,7 @@
 //! A group's data on this node's disk: its Raft log, its record store and its snapshots.
 //! `bailiwick-storage` defines the file formats.
 
+mod background;
 pub(crate) mod forget;
 pub(crate) mod group_machine;
 pub(crate) mod laggards;

@@ -72,6 +72,7 @@ fn open(disk: Arc<dyn Disk>) -> io::Result<Opened> {
     let wal = Wal::open(disk.clone(), options).map_err(io::Error::other)?;
     let last_stamp = Arc::new(AtomicU64::new(0));
     let machine = GroupMachine::open(MachineOptions {
+        group: GroupId(1),
         disk,
         directory: "groups/7".to_owned(),
         store: RecordStoreOptions {
@@ -381,6 +382,7 @@ async fn purge_waits_for_the_store() {
 
 fn open_machine(machine: impl StateMachine) -> GroupMachine {
     GroupMachine::open(MachineOptions {
+        group: GroupId(1),
         disk: SimulatedDisk::new(1).shared(),
         directory: "groups/7".to_owned(),
         store: RecordStoreOptions {

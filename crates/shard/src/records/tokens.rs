@@ -159,7 +159,7 @@ pub(crate) fn erase(
 /// nothing. Replicas compare their changes, and those of earlier builds write nothing here.
 pub(crate) fn forget(machine: &mut Machine<'_>, period: u32) -> Result<(), StoreError> {
     for table in [tokens(period), token_sessions(period)] {
-        if machine.store.last(table)?.is_some() {
+        if !machine.store.scan_prefix(table, &[], 1)?.is_empty() {
             machine.store.drop_table(table)?;
         }
     }

@@ -224,6 +224,33 @@ pub(crate) const SIGNED_HOLDS: Table = Table::new(137);
 pub(crate) const HOLD_PASSKEYS: Table = Table::new(160);
 pub(crate) const NUMBER_CHECKS: Table = Table::new(120);
 
+/// The kinds of tables that grow with the number of records or blocks, and are read by scans or
+/// near their end. A store may keep such large tables in a way that forgets a deleted row, but not
+/// an overwritten value.
+pub const LARGE_SCANNED: &[u16] = &[
+    answers(0).kind,
+    records(0).kind,
+    subjects(0).kind,
+    tokens(0).kind,
+    index_erased(0, Category::Phone).kind,
+    index_erased(0, Category::Ip).kind,
+    LEAVES.kind,
+];
+/// The kinds of large tables in which single, scattered keys are looked up.
+pub const LARGE_LOOKED_UP: &[u16] = &[
+    headers(0).kind,
+    manifests(0).kind,
+    record_ids(0).kind,
+    block_leaves(0).kind,
+    numbers(0).kind,
+    index_nodes(0, Category::Phone).kind,
+    index_nodes(0, Category::Ip).kind,
+    LOG_NODES.kind,
+    TOMBSTONES.kind,
+];
+/// The kinds of large tables whose rows are read and deleted from the start.
+pub const LARGE_QUEUES: &[u16] = &[NUMBER_CHECKS.kind];
+
 pub(crate) const fn sessions(period: u32) -> Table {
     Table::of_period(20, period)
 }

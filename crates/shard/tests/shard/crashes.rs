@@ -4,7 +4,8 @@
 
 use bailiwick_envelope::hold::HoldAction;
 use bailiwick_shard::apply;
-use bailiwick_storage::{RecordStore, RecordStoreOptions, SimulatedDisk};
+use bailiwick_shard::{LARGE_LOOKED_UP, LARGE_QUEUES, LARGE_SCANNED};
+use bailiwick_storage::{Access, Layout, RecordStore, RecordStoreOptions, SimulatedDisk};
 use bailiwick_types::store::{Row, Table};
 use bailiwick_types::{Minute, Role, Timestamp};
 
@@ -48,6 +49,19 @@ fn ended() -> (World, usize) {
     (world, begun)
 }
 
+/// Returns the layout that a vault gives to a shard's store.
+pub fn layout() -> Layout {
+    let kinds: Vec<(u16, Access)> = [
+        (LARGE_SCANNED, Access::Ranges),
+        (LARGE_LOOKED_UP, Access::Lookups),
+        (LARGE_QUEUES, Access::Queue),
+    ]
+    .into_iter()
+    .flat_map(|(kinds, access)| kinds.iter().map(move |kind| (*kind, access)))
+    .collect();
+    Layout::new(1, &kinds)
+}
+
 fn open(disk: &SimulatedDisk) -> RecordStore {
     let options = RecordStoreOptions::default();
     RecordStore::open(&disk.shared(), "records.redb", &options).unwrap()
@@ -67,6 +81,7 @@ fn go_on(store: &RecordStore, commands: &Commands) -> usize {
 fn prepared(before: &State) -> (SimulatedDisk, RecordStore) {
     let disk = SimulatedDisk::new(1);
     let store = open(&disk);
+    store.use_files(&layout()).unwrap();
     let rows = before.iter().flat_map(|(table, rows)| {
         let of_table = move |(key, value)| (*table, key, value);
         rows.iter().map(|(key, value)| (key, value)).map(of_table)

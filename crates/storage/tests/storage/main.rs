@@ -2,8 +2,8 @@
 
 mod common;
 
-mod filters;
 mod record_store;
+mod segments;
 mod wal_calls_and_damage;
 mod wal_crash;
 mod wal_model;

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use bailiwick_storage::simulated_disk::Operation;
 use bailiwick_storage::{
-    Disk, OsDisk, PIECE_ROWS, RecordStore, RecordStoreOptions, SimulatedDisk, SnapshotError,
+    Access, Disk, Layout, OsDisk, RecordStore, RecordStoreOptions, SimulatedDisk, SnapshotError,
     SnapshotReader, SnapshotReceiver, write_snapshot, write_snapshot_of,
 };
 use bailiwick_types::store::{
@@ -18,6 +18,12 @@ const PATH: &str = "records.redb";
 
 fn open(disk: &SimulatedDisk) -> RecordStore {
     RecordStore::open(&disk.shared(), PATH, &RecordStoreOptions::default()).expect("opens")
+}
+
+/// Returns a layout with tiny segment files for the tables of these kinds.
+fn layout(kinds: &[u16]) -> Layout {
+    let kinds: Vec<_> = kinds.iter().map(|kind| (*kind, Access::Lookups)).collect();
+    Layout::new(1, &kinds).with_file_bytes(1024)
 }
 
 fn put(store: &RecordStore, table: Table, key: &[u8], value: &[u8]) {
@@ -123,15 +129,17 @@ proptest! {
         ),
         probes in prop::collection::vec((table(), bound(), bound()), 10),
         overlay_bytes in prop_oneof![Just(0), Just(3_000), Just(64 << 20)],
-        piece_rows in prop_oneof![Just(2), Just(usize::MAX)],
+        files_from in 0..4_usize,
     ) {
         let disk = SimulatedDisk::new(0);
         let options = RecordStoreOptions { overlay_bytes, ..RecordStoreOptions::default() };
         let store = RecordStore::open(&disk.shared(), PATH, &options).expect("opens");
-        store.split_tables(piece_rows);
         let mut model = MemoryStore::default();
         let mut views = Vec::new();
-        for (changes, commits, checkpoints) in transactions {
+        for (number, (changes, commits, checkpoints)) in transactions.into_iter().enumerate() {
+            if number == files_from {
+                store.use_files(&layout(&[1])).expect("durable");
+            }
             views.push((store.read(), model.clone()));
             let mut changed = model.clone();
             apply(&mut changed, &changes).expect("memory");
@@ -147,6 +155,12 @@ proptest! {
             compare(&store.read(), &model, &probes);
             if checkpoints {
                 store.checkpoint().expect("durable");
+                compare(&store.read(), &model, &probes);
+                match changes.len() % 4 {
+                    0 => store.rewrite().expect("rewritten"),
+                    1 => while store.maintain().expect("maintained") {},
+                    _ => {}
+                }
                 compare(&store.read(), &model, &probes);
             }
             // A view keeps its original state, despite later writes, checkpoints and dropped
@@ -207,13 +221,13 @@ impl Drop for End<'_> {
     }
 }
 
-/// Readers must see whole transactions while one thread writes and another runs checkpoints. Rows
+/// Readers must see whole transactions while other threads write, run checkpoints and merge. Rows
 /// are added, deleted and added again on top of a layer that is being flushed.
 #[test]
 fn views_are_whole_while_checkpoints_run() {
     const WINDOW: u64 = 5;
     let store = open(&SimulatedDisk::new(0));
-    store.split_tables(2);
+    store.use_files(&layout(&[1, 3])).expect("durable");
     let rows = Table::new(1);
     let count = Table::of_period(2, 1);
     let writes = 2_000_u64;
@@ -246,6 +260,12 @@ fn views_are_whole_while_checkpoints_run() {
                 store.checkpoint().expect("durable");
             }
         });
+        let maintenance = scope.spawn(|| {
+            while !ended() {
+                store.maintain().expect("maintained");
+                store.rewrite().expect("rewritten");
+            }
+        });
         let reader = scope.spawn(|| {
             let mut before = 0;
             while !ended() {
@@ -272,6 +292,7 @@ fn views_are_whole_while_checkpoints_run() {
         }
         drop(end);
         checkpoints.join().expect("checkpoints");
+        maintenance.join().expect("maintenance");
         reader.join().expect("reader");
     });
     assert_eq!(look(), writes);
@@ -309,37 +330,6 @@ fn scattered(row: u64) -> [u8; 8] {
     row.wrapping_mul(0x9e37_79b9_7f4a_7c15).to_be_bytes()
 }
 
-/// Without pieces, each random key would cost a page write in a large table, and checkpoints would
-/// keep getting more expensive. The test counts disk operations, each of which writes one page.
-#[test]
-fn scattered_rows_cost_no_more_as_their_table_grows() {
-    const ROWS: u64 = 2_000;
-    let disk = SimulatedDisk::new(0);
-    let store = open(&disk);
-    store.split_tables(PIECE_ROWS);
-    let checkpoint = |number: u64| {
-        let before = disk.operations();
-        let mut rows = number * ROWS..(number + 1) * ROWS;
-        let written = store.write(|table| {
-            rows.try_for_each(|row| table.put(Table::new(1), &scattered(row), b"place"))
-        });
-        written.expect("written");
-        store.checkpoint().expect("durable");
-        disk.operations() - before
-    };
-    let first: u64 = (0..8).map(checkpoint).sum();
-    let later: u64 = (8..32).map(checkpoint).sum();
-    assert!(
-        later / 3 < 2 * first,
-        "{first} writes, then {later} in three times as many checkpoints"
-    );
-    let view = store.read();
-    for row in (0..32 * ROWS).step_by(997) {
-        let found = view.get(Table::new(1), &scattered(row)).expect("get");
-        assert_eq!(found.as_deref(), Some(&b"place"[..]));
-    }
-}
-
 /// After a power cut at any point, the store has the state of some checkpoint, and at least of the
 /// last one that succeeded. Purging the log relies on this.
 #[test]
@@ -349,7 +339,6 @@ fn crash_at_every_write_keeps_the_last_checkpoint() {
         let mut checkpointed = 0;
         let run = (|| {
             let store = RecordStore::open(&disk.shared(), PATH, &RecordStoreOptions::default())?;
-            store.split_tables(2);
             for value in 1..=12_u64 {
                 store.write(|rows| {
                     rows.put(table, b"applied", &value.to_be_bytes())?;
@@ -417,7 +406,6 @@ fn failed_checkpoint_is_an_error() {
 fn nothing_of_a_deleted_row_is_left_in_a_rewritten_file() {
     let disk = SimulatedDisk::new(3);
     let store = open(&disk);
-    store.split_tables(50);
     let table = Table::new(1);
     let mark = [0xa1, 0xb2, 0xc3, 0xd4];
     let value = |row: u32| [mark, row.to_be_bytes()].concat();

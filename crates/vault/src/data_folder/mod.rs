@@ -3,8 +3,8 @@
 //!
 //! Every file is accounted for. Segments of the write-ahead log are checked entry by entry, by
 //! their content and not only by their group number. Record stores and snapshots are checked by
-//! their group's folder, the shard that they name, and the headers of their sessions. An unknown
-//! file is reported as a violation.
+//! their group's folder, the shard that they name, and the headers of their sessions. A store's
+//! segment files must name the group in whose folder they are. An unknown file is reported as a violation.
 
 mod contents;
 mod read_only_disk;
@@ -21,7 +21,8 @@ use bailiwick_shard::directory::{self, ClusterView};
 use bailiwick_shard::ownership::{foreign_session, holds_session};
 use bailiwick_shard::query;
 use bailiwick_storage::{
-    RecordStore, RecordStoreOptions, SnapshotReader, StoreView, inspect_entries,
+    RecordStore, RecordStoreOptions, SnapshotReader, StoreView, inspect_entries, is_segment_of,
+    segment_owner,
 };
 use bailiwick_types::store::StoreError;
 use bailiwick_types::{GroupId, NodeId, SessionId, ShardId};
@@ -294,6 +295,9 @@ impl Inspection {
     }
 
     fn group_file(&mut self, name: &str, group: GroupId, file: &str, stopped: bool) {
+        if is_segment_of("records.redb", file) {
+            return self.store_segment(name, group);
+        }
         let is_store = file == "records.redb";
         let is_snapshot = file.contains(".snapshot");
         if !is_store && !is_snapshot && file != UNFINISHED_STORE {
@@ -318,6 +322,27 @@ impl Inspection {
         });
         let file = name.to_owned();
         self.group_files.push(GroupFile { file, group, shard });
+    }
+
+    fn store_segment(&mut self, name: &str, group: GroupId) {
+        match segment_owner(&ReadOnlyDisk::new(self.folder.clone()), name) {
+            Ok(Some(owner)) if owner != group.0 => {
+                self.strange(
+                    name,
+                    format!("it belongs to the record store of group {owner}"),
+                );
+            }
+            // A running vault may have deleted the file since it was listed.
+            Err(error) if self.folder.join(name).exists() => {
+                self.unread.push(violation(name, error.to_string()));
+            }
+            _ => {}
+        }
+        self.group_files.push(GroupFile {
+            file: name.to_owned(),
+            group,
+            shard: None,
+        });
     }
 
     fn store(&self, name: &str) -> Result<StoreView, StoreError> {

@@ -157,7 +157,11 @@ pub(crate) fn erase(
 
 /// Drops the table of a period whose records are gone.
 pub(crate) fn forget(machine: &mut Machine<'_>, period: u32) -> Result<(), StoreError> {
-    if machine.store.last(numbers(period))?.is_some() {
+    if !machine
+        .store
+        .scan_prefix(numbers(period), &[], 1)?
+        .is_empty()
+    {
         machine.store.drop_table(numbers(period))?;
     }
     Ok(())

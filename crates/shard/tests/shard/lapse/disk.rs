@@ -8,12 +8,14 @@ use std::sync::{Arc, mpsc};
 
 use bailiwick_shard::apply;
 use bailiwick_storage::{
-    Disk, Done, LogRecord, OsDisk, PIECE_ROWS, RecordStore, RecordStoreOptions, SnapshotReader,
-    StoreView, Wal, WalOptions, write_snapshot,
+    Disk, Done, LogRecord, OsDisk, RecordStore, RecordStoreOptions, SnapshotReader, StoreView, Wal,
+    WalOptions, write_snapshot,
 };
 use bailiwick_types::{GroupId, NodeId, Timestamp};
 use bytes::Bytes;
 use tempfile::TempDir;
+
+use crate::crashes::layout;
 
 const GROUP: GroupId = GroupId(1);
 /// The unit in which file systems report allocated space.
@@ -37,7 +39,7 @@ impl VaultDisk {
         let disk: Arc<dyn Disk> = Arc::new(OsDisk::new(folder.path().to_owned()));
         let records =
             RecordStore::open(&disk, "records.redb", &RecordStoreOptions::default()).unwrap();
-        records.split_tables(PIECE_ROWS);
+        records.use_files(&layout()).unwrap();
         Self {
             node,
             records,
@@ -85,6 +87,7 @@ impl VaultDisk {
     /// Writes the store's rows to its file, and truncates the write-ahead log up to that point.
     pub fn checkpoint(&self) {
         self.records.checkpoint().unwrap();
+        while self.records.maintain().unwrap() {}
         let last = self.next - 1;
         durably(|done| self.log.group(GROUP).purge(last, Bytes::new(), done));
     }

@@ -1,0 +1,89 @@
+//! Merges sorted sources of rows into one. Scans and the rewriting of files both use it, so they
+//! agree on which version of a row counts.
+
+use bailiwick_types::store::StoreError;
+
+use crate::key::head;
+
+/// A key with its value, or with `None` if the row was deleted.
+pub(crate) type Version<'row> = (&'row [u8], Option<&'row [u8]>);
+
+/// A position among rows with distinct, ascending keys.
+pub(crate) trait Source {
+    /// Returns the current row, or `None` after the last one.
+    fn row(&self) -> Option<Version<'_>>;
+
+    /// Moves to the next row.
+    fn advance(&mut self) -> Result<(), StoreError>;
+}
+
+/// The sources of a merge, newest first.
+pub(crate) type Sources<'rows> = Vec<Box<dyn Source + 'rows>>;
+
+/// The rows of several sources. If more than one has a key, the newest wins.
+pub(crate) struct Merge<'rows> {
+    sources: Sources<'rows>,
+    /// For each source that has a row, the [`head`] of its key and the source's index. They are
+    /// sorted by key, and then by index.
+    order: Vec<(u64, usize)>,
+}
+
+impl<'rows> Merge<'rows> {
+    pub(crate) fn new(sources: Sources<'rows>) -> Self {
+        let mut merge = Self {
+            order: Vec::with_capacity(sources.len()),
+            sources,
+        };
+        for source in 0..merge.sources.len() {
+            merge.order.insert(0, (0, source));
+            merge.reorder(0);
+        }
+        merge
+    }
+
+    fn key(&self, source: usize) -> Option<&[u8]> {
+        self.sources[source].row().map(|(key, _)| key)
+    }
+
+    /// Moves the source at `at` in `order` back to its place, or removes it if it has ended.
+    fn reorder(&mut self, mut at: usize) {
+        let source = self.order[at].1;
+        let Some(own) = self.key(source).map(head) else {
+            self.order.remove(at);
+            return;
+        };
+        while let Some(&(other_head, other)) = self.order.get(at + 1) {
+            let is_behind = own > other_head
+                || (own == other_head && (self.key(source), source) > (self.key(other), other));
+            if !is_behind {
+                break;
+            }
+            self.order[at] = (other_head, other);
+            at += 1;
+        }
+        self.order[at] = (own, source);
+    }
+}
+
+impl Source for Merge<'_> {
+    fn row(&self) -> Option<Version<'_>> {
+        self.sources[self.order.first()?.1].row()
+    }
+
+    fn advance(&mut self) -> Result<(), StoreError> {
+        let Some(&(own, newest)) = self.order.first() else {
+            return Ok(());
+        };
+        // Skip the older versions of the current row.
+        while let Some(&(other_head, older)) = self.order.get(1)
+            && other_head == own
+            && self.key(older) == self.key(newest)
+        {
+            self.sources[older].advance()?;
+            self.reorder(1);
+        }
+        self.sources[newest].advance()?;
+        self.reorder(0);
+        Ok(())
+    }
+}

@@ -1,0 +1,519 @@
+//! A seeded simulation of a record store on a disk that fails, with `MemoryStore` as its model.
+//!
+//! It checks three things. Every view reads what the model had when the view began. After a crash,
+//! the store has the state of a checkpoint that is no older than the last successful one. After a
+//! rewrite, no file has a byte of a deleted row.
+//!
+//! To run other seeds, set `BAILIWICK_STORE_SEEDS`, as in
+//! `BAILIWICK_STORE_SEEDS=0..1000 cargo test -p bailiwick-storage random_histories`.
+
+use std::cell::Cell;
+use std::collections::BTreeSet;
+use std::io::ErrorKind;
+use std::ops::Bound;
+
+use bailiwick_types::store::{ALL_KEYS, MemoryStore, ReadStore, StoreError, Table, WriteStore};
+use rand::rngs::StdRng;
+use rand::{RngExt, SeedableRng};
+
+use super::{FileEntry, RecordStore, RecordStoreOptions, StoreView};
+use crate::disk::Disk;
+use crate::redb_tables::failed;
+use crate::runs::{Access, Layout};
+use crate::simulated_disk::{Operation, SimulatedDisk};
+
+const PATH: &str = "records.redb";
+/// A small table, and one large table for each way of access.
+const TABLES: [Table; 4] = [Table::new(0), Table::new(1), Table::new(2), Table::new(3)];
+/// The bytes before a row's number, in its key and in its value.
+const MARK: [u8; 4] = [0xe1, 0xd2, 0xc3, 0xb4];
+
+/// A deliberate bug; see the `planted!` macro.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Fault {
+    /// A segment enters the catalogue without having been synced.
+    CommitBeforeSync,
+    /// A merge removes its input files before its commit.
+    UnlinkBeforeCommit,
+    /// The catalogue does not record that a segment still has erased bytes.
+    LostErasure,
+}
+
+thread_local! {
+    static PLANTED: Cell<Option<Fault>> = const { Cell::new(None) };
+}
+
+impl Fault {
+    pub(crate) fn is_planted(self) -> bool {
+        PLANTED.get() == Some(self)
+    }
+}
+
+#[derive(Clone, Copy, Debug)]
+enum Step {
+    /// Writes this many rows, most of them new.
+    Put(u32),
+    /// Deletes this many rows.
+    Delete(u32),
+    DropTable,
+    /// Runs a transaction that fails.
+    GiveUp,
+    Checkpoint,
+    UseFiles,
+    Maintain,
+    /// Runs a background job, with a checkpoint between its writing and its commit.
+    Interleave,
+    Rewrite,
+    /// Replaces the store's content with its own files and rows, as another replica would get them.
+    Ship,
+    OpenView,
+    CloseViews,
+}
+
+/// A violated invariant.
+type Violation = String;
+
+struct World {
+    random: StdRng,
+    disk: SimulatedDisk,
+    store: RecordStore,
+    model: MemoryStore,
+    /// The states that a crash may lead to: that of the last successful checkpoint, and later ones.
+    possible: Vec<MemoryStore>,
+    views: Vec<(StoreView, MemoryStore)>,
+    /// The number of rows that have been written so far.
+    rows: u32,
+}
+
+fn open(disk: &SimulatedDisk) -> Result<RecordStore, StoreError> {
+    let store = RecordStore::open(&disk.shared(), PATH, &RecordStoreOptions::default())?;
+    store.check_files()?;
+    Ok(store)
+}
+
+fn layout() -> Layout {
+    let kinds = [
+        (1, Access::Ranges),
+        (2, Access::Lookups),
+        (3, Access::Queue),
+    ];
+    Layout::new(1, &kinds).with_file_bytes(8192)
+}
+
+/// Returns a row's table and key. One table has two families of ascending keys, as records do. The
+/// keys of the others are scattered.
+fn place(row: u32) -> (Table, Vec<u8>) {
+    let table = TABLES[[0, 1, 1, 1, 2, 2, 2, 3][row as usize % 8]];
+    let start = if table == TABLES[1] {
+        (u64::from(row / 64 % 2) << 32) | u64::from(row)
+    } else {
+        u64::from(row).wrapping_mul(0x9e37_79b9_7f4a_7c15)
+    };
+    let key = [&start.to_be_bytes()[..], &MARK, &row.to_be_bytes()].concat();
+    (table, key)
+}
+
+/// Returns the numbers of the rows whose key or value is among the bytes.
+fn rows_in(bytes: &[u8]) -> impl Iterator<Item = u32> {
+    let mut rest = bytes;
+    std::iter::from_fn(move || {
+        loop {
+            rest = &rest[rest.iter().position(|byte| *byte == MARK[0])?..];
+            let found = rest.strip_prefix(&MARK).and_then(<[u8]>::first_chunk::<4>);
+            rest = &rest[1..];
+            if let Some(number) = found {
+                return Some(u32::from_be_bytes(*number));
+            }
+        }
+    })
+}
+
+/// Copies a view's rows. Empty tables are left out, as they are in snapshots.
+fn copy(view: &dyn ReadStore) -> Result<MemoryStore, StoreError> {
+    let mut rows = MemoryStore::default();
+    for table in view.tables()? {
+        for (key, value) in view.scan(table, ALL_KEYS, usize::MAX)? {
+            rows.put(table, &key, &value)?;
+        }
+    }
+    Ok(rows)
+}
+
+impl World {
+    fn new(seed: u64) -> Self {
+        let disk = SimulatedDisk::new(seed);
+        Self {
+            random: StdRng::seed_from_u64(seed),
+            store: open(&disk).expect("an empty disk has room"),
+            disk,
+            model: MemoryStore::default(),
+            possible: vec![MemoryStore::default()],
+            views: Vec::new(),
+            rows: 0,
+        }
+    }
+
+    fn random_step(&mut self) -> Step {
+        match self.random.random_range(0..100) {
+            0..12 => Step::Put(self.random.random_range(1..20)),
+            12..26 => Step::Put(self.random.random_range(100..400)),
+            26..40 => Step::Delete(self.random.random_range(1..8)),
+            40..43 => Step::Delete(self.random.random_range(50..400)),
+            43..45 => Step::DropTable,
+            45..48 => Step::GiveUp,
+            48..64 => Step::Checkpoint,
+            64..72 => Step::Maintain,
+            72..77 => Step::Interleave,
+            77..88 => Step::Rewrite,
+            88..91 => Step::Ship,
+            91..97 => Step::OpenView,
+            _ => Step::CloseViews,
+        }
+    }
+
+    fn old_row(&mut self) -> u32 {
+        self.random.random_range(0..=self.rows)
+    }
+
+    /// Chooses the changes of a transaction: values to write, or `None` for rows to delete.
+    fn changes(&mut self, puts: u32, deletes: u32) -> Vec<(u32, Option<Vec<u8>>)> {
+        let mut changes = Vec::new();
+        for _ in 0..puts {
+            let row = if self.random.random_range(0..10) == 0 {
+                self.old_row()
+            } else {
+                self.rows += 1;
+                self.rows
+            };
+            let version =
+                vec![self.random.random_range(0..100_u8); 8 + 24 * (row as usize / 50 % 2)];
+            let value = [&MARK[..], &row.to_be_bytes(), &version[..]].concat();
+            changes.push((row, Some(value)));
+        }
+        changes.extend((0..deletes).map(|_| (self.old_row(), None)));
+        changes
+    }
+
+    fn write(
+        &mut self,
+        change: impl Fn(&mut dyn WriteStore) -> Result<(), StoreError>,
+    ) -> Result<(), StoreError> {
+        self.store.write(&change)?;
+        change(&mut self.model)
+    }
+
+    fn change(&mut self, puts: u32, deletes: u32) -> Result<(), StoreError> {
+        let changes = self.changes(puts, deletes);
+        self.write(|rows| apply(rows, &changes))
+    }
+
+    fn checkpoint(&mut self) -> Result<(), StoreError> {
+        self.possible.push(copy(&self.model)?);
+        self.store.checkpoint()?;
+        self.possible.drain(..self.possible.len() - 1);
+        Ok(())
+    }
+
+    fn act(&mut self, step: Step) -> Result<(), StoreError> {
+        match step {
+            Step::Put(rows) => self.change(rows, 0)?,
+            Step::Delete(rows) => self.change(0, rows)?,
+            Step::DropTable => {
+                let table = TABLES[self.random.random_range(0..TABLES.len())];
+                self.write(|rows| rows.drop_table(table))?;
+            }
+            Step::GiveUp => {
+                let changes = self.changes(20, 20);
+                let given_up = self.store.write(|rows| {
+                    rows.drop_table(TABLES[2])?;
+                    apply(rows, &changes)?;
+                    rows.scan(TABLES[2], ALL_KEYS, 1)?;
+                    rows.get(TABLES[2], b"absent")?;
+                    Err::<(), _>(failed("given up"))
+                });
+                assert!(given_up.is_err());
+            }
+            Step::Checkpoint => self.checkpoint()?,
+            Step::UseFiles => self.store.use_files(&layout())?,
+            Step::Maintain => while self.store.maintain()? {},
+            Step::Interleave => self.interleave()?,
+            Step::Rewrite => {
+                self.checkpoint()?;
+                self.store.rewrite()?;
+            }
+            Step::Ship => self.ship()?,
+            Step::OpenView => self.views.push((self.store.read(), self.model.clone())),
+            Step::CloseViews => self.views.clear(),
+        }
+        Ok(())
+    }
+
+    fn interleave(&mut self) -> Result<(), StoreError> {
+        let store = self.store.clone();
+        let Some((table, job)) = store.inner.choose(&BTreeSet::new())? else {
+            return Ok(());
+        };
+        let prepared = store.inner.prepare(table, job)?;
+        if self.random.random_range(0..3) == 0 {
+            self.write(|rows| rows.drop_table(table))?;
+        }
+        self.change(30, 10)?;
+        self.checkpoint()?;
+        prepared.map_or(Ok(()), |job| store.inner.commit_job(job))
+    }
+
+    fn ship(&mut self) -> Result<(), StoreError> {
+        self.checkpoint()?;
+        let pinned = self.store.pin()?;
+        let path = |file: &FileEntry| format!("incoming-{}", file.id());
+        for file in &pinned.files().files {
+            let received = self.disk.create(&path(file)).map_err(failed)?;
+            for offset in (0..file.length()).step_by(5000) {
+                let bytes = pinned.read(file, offset, 5000)?;
+                received.write_at(offset, &bytes).map_err(failed)?;
+            }
+            file.check(&self.disk, &path(file))?;
+        }
+        // These changes are not durable, and must be gone afterwards.
+        let changes = self.changes(5, 5);
+        self.store.write(|rows| apply(rows, &changes))?;
+        self.store.replace(pinned.files(), path, |put| {
+            for table in pinned.rows().tables()? {
+                for (key, value) in pinned.rows().scan(table, ALL_KEYS, usize::MAX)? {
+                    put(table, &key, &value)?;
+                }
+            }
+            Ok::<(), StoreError>(())
+        })
+    }
+
+    /// Takes a step. If it fails, the process ends and starts again. That is a violation unless
+    /// the disk `may_fail`.
+    fn step(&mut self, step: Step, may_fail: bool) -> Result<(), Violation> {
+        match self.act(step) {
+            Ok(()) => Ok(()),
+            Err(_) if may_fail => self.restart(),
+            Err(error) => Err(format!("{step:?} failed: {error}")),
+        }
+    }
+
+    fn restart(&mut self) -> Result<(), Violation> {
+        match self.random.random_range(0..3) {
+            0 => self.disk.crash(),
+            1 => self.disk.crash_torn(),
+            _ => self.disk.kill_process(),
+        }
+        self.views.clear();
+        // A vault removes these files when it starts.
+        for path in self.disk.paths() {
+            if path.starts_with("incoming-") || path.ends_with(super::UNFINISHED) {
+                self.disk.remove(&path).map_err(|error| error.to_string())?;
+            }
+        }
+        let lost = |error: StoreError| format!("rows were lost: {error}");
+        self.store = open(&self.disk).map_err(lost)?;
+        self.model = copy(&self.store.read()).map_err(lost)?;
+        let Some(at) = self.possible.iter().position(|rows| *rows == self.model) else {
+            return Err("rows were lost: the state is that of no recent checkpoint".to_owned());
+        };
+        self.possible.truncate(at + 1);
+        Ok(())
+    }
+
+    /// Compares the latest state and every open view with their models.
+    fn check_reads(&mut self) -> Result<(), Violation> {
+        let rows: Vec<u32> = (0..8).map(|_| self.old_row()).collect();
+        let latest = (self.store.read(), self.model.clone());
+        for (view, model) in self.views.iter().chain([&latest]) {
+            match is_like(view, model, &rows) {
+                Ok(true) => {}
+                Ok(false) => return Err("a view differs from the model".to_owned()),
+                Err(error) => return Err(format!("rows were lost: {error}")),
+            }
+        }
+        Ok(())
+    }
+
+    /// Checks that the files have exactly the model's rows, both now and after a power cut.
+    fn check_erased(&mut self) -> Result<(), Violation> {
+        for step in [Step::CloseViews, Step::Rewrite] {
+            self.step(step, false)?;
+        }
+        let is_live = |row: &u32| {
+            let (table, key) = place(*row);
+            self.model.get(table, &key).is_ok_and(|row| row.is_some())
+        };
+        let live: BTreeSet<u32> = (0..=self.rows).filter(is_live).collect();
+        for read in [SimulatedDisk::content, SimulatedDisk::durable_content] {
+            let mut found = BTreeSet::new();
+            for path in self.disk.paths() {
+                let bytes = read(&self.disk, &path).unwrap_or_default();
+                for row in rows_in(&bytes).filter(|row| *row <= self.rows) {
+                    if !live.contains(&row) {
+                        return Err(format!("erased row {row} is still in {path}"));
+                    }
+                    found.insert(row);
+                }
+            }
+            if found != live {
+                return Err("rows were lost: the files lack some".to_owned());
+            }
+        }
+        Ok(())
+    }
+}
+
+fn apply(rows: &mut dyn WriteStore, changes: &[(u32, Option<Vec<u8>>)]) -> Result<(), StoreError> {
+    changes.iter().try_for_each(|(row, value)| {
+        let (table, key) = place(*row);
+        match value {
+            Some(value) => rows.put(table, &key, value),
+            None => rows.delete(table, &key),
+        }
+    })
+}
+
+/// Returns whether a view has the model's rows, and answers like it around the given ones.
+fn is_like(view: &StoreView, model: &MemoryStore, rows: &[u32]) -> Result<bool, StoreError> {
+    let mut is_like = true;
+    for table in TABLES {
+        is_like &= view.scan(table, ALL_KEYS, usize::MAX)?
+            == model.scan(table, ALL_KEYS, usize::MAX)?
+            && view.last(table)? == model.last(table)?;
+    }
+    for row in rows {
+        let (table, key) = place(*row);
+        let keys = (Bound::Excluded(&key[..]), Bound::Unbounded);
+        is_like &= view.get(table, &key)? == model.get(table, &key)?
+            && view.scan(table, keys, 3)? == model.scan(table, keys, 3)?;
+    }
+    Ok(is_like)
+}
+
+/// Runs one random history. The store starts without segment files, so it is also converted.
+fn history(seed: u64) -> Result<(), Violation> {
+    const OPERATIONS: [Operation; 4] = [
+        Operation::Write,
+        Operation::Sync,
+        Operation::SyncDirectory,
+        Operation::Name,
+    ];
+    let mut world = World::new(seed);
+    let converts_at = world.random.random_range(0..12);
+    let mut may_fail = false;
+    for number in 0..50 {
+        if number >= converts_at && !world.store.uses_files() {
+            world.step(Step::UseFiles, may_fail)?;
+        }
+        let step = world.random_step();
+        let fate = world.random.random_range(0..20);
+        if fate < 3 {
+            world
+                .disk
+                .fail_power_after(world.random.random_range(0..60));
+        } else if fate == 3 {
+            let operation = OPERATIONS[world.random.random_range(0..OPERATIONS.len())];
+            let nth = world.random.random_range(1..8);
+            world.disk.fail_nth(operation, nth, ErrorKind::Other);
+        }
+        may_fail |= fate <= 3;
+        world.step(step, may_fail)?;
+        if fate == 4 || world.disk.has_no_power() {
+            world.restart()?;
+            may_fail = false;
+        }
+        world.disk.keep_power();
+        world.check_reads()?;
+    }
+    world.restart()?;
+    world.check_erased()?;
+    world.check_reads()
+}
+
+/// Runs [`SCRIPT`] until the power fails, after `cut` disk operations of the step `cut_step`.
+/// Returns whether that interrupted the step.
+fn scripted(seed: u64, (cut_step, cut): (usize, u64)) -> Result<bool, Violation> {
+    let mut world = World::new(0);
+    for step in &SCRIPT[..cut_step] {
+        world.step(*step, false)?;
+    }
+    world.disk.fail_power_after(cut);
+    let was_cut = world.act(SCRIPT[cut_step]).is_err();
+    world.random = StdRng::seed_from_u64(seed);
+    world.restart()?;
+    world.check_erased()?;
+    world.check_reads()?;
+    Ok(was_cut)
+}
+
+/// A conversion, a checkpoint, a merge, an erasure of single rows, and a transfer.
+const SCRIPT: [Step; 12] = [
+    Step::Put(100),
+    Step::Checkpoint,
+    Step::UseFiles,
+    Step::Maintain,
+    Step::Put(900),
+    Step::Checkpoint,
+    Step::Maintain,
+    Step::Delete(4),
+    Step::Rewrite,
+    Step::Delete(40),
+    Step::Checkpoint,
+    Step::Ship,
+];
+
+#[test]
+fn a_power_cut_at_every_write_loses_nothing_and_keeps_no_erased_row() {
+    let mut cuts = 0;
+    // The steps before these use only the redb file, which has a test of its own.
+    for step in 2..SCRIPT.len() {
+        for cut in 0.. {
+            cuts += 1;
+            match scripted(cuts, (step, cut)) {
+                Ok(true) => {}
+                Ok(false) => break,
+                Err(violation) => panic!("after {cut} writes of step {step}: {violation}"),
+            }
+        }
+    }
+    assert!(cuts > 100, "{cuts}");
+}
+
+#[test]
+fn random_histories_keep_every_invariant() {
+    let seeds = std::env::var("BAILIWICK_STORE_SEEDS").unwrap_or_else(|_| "0..10".to_owned());
+    let (from, to) = seeds.split_once("..").expect("a range such as 0..1000");
+    let [from, to] = [from, to].map(|seed| seed.parse::<u64>().expect("a number"));
+    for seed in from..to {
+        if let Err(violation) = history(seed) {
+            let next = seed + 1;
+            panic!("{violation}; run it again with BAILIWICK_STORE_SEEDS={seed}..{next}");
+        }
+    }
+}
+
+/// Returns the first violation that the simulation finds with a fault.
+fn found_with(fault: Fault) -> Violation {
+    PLANTED.set(Some(fault));
+    let found = (0..200).find_map(|seed| history(seed).err());
+    PLANTED.set(None);
+    found.unwrap_or_else(|| panic!("200 seeds did not find {fault:?}"))
+}
+
+#[test]
+fn a_commit_before_the_sync_is_found() {
+    let found = found_with(Fault::CommitBeforeSync);
+    assert!(found.contains("is damaged"), "{found}");
+}
+
+#[test]
+fn an_unlink_before_the_commit_is_found() {
+    let found = found_with(Fault::UnlinkBeforeCommit);
+    assert!(found.contains("opening records.redb."), "{found}");
+}
+
+#[test]
+fn a_lost_erasure_is_found() {
+    let found = found_with(Fault::LostErasure);
+    assert!(found.starts_with("erased row"), "{found}");
+}

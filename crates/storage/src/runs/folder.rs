@@ -1,0 +1,222 @@
+//! Names a store's segment files, limits how many are open, and finds those that can be removed.
+//!
+//! A file is needed while something holds its [`Claim`]: the catalogue of a view, or the writer
+//! that is creating it. Files that are found when the store opens, and that the catalogue does not
+//! list, have no claim. A crash therefore needs no recovery of its own.
+
+use std::collections::{BTreeMap, VecDeque};
+use std::io;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex, Weak};
+
+use bailiwick_types::store::StoreError;
+
+use super::segment::{Opened, io_error};
+use crate::disk::Disk;
+use crate::record_store::turn;
+
+const SUFFIX: &str = ".rows";
+/// The least memory that an open file is counted with, which limits the number of open files.
+const OPEN_FILE_BYTES: usize = 64 << 10;
+/// The least memory for open files. It lets a lookup keep one file of each run open.
+const MIN_CACHE_BYTES: usize = 2 << 20;
+/// How many bytes background work may write between two checks of the free space.
+const SPACE_CHECK_BYTES: u64 = 1 << 20;
+
+/// The right to use the file with this number.
+pub(super) struct Claim(pub(super) u64);
+
+/// The place in which a segment keeps its open file, until the folder closes it.
+pub(super) type Slot = Mutex<Option<Arc<Opened>>>;
+
+/// The segment files of one store.
+pub(crate) struct Folder {
+    pub(crate) disk: Arc<dyn Disk>,
+    /// The path of the store's redb file, with which the segments' paths begin.
+    pub(crate) store_path: String,
+    names: Mutex<Names>,
+    open: Mutex<OpenFiles>,
+    cache_bytes: usize,
+    /// Whether background work must end.
+    pub(crate) is_stopping: AtomicBool,
+}
+
+#[derive(Default)]
+struct Names {
+    /// The greatest number that has been used.
+    last: u64,
+    /// Every file that may exist.
+    claims: BTreeMap<u64, Weak<Claim>>,
+}
+
+/// The open files with the memory that each is counted with, in the order of their opening.
+#[derive(Default)]
+struct OpenFiles {
+    slots: VecDeque<(Weak<Slot>, usize)>,
+    bytes: usize,
+}
+
+/// Returns whether `name` is that of a segment file of the record store with the file name `store`.
+pub fn is_segment_of(store: &str, name: &str) -> bool {
+    number_of(store, name).is_some()
+}
+
+fn segment_name(store: &str, number: u64) -> String {
+    format!("{store}.{number:08}{SUFFIX}")
+}
+
+fn number_of(store: &str, name: &str) -> Option<u64> {
+    let digits = name.strip_prefix(store)?.strip_suffix(SUFFIX)?.get(1..)?;
+    let number = digits.parse().ok()?;
+    (segment_name(store, number) == name).then_some(number)
+}
+
+fn split(path: &str) -> (&str, &str) {
+    path.rsplit_once('/').unwrap_or(("", path))
+}
+
+impl Folder {
+    /// Lists the segment files of the store at `path`. The indexes of open files may use
+    /// `cache_bytes` of memory.
+    pub(crate) fn open(
+        disk: &Arc<dyn Disk>,
+        path: &str,
+        cache_bytes: usize,
+    ) -> Result<Self, StoreError> {
+        let (directory, store) = split(path);
+        let mut names = Names::default();
+        for name in disk
+            .list(directory)
+            .map_err(io_error("listing", directory))?
+        {
+            if let Some(number) = number_of(store, &name) {
+                names.last = names.last.max(number);
+                names.claims.insert(number, Weak::new());
+            }
+        }
+        Ok(Self {
+            disk: Arc::clone(disk),
+            store_path: path.to_owned(),
+            names: Mutex::new(names),
+            open: Mutex::default(),
+            cache_bytes: cache_bytes.max(MIN_CACHE_BYTES),
+            is_stopping: AtomicBool::new(false),
+        })
+    }
+
+    pub(super) fn path(&self, number: u64) -> String {
+        segment_name(&self.store_path, number)
+    }
+
+    /// Claims a file that the catalogue lists.
+    pub(super) fn claim(&self, number: u64) -> Arc<Claim> {
+        turn(&self.names).claim(number)
+    }
+
+    /// Claims a number for a new file.
+    pub(super) fn claim_new(&self) -> Arc<Claim> {
+        let mut names = turn(&self.names);
+        let number = names.last + 1;
+        names.claim(number)
+    }
+
+    /// Returns the number of files that may exist, whether or not they are needed.
+    pub(crate) fn file_count(&self) -> usize {
+        turn(&self.names).claims.len()
+    }
+
+    /// Returns the numbers of the files that have no claim. They will never have one again.
+    pub(crate) fn unclaimed(&self) -> Vec<u64> {
+        let names = turn(&self.names);
+        let claims = names.claims.iter();
+        claims
+            .filter(|(_, claim)| claim.strong_count() == 0)
+            .map(|(number, _)| *number)
+            .collect()
+    }
+
+    /// Durably removes files that have no claim.
+    pub(crate) fn remove(&self, numbers: &[u64]) -> Result<(), StoreError> {
+        if numbers.is_empty() {
+            return Ok(());
+        }
+        for number in numbers {
+            let path = self.path(*number);
+            if let Err(error) = self.disk.remove(&path)
+                && error.kind() != io::ErrorKind::NotFound
+            {
+                return Err(io_error("removing", &path)(error));
+            }
+        }
+        self.sync_names()?;
+        let mut names = turn(&self.names);
+        for number in numbers {
+            names.claims.remove(number);
+        }
+        Ok(())
+    }
+
+    /// Makes the names of the store's files durable.
+    pub(crate) fn sync_names(&self) -> Result<(), StoreError> {
+        let (directory, _) = split(&self.store_path);
+        let synced = self.disk.sync_directory(directory);
+        synced.map_err(io_error("syncing the folder of", &self.store_path))
+    }
+
+    /// Counts a file that was just opened, and closes the earliest ones if there are too many.
+    pub(super) fn note_opened(&self, slot: &Arc<Slot>, index_bytes: usize) {
+        let bytes = index_bytes.max(OPEN_FILE_BYTES);
+        let mut open = turn(&self.open);
+        while open.bytes + bytes > self.cache_bytes
+            && let Some((earliest, freed)) = open.slots.pop_front()
+        {
+            open.bytes -= freed;
+            if let Some(earliest) = earliest.upgrade() {
+                *turn(&earliest) = None;
+            }
+        }
+        open.bytes += bytes;
+        open.slots.push_back((Arc::downgrade(slot), bytes));
+    }
+}
+
+impl Names {
+    fn claim(&mut self, number: u64) -> Arc<Claim> {
+        let claim = Arc::new(Claim(number));
+        self.last = self.last.max(number);
+        self.claims.insert(number, Arc::downgrade(&claim));
+        claim
+    }
+}
+
+/// Ends a piece of background work when the store is closing, or when the work has used half of
+/// the disk's free space. The write-ahead log needs the other half.
+pub(crate) struct Allowance<'folder> {
+    folder: &'folder Folder,
+    written: u64,
+}
+
+impl<'folder> Allowance<'folder> {
+    pub(crate) fn new(folder: &'folder Folder) -> Self {
+        Self { folder, written: 0 }
+    }
+
+    /// Counts bytes that are about to be written, and fails if the work must end.
+    pub(crate) fn spend(&mut self, bytes: usize) -> Result<(), StoreError> {
+        let path = &self.folder.store_path;
+        if self.folder.is_stopping.load(Ordering::Relaxed) {
+            return Err(StoreError(format!("{path} is being closed")));
+        }
+        let before = self.written;
+        self.written += bytes as u64;
+        if self.written / SPACE_CHECK_BYTES > before / SPACE_CHECK_BYTES
+            && let Some(free) = self.folder.disk.free_bytes()
+            && free < self.written
+        {
+            return Err(StoreError(format!(
+                "the disk has too little free space to rewrite a part of {path}"
+            )));
+        }
+        Ok(())
+    }
+}

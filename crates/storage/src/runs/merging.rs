@@ -1,0 +1,91 @@
+//! Merges runs, so that a read has few to consult.
+//!
+//! A run is merged with all newer ones when they are seven times its size together. A row is thus
+//! copied once each time its table has grown eightfold. Segments that overlap no other are not
+//! copied at all.
+
+use std::sync::Arc;
+
+use bailiwick_types::store::{ALL_KEYS, StoreError};
+
+use super::layout::Layout;
+use super::segment::Segment;
+use super::writer::{RunWriter, Target};
+use super::{Run, sources};
+use crate::merge::Merge;
+
+/// How many times larger than a run the newer ones must be before they are merged with it.
+const GROWTH: u64 = 7;
+/// In a table that is no longer written, newer runs are merged with one that is at most this many
+/// times their size.
+const QUIET_RATIO: u64 = 4;
+/// The maximum size of a merge, in full segment files. That is 2 GiB, or about ten seconds during
+/// which no other merge of the store runs.
+const MAX_MERGE_FILES: u64 = 256;
+
+/// Returns the index of the oldest run that should now be merged with all newer ones, if any.
+pub(crate) fn due(runs: &[Run], layout: &Layout, is_quiet: bool) -> Option<usize> {
+    // Tiny runs count as equal, because opening them costs more than copying them.
+    let least = layout.file_bytes() / 128;
+    let mut newer = 0;
+    let mut oldest = None;
+    for (at, run) in runs.iter().enumerate().rev() {
+        let own = least.max(run.iter().map(|segment| segment.live_bytes()).sum());
+        if newer + own > MAX_MERGE_FILES * layout.file_bytes() {
+            break;
+        }
+        if newer >= GROWTH * own || (is_quiet && newer * QUIET_RATIO >= own) {
+            oldest = Some(at);
+        }
+        newer += own;
+    }
+    oldest
+}
+
+/// Merges runs into one. Deletions can be left out only if the table has no older rows.
+pub(crate) fn merge(
+    target: Target<'_>,
+    runs: &[Run],
+    keeps_deletions: bool,
+) -> Result<Option<Run>, StoreError> {
+    let mut writer = RunWriter::in_background(target, keeps_deletions);
+    for cluster in clusters(runs) {
+        if let [(_, only)] = cluster[..]
+            && only.live_bytes() >= target.layout.small_file_bytes()
+            && (writer.keeps_deletions || only.description.deletions == 0)
+        {
+            writer.keep(Arc::clone(only))?;
+            continue;
+        }
+        let of_run = |run: usize| -> Run {
+            let own = cluster.iter().filter(|(from, _)| *from == run);
+            own.map(|(_, segment)| Arc::clone(segment)).collect()
+        };
+        let parts: Vec<Run> = (0..runs.len()).map(of_run).collect();
+        writer.push_all(Merge::new(sources(&parts, ALL_KEYS)?))?;
+    }
+    writer.finish()
+}
+
+/// Segments whose key ranges overlap, each with the index of its run.
+type Cluster<'runs> = Vec<(usize, &'runs Arc<Segment>)>;
+
+/// Groups the runs' segments so that no two groups overlap, in the order of their keys.
+fn clusters(runs: &[Run]) -> Vec<Cluster<'_>> {
+    let mut segments: Cluster<'_> = runs
+        .iter()
+        .enumerate()
+        .flat_map(|(at, run)| run.iter().map(move |segment| (at, segment)))
+        .collect();
+    segments.sort_by(|one, other| one.1.first().cmp(other.1.first()));
+    let mut clusters: Vec<Cluster<'_>> = Vec::new();
+    let mut greatest: &[u8] = &[];
+    for (run, segment) in segments {
+        match clusters.last_mut() {
+            Some(cluster) if segment.first() <= greatest => cluster.push((run, segment)),
+            _ => clusters.push(vec![(run, segment)]),
+        }
+        greatest = greatest.max(segment.last());
+    }
+    clusters
+}

@@ -1,0 +1,92 @@
+//! Stores large tables as sorted runs of segment files (docs/decisions/0027-record-store.md).
+//!
+//! A *run* is a list of segments whose keys ascend without overlapping. Each checkpoint adds one
+//! run to every table that it changes, with a marker for each deleted row. If several runs have a
+//! key, the newest decides. This is a log-structured merge tree (O'Neil et al., 1996).
+//!
+//! - [`page`], [`index`] and [`segment`] define and read the files, and [`writer`] writes them.
+//! - [`catalogue`] lists each table's runs, and [`folder`] names and removes the files.
+//! - [`merging`] keeps the number of runs small, and [`purging`] removes deleted rows.
+
+mod catalogue;
+mod cursor;
+mod folder;
+mod index;
+mod layout;
+pub(crate) mod merging;
+mod page;
+pub(crate) mod purging;
+mod segment;
+mod writer;
+
+use std::sync::Arc;
+
+use bailiwick_types::store::{KeyRange, StoreError};
+
+use crate::filter::KeyHash;
+use crate::key::compare;
+use crate::merge::Sources;
+
+pub(crate) use catalogue::Catalogue;
+use cursor::RunCursor;
+pub use folder::is_segment_of;
+pub(crate) use folder::{Allowance, Folder};
+pub use layout::{Access, Layout};
+pub use segment::segment_owner;
+pub(crate) use segment::{Description, Segment, check_file};
+pub(crate) use writer::{RunWriter, Target};
+
+/// One or more segments whose keys ascend without overlapping. Lists of runs are ordered oldest
+/// first.
+pub(crate) type Run = Arc<[Arc<Segment>]>;
+
+/// Returns the newest version of a row in the runs, if there is one: its value, or `None` if the
+/// row was deleted.
+pub(crate) fn get(runs: &[Run], key: &[u8]) -> Result<Option<Option<Vec<u8>>>, StoreError> {
+    if runs.is_empty() {
+        return Ok(None);
+    }
+    let hash = KeyHash::of(key);
+    for run in runs.iter().rev() {
+        let at = run.partition_point(|segment| compare(segment.last(), key).is_lt());
+        if let Some(segment) = run.get(at)
+            && compare(segment.first(), key).is_le()
+            && let Some(found) = segment.get(key, hash)?
+        {
+            return Ok(Some(found));
+        }
+    }
+    Ok(None)
+}
+
+/// Returns each run's rows from the start of a key range, newest run first. The rows may go on
+/// beyond the range's end.
+pub(crate) fn sources<'runs>(
+    runs: &'runs [Run],
+    keys: KeyRange<'_>,
+) -> Result<Sources<'runs>, StoreError> {
+    let mut sources: Sources<'runs> = Vec::new();
+    for run in runs.iter().rev() {
+        sources.push(Box::new(RunCursor::new(run, keys)?));
+    }
+    Ok(sources)
+}
+
+/// Returns the greatest key in the runs, which may be that of a deleted row.
+pub(crate) fn greatest_key(runs: &[Run]) -> Option<&[u8]> {
+    runs.iter().filter_map(|run| Some(run.last()?.last())).max()
+}
+
+pub(crate) fn segments(runs: &[Run]) -> impl Iterator<Item = &Arc<Segment>> {
+    runs.iter().flat_map(|run| run.iter())
+}
+
+/// Returns whether any of the runs marks a row as deleted.
+pub(crate) fn has_deletions(runs: &[Run]) -> bool {
+    segments(runs).any(|segment| segment.description.deletions > 0)
+}
+
+/// Makes a run of segments, or returns `None` if there are none.
+fn run_of(segments: Vec<Arc<Segment>>) -> Option<Run> {
+    (!segments.is_empty()).then(|| segments.into())
+}

@@ -1,0 +1,214 @@
+//! Removes every version of a table's deleted rows from its runs, and the markers too.
+//!
+//! If few rows were deleted, only the pages that have them are replaced. Erasing a subject then
+//! costs time in proportion to its records, whatever the size of the store. If many were, nearly
+//! every page is affected, and the runs are merged instead.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use bailiwick_types::store::{ALL_KEYS, StoreError};
+
+use super::cursor::{RunCursor, SegmentCursor};
+use super::folder::Allowance;
+use super::merging::merge;
+use super::segment::{Description, Opened, Segment};
+use super::writer::{RunWriter, SegmentWriter, Target};
+use super::{Run, segments};
+use crate::merge::{Merge, Source, Sources, Version};
+
+/// The runs are merged if at least one in this many rows marks a deletion.
+const DENSE_ONE_IN: u64 = 32;
+/// A segment is written anew if more than one in this many of its bytes would be unused.
+const DEAD_ONE_IN: u64 = 4;
+
+/// For each affected page of a segment, the ascending indexes of the rows to remove.
+type Hits = BTreeMap<usize, Vec<usize>>;
+
+/// Returns the runs without their deleted rows. They must be all runs of a table that has no rows
+/// in the redb file.
+pub(crate) fn purge(target: Target<'_>, runs: &[Run]) -> Result<Vec<Run>, StoreError> {
+    let count = |of: fn(&Description) -> u32| -> u64 {
+        let counts = segments(runs).map(|segment| u64::from(of(&segment.description)));
+        counts.sum()
+    };
+    if count(|segment| segment.deletions) * DENSE_ONE_IN >= count(|segment| segment.rows) {
+        return Ok(Vec::from_iter(merge(target, runs, false)?));
+    }
+    let marked: Vec<Vec<Arc<Segment>>> = runs.iter().map(with_deletions).collect();
+    let mut allowance = Allowance::new(target.folder);
+    let mut purged = Vec::new();
+    for (at, run) in runs.iter().enumerate() {
+        // A row that was written after its key's deletion stays, so older markers do not count.
+        let mut sources: Sources<'_> = Vec::new();
+        for segments in &marked[at..] {
+            sources.push(Box::new(Deletions::new(segments)?));
+        }
+        let mut deleted = Merge::new(sources);
+        let mut writer = RunWriter::in_background(target, false);
+        for segment in run.iter() {
+            let hits = find(segment, &mut deleted)?;
+            if hits.is_empty() {
+                writer.keep(Arc::clone(segment))?;
+                continue;
+            }
+            let opened = segment.open()?;
+            let old = &segment.description;
+            let pages = hits.keys().map(|page| opened.index.pages[*page].length);
+            let replaced: u64 = pages.chain([old.index.length]).map(u64::from).sum();
+            allowance.spend(replaced as usize)?;
+            if (u64::from(old.dead_bytes) + replaced) * DEAD_ONE_IN <= old.length()
+                && hits.len() < opened.index.pages.len()
+            {
+                writer.keep(patch(target, segment, &opened, &hits)?)?;
+            } else {
+                copy_without(opened, &hits, &mut writer)?;
+            }
+        }
+        purged.extend(writer.finish()?);
+    }
+    Ok(purged)
+}
+
+fn with_deletions(run: &Run) -> Vec<Arc<Segment>> {
+    run.iter()
+        .filter(|segment| segment.description.deletions > 0)
+        .cloned()
+        .collect()
+}
+
+/// The rows of a run that mark a deletion.
+struct Deletions<'run>(RunCursor<'run>);
+
+impl<'run> Deletions<'run> {
+    fn new(segments: &'run [Arc<Segment>]) -> Result<Self, StoreError> {
+        let mut deletions = Self(RunCursor::new(segments, ALL_KEYS)?);
+        deletions.skip_values()?;
+        Ok(deletions)
+    }
+
+    fn skip_values(&mut self) -> Result<(), StoreError> {
+        while let Some((_, Some(_))) = self.0.row() {
+            self.0.advance()?;
+        }
+        Ok(())
+    }
+}
+
+impl Source for Deletions<'_> {
+    fn row(&self) -> Option<Version<'_>> {
+        self.0.row()
+    }
+
+    fn advance(&mut self) -> Result<(), StoreError> {
+        self.0.advance()?;
+        self.skip_values()
+    }
+}
+
+/// Finds a segment's rows that have one of the `deleted` keys, and moves past the segment's keys.
+fn find(segment: &Segment, deleted: &mut Merge<'_>) -> Result<Hits, StoreError> {
+    let mut hits = Hits::new();
+    let mut cursor = None;
+    while let Some((key, _)) = deleted.row().filter(|(key, _)| *key <= segment.last()) {
+        if key >= segment.first() {
+            let cursor: &mut SegmentCursor = match &mut cursor {
+                Some(cursor) => cursor,
+                none => none.insert(SegmentCursor::at(segment, key)?),
+            };
+            cursor.seek(key)?;
+            if cursor.row().is_some_and(|(found, _)| found == key) {
+                let (page, row) = cursor.place();
+                hits.entry(page).or_default().push(row);
+            }
+        }
+        deleted.advance()?;
+    }
+    Ok(hits)
+}
+
+fn is_hit(hits: &Hits, (page, row): (usize, usize)) -> bool {
+    hits.get(&page)
+        .is_some_and(|rows| rows.binary_search(&row).is_ok())
+}
+
+fn copy_without(
+    opened: Arc<Opened>,
+    hits: &Hits,
+    writer: &mut RunWriter<'_>,
+) -> Result<(), StoreError> {
+    let mut cursor = SegmentCursor::at_page(opened, 0)?;
+    while let Some(row) = cursor.row() {
+        if !is_hit(hits, cursor.place()) {
+            writer.push(row)?;
+        }
+        cursor.advance()?;
+    }
+    Ok(())
+}
+
+/// Calls `take` for each row of a page that is not among the `hits`.
+fn survivors(
+    (opened, page): (&Arc<Opened>, usize),
+    hits: &Hits,
+    mut take: impl FnMut(Version<'_>) -> Result<(), StoreError>,
+) -> Result<(), StoreError> {
+    let mut cursor = SegmentCursor::at_page(Arc::clone(opened), page)?;
+    while let Some(row) = cursor.row() {
+        if !is_hit(hits, cursor.place()) {
+            take(row)?;
+        }
+        if cursor.ends_page() {
+            break;
+        }
+        cursor.advance()?;
+    }
+    Ok(())
+}
+
+/// Appends a new version to a segment's file, without the rows in `hits`. At least one page must be
+/// unaffected.
+fn patch(
+    target: Target<'_>,
+    segment: &Segment,
+    opened: &Arc<Opened>,
+    hits: &Hits,
+) -> Result<Arc<Segment>, StoreError> {
+    let old = &segment.description;
+    let mut writer = SegmentWriter::append_to(target, segment)?;
+    // The old index is retired too, because it has the first key of each page.
+    let mut retired = vec![old.index];
+    let mut last_page = 0;
+    for (page, extent) in opened.index.pages.iter().enumerate() {
+        let pages_before = writer.index.pages.len();
+        if hits.contains_key(&page) {
+            survivors((opened, page), hits, |row| writer.push(row))?;
+            writer.end_page()?;
+            retired.push(*extent);
+        } else {
+            writer.index.push(*extent, opened.index.first_key(page));
+        }
+        if writer.index.pages.len() > pages_before {
+            last_page = page;
+        }
+    }
+    let mut last = Vec::new();
+    survivors((opened, last_page), hits, |(key, _)| {
+        key.clone_into(&mut last);
+        Ok(())
+    })?;
+    let dead_bytes = old.dead_bytes + retired.iter().map(|extent| extent.length).sum::<u32>();
+    if segment.must_zero() {
+        retired.extend_from_slice(&opened.index.retired);
+    }
+    writer.index.retired = retired;
+    let removed: usize = hits.values().map(Vec::len).sum();
+    writer.finish(target.folder, |written| Description {
+        filter: old.filter,
+        rows: old.rows.saturating_sub(removed as u32),
+        dead_bytes,
+        must_zero: true,
+        last,
+        ..written
+    })
+}

@@ -1,0 +1,378 @@
+//! A segment, which is a file of rows with ascending keys.
+//!
+//! ```text
+//! file    = header | page+ | filter? | index | (page* | index)*
+//! header  = magic "BWKROWS\n" | version u32 | owner u32, both little-endian
+//! ```
+//! The catalogue has the place and checksum of the index and the filter, and the index has those of
+//! the pages. Every byte that is read is thus checked against the catalogue.
+//!
+//! Bytes that are in use never change. An erasure appends new pages and a new index, which gives a
+//! new *version* of the segment. The replaced parts are overwritten with zeros once that version is
+//! durable and no view reads an older one. A power cut during either step damages nothing in use.
+
+use std::io;
+use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
+use std::sync::{Arc, Mutex, PoisonError, RwLock};
+
+use bailiwick_types::store::StoreError;
+use serde::{Deserialize, Serialize};
+
+use super::cursor::SegmentCursor;
+use super::folder::{Claim, Folder, Slot};
+use super::index::{Extent, Index};
+use crate::disk::{Disk, DiskFile};
+use crate::filter::{Filter, KeyHash};
+use crate::merge::Source;
+use crate::record_store::turn;
+
+const MAGIC: &[u8; 8] = b"BWKROWS\n";
+/// The format version, which is that of the record store as a whole.
+const VERSION: u32 = 3;
+const HEADER_BYTES: usize = 16;
+/// A filter is loaded after one lookup for this many of its bytes. Until then, reading pages is
+/// cheaper.
+const FILTER_BYTES_PER_LOOKUP: u32 = 8192;
+/// The number of checkpoints without a lookup after which a filter leaves memory.
+const FILTER_IDLE_CHECKPOINTS: u32 = 120;
+
+/// The catalogue's entry for one version of a segment. Changing its fields changes the format.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Description {
+    /// The number in the file's name.
+    pub(crate) number: u64,
+    /// The index, which is the last part of this version of the file.
+    pub(crate) index: Extent,
+    pub(crate) filter: Option<Extent>,
+    /// The number of rows, including those that mark a deletion.
+    pub(crate) rows: u32,
+    pub(crate) deletions: u32,
+    /// The number of bytes that only earlier versions use.
+    pub(crate) dead_bytes: u32,
+    /// Whether the retired parts that the index lists may still have their old bytes.
+    pub(crate) must_zero: bool,
+    pub(crate) first: Vec<u8>,
+    pub(crate) last: Vec<u8>,
+}
+
+impl Description {
+    /// Returns the file's length in bytes.
+    pub(crate) fn length(&self) -> u64 {
+        self.index.end()
+    }
+}
+
+/// One version of a segment. Its file is opened on demand, and stays on disk while this exists.
+pub(crate) struct Segment {
+    pub(crate) description: Description,
+    pub(super) folder: Arc<Folder>,
+    /// The claim on the file, which all versions share.
+    pub(super) claim: Arc<Claim>,
+    opened: Arc<Slot>,
+    filter: RwLock<Option<Filter>>,
+    /// The number of lookups while the filter was not in memory.
+    unfiltered: AtomicU32,
+    /// The number of checkpoints since the last lookup.
+    idle: AtomicU32,
+    must_zero: AtomicBool,
+    /// Whether the file may be longer than this version, because of an unfinished erasure.
+    pub(super) must_trim: AtomicBool,
+}
+
+/// An open segment file with its index.
+pub(super) struct Opened {
+    pub(super) file: Box<dyn DiskFile>,
+    pub(super) path: String,
+    pub(super) index: Index,
+}
+
+impl Segment {
+    pub(super) fn new(folder: &Arc<Folder>, claim: Arc<Claim>, description: Description) -> Self {
+        Self {
+            folder: Arc::clone(folder),
+            claim,
+            opened: Arc::new(Mutex::new(None)),
+            filter: RwLock::new(None),
+            unfiltered: AtomicU32::new(0),
+            idle: AtomicU32::new(0),
+            must_zero: AtomicBool::new(description.must_zero),
+            must_trim: AtomicBool::new(false),
+            description,
+        }
+    }
+
+    /// Checks the length and the index of a file that another replica has sent, syncs it, and gives
+    /// it a name in `folder`.
+    pub(crate) fn adopt(
+        folder: &Arc<Folder>,
+        description: &Description,
+        from: &str,
+    ) -> Result<Self, StoreError> {
+        open_copy(&*folder.disk, from, description)?;
+        let claim = folder.claim_new();
+        let number = claim.0;
+        let disk = &folder.disk;
+        disk.open(from)
+            .and_then(|file| file.sync_data())
+            .and_then(|()| disk.rename(from, &folder.path(number)))
+            .map_err(io_error("installing", from))?;
+        let description = Description {
+            number,
+            ..description.clone()
+        };
+        Ok(Self::new(folder, claim, description))
+    }
+
+    pub(super) fn first(&self) -> &[u8] {
+        &self.description.first
+    }
+
+    pub(super) fn last(&self) -> &[u8] {
+        &self.description.last
+    }
+
+    pub(crate) fn path(&self) -> String {
+        self.folder.path(self.description.number)
+    }
+
+    pub(super) fn live_bytes(&self) -> u64 {
+        let dead = self.description.dead_bytes.into();
+        self.description.length().saturating_sub(dead)
+    }
+
+    pub(super) fn must_zero(&self) -> bool {
+        self.must_zero.load(Ordering::Acquire)
+    }
+
+    /// Returns the entry to write to the catalogue now.
+    pub(super) fn current_description(&self) -> Description {
+        planted!(LostErasure => return Description { must_zero: false, ..self.description.clone() });
+        Description {
+            must_zero: self.must_zero(),
+            ..self.description.clone()
+        }
+    }
+
+    pub(super) fn open(&self) -> Result<Arc<Opened>, StoreError> {
+        if let Some(opened) = &*turn(&self.opened) {
+            return Ok(Arc::clone(opened));
+        }
+        let opened = Opened::new(&*self.folder.disk, self.path(), &self.description)?;
+        let opened = Arc::new(opened);
+        *turn(&self.opened) = Some(Arc::clone(&opened));
+        self.folder.note_opened(&self.opened, opened.index.bytes());
+        Ok(opened)
+    }
+
+    /// Returns the segment's version of a row, if it has one: its value, or `None` for a deletion.
+    pub(super) fn get(
+        &self,
+        key: &[u8],
+        hash: KeyHash,
+    ) -> Result<Option<Option<Vec<u8>>>, StoreError> {
+        if !self.may_have(hash)? {
+            return Ok(None);
+        }
+        let cursor = SegmentCursor::at(self, key)?;
+        let found = cursor.row().filter(|(found, _)| *found == key);
+        Ok(found.map(|(_, value)| value.map(<[u8]>::to_vec)))
+    }
+
+    fn may_have(&self, hash: KeyHash) -> Result<bool, StoreError> {
+        let Some(extent) = self.description.filter else {
+            return Ok(true);
+        };
+        self.idle.store(0, Ordering::Relaxed);
+        if let Some(filter) = &*self.filter.read().unwrap_or_else(PoisonError::into_inner) {
+            return Ok(filter.may_have(hash));
+        }
+        let lookups = self.unfiltered.fetch_add(1, Ordering::Relaxed);
+        if lookups >= extent.length / FILTER_BYTES_PER_LOOKUP {
+            let opened = self.open()?;
+            let filter = Filter::from_bytes(&read(&*opened.file, &opened.path, extent)?);
+            self.set_filter(Some(filter.ok_or_else(|| damaged(&opened.path, extent))?));
+        }
+        Ok(true)
+    }
+
+    fn set_filter(&self, filter: Option<Filter>) {
+        *self.filter.write().unwrap_or_else(PoisonError::into_inner) = filter;
+        self.unfiltered.store(0, Ordering::Relaxed);
+    }
+
+    /// Counts a checkpoint, and frees the filter if it has not been used for long.
+    pub(super) fn age(&self) {
+        if self.description.filter.is_some()
+            && self.idle.fetch_add(1, Ordering::Relaxed) == FILTER_IDLE_CHECKPOINTS
+        {
+            self.set_filter(None);
+        }
+    }
+
+    /// Fails if the file is missing or too short.
+    pub(crate) fn check_length(&self) -> Result<(), StoreError> {
+        let path = self.path();
+        let length = self.folder.disk.open(&path).and_then(|file| file.length());
+        if length.map_err(io_error("opening", &path))? < self.description.length() {
+            return Err(StoreError(format!("{path} is damaged: it was cut off")));
+        }
+        Ok(())
+    }
+
+    /// Removes all bytes from the file that this version does not use. Returns `false` if that has
+    /// to wait for a view of an older version. This must be the durable version, and no erasure
+    /// may be running.
+    pub(crate) fn tidy(&self) -> Result<bool, StoreError> {
+        if self.must_trim.load(Ordering::Acquire) {
+            let path = self.path();
+            self.trim(&path).map_err(io_error("truncating", &path))?;
+            self.must_trim.store(false, Ordering::Release);
+        }
+        if self.must_zero() && Arc::strong_count(&self.claim) == 1 {
+            let opened = self.open()?;
+            let zero = |extent: &Extent| {
+                let zeros = vec![0; extent.length as usize];
+                opened.file.write_at(extent.start(), &zeros)
+            };
+            let written = opened.index.retired.iter().try_for_each(zero);
+            written
+                .and_then(|()| opened.file.sync_data())
+                .map_err(io_error("erasing rows from", &opened.path))?;
+            self.must_zero.store(false, Ordering::Release);
+        }
+        Ok(!self.must_zero())
+    }
+
+    fn trim(&self, path: &str) -> io::Result<()> {
+        let file = self.folder.disk.open(path)?;
+        let length = self.description.length();
+        if file.length()? > length {
+            file.set_length(length)?;
+        }
+        // Sync in any case, because a killed process may have truncated the file without syncing.
+        file.sync_data()
+    }
+
+    /// Reads up to `limit` bytes of the file for another replica. The parts that this version does
+    /// not use come as zeros, so no erased row is sent and the bytes are the same each time.
+    pub(crate) fn read_for_sending(
+        &self,
+        offset: u64,
+        limit: usize,
+    ) -> Result<Vec<u8>, StoreError> {
+        let left = self.description.length().saturating_sub(offset);
+        let mut bytes = vec![0; left.min(limit as u64) as usize];
+        if bytes.is_empty() {
+            return Ok(bytes);
+        }
+        let opened = self.open()?;
+        let file = &opened.file;
+        file.read_at(offset, &mut bytes)
+            .map_err(io_error("reading", &opened.path))?;
+        let mut used = opened.used_extents(&self.description);
+        used.sort_unstable_by_key(|extent| extent.offset);
+        let end = offset + bytes.len() as u64;
+        let place = |at: u64| (at.clamp(offset, end) - offset) as usize;
+        let mut unused_from = HEADER_BYTES as u64;
+        for extent in used {
+            if let Some(unused) = bytes.get_mut(place(unused_from)..place(extent.start())) {
+                unused.fill(0);
+            }
+            unused_from = extent.end();
+        }
+        Ok(bytes)
+    }
+}
+
+impl Opened {
+    fn new(disk: &dyn Disk, path: String, description: &Description) -> Result<Self, StoreError> {
+        let file = disk.open(&path).map_err(io_error("opening", &path))?;
+        let is_inside = |extent: &Extent| extent.end() <= description.index.start();
+        let index = Index::from_bytes(&read(&*file, &path, description.index)?)
+            .filter(|index| index.pages.iter().chain(&index.retired).all(is_inside))
+            .ok_or_else(|| damaged(&path, description.index))?;
+        Ok(Self { file, path, index })
+    }
+
+    fn used_extents(&self, description: &Description) -> Vec<Extent> {
+        let pages = self.index.pages.iter().copied();
+        pages
+            .chain(description.filter)
+            .chain([description.index])
+            .collect()
+    }
+}
+
+/// Opens a copy of a segment file, and verifies its length, header and index.
+fn open_copy(disk: &dyn Disk, path: &str, description: &Description) -> Result<Opened, StoreError> {
+    let length = disk.open(path).and_then(|file| file.length());
+    let is_inside = |filter: Extent| filter.end() <= description.length();
+    if length.map_err(io_error("opening", path))? != description.length()
+        || !description.filter.is_none_or(is_inside)
+    {
+        return Err(StoreError(format!("{path} is damaged: wrong length")));
+    }
+    segment_owner(disk, path)?;
+    Opened::new(disk, path.to_owned(), description)
+}
+
+/// Verifies the length, the header and every checksum of a segment file.
+pub(crate) fn check_file(
+    disk: &dyn Disk,
+    path: &str,
+    description: &Description,
+) -> Result<(), StoreError> {
+    let opened = open_copy(disk, path, description)?;
+    let used = opened.used_extents(description);
+    used.into_iter()
+        .try_for_each(|extent| read(&*opened.file, path, extent).map(drop))
+}
+
+/// Returns the number of the Raft group that a segment file names, or `None` if the file is empty
+/// because it has only just been created.
+///
+/// # Errors
+/// [`StoreError`] if the file cannot be read, is not a segment, or has a newer format.
+pub fn segment_owner(disk: &dyn Disk, path: &str) -> Result<Option<u32>, StoreError> {
+    let file = disk.open(path).map_err(io_error("opening", path))?;
+    if file.length().map_err(io_error("reading", path))? == 0 {
+        return Ok(None);
+    }
+    let mut header = [0; HEADER_BYTES];
+    file.read_at(0, &mut header)
+        .map_err(io_error("reading", path))?;
+    let [.., v0, v1, v2, v3, o0, o1, o2, o3] = header;
+    if !header.starts_with(MAGIC) {
+        return Err(StoreError(format!("{path} is not a segment file")));
+    }
+    match u32::from_le_bytes([v0, v1, v2, v3]) {
+        VERSION => Ok(Some(u32::from_le_bytes([o0, o1, o2, o3]))),
+        found => Err(StoreError(format!("{path} has format version {found}"))),
+    }
+}
+
+pub(super) fn header(owner: u32) -> Vec<u8> {
+    [&MAGIC[..], &VERSION.to_le_bytes(), &owner.to_le_bytes()].concat()
+}
+
+/// Reads a part of a file, and verifies its checksum.
+fn read(file: &dyn DiskFile, path: &str, extent: Extent) -> Result<Vec<u8>, StoreError> {
+    let mut bytes = vec![0; extent.length as usize];
+    file.read_at(extent.start(), &mut bytes)
+        .map_err(io_error("reading", path))?;
+    if crc32c::crc32c(&bytes) != extent.checksum {
+        return Err(damaged(path, extent));
+    }
+    Ok(bytes)
+}
+
+pub(super) fn damaged(path: &str, extent: Extent) -> StoreError {
+    StoreError(format!("{path} is damaged at offset {}", extent.offset))
+}
+
+pub(super) fn io_error(
+    operation: &'static str,
+    path: &str,
+) -> impl FnOnce(io::Error) -> StoreError {
+    move |error| StoreError(format!("{operation} {path} failed: {error}"))
+}

@@ -1,0 +1,297 @@
+//! Writes segment files. A file is synced before its [`Segment`] exists, so the catalogue cannot
+//! list one whose bytes are not durable.
+
+use std::sync::Arc;
+use std::sync::atomic::Ordering;
+
+use bailiwick_types::store::{StoreError, Table};
+
+use super::folder::{Allowance, Claim, Folder};
+use super::index::{Extent, Index};
+use super::layout::{Access, Layout};
+use super::page::Encoder;
+use super::segment::{Description, Segment, header, io_error};
+use super::{Run, run_of};
+use crate::disk::DiskFile;
+use crate::filter::{Filter, KeyHash};
+use crate::merge::{Source, Version};
+
+/// The number of bytes that are collected before they are written.
+const WRITE_BYTES: usize = 256 << 10;
+/// The number of leading bytes that related keys have in common. For records, this is the number of
+/// their session.
+const FAMILY_BYTES: usize = 4;
+
+/// The store and the table for which segments are written.
+#[derive(Clone, Copy)]
+pub(crate) struct Target<'store> {
+    pub(crate) folder: &'store Arc<Folder>,
+    pub(crate) layout: &'store Layout,
+    pub(crate) table: Table,
+}
+
+/// Writes one segment file, or a new version at the end of an existing one.
+pub(super) struct SegmentWriter {
+    file: Box<dyn DiskFile>,
+    path: String,
+    claim: Arc<Claim>,
+    page_bytes: usize,
+    /// The bytes that still have to be written, at the offset `written`.
+    buffer: Vec<u8>,
+    written: u64,
+    /// The start of the unfinished page in `buffer`, if there is one.
+    page_start: Option<usize>,
+    page_key: Vec<u8>,
+    encoder: Encoder,
+    pub(super) index: Index,
+    /// The hashes of all keys, if the file gets a new filter.
+    hashes: Option<Vec<KeyHash>>,
+    rows: u32,
+    deletions: u32,
+}
+
+impl SegmentWriter {
+    fn new(target: Target<'_>, claim: Arc<Claim>, file: Box<dyn DiskFile>) -> Self {
+        Self {
+            file,
+            path: target.folder.path(claim.0),
+            claim,
+            page_bytes: target.layout.page_bytes(),
+            buffer: Vec::new(),
+            written: 0,
+            page_start: None,
+            page_key: Vec::new(),
+            encoder: Encoder::default(),
+            index: Index::default(),
+            hashes: None,
+            rows: 0,
+            deletions: 0,
+        }
+    }
+
+    fn create(target: Target<'_>) -> Result<Self, StoreError> {
+        let claim = target.folder.claim_new();
+        let path = target.folder.path(claim.0);
+        let file = target.folder.disk.create(&path);
+        let file = file.map_err(io_error("creating", &path))?;
+        let has_filter = target.layout.access(target.table) == Some(Access::Lookups);
+        Ok(Self {
+            buffer: header(target.layout.owner),
+            hashes: has_filter.then(Vec::new),
+            ..Self::new(target, claim, file)
+        })
+    }
+
+    /// Starts a new version of a segment, which must be the latest one.
+    pub(super) fn append_to(target: Target<'_>, segment: &Segment) -> Result<Self, StoreError> {
+        let path = segment.path();
+        let written = segment.description.length();
+        segment.must_trim.store(true, Ordering::Release);
+        let file = target.folder.disk.open(&path);
+        let file = file.map_err(io_error("opening", &path))?;
+        file.set_length(written)
+            .map_err(io_error("truncating", &path))?;
+        Ok(Self {
+            written,
+            ..Self::new(target, Arc::clone(&segment.claim), file)
+        })
+    }
+
+    fn length(&self) -> u64 {
+        self.written + self.buffer.len() as u64
+    }
+
+    /// Adds a row, whose key must be greater than all before.
+    pub(super) fn push(&mut self, row: Version<'_>) -> Result<(), StoreError> {
+        if self.page_start.is_none() {
+            self.page_start = Some(self.buffer.len());
+            self.encoder.begin_page();
+            row.0.clone_into(&mut self.page_key);
+        }
+        self.encoder.push(&mut self.buffer, row);
+        self.rows += 1;
+        self.deletions += u32::from(row.1.is_none());
+        if let Some(hashes) = &mut self.hashes {
+            hashes.push(KeyHash::of(row.0));
+        }
+        let is_full = |start: usize| self.buffer.len() - start >= self.page_bytes;
+        if self.page_start.is_some_and(is_full) {
+            self.end_page()?;
+        }
+        Ok(())
+    }
+
+    pub(super) fn end_page(&mut self) -> Result<(), StoreError> {
+        if let Some(start) = self.page_start.take() {
+            let extent = self.extent_from(start)?;
+            self.index.push(extent, &self.page_key);
+        }
+        if self.buffer.len() >= WRITE_BYTES {
+            self.write()?;
+        }
+        Ok(())
+    }
+
+    /// Returns the extent of the buffer's bytes from `start` on.
+    fn extent_from(&self, start: usize) -> Result<Extent, StoreError> {
+        if u32::try_from(self.length()).is_err() {
+            return Err(StoreError(format!("{} would exceed 4 GiB", self.path)));
+        }
+        let bytes = &self.buffer[start..];
+        Ok(Extent {
+            offset: (self.written + start as u64) as u32,
+            length: bytes.len() as u32,
+            checksum: crc32c::crc32c(bytes),
+        })
+    }
+
+    fn add(&mut self, bytes: &[u8]) -> Result<Extent, StoreError> {
+        let start = self.buffer.len();
+        self.buffer.extend_from_slice(bytes);
+        self.extent_from(start)
+    }
+
+    fn write(&mut self) -> Result<(), StoreError> {
+        self.file
+            .write_at(self.written, &self.buffer)
+            .map_err(io_error("writing", &self.path))?;
+        self.written = self.length();
+        self.buffer.clear();
+        Ok(())
+    }
+
+    fn sync(&self) -> Result<(), StoreError> {
+        planted!(CommitBeforeSync => return Ok(()));
+        let synced = self.file.sync_data();
+        synced.map_err(io_error("syncing", &self.path))
+    }
+
+    /// Writes the filter and the index, and syncs the file. There must be at least one page.
+    /// `amend` can correct the description, which covers only the rows that were pushed.
+    pub(super) fn finish(
+        mut self,
+        folder: &Arc<Folder>,
+        amend: impl FnOnce(Description) -> Description,
+    ) -> Result<Arc<Segment>, StoreError> {
+        self.end_page()?;
+        let filter = self.hashes.take().map(|keys| Filter::of(&keys).to_bytes());
+        let filter = filter.map(|bytes| self.add(&bytes)).transpose()?;
+        let index = self.add(&self.index.to_bytes())?;
+        self.write()?;
+        self.sync()?;
+        let description = amend(Description {
+            number: self.claim.0,
+            index,
+            filter,
+            rows: self.rows,
+            deletions: self.deletions,
+            dead_bytes: 0,
+            must_zero: false,
+            first: self.index.first_key(0).to_vec(),
+            last: self.encoder.key,
+        });
+        Ok(Arc::new(Segment::new(folder, self.claim, description)))
+    }
+}
+
+/// Writes rows with ascending keys to as many segments as they need.
+///
+/// A segment also ends where a long family of keys does. Each session of records then has files of
+/// its own. These overlap no others, so merging never has to copy them.
+pub(crate) struct RunWriter<'store> {
+    target: Target<'store>,
+    /// Whether deletions are written, because older rows of the table may exist.
+    pub(super) keeps_deletions: bool,
+    /// The limit on background work. A checkpoint has none.
+    allowance: Option<Allowance<'store>>,
+    current: Option<SegmentWriter>,
+    /// The offset in the current file at which the last key's family began.
+    family_start: u64,
+    segments: Vec<Arc<Segment>>,
+}
+
+impl<'store> RunWriter<'store> {
+    pub(crate) fn new(target: Target<'store>, keeps_deletions: bool) -> Self {
+        Self {
+            target,
+            keeps_deletions,
+            allowance: None,
+            current: None,
+            family_start: 0,
+            segments: Vec::new(),
+        }
+    }
+
+    /// Returns a writer that fails if the store is closing or the disk is getting full.
+    pub(crate) fn in_background(target: Target<'store>, keeps_deletions: bool) -> Self {
+        Self {
+            allowance: Some(Allowance::new(target.folder)),
+            ..Self::new(target, keeps_deletions)
+        }
+    }
+
+    /// Adds a row, whose key must be greater than all before.
+    pub(crate) fn push(&mut self, (key, value): Version<'_>) -> Result<(), StoreError> {
+        if value.is_none() && !self.keeps_deletions {
+            return Ok(());
+        }
+        if let Some(allowance) = &mut self.allowance {
+            allowance.spend(key.len() + value.map_or(0, <[u8]>::len))?;
+        }
+        if self.ends_before(key) {
+            self.end_segment()?;
+        }
+        let current = match &mut self.current {
+            Some(current) => current,
+            none => none.insert(SegmentWriter::create(self.target)?),
+        };
+        current.push((key, value))
+    }
+
+    /// Adds all remaining rows of a source.
+    pub(crate) fn push_all(&mut self, mut rows: impl Source) -> Result<(), StoreError> {
+        while let Some(row) = rows.row() {
+            self.push(row)?;
+            rows.advance()?;
+        }
+        Ok(())
+    }
+
+    /// Returns whether the current segment should end before this key.
+    fn ends_before(&mut self, key: &[u8]) -> bool {
+        let Some(current) = &self.current else {
+            return false;
+        };
+        let length = current.length();
+        let small = self.target.layout.small_file_bytes();
+        if current.encoder.key.first_chunk::<FAMILY_BYTES>() != key.first_chunk() {
+            let family_bytes = length - std::mem::replace(&mut self.family_start, length);
+            if length >= small && family_bytes >= small / 8 {
+                return true;
+            }
+        }
+        length >= self.target.layout.file_bytes()
+    }
+
+    fn end_segment(&mut self) -> Result<(), StoreError> {
+        self.family_start = 0;
+        if let Some(current) = self.current.take() {
+            let segment = current.finish(self.target.folder, |description| description)?;
+            self.segments.push(segment);
+        }
+        Ok(())
+    }
+
+    /// Adds an existing segment, whose keys must be greater than all before.
+    pub(super) fn keep(&mut self, segment: Arc<Segment>) -> Result<(), StoreError> {
+        self.end_segment()?;
+        self.segments.push(segment);
+        Ok(())
+    }
+
+    /// Returns the run, or `None` if it has no rows.
+    pub(crate) fn finish(mut self) -> Result<Option<Run>, StoreError> {
+        self.end_segment()?;
+        Ok(run_of(self.segments))
+    }
+}

@@ -1,0 +1,309 @@
+//! Tests what the segment files cost, and how damaged, missing and unfinished ones are handled. The
+//! crate's own simulation compares them with a model.
+
+use bailiwick_storage::{
+    Access, Disk, Layout, RecordStore, RecordStoreOptions, SimulatedDisk, is_segment_of,
+    segment_owner,
+};
+use bailiwick_types::store::{ALL_KEYS, ReadStore, StoreError, Table};
+
+const PATH: &str = "records.redb";
+const RECORDS: Table = Table::of_period(24, 1);
+const SUBJECTS: Table = Table::of_period(25, 1);
+const IDS: Table = Table::of_period(26, 1);
+const KINDS: [(u16, Access); 3] = [
+    (24, Access::Ranges),
+    (25, Access::Ranges),
+    (26, Access::Lookups),
+];
+
+fn open(disk: &SimulatedDisk) -> RecordStore {
+    RecordStore::open(&disk.shared(), PATH, &RecordStoreOptions::default()).expect("opens")
+}
+
+fn with_files(disk: &SimulatedDisk, file_bytes: u32) -> RecordStore {
+    let store = open(disk);
+    let layout = Layout::new(7, &KINDS).with_file_bytes(file_bytes);
+    store.use_files(&layout).expect("durable");
+    store
+}
+
+/// Derives 16 scattered bytes from a number.
+fn scattered(number: u64) -> [u8; 16] {
+    u128::from(number)
+        .wrapping_mul(0x9e37_79b9_7f4a_7c15_f39c_c060_5ced_c835)
+        .to_be_bytes()
+}
+
+fn subject(record: u64) -> [u8; 16] {
+    scattered(!record)
+}
+
+/// Returns the three rows of an IP record, as a shard writes them. Two sessions take turns.
+fn rows_of(record: u64) -> [(Table, Vec<u8>, Vec<u8>); 3] {
+    let position = (((record / 100 % 2) << 32) | record).to_be_bytes();
+    let id = scattered(record);
+    let subject = subject(record);
+    let row = [&[2][..], &id, &subject, &[7; 132]].concat();
+    [
+        (RECORDS, position.to_vec(), row),
+        (
+            SUBJECTS,
+            [&subject[..], &[1; 5], &position].concat(),
+            Vec::new(),
+        ),
+        (IDS, id.to_vec(), [&position[..], &[3; 4]].concat()),
+    ]
+}
+
+fn add(store: &RecordStore, records: std::ops::Range<u64>) {
+    let written = store.write_durably(|rows| {
+        let mut all = records.flat_map(rows_of);
+        all.try_for_each(|(table, key, value)| rows.put(table, &key, &value))
+    });
+    written.expect("written");
+}
+
+fn erase(store: &RecordStore, record: u64) {
+    let deleted = store.write_durably(|rows| {
+        let mut all = rows_of(record).into_iter();
+        all.try_for_each(|(table, key, _)| rows.delete(table, &key))
+    });
+    deleted.expect("deleted");
+    store.rewrite().expect("rewritten");
+}
+
+fn settle(store: &RecordStore) {
+    while store.maintain().expect("maintained") {}
+}
+
+fn segments(disk: &SimulatedDisk) -> Vec<String> {
+    let mut paths = disk.paths();
+    paths.retain(|path| is_segment_of(PATH, path));
+    paths
+}
+
+/// Returns whether any file has the end of a record's subject or id. A page may omit their start.
+fn is_on_disk(disk: &SimulatedDisk, record: u64) -> bool {
+    let marks = [subject(record), scattered(record)];
+    disk.paths().iter().any(|path| {
+        let bytes = disk.content(path).expect("a file");
+        let mut windows = bytes.windows(8);
+        windows.any(|window| {
+            marks
+                .iter()
+                .any(|mark| window[0] == mark[8] && mark.ends_with(window))
+        })
+    })
+}
+
+/// Fills a store with 16,000 records in 16 checkpoints.
+fn filled(disk: &SimulatedDisk) -> RecordStore {
+    let store = with_files(disk, 256 << 10);
+    for checkpoint in 0..16 {
+        add(&store, checkpoint * 1000..(checkpoint + 1) * 1000);
+        settle(&store);
+    }
+    store
+}
+
+#[test]
+fn a_record_takes_under_250_bytes_and_a_new_id_hardly_a_read() {
+    let disk = SimulatedDisk::new(0);
+    let store = filled(&disk);
+    let length = |path: &String| disk.content(path).expect("a file").len();
+    let bytes: usize = segments(&disk).iter().map(length).sum();
+    assert!((200..235).contains(&(bytes / 16_000)), "{bytes}");
+
+    let view = store.read();
+    let before = disk.reads();
+    for record in 16_000..20_000 {
+        assert_eq!(view.get(IDS, &scattered(record)).expect("get"), None);
+    }
+    assert!(disk.reads() - before < 100, "{}", disk.reads() - before);
+
+    // Merging has left few runs, and a scan reads one page of each.
+    let scan = || view.scan_prefix(SUBJECTS, &subject(5), 9).expect("scan");
+    assert_eq!(scan().len(), 1);
+    let before = disk.reads();
+    scan();
+    assert!(disk.reads() - before < 10, "{}", disk.reads() - before);
+}
+
+#[test]
+fn merging_does_not_copy_the_records_of_long_sessions() {
+    let disk = SimulatedDisk::new(0);
+    let store = with_files(&disk, 256 << 10);
+    add(&store, 0..1000);
+    let [(_, _, row), ..] = rows_of(0);
+    let holder = || {
+        segments(&disk).into_iter().find(|path| {
+            let bytes = disk.content(path).expect("a file");
+            bytes.windows(row.len()).any(|window| window == row)
+        })
+    };
+    let first = holder().expect("a file has the record");
+    for checkpoint in 1..12 {
+        add(&store, checkpoint * 1000..(checkpoint + 1) * 1000);
+        settle(&store);
+    }
+    assert_eq!(holder(), Some(first));
+}
+
+#[test]
+fn erasing_a_record_changes_only_its_pages_and_waits_for_views() {
+    let disk = SimulatedDisk::new(0);
+    let store = filled(&disk);
+    let before = segments(&disk);
+    assert!(is_on_disk(&disk, 777));
+    erase(&store, 777);
+    assert!(!is_on_disk(&disk, 777));
+    assert_eq!(segments(&disk), before, "no file is written anew");
+
+    let view = store.read();
+    erase(&store, 778);
+    for (table, key, value) in rows_of(778) {
+        assert_eq!(view.get(table, &key).expect("get"), Some(value));
+        assert_eq!(store.read().get(table, &key).expect("get"), None);
+    }
+    settle(&store);
+    assert!(is_on_disk(&disk, 778) && store.needs_maintenance());
+
+    // Another replica does not get the bytes that wait here.
+    let pinned = store.pin().expect("pinned");
+    let other = SimulatedDisk::new(1);
+    for file in &pinned.files().files {
+        let bytes = pinned.read(file, 0, usize::MAX).expect("read");
+        let copy = other.create(&file.id()).expect("created");
+        copy.write_at(0, &bytes).expect("written");
+        file.check(&other, &file.id()).expect("whole");
+    }
+    assert!(!is_on_disk(&other, 778) && is_on_disk(&other, 779));
+
+    drop(view);
+    settle(&store);
+    assert!(!is_on_disk(&disk, 778) && !store.needs_maintenance());
+    let left = store.read().scan(RECORDS, ALL_KEYS, usize::MAX);
+    assert_eq!(left.expect("rows").len(), 15_998);
+}
+
+#[test]
+fn dropping_tables_removes_their_files() {
+    let disk = SimulatedDisk::new(0);
+    let store = with_files(&disk, 8192);
+    add(&store, 0..500);
+    assert!(segments(&disk).len() > 10);
+    let dropped = store.write_durably(|rows| {
+        let mut tables = [RECORDS, SUBJECTS, IDS].into_iter();
+        tables.try_for_each(|table| rows.drop_table(table))
+    });
+    dropped.expect("dropped");
+    settle(&store);
+    assert_eq!(disk.paths(), [PATH]);
+}
+
+#[test]
+fn an_old_store_is_converted_and_gives_its_space_back() {
+    let disk = SimulatedDisk::new(0);
+    let store = open(&disk);
+    add(&store, 0..8000);
+    settle(&store);
+    assert_eq!(disk.paths(), [PATH]);
+    let before = store.file_bytes().expect("bytes");
+    drop(store);
+
+    let store = with_files(&disk, 256 << 10);
+    settle(&store);
+    let after = store.file_bytes().expect("bytes");
+    assert!(after < before, "{before} to {after}");
+    let pinned = store.pin().expect("pinned");
+    for (table, key, value) in (0..8000).step_by(97).flat_map(rows_of) {
+        assert_eq!(store.read().get(table, &key).expect("get"), Some(value));
+        assert_eq!(pinned.rows().get(table, &key).expect("get"), None);
+    }
+}
+
+#[test]
+fn background_work_leaves_half_of_the_free_space() {
+    let disk = SimulatedDisk::new(0);
+    let store = open(&disk);
+    add(&store, 0..8000);
+    drop(store);
+    let store = with_files(&disk, 256 << 10);
+    disk.set_capacity(Some(disk.bytes() + 1_900_000));
+    let error = (0..9)
+        .find_map(|_| store.maintain().err())
+        .expect("refused");
+    assert!(error.0.contains("too little free space"), "{error}");
+    add(&store, 8000..8010);
+    disk.set_capacity(None);
+    while store.needs_maintenance() {
+        settle(&store);
+    }
+    let rows = store.read().scan(RECORDS, ALL_KEYS, usize::MAX);
+    assert_eq!(rows.expect("rows").len(), 8010);
+    let pinned = store.pin().expect("pinned");
+    assert_eq!(pinned.rows().last(RECORDS).expect("last"), None);
+}
+
+#[test]
+fn every_damaged_byte_of_a_segment_is_an_error_and_never_a_wrong_row() {
+    let disk = SimulatedDisk::new(0);
+    let store = with_files(&disk, 8192);
+    let rows: Vec<_> = (0..30).map(|record| rows_of(record)[2].clone()).collect();
+    let written = store.write_durably(|store| {
+        let mut rows = rows.iter();
+        rows.try_for_each(|(table, key, value)| store.put(*table, key, value))
+    });
+    written.expect("written");
+    let entry = store.pin().expect("pinned").files().files[0].clone();
+    drop(store);
+    let [path] = &segments(&disk)[..] else {
+        panic!("one file");
+    };
+    assert_eq!(segment_owner(&disk, path).expect("a segment"), Some(7));
+    let read_all = || -> Result<(), StoreError> {
+        let view = open(&disk).read();
+        for (table, key, value) in &rows {
+            assert_eq!(view.get(*table, key)?.as_ref(), Some(value));
+        }
+        Ok(())
+    };
+    // The header's 16 bytes hold no row.
+    for offset in 16..entry.length() {
+        disk.flip_bit(path, offset, offset as u8);
+        assert!(entry.check(&disk, path).is_err(), "{offset}");
+        if offset % 23 == 0 {
+            let error = read_all().expect_err("damaged");
+            assert!(
+                error.0.starts_with(&format!("{path} is damaged")),
+                "{error}"
+            );
+        }
+        disk.flip_bit(path, offset, offset as u8);
+    }
+    read_all().expect("whole again");
+
+    disk.flip_bit(path, 8, 2);
+    let error = entry.check(&disk, path).expect_err("newer");
+    assert!(error.0.contains("has format version 7"), "{error}");
+    let file = disk.open(path).expect("opens");
+    file.set_length(entry.length() - 1).expect("cut");
+    let error = open(&disk).check_files().expect_err("cut off");
+    assert!(error.0.contains("cut off"), "{error}");
+    disk.remove(path).expect("removed");
+    let error = open(&disk).check_files().expect_err("missing");
+    assert!(error.0.contains(path.as_str()), "{error}");
+}
+
+/// A checkpoint can race with the removal of its group. It must not leave records behind.
+#[test]
+fn an_abandoned_store_writes_no_file() {
+    let disk = SimulatedDisk::new(0);
+    let store = with_files(&disk, 8192);
+    store.abandon();
+    add(&store, 0..10);
+    assert!(!store.maintain().expect("nothing to do"));
+    assert!(store.rewrite().is_err());
+    assert_eq!(disk.paths(), [PATH]);
+}
