@@ -10,7 +10,7 @@ use axum::http::{HeaderMap, Request, StatusCode};
 use axum::routing::get;
 use bailiwick_envelope::passkey::{Assertion, Credential};
 use bailiwick_envelope::{Canonical, Decoder};
-use bailiwick_service::access::{AccessRole, ROLES_PATH};
+use bailiwick_service::access::{AccessRole, ROLES_PATH, forbidden};
 use bailiwick_service::config::LogSection;
 use bailiwick_types::{Digest, Name};
 use base64::prelude::{BASE64_URL_SAFE_NO_PAD, Engine as _};
@@ -148,7 +148,11 @@ impl World {
         let approver = Arc::new(Approver::new());
         let roles = Arc::new(Mutex::new(AccessRole::ALL.to_vec()));
         let reported = roles.clone();
-        let report = move || std::future::ready(Json(reported.lock().expect("unpoisoned").clone()));
+        let report = move || {
+            let roles = reported.lock().expect("unpoisoned").clone();
+            let is_known = !roles.is_empty();
+            std::future::ready(is_known.then_some(Json(roles)).ok_or_else(|| forbidden("not listed")))
+        };
         let router = approver
             .router()
             .merge(desk.router())
@@ -175,7 +179,7 @@ impl World {
         }
     }
 
-    /// Changes the roles of every user.
+    /// Changes the roles of every user. Without any, the service refuses the user.
     pub(crate) fn give_roles(&self, roles: &[AccessRole]) {
         *self.roles.lock().expect("unpoisoned") = roles.to_vec();
     }

@@ -74,6 +74,11 @@ impl TrustSource {
         })
     }
 
+    /// Returns whether the file must be signed, and so is reloaded when it changes.
+    pub fn is_signed(&self) -> bool {
+        self.signer.is_some()
+    }
+
     pub(crate) fn path(&self) -> &Path {
         &self.path
     }

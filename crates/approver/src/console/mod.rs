@@ -29,7 +29,7 @@ use bailiwick_client::{Cluster, ClusterOptions};
 use bailiwick_disclosure::{EarlierRequests, JurisdictionTrust, LogFollower, PolicyCopies, Seat};
 use bailiwick_envelope::IdentityKey;
 use bailiwick_service::access::{
-    ACCESS_LOG, AccessLog, AccessRole, Post, Table, TrustedPeople, table,
+    ACCESS_LOG, AccessLog, AccessRole, Post, Table, TrustedPeople, forbidden, table,
 };
 use bailiwick_service::http::local::{LocalCaller, serve_local};
 use bailiwick_service::http::{self, Problem, Service, Switch};
@@ -96,6 +96,9 @@ impl Service for Console {
         place: Option<Jurisdiction>,
     ) -> Result<Vec<AccessRole>, Problem> {
         let places = self.places(&caller.id)?;
+        if places.is_empty() && self.approver.source.is_signed() {
+            return Err(forbidden("the trust file does not list this reviewer"));
+        }
         let mut roles = vec![AccessRole::SignedIn];
         if place.map_or(!places.is_empty(), |code| places.contains(&code)) {
             roles.push(AccessRole::Reviewer);

@@ -5,9 +5,10 @@ use std::time::Instant;
 
 use askama::Template;
 use axum::extract::{Query, State};
-use axum::http::HeaderMap;
 use axum::http::header::SET_COOKIE;
+use axum::http::{HeaderMap, StatusCode};
 use axum::response::{IntoResponse, Redirect, Response};
+use bailiwick_service::access::{AccessRole, ROLES_PATH};
 use serde::Deserialize;
 
 use super::{Shell, page};
@@ -89,6 +90,12 @@ pub(crate) async fn sign_in(
     if !console.sign_ins.spend(&form.ticket, now) {
         return Err(Trouble::Expired);
     }
+    let roles = console.upstream.get::<Vec<AccessRole>>(&person, ROLES_PATH).await;
+    // Any other failure is shown on the next page, which asks the service again.
+    if roles.is_err_and(|trouble| trouble.status() == StatusCode::FORBIDDEN) {
+        tracing::warn!(%person, action = "POST /sign-in", "access was refused");
+        return Err(Trouble::NotAllowed);
+    }
     let passkey = assertion.credential().identity();
     let token = console.sessions.begin(person, passkey, now);
     let cookie = console
@@ -146,6 +153,15 @@ mod tests {
         let out = world.post("/sign-out", &[], session).await;
         assert_eq!(out.location(), "/sign-in");
         assert_eq!(world.get("/", session).await.status, 303);
+    }
+
+    #[tokio::test]
+    async fn a_person_whom_the_service_refuses_cannot_sign_in() {
+        let world = World::new();
+        world.give_roles(&[]);
+        let page = attempt(&world, |_| {}).await;
+        assert_eq!(page.status, 403, "{}", page.text);
+        assert!(!page.headers.contains_key(SET_COOKIE));
     }
 
     #[tokio::test]
