@@ -90,6 +90,9 @@ impl Edge {
             let on_disk = EdgeConfig::load(file)?;
             config.pseudonym_keys = on_disk.pseudonym_keys;
             config.territories = on_disk.territories;
+            if self.custodies.contains_key(&on_disk.unknown) {
+                config.unknown = on_disk.unknown;
+            }
         }
         let codes: Vec<Jurisdiction> = config.pseudonym_keys.keys().copied().collect();
         let identity = Arc::new(SealingIdentity {
@@ -140,6 +143,7 @@ impl Edge {
             .collect();
         let rules = Rules {
             served: custodies.keys().copied().collect(),
+            unknown: Some(config.unknown),
             territories,
             ..self.rules.clone()
         };
