@@ -10,7 +10,7 @@ use bailiwick_types::{Digest, Identity, Timestamp};
 use rcgen::{
     BasicConstraints, CertificateParams, CertificateRevocationListParams,
     CertificateSigningRequestParams, DnType, ExtendedKeyUsagePurpose, IsCa, Issuer, KeyIdMethod,
-    KeyPair, KeyUsagePurpose, RevokedCertParams, SanType,
+    KeyPair, KeyUsagePurpose, PublicKeyData, RevokedCertParams, SanType,
 };
 use time::OffsetDateTime;
 use x509_parser::pem::Pem;
@@ -149,6 +149,14 @@ pub fn signing_request(key: &str, name: &str) -> Result<String, CeremonyError> {
     let mut params = CertificateParams::default();
     params.distinguished_name.push(DnType::CommonName, name);
     Ok(params.serialize_request(&KeyPair::from_pem(key)?)?.pem()?)
+}
+
+/// Returns whether a signing request is for this private TLS key. Both are PEM.
+pub fn is_request_for(request: &str, key: &str) -> bool {
+    let request = CertificateSigningRequestParams::from_pem(request);
+    request.is_ok_and(|request| {
+        KeyPair::from_pem(key).is_ok_and(|key| key.der_bytes() == request.public_key.der_bytes())
+    })
 }
 
 /// Checks that a signing request is signed by its own key.

@@ -22,6 +22,7 @@ mod error;
 mod facts;
 mod membership;
 mod organisation;
+mod renewal;
 mod roster;
 mod shared_keys;
 mod signed;
@@ -38,6 +39,7 @@ pub use organisation::{
     CERTIFICATE_DAYS, LIST_DAYS, Organisation, OrganisationKeys, OwnFiles, Proposal, Published,
     State,
 };
+pub use renewal::Renewal;
 pub use roster::{Departed, Member, Roster, Rosters, Served};
 pub use signed::{DOCUMENT_BYTES, Document};
 pub use trust::DEFAULT_SETTINGS;

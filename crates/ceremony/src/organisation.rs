@@ -7,15 +7,17 @@ use std::time::Duration;
 
 use bailiwick_envelope::{IdentityKey, SigningKey, sha256};
 use bailiwick_threshold::DecapsulationKey;
-use bailiwick_types::{Digest, Name, Role, Timestamp};
+use bailiwick_types::{Digest, Identity, Name, PeerRole, Role, Timestamp};
 use rand_core::CryptoRng;
 use serde::{Deserialize, Serialize};
+use zeroize::Zeroizing;
 
-use crate::authority::Authority;
+use crate::authority::{Authority, new_tls_key, signing_request};
 use crate::bundle::Bundle;
 use crate::card::{Card, EncryptionKey};
 use crate::code::Code;
 use crate::error::{CeremonyError, invalid, require};
+use crate::renewal::Renewal;
 use crate::roster::{Roster, Rosters};
 use crate::shared_keys::SharedKeys;
 use crate::signed::Document;
@@ -29,6 +31,9 @@ pub const LIST_DAYS: u64 = 30;
 const AUTHORITY_DAYS: u64 = 3650;
 /// How long before its issue a certificate is valid, for machines whose clocks are behind.
 const BACKDATED: Duration = Duration::from_secs(3600);
+
+/// The validity of the certificate with which an organisation publishes a revocation list.
+const PUBLISHER_VALIDITY: Duration = Duration::from_secs(600);
 
 /// An organisation's private keys.
 pub struct OrganisationKeys {
@@ -129,7 +134,7 @@ impl Organisation {
         now: Timestamp,
         rng: &mut impl CryptoRng,
     ) -> Result<Self, CeremonyError> {
-        let mut seed = zeroize::Zeroizing::new([0; 32]);
+        let mut seed = Zeroizing::new([0; 32]);
         rng.fill_bytes(seed.as_mut());
         let signing = SigningKey::from_bytes(&seed);
         let (encryption, public) = DecapsulationKey::generate(rng);
@@ -373,17 +378,54 @@ impl Organisation {
     /// Fails if there is no such member, or the request is invalid.
     pub fn renew(
         &mut self,
-        name: &Name,
-        request: String,
+        Renewal { name, request, .. }: Renewal,
         now: Timestamp,
         rng: &mut impl CryptoRng,
     ) -> Result<(), CeremonyError> {
         let member = (self.state.roster.members.iter_mut())
-            .find(|member| member.card.name == *name)
+            .find(|member| member.card.name == name)
             .ok_or_else(|| invalid(format!("{name} is not in the roster")))?;
         member.card.request = request;
         let card = member.card.clone();
         self.issue(&card, now, rng).map(drop)
+    }
+
+    /// Returns a certificate and its private key, both as PEM, with which the organisation gives its
+    /// revocation list to the vaults. The certificate is valid for a few minutes. It has a reviewer's
+    /// role, which both organisations may issue, and which decides nothing without a listed key.
+    ///
+    /// # Errors
+    /// Fails if the organisation has its own issuer.
+    pub fn publisher(
+        &self,
+        now: Timestamp,
+        rng: &mut impl CryptoRng,
+    ) -> Result<(String, Zeroizing<String>), CeremonyError> {
+        let Some(authority) = &self.keys.authority else {
+            return Err(invalid("the organisation has no certificate authority"));
+        };
+        let identity = Identity {
+            trust_domain: self.roster().trust_domain.clone(),
+            role: PeerRole::Reviewer,
+            region: None,
+            id: self.roster().organisation.clone(),
+        };
+        let key = new_tls_key()?;
+        let request = signing_request(&key, identity.id.as_str())?;
+        let validity = now.minus(BACKDATED)..now.plus(PUBLISHER_VALIDITY);
+        let (certificate, _) =
+            authority.issue(&identity, &[], &request, rng.next_u64(), validity)?;
+        Ok((certificate, key))
+    }
+
+    /// Returns the members whose newest certificate expires before `time`.
+    pub fn expiring_before(&self, time: Timestamp) -> Vec<&Name> {
+        self.roster()
+            .members
+            .iter()
+            .map(|member| &member.card.name)
+            .filter(|name| self.current(name).is_some_and(|one| one.not_after < time))
+            .collect()
     }
 
     /// Issues a certificate, and returns its digest. With an own issuer, nothing is issued and the
@@ -419,7 +461,7 @@ impl Organisation {
     }
 
     /// Revokes all certificates of a member, because a thief may have kept an older one.
-    pub(crate) fn revoke(&mut self, name: &Name, now: Timestamp) {
+    pub fn revoke(&mut self, name: &Name, now: Timestamp) {
         for issued in self.state.issued.iter_mut().filter(|one| one.name == *name) {
             issued.revoked_at.get_or_insert(now);
         }

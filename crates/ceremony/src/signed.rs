@@ -35,6 +35,8 @@ worded_enum! {
         Roster => "roster",
         /// An organisation's bundle.
         Bundle => "bundle",
+        /// A member's request for a certificate with a new TLS key.
+        Renewal => "renewal",
     }
 }
 

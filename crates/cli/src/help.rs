@@ -92,6 +92,7 @@ const EXAMPLES: &[(&str, &str)] = &[
     ),
     ("org admit", "legal-1.card dora.card"),
     ("org trust", "provider.roster"),
+    ("org renew", "vault-1.renewal"),
     (
         "node init",
         "vault vault-1 --region eu --address vault-1.example.org",

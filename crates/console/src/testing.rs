@@ -151,7 +151,11 @@ impl World {
         let report = move || {
             let roles = reported.lock().expect("unpoisoned").clone();
             let is_known = !roles.is_empty();
-            std::future::ready(is_known.then_some(Json(roles)).ok_or_else(|| forbidden("not listed")))
+            std::future::ready(
+                is_known
+                    .then_some(Json(roles))
+                    .ok_or_else(|| forbidden("not listed")),
+            )
         };
         let router = approver
             .router()

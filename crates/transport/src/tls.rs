@@ -25,6 +25,7 @@ use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName, UnixTime};
 use rustls::server::danger::ClientCertVerifier;
 use rustls::server::{NoServerSessionStorage, WebPkiClientVerifier};
+use rustls::sign::CertifiedKey;
 use rustls::{ClientConfig, RootCertStore, ServerConfig};
 use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
@@ -49,7 +50,7 @@ const ALPN_HTTP: [&[u8]; 2] = [b"h2", b"http/1.1"];
 pub struct TlsFiles {
     /// The PEM file with the certificate, followed by any intermediate certificates.
     pub certificate: PathBuf,
-    /// The PEM file with the private key.
+    /// The PEM file with the private key. If it has several, the one that fits the certificate is used.
     pub key: PathBuf,
     /// The PEM file with the certificate authorities for all roles that are not in a family.
     pub authorities: PathBuf,
@@ -451,10 +452,7 @@ impl TlsFiles {
 impl Material {
     fn read(files: &TlsFiles, trust_domain: &Name) -> Result<Self, TlsError> {
         let chain: Vec<CertificateDer<'static>> = read_pem(&files.certificate)?;
-        let key_pem = read_bounded(&files.key)?;
-        let key = PrivateKeyDer::from_pem_slice(&key_pem).map_err(|_| TlsError::Pem {
-            path: files.key.clone(),
-        })?;
+        let key = key_of(&chain, &files.key)?;
         let (identity, not_after) =
             own_identity(&chain, trust_domain).map_err(|source| TlsError::Identity {
                 path: files.certificate.clone(),
@@ -579,6 +577,20 @@ fn provider() -> CryptoProvider {
         ],
         ..aws_lc_rs::default_provider()
     }
+}
+
+/// Reads the private key that fits a certificate. A file has two keys while the certificate for the
+/// newer one is awaited. If none fits, the first is returned, and rustls then reports the mismatch.
+fn key_of(
+    chain: &[CertificateDer<'static>],
+    path: &Path,
+) -> Result<PrivateKeyDer<'static>, TlsError> {
+    let mut keys: Vec<PrivateKeyDer<'static>> = read_pem(path)?;
+    let provider = provider();
+    let fitting = keys
+        .iter()
+        .position(|key| CertifiedKey::from_der(chain.to_vec(), key.clone_key(), &provider).is_ok());
+    Ok(keys.swap_remove(fitting.unwrap_or(0)))
 }
 
 /// Loads the trusted certificate authorities for each role, and adds all of them to `all`.

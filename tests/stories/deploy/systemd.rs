@@ -159,7 +159,10 @@ fn every_timer_has_a_unit_and_a_time() -> anyhow::Result<()> {
         ensure!(next.contains("Next elapse"), "{}: {next}", path.display());
         ensure!(text.contains("Persistent=yes"), "{}", path.display());
     }
-    ensure!(timers == 2, "keys and the drill have timers");
+    ensure!(
+        timers == 3,
+        "keys, revocation lists and the drill have timers"
+    );
     Ok(())
 }
 

@@ -72,6 +72,9 @@ pub(super) fn run(options: &JoinOptions, output: Output) -> Result<(), Failure> 
             Err(error) => error.into(),
         })?;
     write_public(&joined.offered, &text)?;
+    if bundle.certificates.contains_key(&member.card.name) {
+        super::renew::delete_replaced_keys(&joined, &member.card)?;
+    }
     let node = toml::to_string(&joined.node).for_file(&joined.folder)?;
     write_public(&joined.folder.join(NODE_FILE), &node)?;
 
@@ -125,7 +128,7 @@ pub(super) fn run(options: &JoinOptions, output: Output) -> Result<(), Failure> 
 }
 
 /// Opens the named folder, or else the one usual folder that holds keys.
-fn open(named: Option<&Path>) -> Result<Joined, Failure> {
+pub(super) fn open(named: Option<&Path>) -> Result<Joined, Failure> {
     let candidates: Vec<PathBuf> = match named {
         Some(folder) => vec![folder.to_owned()],
         None => (personal_folder().into_iter())

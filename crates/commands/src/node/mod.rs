@@ -1,8 +1,9 @@
-//! `bailiwick node`: the two commands that each host and each person runs. They work on that
+//! `bailiwick node`: the commands that each host and each person runs. They work on that
 //! machine's own folder, which `bailiwick_service::joined` describes, and need no cluster.
 
 mod init;
 mod join;
+mod renew;
 mod system;
 #[cfg(test)]
 mod tests;
@@ -15,6 +16,7 @@ use clap::Subcommand;
 use crate::output::Output;
 use init::InitOptions;
 use join::JoinOptions;
+use renew::RenewOptions;
 
 /// `bailiwick node`.
 #[derive(Debug, Subcommand)]
@@ -23,6 +25,8 @@ pub enum NodeVerb {
     Init(InitOptions),
     /// Accept your organisation's bundle, and write the configuration or profile.
     Join(JoinOptions),
+    /// Make a new TLS key, and write a request for its certificate.
+    Renew(RenewOptions),
 }
 
 /// Runs `bailiwick node`.
@@ -33,6 +37,7 @@ pub fn run(verb: &NodeVerb, output: Output) -> Result<(), Failure> {
     match verb {
         NodeVerb::Init(options) => init::run(options, output),
         NodeVerb::Join(options) => join::run(options, output),
+        NodeVerb::Renew(options) => renew::run(options, output),
     }
 }
 

@@ -5,11 +5,14 @@ use std::path::Path;
 
 use bailiwick_approver::config::ApproverConfig;
 use bailiwick_casework::profile::Profile;
-use bailiwick_ceremony::Card;
+use bailiwick_ceremony::{Card, Renewal};
+use bailiwick_envelope::SigningKey;
 use bailiwick_service::config::VaultConfig;
 use bailiwick_service::joined::Joined;
 use bailiwick_transport::TlsIdentity;
 use clap::Parser;
+use rustls::pki_types::CertificateDer;
+use rustls::pki_types::pem::PemObject;
 
 use super::*;
 use crate::org::{self, OrgOptions};
@@ -131,4 +134,71 @@ fn a_joined_machine_accepts_only_newer_bundles_of_its_organisation() {
         let trust = ApproverConfig::load(&path).unwrap().trust;
         assert!(std::fs::read_to_string(trust).unwrap().contains("\"gus\""));
     }
+}
+
+#[test]
+fn a_host_changes_its_tls_key_without_a_restart() {
+    let folder = tempfile::tempdir().unwrap();
+    let root = folder.path();
+    set_up(root);
+    let run = |line: &str| command(root, line).unwrap();
+    let why = |line: &str| command(root, line).unwrap_err().why;
+    let read = |file: &str| std::fs::read_to_string(root.join(file)).unwrap();
+    run("node join @p/p.bundle --yes --dir @v1");
+    let config = VaultConfig::load(&root.join("v1/vault.toml")).unwrap();
+    let tls = TlsIdentity::load(config.tls.clone(), config.trust_domain).unwrap();
+    let old_key = read("v1/tls/key.pem");
+    let old_certificate = CertificateDer::from_pem_file(&config.tls.certificate).unwrap();
+
+    // Until the answer arrives, the old key stays in use, and a second request has the same new key.
+    run("node renew --dir @v1 --out @first.renewal");
+    let both_keys = read("v1/tls/key.pem");
+    run("node renew --dir @v1 --out @second.renewal");
+    assert_eq!(read("v1/tls/key.pem"), both_keys);
+    tls.reload().unwrap();
+    assert!(!read("first.renewal").contains("PRIVATE KEY"));
+
+    // A request counts only if the member's own identity key has signed it.
+    let joined = Joined::open(&root.join("v1")).unwrap();
+    let card = joined
+        .accepted()
+        .unwrap()
+        .own
+        .member(&config.name)
+        .unwrap()
+        .card
+        .clone();
+    let thief = SigningKey::from_bytes(&[7; 32]);
+    for (text, reason) in [
+        (
+            Renewal::sign(&card, card.request.clone(), &thief).unwrap(),
+            "not signed with the key",
+        ),
+        (
+            read("first.renewal").replace("\"v1\"", "\"v2\""),
+            "changed after it was signed",
+        ),
+    ] {
+        std::fs::write(root.join("forged.renewal"), text).unwrap();
+        assert!(
+            why("org renew @forged.renewal --dir @p").contains(reason),
+            "{reason}"
+        );
+    }
+
+    run("org renew @first.renewal --revoke --dir @p");
+    assert!(why("org renew @second.renewal --dir @p").contains("already answered"));
+    std::fs::write(&joined.offered, read("p/p.bundle")).unwrap();
+    joined.refresh().unwrap();
+    tls.reload().unwrap();
+    let new_certificate = CertificateDer::from_pem_file(&config.tls.certificate).unwrap();
+    assert!(tls.verify_client(&[new_certificate]).is_ok());
+    assert!(
+        tls.verify_client(&[old_certificate]).is_err(),
+        "it is revoked"
+    );
+
+    run("node join @p/p.bundle --dir @v1");
+    assert_eq!(old_key + &read("v1/tls/key.pem"), both_keys);
+    tls.reload().unwrap();
 }

@@ -122,6 +122,11 @@ impl OrgFolder {
         })
     }
 
+    /// Returns the subfolder that only the administrator may read.
+    pub(super) fn private(&self) -> PathBuf {
+        self.path.join("private")
+    }
+
     /// Saves the organisation's state.
     ///
     /// # Errors

@@ -1,8 +1,10 @@
 //! `bailiwick org`: the commands of an organisation's administrator. They work on the organisation's
-//! folder, and need no cluster.
+//! folder, and only `revocations` needs the cluster.
 
 mod admit;
 pub mod folder;
+mod renew;
+mod revocations;
 
 use std::path::{Path, PathBuf};
 
@@ -17,6 +19,7 @@ use crate::output::{Output, note};
 use crate::roster::succession::Leaving;
 use admit::AdmitOptions;
 use folder::{OrgFolder, refusal};
+use renew::RenewOptions;
 
 /// `bailiwick org`.
 #[derive(Debug, Args)]
@@ -40,8 +43,10 @@ pub enum OrgVerb {
     Remove(RemoveOptions),
     /// Accept the other organisation's roster, and write the bundle for your machines.
     Trust(TrustOptions),
-    /// Sign the roster and the bundle again, with your current settings and due certificates.
-    Renew,
+    /// Sign the roster and the bundle again, with your current settings and due or requested certificates.
+    Renew(RenewOptions),
+    /// Sign your next revocation list, and give it to the vaults.
+    Revocations,
     /// Show both rosters, your organisation's code and the digest.
     Show,
 }
@@ -104,7 +109,8 @@ pub fn run(options: &OrgOptions, output: Output) -> Result<(), Failure> {
         OrgVerb::Admit(options) => admit::run(open()?, options, output),
         OrgVerb::Remove(options) => remove(open()?, options, output),
         OrgVerb::Trust(options) => trust(open()?, options, output),
-        OrgVerb::Renew => open()?.publish(output),
+        OrgVerb::Renew(options) => renew::run(open()?, options, output),
+        OrgVerb::Revocations => revocations::run(open()?, output),
         OrgVerb::Show => {
             show(&open()?.organisation, output);
             Ok(())

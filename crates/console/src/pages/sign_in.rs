@@ -90,7 +90,10 @@ pub(crate) async fn sign_in(
     if !console.sign_ins.spend(&form.ticket, now) {
         return Err(Trouble::Expired);
     }
-    let roles = console.upstream.get::<Vec<AccessRole>>(&person, ROLES_PATH).await;
+    let roles = console
+        .upstream
+        .get::<Vec<AccessRole>>(&person, ROLES_PATH)
+        .await;
     // Any other failure is shown on the next page, which asks the service again.
     if roles.is_err_and(|trouble| trouble.status() == StatusCode::FORBIDDEN) {
         tracing::warn!(%person, action = "POST /sign-in", "access was refused");

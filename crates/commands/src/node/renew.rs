@@ -1,0 +1,110 @@
+//! `bailiwick node renew`: makes a new TLS key on this machine, and asks the organisation for its
+//! certificate.
+//!
+//! The new key is added to the key file behind the one in use. A process takes the key that fits its
+//! certificate, so it changes over by itself when the bundle with the new certificate arrives.
+
+use std::os::unix::fs::{MetadataExt, chown};
+use std::path::{Path, PathBuf};
+
+use bailiwick_ceremony::authority::{is_request_for, new_tls_key, signing_request};
+use bailiwick_ceremony::{Card, Renewal};
+use bailiwick_service::failure::{Failure, ForFile};
+use bailiwick_service::files::{self, read_signing_key};
+use bailiwick_service::joined::Joined;
+use clap::Args;
+use zeroize::Zeroizing;
+
+use crate::org::folder::{refusal, write_public};
+use crate::output::Output;
+
+const WHAT: &str = "no request was written";
+const KEY_END: &str = "-----END PRIVATE KEY-----\n";
+
+/// `bailiwick node renew`.
+#[derive(Clone, Debug, Args)]
+pub struct RenewOptions {
+    /// The folder that `bailiwick node init` used.
+    #[arg(long, value_name = "FOLDER")]
+    pub dir: Option<PathBuf>,
+    /// The file for the request; NAME.renewal by default.
+    #[arg(long, value_name = "FILE")]
+    pub out: Option<PathBuf>,
+}
+
+pub(super) fn run(options: &RenewOptions, output: Output) -> Result<(), Failure> {
+    let joined = super::join::open(options.dir.as_deref())?;
+    joined.refresh()?;
+    let bundle = joined.accepted()?;
+    let name = &joined.node.name;
+    if !bundle.certificates.contains_key(name) {
+        let why = "your organisation has an issuer of its own";
+        return Err(Failure::usage(WHAT, why, "renew the certificate there"));
+    }
+    let card = &bundle
+        .member(name, joined.node.identity)
+        .map_err(refusal(WHAT))?
+        .card;
+    let paths = joined.paths();
+    let mut keys = needed_keys(&paths.tls_key, card)?;
+    // A key that already waits for its certificate is kept, because its request may be under way.
+    if keys.iter().all(|key| is_request_for(&card.request, key)) {
+        keys.push(new_tls_key().map_err(refusal(WHAT))?);
+    }
+    write_keys(&paths.tls_key, &keys)?;
+    let newest = &keys[keys.len() - 1];
+    let request = signing_request(newest, name.as_str()).map_err(refusal(WHAT))?;
+    // `node init` puts this request on any later card.
+    write_public(&paths.tls_key.with_file_name("request.pem"), &request)?;
+    let identity = read_signing_key(&paths.identity_key).for_file(&paths.identity_key)?;
+    let text = Renewal::sign(card, request, &identity).map_err(refusal(WHAT))?;
+    let out = options
+        .out
+        .clone()
+        .unwrap_or_else(|| format!("{name}.renewal").into());
+    write_public(&out, &text)?;
+    output.fields(&[
+        ("key", paths.tls_key.display().to_string()),
+        ("request", out.display().to_string()),
+    ]);
+    Ok(())
+}
+
+/// Deletes the keys that came before the one that `card` names. Other programs, such as a backend's
+/// HTTP client, read only the first key in the file.
+pub(super) fn delete_replaced_keys(joined: &Joined, card: &Card) -> Result<(), Failure> {
+    let path = joined.paths().tls_key;
+    write_keys(&path, &needed_keys(&path, card)?)
+}
+
+/// Reads the key that `card` names, and any later one. If it names none of them, all are returned.
+fn needed_keys(path: &Path, card: &Card) -> Result<Vec<Zeroizing<String>>, Failure> {
+    let text = Zeroizing::new(std::fs::read_to_string(path).for_file(path)?);
+    let mut keys: Vec<Zeroizing<String>> = text
+        .split_inclusive(KEY_END)
+        .map(|key| Zeroizing::new(key.to_owned()))
+        .collect();
+    let in_use = keys
+        .iter()
+        .position(|key| is_request_for(&card.request, key));
+    Ok(keys.split_off(in_use.unwrap_or(0)))
+}
+
+/// Replaces the key file if its content changes. The new file has the old one's owner before it takes
+/// its place, because a running service may read it at any moment.
+fn write_keys(path: &Path, keys: &[Zeroizing<String>]) -> Result<(), Failure> {
+    let text: Zeroizing<String> = Zeroizing::new(keys.iter().map(|key| key.as_str()).collect());
+    let replace = || {
+        if *Zeroizing::new(std::fs::read_to_string(path)?) == *text {
+            return Ok(());
+        }
+        let old = std::fs::metadata(path)?;
+        let next = path.with_added_extension("next");
+        files::place(&next, text.as_bytes())?;
+        chown(&next, Some(old.uid()), Some(old.gid()))?;
+        std::fs::set_permissions(&next, old.permissions())?;
+        std::fs::rename(&next, path)?;
+        files::sync_parent(path)
+    };
+    replace().for_file(path)
+}

@@ -1,0 +1,130 @@
+//! `bailiwick org revocations`: signs the organisation's next revocation list, and gives it to the
+//! vaults, from which every other process gets it. A timer runs this command every day.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use bailiwick_ceremony::LIST_DAYS;
+use bailiwick_service::failure::{Failure, FailureKind, ForFile};
+use bailiwick_service::{files, revocations};
+use bailiwick_transport::{AuthorityFamily, TlsFiles, TlsIdentity};
+use bailiwick_types::{PeerRole, Timestamp};
+
+use super::folder::{OrgFolder, refusal};
+use crate::output::{Output, listed, note};
+use crate::runtime::block_on;
+
+const WHAT: &str = "no revocation list was published";
+const DAY: Duration = Duration::from_secs(86_400);
+/// How many days before a member's certificate expires the command begins to warn.
+const NOTICE_DAYS: u32 = 60;
+
+pub(super) fn run(mut folder: OrgFolder, output: Output) -> Result<(), Failure> {
+    let now = bailiwick_client::now();
+    let Some(list) = folder
+        .organisation
+        .revocation_list(now)
+        .map_err(refusal(WHAT))?
+    else {
+        return Err(Failure::usage(
+            WHAT,
+            "your organisation has an issuer of its own",
+            "put that issuer's list into revocations.pem, run `bailiwick org renew`, and copy the \
+             bundle to any one service",
+        ));
+    };
+    // The list's number is saved first, so that it is never used twice.
+    folder.save()?;
+    let (tls, vaults) = publisher(&folder, &list, now)?;
+    let outcomes = block_on(async { Ok(revocations::publish(&tls, &vaults).await) })?;
+    let mut accepted = Vec::new();
+    for (address, outcome) in outcomes {
+        match outcome {
+            Ok(()) => accepted.push(address),
+            Err(error) => note(&format!("warning: the vault at {address}: {error}")),
+        }
+    }
+    let expiring = folder
+        .organisation
+        .expiring_before(now.plus(DAY * NOTICE_DAYS));
+    if !expiring.is_empty() {
+        note(&format!(
+            "warning: the certificates of {} expire within {NOTICE_DAYS} days: run `bailiwick org \
+             renew`, and hand out the bundle",
+            listed(expiring, "")
+        ));
+    }
+    // One vault would pass the list on, but a faulty one might only say that it has it.
+    if 2 * accepted.len() <= vaults.len() {
+        return Err(Failure::new(
+            FailureKind::Unreachable,
+            "the revocation list may not reach every process",
+            format!(
+                "only {} of {} vaults have confirmed it",
+                accepted.len(),
+                vaults.len()
+            ),
+            "check that this machine can reach the vaults, and run the command again",
+        ));
+    }
+    output.fields(&[
+        (
+            "published",
+            format!("to {} of {} vaults", accepted.len(), vaults.len()),
+        ),
+        ("valid", format!("{LIST_DAYS} days")),
+    ]);
+    Ok(())
+}
+
+/// Returns a short-lived TLS identity that has `list`, and the addresses of the vaults.
+fn publisher(
+    folder: &OrgFolder,
+    list: &str,
+    now: Timestamp,
+) -> Result<(Arc<TlsIdentity>, Vec<String>), Failure> {
+    let organisation = &folder.organisation;
+    let (Some(rosters), Some(other_list)) = (
+        organisation.rosters(),
+        organisation
+            .peer()
+            .and_then(|peer| peer.revocations.as_ref()),
+    ) else {
+        return Err(Failure::usage(
+            WHAT,
+            "services check lists only once both organisations have one",
+            "accept a roster of the other organisation that has a list, with `bailiwick org trust`",
+        ));
+    };
+    let (certificate, key) = organisation
+        .publisher(now, &mut rand::rng())
+        .map_err(refusal(WHAT))?;
+    let temporary = folder.private().join("publisher");
+    files::create_private_folder(&temporary).for_file(&temporary)?;
+    let write = |name: &str, text: &str| {
+        let path = temporary.join(name);
+        files::place(&path, text.as_bytes())
+            .for_file(&path)
+            .map(|()| path)
+    };
+    let tls_files = TlsFiles {
+        certificate: write("certificate.pem", &certificate)?,
+        key: write("key.pem", &key)?,
+        authorities: write("workflow.pem", &rosters.provider.authority)?,
+        families: vec![AuthorityFamily {
+            roles: vec![PeerRole::ApproverLegalReview],
+            authorities: write("legal-review.pem", &rosters.counsel.authority)?,
+        }],
+        revocations: Some(write("lists.pem", &format!("{list}\n{other_list}"))?),
+    };
+    let domain = organisation.roster().trust_domain.clone();
+    let kept = folder.private().join(revocations::KEPT_LISTS);
+    let loaded = TlsIdentity::load_with_kept_lists(tls_files, domain, kept);
+    std::fs::remove_dir_all(&temporary).for_file(&temporary)?;
+    let vaults = rosters
+        .provider
+        .vaults()
+        .into_iter()
+        .map(|vault| vault.address);
+    Ok((loaded.for_file(&temporary)?, vaults.collect()))
+}
