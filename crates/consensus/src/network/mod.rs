@@ -4,5 +4,6 @@ pub(crate) mod client;
 mod commit_notices;
 pub(crate) mod links;
 pub(crate) mod server;
+mod snapshot_receiver;
 pub(crate) mod snapshot_sender;
 pub(crate) mod wire;
