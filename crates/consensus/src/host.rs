@@ -580,6 +580,10 @@ async fn maintain(host: Weak<Host>) {
         for group in host.all() {
             group.trim_log().await;
             host.remove_replaced_members(&group);
+            let patience = 2 * host.timings().keep_for_absent;
+            if let Err(error) = group.machine.remove_abandoned_files(patience).await {
+                tracing::warn!(group = %group.kind, %error, "cannot remove the files of an unfinished snapshot");
+            }
             if group
                 .machine
                 .checkpoint_due(host.timings().checkpoint_period)

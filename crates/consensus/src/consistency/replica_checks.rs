@@ -61,7 +61,7 @@ pub(crate) fn write_content(
     disk: &dyn Disk,
     path: &str,
     metadata: &[u8],
-    view: &StoreView,
+    view: &dyn ReadStore,
 ) -> io::Result<()> {
     let mut tables = view.tables().map_err(io::Error::other)?;
     tables.retain(|table| *table != OWN_TABLE);

@@ -39,6 +39,15 @@ pub(crate) enum LinkError {
     /// This node's replica has diverged from others, so its content must not be sent.
     #[error("this replica differs from others")]
     Differs,
+    /// Another snapshot is already being sent to the member.
+    #[error("another snapshot is on its way")]
+    Sending,
+    /// The files were not all sent before they became too old. The next attempt sends the rest.
+    #[error("some files remain to be sent")]
+    Unfinished,
+    /// This node has applied entries of a later leader.
+    #[error("this node no longer leads")]
+    Deposed,
     /// The answer could not be decoded.
     #[error("malformed answer")]
     Malformed(#[source] std::io::Error),
@@ -48,12 +57,17 @@ impl LinkError {
     /// Returns whether an immediate retry would be pointless.
     pub(crate) fn unreachable(&self) -> bool {
         match self {
-            Self::UnknownNode(_) | Self::Connect(_) | Self::Malformed(_) | Self::Differs => true,
+            Self::UnknownNode(_)
+            | Self::Connect(_)
+            | Self::Malformed(_)
+            | Self::Differs
+            | Self::Sending
+            | Self::Deposed => true,
             Self::Call(error) | Self::Stream(StreamError::Refused(error)) => !matches!(
                 error,
                 CallError::Busy | CallError::NotSent | CallError::Deadline
             ),
-            Self::Stream(_) | Self::Timeout => false,
+            Self::Stream(_) | Self::Timeout | Self::Unfinished => false,
         }
     }
 

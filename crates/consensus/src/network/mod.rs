@@ -2,6 +2,7 @@
 
 pub(crate) mod client;
 mod commit_notices;
+mod file_sender;
 pub(crate) mod links;
 pub(crate) mod server;
 mod snapshot_receiver;

@@ -27,8 +27,8 @@ use crate::hosted_group::HostedGroup;
 use crate::locks::lock;
 use crate::membership::member_id::MemberId;
 use crate::network::wire::{
-    Addressed, Addressee, AppendAnswer, Presence, SnapshotHead, Target, Transfer, addressed,
-    decode_append, refusal, refuse, split,
+    Addressed, Addressee, AppendAnswer, Presence, Target, Transfer, addressed, decode_append,
+    refusal, refuse, snapshot_header, split,
 };
 use crate::raft::{Types, Vote, decode, encode};
 
@@ -141,8 +141,8 @@ impl Host {
                     self.append_stream(from, to, sender, receiver).await
                 }
                 Operation::RaftSnapshot => {
-                    let Addressed { to, message } = addressed::<SnapshotHead>(&header)?;
-                    self.receive_snapshot(from, to, message, sender, receiver)
+                    let (to, head, form) = snapshot_header(&header)?;
+                    self.receive_snapshot(from, to, (head, form), sender, receiver)
                         .await
                 }
                 _ => Err(refuse(refusal::NOT_RAFT, operation.as_str())),

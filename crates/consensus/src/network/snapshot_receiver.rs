@@ -2,52 +2,81 @@
 
 use std::io;
 
-use bailiwick_storage::SnapshotReceiver;
+use bailiwick_storage::{FileEntry, FileList, SnapshotReceiver};
 use bailiwick_transport::{Refusal, StreamReceiver, StreamSender};
-use bailiwick_types::NodeId;
+use bailiwick_types::{NodeId, codec};
+use bytes::Bytes;
+use futures::future::join;
 use openraft::storage::Snapshot;
 
 use crate::consistency::replica_checks::EntryHandling;
 use crate::host::Host;
 use crate::hosted_group::HostedGroup;
 use crate::network::server::{check_sender, reply, stopped};
-use crate::network::wire::{Addressee, SnapshotHead, refusal, refuse};
-use crate::storage::group_machine::{SnapshotData, blocking};
+use crate::network::wire::{Addressee, SnapshotForm, SnapshotHead, refusal, refuse};
+use crate::raft::{decode, encode};
+use crate::storage::group_machine::{GroupMachine, SnapshotData, blocking};
+use crate::storage::incoming::{PartialFile, ROWS_PREFIX};
 
 /// The maximum size of a received snapshot in bytes, enough for a store of two billion records. The
 /// alert `BailiwickGroupLarge` fires at half this size.
 const SNAPSHOT_BYTES: u64 = 1 << 40;
+
+/// The maximum size in bytes of the list of a store's files. The largest store needs a sixth of it.
+const LIST_BYTES: u64 = 64 << 20;
 
 impl Host {
     pub(super) async fn receive_snapshot(
         &self,
         from: NodeId,
         to: Addressee,
-        head: SnapshotHead,
+        (head, form): (SnapshotHead, SnapshotForm),
         mut sender: StreamSender,
-        receiver: StreamReceiver,
+        mut receiver: StreamReceiver,
     ) -> Result<(), Refusal> {
         let group = self.addressed_to(from, to)?;
         check_sender(from, &head.vote)?;
         check_snapshot_length(head.length)?;
+        let machine = &group.machine;
         // A second snapshot from this sender would replace the file being loaded, and be deleted when that load ends.
-        if group.machine.is_loading() {
+        if machine.is_loading() {
             return Err(refuse(
                 refusal::SNAPSHOT,
                 "another snapshot is still being loaded",
             ));
         }
-        let path = group.machine.path(&format!("from-{from}.snapshot"));
-        receive_file(&group, &path, head.length, receiver)
-            .await
-            .map_err(|error| refuse(refusal::SNAPSHOT, error.to_string()))?;
+        let mut turn = machine.incoming().begin().await;
+        let number = turn.number;
+        let rows = machine.path(&format!("{ROWS_PREFIX}{from}.snapshot"));
+        let receive = async {
+            let (files, length) = match form {
+                SnapshotForm::Rows => (FileList::default(), head.length),
+                SnapshotForm::Files => {
+                    let files = receive_list(head.length, &mut receiver).await?;
+                    let files =
+                        receive_files(machine, number, files, &mut sender, &mut receiver).await?;
+                    (files, decode(&next_message(&mut receiver).await?)?)
+                }
+            };
+            if length > SNAPSHOT_BYTES {
+                return Err(io::Error::other("the snapshot is too long"));
+            }
+            receive_rows(machine, &rows, length, &mut receiver).await?;
+            Ok(files)
+        };
+        let received = tokio::select! {
+            biased;
+            () = turn.superseded() => Err(io::Error::other("another snapshot is arriving")),
+            received = Box::pin(receive) => received,
+        };
+        let files = received.map_err(|error| refuse(refusal::SNAPSHOT, error.to_string()))?;
         // Check again that the group is allowed on this node, because that may have changed while
         // the snapshot was arriving.
         let group = self.addressed_to(from, to)?;
         check_rebuilt(&group, &head).await?;
         let snapshot = Snapshot {
             meta: head.meta,
-            snapshot: SnapshotData::File(path),
+            snapshot: SnapshotData::Received { rows, files, turn },
         };
         let installed = group.raft.install_full_snapshot(head.vote, snapshot).await;
         let answer = reply(&installed.map_err(|error| stopped(&error))?)?;
@@ -83,14 +112,89 @@ async fn check_rebuilt(group: &HostedGroup, head: &SnapshotHead) -> Result<(), R
     }
 }
 
-/// Receives a snapshot into a file, and verifies its length and content.
+async fn next_message(receiver: &mut StreamReceiver) -> io::Result<Bytes> {
+    let message = receiver.recv().await.map_err(io::Error::other)?;
+    message.ok_or_else(|| io::Error::other("the snapshot ended early"))
+}
+
+/// Receives the list of the sender's files, whose encoding is `length` bytes long.
+async fn receive_list(length: u64, receiver: &mut StreamReceiver) -> io::Result<FileList> {
+    if length > LIST_BYTES {
+        return Err(io::Error::other("the list of files is too long"));
+    }
+    let mut bytes = Vec::new();
+    while (bytes.len() as u64) < length {
+        bytes.extend_from_slice(&next_message(receiver).await?);
+    }
+    let list: FileList = codec::decode_file(&bytes).map_err(io::Error::other)?;
+    let total = list
+        .files
+        .iter()
+        .map(FileEntry::length)
+        .fold(0, u64::saturating_add);
+    if total > SNAPSHOT_BYTES {
+        return Err(io::Error::other("the snapshot is too long"));
+    }
+    Ok(list)
+}
+
+/// Asks for the files of `list` that no earlier transfer has brought, and receives them. Each is
+/// verified and synced while the next one arrives.
+async fn receive_files(
+    machine: &GroupMachine,
+    turn: u64,
+    list: FileList,
+    sender: &mut StreamSender,
+    receiver: &mut StreamReceiver,
+) -> io::Result<FileList> {
+    let own = machine.clone();
+    let (missing, list) = blocking(move || Ok((own.missing_files(&list)?, list))).await?;
+    sender
+        .send(encode(&missing)?)
+        .await
+        .map_err(io::Error::other)?;
+    let mut complete = None;
+    for (entry, is_missing) in list.files.iter().zip(missing) {
+        if is_missing {
+            let next = receive_file(machine.clone(), entry.clone(), turn, receiver);
+            let (kept, next) = join(keep(complete.take()), next).await;
+            kept?;
+            complete = Some(next?);
+        }
+    }
+    keep(complete).await?;
+    Ok(list)
+}
+
 async fn receive_file(
-    group: &HostedGroup,
+    machine: GroupMachine,
+    entry: FileEntry,
+    turn: u64,
+    receiver: &mut StreamReceiver,
+) -> io::Result<PartialFile> {
+    let mut file = blocking(move || PartialFile::create(machine, entry, turn)).await?;
+    while !file.is_complete() {
+        let chunk = next_message(receiver).await?;
+        file = blocking(move || file.write(&chunk).map(|()| file)).await?;
+    }
+    Ok(file)
+}
+
+async fn keep(file: Option<PartialFile>) -> io::Result<()> {
+    match file {
+        Some(file) => blocking(move || file.keep()).await,
+        None => Ok(()),
+    }
+}
+
+/// Receives a snapshot file, and verifies its length and content.
+async fn receive_rows(
+    machine: &GroupMachine,
     path: &str,
     length: u64,
-    mut receiver: StreamReceiver,
+    receiver: &mut StreamReceiver,
 ) -> io::Result<()> {
-    let disk = group.machine.disk().clone();
+    let disk = machine.disk().clone();
     let path = path.to_owned();
     let mut file =
         blocking(move || SnapshotReceiver::create(disk, &path).map_err(io::Error::other)).await?;

@@ -1,15 +1,22 @@
 //! Sending a snapshot to a member, over a connection of its own, and waiting until the member has loaded it.
 //!
-//! For a large group that takes hours, and a failure restarts it. So the sender retries a busy member, and keeps waiting if
-//! the connection breaks during the load.
+//! A store that has files of its own sends those as they are (`file_sender`), and only its other rows
+//! go through a temporary file. Any other store sends all its rows that way, which earlier releases
+//! understand too: no store has files before all vaults have been upgraded.
+//!
+//! Loading many rows takes long, and a failure restarts it. So the sender retries a busy member, and
+//! keeps waiting if the connection breaks during the load.
 
 use std::io;
+use std::sync::Arc;
 use std::time::Duration;
 
 use bailiwick_storage::SnapshotReader;
 use bailiwick_transport::{
     CallError, Operation, Purpose, StreamError, StreamReceiver, StreamSender,
 };
+use bailiwick_types::codec;
+use bailiwick_types::store::ReadStore;
 use bytes::Bytes;
 use openraft::raft::{AppendEntriesRequest, SnapshotResponse};
 use tokio::time::{Instant, sleep, timeout};
@@ -17,14 +24,15 @@ use tokio::time::{Instant, sleep, timeout};
 use crate::consistency::replica_checks::write_content;
 use crate::membership::member_id::MemberId;
 use crate::network::client::{APPEND_STALL, Network, finish};
+use crate::network::file_sender::send_files;
 use crate::network::links::LinkError;
-use crate::network::wire::{Addressee, AppendAnswer, SnapshotHead, address};
-use crate::raft::{LogId, Types, Vote, decode, encode, index_of};
-use crate::storage::group_machine::{GroupMachine, SnapshotData, blocking};
+use crate::network::wire::{Addressee, AppendAnswer, SnapshotForm, SnapshotHead, address};
+use crate::raft::{LogId, SnapshotMeta, Types, Vote, decode, encode, index_of};
+use crate::storage::group_machine::{Applied, GroupMachine, SnapshotData, blocking};
 use crate::storage::snapshot_receivers::SnapshotTransfer;
 
 /// The size in bytes of each message in a snapshot stream.
-const SNAPSHOT_CHUNK: usize = 512 << 10;
+pub(super) const SNAPSHOT_CHUNK: usize = 512 << 10;
 /// The time that a receiver gets to load a complete snapshot, in addition to the [`max_load_time`]
 /// for its size.
 const SNAPSHOT_INSTALL: Duration = Duration::from_secs(10 * 60);
@@ -32,13 +40,13 @@ const SNAPSHOT_INSTALL: Duration = Duration::from_secs(10 * 60);
 /// derived from it.
 const MIN_LOAD_BYTES_PER_SECOND: u64 = 1 << 20;
 /// How long opening the stream, or sending one chunk, may take.
-const SNAPSHOT_STALL: Duration = Duration::from_secs(30);
+pub(super) const SNAPSHOT_STALL: Duration = Duration::from_secs(30);
 /// The sender gives up on a loading member that is unreachable for this long.
 const UNREACHABLE_TIMEOUT: Duration = Duration::from_secs(10 * 60);
 
 type Snapshot = openraft::alias::SnapshotOf<Types, SnapshotData>;
 
-/// Writes the snapshot to a file, sends it in chunks and waits until it is installed.
+/// Sends a snapshot that is at least as new as `snapshot`, and waits until it is installed.
 pub(crate) async fn send_snapshot(
     network: &Network,
     to: MemberId,
@@ -55,37 +63,99 @@ pub(crate) async fn send_snapshot(
     let group = network.target.kind;
     let node = to.node();
     let last = index_of(snapshot.meta.last_log_id);
-    let transfer = SnapshotTransfer::begin(&network.machine, to, last);
-    tracing::info!(%group, %node, last, "writing a snapshot for a member");
-    let response = write_and_send(network, to, vote, snapshot)
-        .await
-        .inspect_err(|error| tracing::info!(%group, %node, %error, "sending a snapshot failed"))?;
+    let transfer = SnapshotTransfer::begin(&network.machine, to, last).ok_or(LinkError::Sending)?;
+    tracing::info!(%group, %node, last, "sending a snapshot to a member");
+    let sent = if network.machine.store().uses_files() {
+        // The view would keep erased records on the disk.
+        drop(snapshot);
+        Box::pin(send_with_files(network, to, vote, &transfer)).await
+    } else {
+        Box::pin(send_as_rows(network, to, vote, snapshot)).await
+    };
+    let response = sent.inspect_err(
+        |error| tracing::info!(%group, %node, %error, "the snapshot is not complete yet"),
+    )?;
     tracing::info!(%group, %node, last, "the member has loaded the snapshot");
     transfer.loaded();
     Ok(response)
 }
 
-async fn write_and_send(
+/// Sends the whole store as one snapshot file.
+async fn send_as_rows(
     network: &Network,
     to: MemberId,
     vote: Vote,
     snapshot: Snapshot,
 ) -> Result<SnapshotResponse<Types>, LinkError> {
-    let file = TemporaryFile {
-        machine: network.machine.clone(),
-        path: network.machine.path(&format!("to-{}.snapshot", to.node())),
+    let meta = snapshot.meta;
+    let SnapshotData::View(view) = snapshot.snapshot else {
+        let error = io::Error::other("a received snapshot is not sent on");
+        return Err(LinkError::Malformed(error));
     };
-    let meta = snapshot.meta.clone();
+    let file = TemporaryFile::new(network, to);
     let last = meta.last_log_id;
-    let reader = file.write(snapshot).await.map_err(LinkError::Malformed)?;
+    let reader = file.write(&meta, view, |view| view).await?;
     let length = reader.length();
     let head = SnapshotHead { vote, meta, length };
     let header = address(Addressee::new(network.target, to), head).map_err(LinkError::Malformed)?;
-    let (sender, mut receiver) = open_transfer(network, to, header).await?;
+    let (sender, receiver) = open_transfer(network, to, header).await?;
     send_file(reader, sender).await?;
+    wait_until_loaded(network, to, (vote, last), length, receiver).await
+}
+
+/// Sends the store's files that the member lacks, and then the other rows as a snapshot file.
+async fn send_with_files(
+    network: &Network,
+    to: MemberId,
+    vote: Vote,
+    transfer: &SnapshotTransfer,
+) -> Result<SnapshotResponse<Types>, LinkError> {
+    let machine = network.machine.clone();
+    let (pinned, meta, list) = blocking(move || {
+        let pinned = machine.store().pin().map_err(io::Error::other)?;
+        let meta = Applied::of(pinned.rows())?.meta();
+        let list = codec::encode_file(pinned.files()).map_err(io::Error::other)?;
+        Ok((Arc::new(pinned), meta, Bytes::from(list)))
+    })
+    .await
+    .map_err(LinkError::Malformed)?;
+    let last = meta.last_log_id;
+    if last.is_some_and(|last| last.leader_id.term > vote.leader_id.term) {
+        return Err(LinkError::Deposed);
+    }
+    let head = SnapshotHead {
+        vote,
+        meta: meta.clone(),
+        length: list.len() as u64,
+    };
+    let header = address(
+        Addressee::new(network.target, to),
+        (head, SnapshotForm::Files),
+    )
+    .map_err(LinkError::Malformed)?;
+    let (mut sender, mut receiver) = open_transfer(network, to, header).await?;
+    send_files(&pinned, list, transfer, &mut sender, &mut receiver).await?;
+    let file = TemporaryFile::new(network, to);
+    let reader = file.write(&meta, pinned, |pinned| pinned.rows()).await?;
+    let length = reader.length();
+    send_chunk(&mut sender, encode(&length).map_err(LinkError::Malformed)?).await?;
+    send_file(reader, sender).await?;
+    drop(file);
+    wait_until_loaded(network, to, (vote, last), length, receiver).await
+}
+
+/// Waits until the member has loaded the snapshot that ends with the entry `last`, and whose rows
+/// are `length` bytes long.
+async fn wait_until_loaded(
+    network: &Network,
+    to: MemberId,
+    (vote, last): (Vote, Option<LogId>),
+    length: u64,
+    mut receiver: StreamReceiver,
+) -> Result<SnapshotResponse<Types>, LinkError> {
     let group = network.target.kind;
     let node = to.node();
-    tracing::info!(%group, %node, bytes = length, "snapshot sent; waiting for the member to load it");
+    tracing::info!(%group, %node, "snapshot sent; waiting for the member to load it");
     let loaded = async {
         match receiver.recv().await {
             Ok(Some(answer)) => decode(&answer).map_err(LinkError::Malformed),
@@ -189,10 +259,14 @@ async fn send_file(mut reader: SnapshotReader, mut sender: StreamSender) -> Resu
             return Ok(());
         }
         offset += chunk.len() as u64;
-        timeout(SNAPSHOT_STALL, sender.send(Bytes::from(chunk)))
-            .await
-            .map_err(|_| LinkError::Timeout)??;
+        send_chunk(&mut sender, Bytes::from(chunk)).await?;
     }
+}
+
+/// Sends one message of a snapshot's stream.
+pub(super) async fn send_chunk(sender: &mut StreamSender, chunk: Bytes) -> Result<(), LinkError> {
+    let sent = timeout(SNAPSHOT_STALL, sender.send(chunk)).await;
+    Ok(sent.map_err(|_| LinkError::Timeout)??)
 }
 
 /// A snapshot file on the sender's disk, which is deleted when this value is dropped.
@@ -202,28 +276,35 @@ struct TemporaryFile {
 }
 
 impl TemporaryFile {
-    /// Writes the snapshot, unless it is a file already, and opens it.
-    async fn write(&self, snapshot: Snapshot) -> io::Result<SnapshotReader> {
+    fn new(network: &Network, to: MemberId) -> Self {
+        Self {
+            machine: network.machine.clone(),
+            path: network.machine.path(&format!("to-{}.snapshot", to.node())),
+        }
+    }
+
+    /// Writes the `rows` of `source` to the file, releases `source`, and opens the file.
+    async fn write<Source: Send + 'static>(
+        &self,
+        meta: &SnapshotMeta,
+        source: Source,
+        rows: fn(&Source) -> &dyn ReadStore,
+    ) -> Result<SnapshotReader, LinkError> {
+        let meta = encode(meta).map_err(LinkError::Malformed)?;
         let machine = self.machine.clone();
         let path = self.path.clone();
         blocking(move || {
             let disk = machine.disk().as_ref();
-            let path = match snapshot.snapshot {
-                SnapshotData::File(path) => path,
-                SnapshotData::View(view) => {
-                    let meta = encode(&snapshot.meta)?;
-                    planted!(ShortSnapshot => {
-                        let short = crate::simulation::planted::Short(&view);
-                        bailiwick_storage::write_snapshot(disk, &path, &meta, &short).map_err(io::Error::other)?;
-                        return SnapshotReader::open(disk, &path).map_err(io::Error::other);
-                    });
-                    write_content(disk, &path, &meta, &view)?;
-                    path
-                }
-            };
+            planted!(ShortSnapshot => {
+                let short = crate::simulation::planted::Short(rows(&source));
+                bailiwick_storage::write_snapshot(disk, &path, &meta, &short).map_err(io::Error::other)?;
+                return SnapshotReader::open(disk, &path).map_err(io::Error::other);
+            });
+            write_content(disk, &path, &meta, rows(&source))?;
             SnapshotReader::open(disk, &path).map_err(io::Error::other)
         })
         .await
+        .map_err(LinkError::Malformed)
     }
 }
 

@@ -268,8 +268,36 @@ impl From<AppendAnswer> for StreamAppendResult<Types> {
 pub(crate) struct SnapshotHead {
     pub(crate) vote: Vote,
     pub(crate) meta: SnapshotMeta,
-    /// Length of the file in bytes.
+    /// The length in bytes of the stream's first part: the rows, or else the list of files.
     pub(crate) length: u64,
+}
+
+/// The form in which a snapshot is sent. It follows the [`SnapshotHead`], except for `Rows`, which
+/// is all that earlier releases know.
+///
+/// ```text
+/// Rows    sender:   a snapshot file with all rows
+///         receiver: the answer, once it has loaded them
+/// Files   sender:   the list of the store's files
+///         receiver: for each file, whether it lacks it
+///         sender:   those files, in order; the length of a snapshot file with the other rows; that file
+///         receiver: the answer, once it has loaded them
+/// ```
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) enum SnapshotForm {
+    Rows,
+    Files,
+}
+
+/// Decodes the header of a snapshot stream.
+pub(crate) fn snapshot_header(
+    header: &[u8],
+) -> Result<(Addressee, SnapshotHead, SnapshotForm), Refusal> {
+    if let Ok(Addressed { to, message }) = addressed::<SnapshotHead>(header) {
+        return Ok((to, message, SnapshotForm::Rows));
+    }
+    let Addressed { to, message } = addressed::<(SnapshotHead, SnapshotForm)>(header)?;
+    Ok((to, message.0, message.1))
 }
 
 /// A node's answer when asked for its member id in a group and its current time.

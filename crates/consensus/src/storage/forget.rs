@@ -74,15 +74,19 @@ impl Host {
         // A replica that is being sent a snapshot gets longer to catch up. If the Raft log entries
         // after that snapshot were purged, it would need another one.
         let receivers = group.machine.snapshot_receivers();
-        // Every replica waits for a lagging member, because any of them may be the leader by the
-        // time that member has loaded its snapshot.
-        let loaded_by = deadline + max_load_time(group.machine.store_bytes());
+        // Loading rows takes long, and any replica may be the leader by the time that a lagging member
+        // is done. A transfer of files resumes from a recent state instead, and needs no old entries.
+        let loaded_by = if group.machine.store().uses_files() {
+            deadline
+        } else {
+            deadline + max_load_time(group.machine.store_bytes())
+        };
         let awaits_laggard = || {
             let applied = group.machine.applied_bytes();
             Instant::now() < loaded_by && group.laggards.purge_limit(applied).is_some()
         };
         while group.voters_and_members().1.iter().any(is_behind)
-            && (Instant::now() < deadline || receivers.are_awaited(patience) || awaits_laggard())
+            && (Instant::now() < deadline || receivers.need(upto, patience) || awaits_laggard())
             && !self.is_closed()
         {
             sleep(CHECK_PERIOD).await;

@@ -12,7 +12,9 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::{Duration, Instant};
 
-use bailiwick_storage::{Disk, RecordStore, RecordStoreOptions, SnapshotReader, StoreView};
+use bailiwick_storage::{
+    Disk, FileEntry, FileList, RecordStore, RecordStoreOptions, SnapshotReader, StoreView,
+};
 use bailiwick_types::store::{ReadStore, StoreError, Table, WriteStore};
 use bailiwick_types::{GroupId, Timestamp};
 use bytes::Bytes;
@@ -36,6 +38,7 @@ use crate::raft::{
 };
 use crate::state_machine::StateMachine;
 use crate::storage::background::BackgroundWork;
+use crate::storage::incoming::{Incoming, Turn};
 use crate::storage::snapshot_receivers::SnapshotReceivers;
 
 /// The table for this crate's own rows in every group's record store. The state machines number
@@ -116,8 +119,15 @@ impl Applied {
 pub(crate) enum SnapshotData {
     /// A consistent view of this node's store.
     View(StoreView),
-    /// The path of a snapshot file that was received and verified.
-    File(String),
+    /// A snapshot that was received and verified.
+    Received {
+        /// The path of the snapshot file with the rows that are not in `files`.
+        rows: String,
+        /// The files of the sender's store, which are at their [`GroupMachine::incoming_path`].
+        files: FileList,
+        /// Keeps other transfers away from these files until they are installed.
+        turn: Turn,
+    },
 }
 
 /// The settings and hooks needed to open a `GroupMachine`.
@@ -155,6 +165,7 @@ struct Inner {
     recorders: Recorders,
     checks: Checks,
     receivers: SnapshotReceivers,
+    incoming: Incoming,
 }
 
 /// One group's record store together with the state machine that writes to it. Clones share the
@@ -199,6 +210,7 @@ impl GroupMachine {
             recorders: Recorders::default(),
             checks,
             receivers: SnapshotReceivers::default(),
+            incoming: Incoming::default(),
         })))
     }
 
@@ -245,6 +257,11 @@ impl GroupMachine {
         &self.0.receivers
     }
 
+    /// Returns the state of the snapshots that this node receives.
+    pub(crate) fn incoming(&self) -> &Incoming {
+        &self.0.incoming
+    }
+
     /// Returns the record store, for writing rows that do not come from applied entries.
     pub(crate) fn store(&self) -> &RecordStore {
         &self.0.store
@@ -275,6 +292,11 @@ impl GroupMachine {
 
     pub(crate) fn disk(&self) -> &Arc<dyn Disk> {
         &self.0.options.disk
+    }
+
+    /// Returns the path of the group's directory.
+    pub(crate) fn directory(&self) -> &str {
+        &self.0.options.directory
     }
 
     /// Returns the path of the file `name` in the group's directory.
@@ -467,12 +489,12 @@ impl GroupMachine {
     /// Replaces the store's content with a snapshot. Blocks the thread.
     fn install(&self, meta: &SnapshotMeta, data: SnapshotData) -> io::Result<()> {
         let disk = self.disk().as_ref();
-        let path = match data {
-            SnapshotData::File(path) => path,
+        let (path, files, _turn) = match data {
+            SnapshotData::Received { rows, files, turn } => (rows, files, Some(turn)),
             SnapshotData::View(view) => {
                 let path = self.path("copied.snapshot");
                 write_content(disk, &path, &encode(meta)?, &view)?;
-                path
+                (path, FileList::default(), None)
             }
         };
         let reader = SnapshotReader::open(disk, &path).map_err(io::Error::other)?;
@@ -481,7 +503,12 @@ impl GroupMachine {
                 "the snapshot's log position differs from the announced one",
             ));
         }
-        reader.load_into(&self.0.store).map_err(|error| {
+        let path_of = |entry: &FileEntry| self.incoming_path(entry);
+        let replaced = self
+            .0
+            .store
+            .replace(&files, path_of, |put| reader.for_each_row(put));
+        replaced.map_err(|error| {
             (self.0.options.fatal)(&error.to_string());
             io::Error::other(error)
         })?;

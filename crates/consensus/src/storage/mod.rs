@@ -4,6 +4,7 @@
 mod background;
 pub(crate) mod forget;
 pub(crate) mod group_machine;
+pub(crate) mod incoming;
 pub(crate) mod laggards;
 pub(crate) mod log_store;
 pub mod offline;

@@ -7,7 +7,7 @@
 //! cheaper to send. Only the sender knows these members. `laggards` keeps the log on the other
 //! replicas.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, MutexGuard};
 use std::time::Duration;
 
@@ -16,6 +16,11 @@ use tokio::time::Instant;
 use crate::locks::lock;
 use crate::membership::member_id::MemberId;
 use crate::storage::group_machine::GroupMachine;
+
+/// The time after which a transfer of files starts again from the store's current state. It is well
+/// below [`crate::RaftTimings::keep_for_absent`], so that erasing the log up to an earlier entry does
+/// not disturb the member.
+const TIME_LIMIT: Duration = Duration::from_secs(2 * 60);
 
 /// A member that is receiving a snapshot, or is catching up after one.
 #[derive(Clone, Copy)]
@@ -29,13 +34,43 @@ struct Receiver {
     kept_until_bytes: u64,
 }
 
+/// The progress of a member whose last transfer of files ran out of time.
+#[derive(Clone, Copy)]
+struct Progress {
+    /// The number of bytes that the member lacked at the start of that transfer.
+    missing_bytes: u64,
+    /// The time that its next transfer gets.
+    time_limit: Duration,
+}
+
+impl Progress {
+    /// Returns the progress after another transfer has run out of time. If the store changes as fast
+    /// as it is sent, the time limit doubles, so that the member gets its replica in the end.
+    fn after(earlier: Option<Self>, missing_bytes: u64) -> Self {
+        let time_limit = match earlier {
+            None => TIME_LIMIT,
+            Some(earlier) if missing_bytes < earlier.missing_bytes => earlier.time_limit,
+            Some(earlier) => earlier.time_limit.saturating_mul(2),
+        };
+        Self {
+            missing_bytes,
+            time_limit,
+        }
+    }
+}
+
 /// The members of a group that get snapshots from this node.
 #[derive(Default)]
-pub(crate) struct SnapshotReceivers(Mutex<BTreeMap<u64, Receiver>>);
+pub(crate) struct SnapshotReceivers {
+    receivers: Mutex<BTreeMap<u64, Receiver>>,
+    /// The members for which a [`SnapshotTransfer`] exists.
+    sending: Mutex<BTreeSet<u64>>,
+    progress: Mutex<BTreeMap<u64, Progress>>,
+}
 
 impl SnapshotReceivers {
     fn receivers(&self) -> MutexGuard<'_, BTreeMap<u64, Receiver>> {
-        lock(&self.0)
+        lock(&self.receivers)
     }
 
     /// Returns the last index that may be purged, or `None` if no snapshot receiver needs the log.
@@ -59,12 +94,11 @@ impl SnapshotReceivers {
         receivers.values().map(|receiver| receiver.last).min()
     }
 
-    /// Returns whether a snapshot is being sent, or a member loaded one within `patience` and has
-    /// not caught up yet.
-    pub(crate) fn are_awaited(&self, patience: Duration) -> bool {
-        let is_awaited = |receiver: &Receiver| match receiver.loaded {
-            None => true,
-            Some(at) => at.elapsed() < patience,
+    /// Returns whether a member needs entry `index` from the log, after a snapshot that is being
+    /// sent or was loaded within `patience`.
+    pub(crate) fn need(&self, index: u64, patience: Duration) -> bool {
+        let is_awaited = |receiver: &Receiver| {
+            receiver.last < index && receiver.loaded.is_none_or(|at| at.elapsed() < patience)
         };
         self.receivers().values().any(is_awaited)
     }
@@ -78,8 +112,13 @@ pub(crate) struct SnapshotTransfer {
 }
 
 impl SnapshotTransfer {
-    /// Records that a snapshot ending at index `last` is being sent to `member`.
-    pub(crate) fn begin(machine: &GroupMachine, member: MemberId, last: u64) -> Self {
+    /// Records that a snapshot ending at index `last` is being sent to `member`. Returns `None` if
+    /// another one is, because the member takes only one at a time.
+    pub(crate) fn begin(machine: &GroupMachine, member: MemberId, last: u64) -> Option<Self> {
+        let receivers = machine.snapshot_receivers();
+        if !lock(&receivers.sending).insert(member.0) {
+            return None;
+        }
         let receiver = Receiver {
             last,
             loaded: None,
@@ -87,16 +126,30 @@ impl SnapshotTransfer {
                 .applied_bytes()
                 .saturating_add(machine.store_bytes()),
         };
-        let receivers = machine.snapshot_receivers();
         receivers.receivers().insert(member.0, receiver);
-        Self {
+        Some(Self {
             machine: machine.clone(),
             member: member.0,
-        }
+        })
+    }
+
+    /// Returns how long this transfer may go on sending files.
+    pub(crate) fn time_limit(&self) -> Duration {
+        lock(&self.machine.snapshot_receivers().progress)
+            .get(&self.member)
+            .map_or(TIME_LIMIT, |progress| progress.time_limit)
+    }
+
+    /// Records that the time was too short for the `missing_bytes` that the member asked for.
+    pub(crate) fn ran_out_of_time(&self, missing_bytes: u64) {
+        let mut progress = lock(&self.machine.snapshot_receivers().progress);
+        let earlier = progress.get(&self.member).copied();
+        progress.insert(self.member, Progress::after(earlier, missing_bytes));
     }
 
     /// Records that the member has loaded the snapshot, and now needs the log entries after it.
     pub(crate) fn loaded(self) {
+        lock(&self.machine.snapshot_receivers().progress).remove(&self.member);
         let mut receivers = self.machine.snapshot_receivers().receivers();
         if let Some(receiver) = receivers.get_mut(&self.member) {
             receiver.loaded = Some(Instant::now());
@@ -111,6 +164,7 @@ impl Drop for SnapshotTransfer {
         if known.is_some_and(|receiver| receiver.loaded.is_none()) {
             receivers.remove(&self.member);
         }
+        lock(&self.machine.snapshot_receivers().sending).remove(&self.member);
     }
 }
 
@@ -134,10 +188,21 @@ mod tests {
     fn the_log_waits_for_a_snapshot_on_its_way() {
         let receivers = receivers(false);
         assert_eq!(receivers.purge_limit(4999, 900, |_| Some(0)), Some(100));
-        assert!(receivers.are_awaited(Duration::ZERO));
+        assert!(receivers.need(101, Duration::ZERO) && !receivers.need(100, Duration::MAX));
         // The log kept for the member is now as large as the snapshot, so it is given up.
         assert_eq!(receivers.purge_limit(5000, 900, |_| Some(0)), None);
-        assert!(!receivers.are_awaited(Duration::MAX));
+        assert!(!receivers.need(101, Duration::MAX));
+    }
+
+    #[test]
+    fn a_transfer_gets_more_time_only_if_it_makes_no_progress() {
+        let first = Progress::after(None, 900);
+        let second = Progress::after(Some(first), 500);
+        assert_eq!(second.time_limit, TIME_LIMIT);
+        assert_eq!(
+            Progress::after(Some(second), 500).time_limit,
+            2 * TIME_LIMIT
+        );
     }
 
     #[test]
@@ -146,7 +211,7 @@ mod tests {
         // The leader has had no acknowledgement from the member yet.
         assert_eq!(receivers.purge_limit(0, 900, |_| Some(0)), Some(100));
         assert_eq!(receivers.purge_limit(0, 900, |_| Some(899)), Some(899));
-        assert!(receivers.are_awaited(Duration::MAX) && !receivers.are_awaited(Duration::ZERO));
+        assert!(receivers.need(900, Duration::MAX) && !receivers.need(900, Duration::ZERO));
         assert_eq!(receivers.purge_limit(0, 900, |_| Some(900)), None);
         // The receiver is no longer a member, or another node leads.
         let receivers = self::receivers(true);
