@@ -70,7 +70,8 @@ pub struct RaftTimings {
     /// keeps a sixteenth to an eighth of this.
     pub keep_bytes: u64,
     /// After records are deleted, how long the Raft log keeps entries that a replica still lacks. A
-    /// vault that was only restarting can then catch up without a snapshot.
+    /// vault that was only restarting can then catch up without a snapshot. The files of an
+    /// interrupted snapshot are kept twice as long.
     pub keep_for_absent: Duration,
     /// How often a node compares its replicas with those of others.
     pub compare_period: Duration,
@@ -90,7 +91,7 @@ impl Default for RaftTimings {
             snapshot_entries: 5000,
             keep_entries: 1000,
             keep_bytes: 128 << 20,
-            keep_for_absent: Duration::from_secs(10 * 60),
+            keep_for_absent: Duration::from_secs(5 * 60),
             compare_period: Duration::from_secs(5),
         }
     }

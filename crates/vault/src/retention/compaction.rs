@@ -1,5 +1,9 @@
 //! Removes deleted records from the disk. After a deletion, every replica rewrites its Raft log and
 //! its store's file without them.
+//!
+//! The bytes must be gone within 15 minutes. At worst, a deletion just misses one round. That round and
+//! the next each wait five minutes for a member that is down, which leaves four minutes for the two
+//! rewrites.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -15,9 +19,9 @@ use crate::queries::read_blocking;
 
 /// How often a replica checks for deleted records.
 const CHECK_PERIOD: Duration = Duration::from_secs(20);
-/// The minimum time between two rewrites of the Raft log and the store, each of which copies all
-/// remaining data.
-const COMPACTION_PERIOD: Duration = Duration::from_secs(10 * 60);
+/// The minimum time between the starts of two rounds, each of which rewrites the Raft log and the
+/// parts of the store that had deleted records.
+const COMPACTION_PERIOD: Duration = Duration::from_secs(5 * 60);
 
 impl Vault {
     /// Removes deleted records from this replica's Raft log and store file, for as long as the
@@ -57,6 +61,7 @@ impl Vault {
             if gone == forgotten || !rested {
                 continue;
             }
+            last = Some(Instant::now());
             let free = disk_space(&self.config.data).map_or(0, |disk| disk.free);
             match self.host.forget_applied(group, free).await {
                 Ok(whole) => {
@@ -73,7 +78,6 @@ impl Vault {
                     tracing::warn!(%shard, %error, "deleted records are still on this node's disk")
                 }
             }
-            last = Some(Instant::now());
         }
     }
 }
