@@ -6,6 +6,7 @@ use std::io;
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
+use bailiwick_storage::Wal;
 use bailiwick_types::{Digest, GroupId, NodeId};
 use serde::{Deserialize, Serialize};
 use tokio::task::AbortHandle;
@@ -407,12 +408,14 @@ impl HostedGroup {
 
     /// Starts computing the digest of the whole content as of log index `index`. Fails with the
     /// applied index if the replica is already past that entry.
-    pub(crate) fn digest_contents_at(self: &Arc<Self>, index: u64) -> Result<(), u64> {
+    pub(crate) fn digest_contents_at(self: &Arc<Self>, index: u64, wal: &Wal) -> Result<(), u64> {
         let view = self.machine.view_at(index)?;
         let group = Arc::downgrade(self);
+        let wal = wal.clone();
+        let writes = move || wal.statistics().records;
         let work = async move {
             let digest = match view.await {
-                Ok(view) => digest_contents(view).await.map(Some),
+                Ok(view) => digest_contents(view, writes).await.map(Some),
                 // There is no view at exactly this index: a snapshot replaced the content, or the
                 // entry was applied in one transaction with later ones.
                 Err(_) => Ok(None),

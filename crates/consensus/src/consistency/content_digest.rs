@@ -19,10 +19,10 @@ use tokio::time::Instant;
 
 use crate::storage::group_machine::{APPLIED_TABLE, blocking};
 
-/// The number of rows that are hashed between two pauses.
-const PAGE_ROWS: usize = 4096;
+/// The number of bytes that are hashed between two pauses.
+const PAGE_BYTES: usize = 2 << 20;
 /// Each pause lasts this many times as long as the work before it. This limits hashing to a quarter
-/// of one processor, however fast the disk is.
+/// of one processor while the node has other work, however fast the disk is.
 const PAUSE: u32 = 3;
 
 /// Hashes all rows of a store view, one page at a time.
@@ -32,6 +32,9 @@ struct ContentReader {
     tables: Vec<Table>,
     /// The last key read from the current table.
     after: Option<Vec<u8>>,
+    /// The encoded rows of one page. Hashing them together is several times faster than field by
+    /// field.
+    page: Vec<u8>,
     context: Context,
 }
 
@@ -44,6 +47,7 @@ impl ContentReader {
             view,
             tables,
             after: None,
+            page: Vec::new(),
             context: Context::new(&SHA256),
         })
     }
@@ -53,40 +57,46 @@ impl ContentReader {
         let Some(table) = self.tables.last().copied() else {
             return Ok(false);
         };
-        let from = self
-            .after
-            .as_deref()
-            .map_or(Bound::Unbounded, Bound::Excluded);
-        let rows = self.view.scan(table, (from, Bound::Unbounded), PAGE_ROWS)?;
-        for (key, value) in &rows {
-            // The lengths fit in `u32`, because keys and values are shorter than a network message.
-            let key_length = key.len() as u32;
-            let value_length = value.len() as u32;
-            let mut head = [0; 14];
-            head[..2].copy_from_slice(&table.kind.to_le_bytes());
-            head[2..6].copy_from_slice(&table.period.to_le_bytes());
-            head[6..10].copy_from_slice(&key_length.to_le_bytes());
-            head[10..].copy_from_slice(&value_length.to_le_bytes());
-            for piece in [&head[..], key, value] {
-                self.context.update(piece);
-            }
-        }
-        let is_last = rows.len() < PAGE_ROWS;
-        if is_last {
+        let after = self.after.take();
+        let from = after.as_deref().map_or(Bound::Unbounded, Bound::Excluded);
+        self.page.clear();
+        self.view
+            .visit(table, (from, Bound::Unbounded), |key, value| {
+                put_row(&mut self.page, table, key, value);
+                let has_room = self.page.len() < PAGE_BYTES;
+                if !has_room {
+                    self.after = Some(key.to_vec());
+                }
+                has_room
+            })?;
+        self.context.update(&self.page);
+        if self.after.is_none() {
             self.tables.pop();
         }
-        let last = rows.into_iter().next_back().map(|(key, _)| key);
-        self.after = last.filter(|_| !is_last);
         Ok(true)
     }
 }
 
-/// Computes the content digest of `view`, with pauses so that the group's clients are not slowed
-/// down.
-pub(crate) async fn digest_contents(view: StoreView) -> io::Result<Digest> {
+fn put_row(page: &mut Vec<u8>, table: Table, key: &[u8], value: &[u8]) {
+    page.extend_from_slice(&table.kind.to_le_bytes());
+    page.extend_from_slice(&table.period.to_le_bytes());
+    // The lengths fit in `u32`, because keys and values are shorter than a network message.
+    page.extend_from_slice(&(key.len() as u32).to_le_bytes());
+    page.extend_from_slice(&(value.len() as u32).to_le_bytes());
+    page.extend_from_slice(key);
+    page.extend_from_slice(value);
+}
+
+/// Computes the content digest of `view`. `writes` counts the writes of the whole node. While that
+/// number grows, the work pauses so that clients are not slowed down.
+pub(crate) async fn digest_contents(
+    view: StoreView,
+    writes: impl Fn() -> u64,
+) -> io::Result<Digest> {
     let mut reading = ContentReader::new(view).map_err(io::Error::other)?;
     loop {
         let begun = Instant::now();
+        let writes_before = writes();
         let (returned, is_more) = blocking(move || {
             let is_more = reading.page().map_err(io::Error::other)?;
             Ok((reading, is_more))
@@ -96,9 +106,42 @@ pub(crate) async fn digest_contents(view: StoreView) -> io::Result<Digest> {
         if !is_more {
             break;
         }
-        tokio::time::sleep(begun.elapsed() * PAUSE).await;
+        if writes() != writes_before {
+            tokio::time::sleep(begun.elapsed() * PAUSE).await;
+        }
     }
     let mut digest = Digest::default();
     digest.0.copy_from_slice(reading.context.finish().as_ref());
     Ok(digest)
+}
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_storage::{RecordStore, RecordStoreOptions, SimulatedDisk};
+
+    use super::*;
+
+    /// Replicas of different releases compare this digest, so its input must never change.
+    #[tokio::test]
+    async fn the_digest_covers_every_row_once_across_pages() {
+        let disk = SimulatedDisk::new(1).shared();
+        let store = RecordStore::open(&disk, "records.redb", &RecordStoreOptions::default())
+            .expect("a new store");
+        let value = vec![7; PAGE_BYTES / 2];
+        let mut expected = Context::new(&SHA256);
+        store
+            .write(|rows| {
+                for (kind, count) in [(1_u8, 4), (2, 3)] {
+                    for key in 0..count {
+                        rows.put(Table::of_period(kind.into(), 9), &[key], &value)?;
+                        expected.update(&[kind, 0, 9, 0, 0, 0, 1, 0, 0, 0, 0, 0, 16, 0, key]);
+                        expected.update(&value);
+                    }
+                }
+                rows.put(APPLIED_TABLE, b"own", b"not hashed")
+            })
+            .expect("written");
+        let digest = digest_contents(store.read(), || 0).await.expect("read");
+        assert_eq!(digest.0, expected.finish().as_ref());
+    }
 }

@@ -183,7 +183,10 @@ impl Host {
                 encode(&reports.await.map_err(failed)?).map_err(malformed)
             }
             DigestCall::Contents(target, index) => {
-                let is_to_come = self.target(from, target)?.digest_contents_at(index).is_ok();
+                let is_to_come = self
+                    .target(from, target)?
+                    .digest_contents_at(index, self.wal())
+                    .is_ok();
                 encode(&is_to_come).map_err(malformed)
             }
             DigestCall::Send(target, above) => {
@@ -270,7 +273,7 @@ impl Host {
                 .iter()
                 .filter(|member| **member != self.node())
                 .map(|member| self.ask_digests(*member, call));
-            let mine = group.digest_contents_at(index);
+            let mine = group.digest_contents_at(index, self.wal());
             // Members that do not answer are ignored. If any member is already past the index, try
             // again with a later one.
             let mut answers = join_all(asked)

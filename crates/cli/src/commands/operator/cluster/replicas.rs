@@ -33,7 +33,7 @@ pub enum ReplicasVerb {
         #[arg(long)]
         jurisdiction: Option<Jurisdiction>,
         /// How many seconds to wait for each group. A replica reads all its data, with a quarter of
-        /// a processor.
+        /// a processor while records arrive.
         #[arg(long, default_value_t = 3600)]
         wait_seconds: u64,
     },
