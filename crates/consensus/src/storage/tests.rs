@@ -9,7 +9,9 @@ use std::sync::{Arc, Mutex, mpsc};
 use std::time::Duration;
 
 use bailiwick_storage::simulated_disk::Operation;
-use bailiwick_storage::{Disk, OsDisk, RecordStoreOptions, SimulatedDisk, Wal, WalOptions};
+use bailiwick_storage::{
+    Access, Disk, Layout, OsDisk, RecordStoreOptions, SimulatedDisk, Wal, WalOptions,
+};
 use bailiwick_types::store::{ReadStore, StoreError, Table, WriteStore};
 use bailiwick_types::{GroupId, NodeId, Timestamp};
 use bytes::Bytes;
@@ -24,6 +26,7 @@ use tokio::sync::Notify;
 use crate::raft::{Entry, Proposal, Types, Vote, log_id};
 use crate::state_machine::StateMachine;
 use crate::storage::group_machine::{GroupMachine, MachineOptions};
+use crate::storage::incoming::PartialFile;
 use crate::storage::log_store::LogStore;
 
 const ROWS: Table = Table::new(1);
@@ -395,6 +398,35 @@ fn open_machine(machine: impl StateMachine) -> GroupMachine {
         checkpoint_bytes: u64::MAX,
     })
     .unwrap()
+}
+
+/// Installing a snapshot does not read its files again, so damage must be found when they arrive.
+#[test]
+fn a_received_file_is_kept_only_if_it_is_undamaged() {
+    let sender = open_machine(Keeper);
+    let layout = Layout::new(1, &[(ROWS.kind, Access::Ranges)]);
+    sender.store().use_files(&layout).unwrap();
+    let put = |rows: &mut dyn WriteStore| rows.put(ROWS, b"key", &[7; 1000]);
+    sender.store().write(put).unwrap();
+    let pinned = sender.store().pin().unwrap();
+    let entry = &pinned.files().files[0];
+    let intact = pinned.read(entry, 0, 1 << 20).unwrap();
+    let receiver = open_machine(Keeper);
+    let receive = |bytes: &[u8]| -> io::Result<()> {
+        let mut file = PartialFile::create(receiver.clone(), entry.clone(), 1)?;
+        file.write(bytes)?;
+        file.keep()
+    };
+    let mut damaged = intact.clone();
+    damaged[500] ^= 1;
+    assert!(receive(&damaged).is_err());
+    assert!(receive(&[&intact[..], b"more"].concat()).is_err());
+    assert_eq!(receiver.missing_files(pinned.files()).unwrap(), [true]);
+    receive(&intact).unwrap();
+    assert_eq!(receiver.missing_files(pinned.files()).unwrap(), [false]);
+    // A transfer whose sender no longer has the file removes it.
+    receiver.missing_files(&Default::default()).unwrap();
+    assert_eq!(receiver.missing_files(pinned.files()).unwrap(), [true]);
 }
 
 /// A small command can take seconds to apply. Other tasks must keep running meanwhile, even with a

@@ -4,6 +4,7 @@
 mod support;
 
 mod cluster;
+mod file_transfer;
 mod forget;
 mod idle_groups;
 mod leader_failure;

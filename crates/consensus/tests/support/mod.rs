@@ -15,7 +15,7 @@ use bailiwick_consensus::{
     Clock, GroupKind, GroupSpec, GroupStatus, Host, HostOptions, RaftTimings, StateMachine,
     SystemClock,
 };
-use bailiwick_storage::{SimulatedDisk, StoreView};
+use bailiwick_storage::{Access, Layout, SimulatedDisk, StoreView};
 use bailiwick_transport::{
     Handler, Operation, Refusal, Server, ServerHandle, ServerOptions, StreamReceiver, StreamSender,
     TlsFiles, TlsIdentity,
@@ -47,6 +47,25 @@ impl StateMachine for Keeper {
         let next = store.last(ROWS)?.map_or(0, |(key, _)| number(&key) + 1);
         store.put(ROWS, &next.to_be_bytes(), command)?;
         Ok(next.to_be_bytes().to_vec())
+    }
+}
+
+/// A [`Keeper`] whose rows are in segment files of 256 KiB.
+pub struct FileKeeper;
+
+impl StateMachine for FileKeeper {
+    fn apply(
+        &self,
+        store: &mut dyn WriteStore,
+        stamp: Timestamp,
+        command: &[u8],
+    ) -> Result<Vec<u8>, StoreError> {
+        Keeper.apply(store, stamp, command)
+    }
+
+    fn layout(&self, _: &dyn ReadStore, group: GroupId) -> Result<Option<Layout>, StoreError> {
+        let layout = Layout::new(group.0, &[(ROWS.kind, Access::Ranges)]);
+        Ok(Some(layout.with_file_bytes(256 << 10)))
     }
 }
 
@@ -213,6 +232,8 @@ pub struct Cluster {
     directory: tempfile::TempDir,
     pub timings: RaftTimings,
     pub kind: GroupKind,
+    /// The state machine of the nodes that are started from now on.
+    pub machine: Arc<dyn StateMachine>,
     pub nodes: BTreeMap<u64, Node>,
     /// The proxy for each pair of sender and receiver.
     pub links: BTreeMap<(u64, u64), Arc<Link>>,
@@ -272,6 +293,7 @@ impl Cluster {
             directory,
             timings,
             kind: GroupKind::Shard(ShardId::home("FR".parse().unwrap())),
+            machine: Arc::new(Keeper),
             nodes: BTreeMap::new(),
             links,
             severed: BTreeMap::new(),
@@ -346,7 +368,8 @@ impl Cluster {
         if let Some(loader) = self.slow_loaders.get(&id) {
             options.disk = loader.clone();
         }
-        options.machines = Arc::new(|_| Arc::new(Keeper));
+        let machine = self.machine.clone();
+        options.machines = Arc::new(move |_| machine.clone());
         let asked = allowed.clone();
         options.placement = Arc::new(move |_| asked.load(Ordering::SeqCst));
         let host = Host::start(options).unwrap();

@@ -15,6 +15,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use bailiwick_api::placement::{FolderReport, Violation};
+use bailiwick_consensus::INCOMING_PREFIX;
 use bailiwick_service::files;
 use bailiwick_shard::audit::ShardAudit;
 use bailiwick_shard::directory::{self, ClusterView};
@@ -295,7 +296,7 @@ impl Inspection {
     }
 
     fn group_file(&mut self, name: &str, group: GroupId, file: &str, stopped: bool) {
-        if is_segment_of("records.redb", file) {
+        if is_segment_of("records.redb", file) || file.starts_with(INCOMING_PREFIX) {
             return self.store_segment(name, group);
         }
         let is_store = file == "records.redb";
