@@ -5,7 +5,7 @@
 //! jurisdiction, such as decisions and acknowledgements, contain no records and no identifiers.
 
 use bailiwick_envelope::Canonical;
-use bailiwick_envelope::block::SealedBlock;
+use bailiwick_envelope::block::BorrowedBlock;
 use bailiwick_envelope::header::SessionHeader;
 use bailiwick_types::codec;
 use bailiwick_types::store::{ReadStore, StoreError};
@@ -50,7 +50,7 @@ pub fn owner_of_command(bytes: &[u8]) -> CommandOwner {
         CommandBody::AppendBlock { block }
         | CommandBody::AppendRecords { block, .. }
         | CommandBody::AppendNumbers { block, .. }
-        | CommandBody::AppendSearchable { block, .. } => match SealedBlock::from_wire(&block) {
+        | CommandBody::AppendSearchable { block, .. } => match BorrowedBlock::from_wire(&block) {
             Ok(block) => CommandOwner::Block(block.manifest.sid),
             Err(_) => CommandOwner::Malformed,
         },

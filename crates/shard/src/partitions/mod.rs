@@ -12,7 +12,7 @@ pub(crate) mod signed_holds;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use bailiwick_envelope::block::SealedRecord;
+use bailiwick_envelope::block::BorrowedRecord;
 use bailiwick_envelope::certificate::KeyCertificate;
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::partition::{PARTITIONS, PartitionRoot, partition_of};
@@ -94,13 +94,16 @@ pub(crate) fn set_count(machine: &mut Machine<'_>, count: u16) -> Result<Outcome
 }
 
 /// Rejects a block that has a record whose subject belongs to another partition.
-pub(crate) fn check_subjects(machine: &Machine<'_>, records: &[SealedRecord]) -> Result<(), Stop> {
+pub(crate) fn check_subjects(
+    machine: &Machine<'_>,
+    records: &[BorrowedRecord<'_>],
+) -> Result<(), Stop> {
     let here = machine.state.shard.partition;
     let count = count(machine.reader())?;
     if count == 1 {
         return Ok(());
     }
-    let stray = |record: &SealedRecord| partition_of(&record.subject, count) != here;
+    let stray = |record: &BorrowedRecord<'_>| partition_of(&record.subject, count) != here;
     match records.iter().position(stray) {
         None => Ok(()),
         // A block has at most 4,096 records.

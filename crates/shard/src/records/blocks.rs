@@ -6,7 +6,7 @@
 //! module finds such records.
 
 use bailiwick_envelope::DecodeError;
-use bailiwick_envelope::block::{BlockPlace, SealedBlock, SealedRecord, block_leaves};
+use bailiwick_envelope::block::{BlockPlace, BorrowedBlock, BorrowedRecord};
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::numbers::NumberTag;
 use bailiwick_tlog::MerkleTree;
@@ -48,7 +48,7 @@ pub(crate) fn append(
 ) -> Result<Outcome, Stop> {
     // Earlier builds cannot decode a block with search tokens, so such a block must come in a
     // separate command.
-    let block = SealedBlock::from_plain_wire(wire).map_err(malformed)?;
+    let block = BorrowedBlock::from_plain_wire(wire).map_err(malformed)?;
     take(machine, block, contents, false, &[])
 }
 
@@ -61,7 +61,7 @@ pub(crate) fn append_searchable(
     contents: &[u8],
     tags: &[NumberTag],
 ) -> Result<Outcome, Stop> {
-    let block = SealedBlock::from_wire(wire).map_err(malformed)?;
+    let block = BorrowedBlock::from_wire(wire).map_err(malformed)?;
     if !tags.is_empty() && tags.len() != block.records.len() {
         let reason = "expected one number tag for each record".to_owned();
         return Err(BlockRejection::Malformed { reason }.into());
@@ -77,7 +77,7 @@ fn malformed(error: DecodeError) -> BlockRejection {
 
 fn take(
     machine: &mut Machine<'_>,
-    block: SealedBlock,
+    block: BorrowedBlock<'_>,
     contents: Option<&[u8]>,
     has_tokens: bool,
     tags: &[NumberTag],
@@ -177,7 +177,11 @@ fn log_block(
 
 /// Runs all checks of a block except that of its Merkle root. The cheap checks come first and the
 /// signature last.
-fn check(machine: &Machine<'_>, session: &SessionRow, block: &SealedBlock) -> Result<(), Stop> {
+fn check(
+    machine: &Machine<'_>,
+    session: &SessionRow,
+    block: &BorrowedBlock<'_>,
+) -> Result<(), Stop> {
     let stamp = machine.stamp;
     let manifest = &block.manifest;
     let expires_at = session.expires_at;
@@ -227,9 +231,9 @@ fn check_edge_time(
 /// the leaves, and the root of each [`CHUNK`] of them.
 fn check_root(
     place: &BlockPlace,
-    block: &SealedBlock,
+    block: &BorrowedBlock<'_>,
 ) -> Result<(Vec<[u8; 32]>, Bytes), BlockRejection> {
-    let leaves = block_leaves(place, &block.records);
+    let leaves = block.leaves(place);
     let roots: Vec<[u8; 32]> = leaves
         .chunks(usize::from(CHUNK))
         .map(|chunk| MerkleTree::from_leaves(chunk.to_vec()).root())
@@ -248,7 +252,7 @@ fn store_records(
     machine: &mut Machine<'_>,
     known: &KnownIds<'_>,
     session: u32,
-    block: &SealedBlock,
+    block: &BorrowedBlock<'_>,
 ) -> Result<Vec<u16>, StoreError> {
     let period = known.period();
     let mut statistics: PeriodStatistics =
@@ -257,7 +261,6 @@ fn store_records(
     let phones_before = statistics.phones;
     let tombstones = Tombstones::read(machine.reader())?;
     let mut duplicates = Vec::new();
-    let mut row = Vec::with_capacity(256);
     for (index, record) in block.records.iter().enumerate() {
         let index = index as u16;
         // Check this first, because reporting a held record as a duplicate would reveal the hold.
@@ -277,7 +280,7 @@ fn store_records(
             block: block.manifest.block,
             index,
         };
-        store_record(machine, period, position, record, &mut row)?;
+        store_record(machine, period, position, record)?;
         let place = known.place_of(index, position);
         machine
             .store
@@ -302,13 +305,10 @@ fn store_record(
     machine: &mut Machine<'_>,
     period: u32,
     position: Position,
-    record: &SealedRecord,
-    row: &mut Vec<u8>,
+    record: &BorrowedRecord<'_>,
 ) -> Result<(), StoreError> {
     let store = &mut *machine.store;
-    row.clear();
-    record.write_row(row);
-    store.put(records(period), &position.key(), row)?;
+    store.put(records(period), &position.key(), record.row)?;
     let key = subject_key(&record.subject, record.minute, record.category, position);
     store.put(subjects(period), &key, &[])
 }

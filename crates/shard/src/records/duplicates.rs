@@ -11,7 +11,7 @@
 //! [`CommandBody::AppendRecords`](crate::CommandBody::AppendRecords). For records without a tag, it
 //! compares the labels.
 
-use bailiwick_envelope::block::SealedRecord;
+use bailiwick_envelope::block::BorrowedRecord;
 use bailiwick_types::Minute;
 use bailiwick_types::store::{ReadStore, StoreError};
 
@@ -62,7 +62,7 @@ impl<'a> KnownIds<'a> {
     pub(crate) fn tagged(
         store: &dyn ReadStore,
         (period, before): (u32, Option<u32>),
-        block: &[SealedRecord],
+        block: &[BorrowedRecord<'_>],
         tags: &'a [u8],
     ) -> Result<Self, Stop> {
         if tags.len() != block.len() * CONTENT_BYTES {
@@ -99,7 +99,7 @@ impl<'a> KnownIds<'a> {
         &self,
         store: &dyn ReadStore,
         index: u16,
-        record: &SealedRecord,
+        record: &BorrowedRecord<'_>,
     ) -> Result<Option<Known>, StoreError> {
         let others = self
             .others
@@ -118,7 +118,9 @@ impl<'a> KnownIds<'a> {
     /// one.
     pub(crate) fn place_of(&self, index: u16, position: Position) -> Vec<u8> {
         let tag = self.tag(index);
-        let mut place = position.key().to_vec();
+        let key = position.key();
+        let mut place = Vec::with_capacity(key.len() + CONTENT_BYTES);
+        place.extend_from_slice(&key);
         place.extend(tag.into_iter().flatten());
         place
     }
@@ -137,7 +139,7 @@ impl<'a> KnownIds<'a> {
         period: u32,
         place: &[u8],
         index: u16,
-        record: &SealedRecord,
+        record: &BorrowedRecord<'_>,
     ) -> Result<Known, StoreError> {
         let same = |is_same| if is_same { Known::Same } else { Known::Other };
         // An edge that sends no content tags cannot handle the answer that an id belongs to a
@@ -155,8 +157,8 @@ impl<'a> KnownIds<'a> {
             // The period is being dropped, and its records are deleted before its ids.
             return Ok(Known::Same);
         };
-        let stored = SealedRecord::from_row(&row).map_err(|_| corrupt(table))?;
-        let label = |record: &SealedRecord| (record.subject, record.category, record.minute);
+        let stored = BorrowedRecord::from_row(&row).map_err(|_| corrupt(table))?;
+        let label = |record: &BorrowedRecord<'_>| (record.subject, record.category, record.minute);
         Ok(same(label(&stored) == label(record)))
     }
 }

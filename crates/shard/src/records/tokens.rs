@@ -8,7 +8,7 @@
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
 
-use bailiwick_envelope::block::{SealedBlock, SealedRecord};
+use bailiwick_envelope::block::BorrowedBlock;
 use bailiwick_envelope::search::{SearchToken, hour_of};
 use bailiwick_types::limits::SESSION_LIFETIME_CEILING;
 use bailiwick_types::store::{ReadStore, Row, StoreError};
@@ -55,9 +55,8 @@ fn session_key(mark: u8, minute: Minute, session: u32) -> SessionKey {
 
 /// Returns the key of the extra row that counts a late address, or `None` unless the record is an
 /// IP record dated before its session opened.
-fn late_key(record: &SealedRecord, opened: Minute, session: u32) -> Option<SessionKey> {
-    (record.category == Category::Ip && record.minute < opened)
-        .then(|| session_key(LATE, hour_of(record.minute), session))
+fn late_key(kind: Category, seen: Minute, opened: Minute, session: u32) -> Option<SessionKey> {
+    (kind == Category::Ip && seen < opened).then(|| session_key(LATE, hour_of(seen), session))
 }
 
 /// Returns the number of a session's records with a search token that the row under `key` counts.
@@ -72,7 +71,7 @@ pub(crate) fn store(
     machine: &mut Machine<'_>,
     (period, number): (u32, u32),
     session: &SessionRow,
-    (block, dropped): (&SealedBlock, &[u16]),
+    (block, dropped): (&BorrowedBlock<'_>, &[u16]),
 ) -> Result<(), StoreError> {
     let is_stored = |index: &u16| {
         let known = dropped.binary_search_by_key(index, |known| known & INDEX_BITS);
@@ -92,7 +91,8 @@ pub(crate) fn store(
         let key = token_key(&token, position);
         machine.store.put(tokens(period), &key, &[])?;
         let key = session_key(record.category.code(), opened, number);
-        for key in std::iter::once(key).chain(late_key(record, opened, number)) {
+        let late = late_key(record.category, record.minute, opened, number);
+        for key in std::iter::once(key).chain(late) {
             *added.entry(key).or_default() += 1;
         }
     }
@@ -134,7 +134,8 @@ pub(crate) fn erase(
             }
         };
         let key = session_key(record.category.code(), opened, number);
-        for key in std::iter::once(key).chain(late_key(record, opened, number)) {
+        let late = late_key(record.category, record.minute, opened, number);
+        for key in std::iter::once(key).chain(late) {
             *fewer.entry(key).or_default() += 1;
         }
     }

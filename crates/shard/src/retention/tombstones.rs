@@ -8,7 +8,7 @@
 
 use std::time::Duration;
 
-use bailiwick_envelope::block::SealedRecord;
+use bailiwick_envelope::block::BorrowedRecord;
 use bailiwick_envelope::{HashTag, hash};
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Minute, SubjectPseudonym};
@@ -69,7 +69,7 @@ impl Tombstones {
     pub(crate) fn cover(
         &self,
         store: &dyn ReadStore,
-        record: &SealedRecord,
+        record: &BorrowedRecord<'_>,
     ) -> Result<bool, StoreError> {
         let minute = Some(record.minute);
         Ok(minute <= self.latest && minute <= last_erased(store, &record.subject)?)

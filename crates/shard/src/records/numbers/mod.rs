@@ -13,7 +13,7 @@ mod history;
 
 use std::collections::btree_map::{BTreeMap, Entry};
 
-use bailiwick_envelope::block::{SealedBlock, SealedRecord};
+use bailiwick_envelope::block::{BorrowedBlock, SealedRecord};
 use bailiwick_envelope::numbers::{NumberEnd, NumberSpan, NumberTag};
 use bailiwick_envelope::request::ScopeLine;
 use bailiwick_envelope::selection::RecordPosition;
@@ -97,7 +97,7 @@ fn change_row_count(machine: &mut Machine<'_>, period: u32, by: i64) -> Result<(
 pub(crate) fn store(
     machine: &mut Machine<'_>,
     (period, session): (u32, u32),
-    (block, dropped): (&SealedBlock, &[u16]),
+    (block, dropped): (&BorrowedBlock<'_>, &[u16]),
     tags: &[NumberTag],
 ) -> Result<(), StoreError> {
     let is_stored = |index: &u16| {
