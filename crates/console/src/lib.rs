@@ -135,6 +135,7 @@ impl Console {
             Serves::Desk => pages::desk::routes(),
         };
         let mut routes = own
+            .route("/cases", get(pages::cases::show))
             .route(
                 "/sign-in",
                 get(pages::sign_in::show).post(pages::sign_in::sign_in),

@@ -29,7 +29,7 @@ mod inbox;
 #[path = "../../envelope/tests/passkeys/signer.rs"]
 mod signer;
 
-pub(crate) use approver::{queue, request};
+pub(crate) use approver::{history, queue, request};
 pub(crate) use signer::Answer;
 
 /// The origin for which the tests' passkey signs.

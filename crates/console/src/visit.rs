@@ -14,7 +14,7 @@ use axum::response::{IntoResponse, Redirect, Response};
 use bailiwick_answer::Language;
 use bailiwick_api::desk::OfRequest;
 use bailiwick_service::access::AccessRole;
-use bailiwick_types::Name;
+use bailiwick_types::{Jurisdiction, Name, RequestId};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
@@ -108,11 +108,20 @@ impl Visit {
     /// Returns the upstream service's path for a case or request. It is built from the parsed ids
     /// and never from the text of the browser's URL.
     pub(crate) fn upstream_path(&self, of: &OfRequest) -> String {
+        format!("/v1{}", self.case_path(of.jurisdiction, of.request))
+    }
+
+    /// Returns the URL of the page of a case or request.
+    pub(crate) fn case_link(&self, code: Jurisdiction, request: RequestId) -> String {
+        self.console.address(&self.case_path(code, request))
+    }
+
+    fn case_path(&self, code: Jurisdiction, request: RequestId) -> String {
         let kind = match self.console.config.serves {
             Serves::Approver => "cases",
             Serves::Desk => "requests",
         };
-        format!("/v1/{kind}/{}/{}", of.jurisdiction, of.request)
+        format!("/{kind}/{code}/{request}")
     }
 }
 

@@ -29,7 +29,7 @@ pub(crate) async fn review(
     let file: CaseFile = visit.read(&of).await?;
     let (decision, text) = match answers.decided(file.now.panel)? {
         Ok(decided) => decided,
-        Err(open) => return Ok(incomplete(&visit, &of, &file, &open)),
+        Err(open) => return Ok(incomplete(&visit, &of, &file, &open).await),
     };
     let statement = prepare(&visit, &of, decision, &text).await?;
     let w = &words(visit.language).decide;

@@ -3,15 +3,18 @@
 
 pub(crate) mod assets;
 pub(crate) mod case;
+pub(crate) mod cases;
 pub(crate) mod decide;
 pub(crate) mod desk;
 pub(crate) mod enrol;
+mod navigation;
 pub(crate) mod original;
 pub(crate) mod queue;
 pub mod second_look;
 pub(crate) mod sign;
 pub(crate) mod sign_in;
 pub(crate) mod signed_answers;
+mod standing;
 
 use std::sync::Arc;
 
@@ -30,12 +33,15 @@ use crate::site::Site;
 use crate::trouble::Trouble;
 use crate::visit::{Fields, Visit, own_path, parsed};
 use crate::words::arrival::{ArrivalWords, arrival_words};
+use crate::words::cases::{CaseListWords, case_words};
+use crate::words::errors::Explained;
 use crate::words::{Words, troubles, words};
 
 /// The data for `templates/layout.html`, which every page has in its field `shell`.
 pub(crate) struct Shell {
     pub(crate) w: &'static Words,
     pub(crate) arrival: ArrivalWords,
+    pub(crate) cases: CaseListWords,
     pub(crate) language: &'static str,
     pub(crate) title: &'static str,
     /// The path prefix of every URL.
@@ -74,6 +80,7 @@ impl Shell {
         Self {
             w: words(language),
             arrival: arrival_words(language),
+            cases: case_words(language),
             language: language.as_str(),
             title,
             base: site.base.clone(),
@@ -111,9 +118,7 @@ pub(crate) fn page<T: Template>(page: &T) -> Response {
 #[template(path = "trouble.html")]
 struct TroublePage {
     shell: Shell,
-    text: String,
-    /// The upstream service's error message, which is in English.
-    reason: Option<String>,
+    explained: Explained,
     again: Option<Again>,
 }
 
@@ -125,16 +130,14 @@ struct Again {
 
 /// Renders the error page for `trouble`.
 pub(crate) fn trouble(site: &Site, language: Language, trouble: &Trouble) -> Response {
-    let (title, text) = troubles::of_page(language, trouble, &site.origin);
-    let (reason, again) = match trouble.clone() {
-        Trouble::Refused { error, .. } => (Some(error.message), None),
-        Trouble::Unconfirmed { action, ticket } => (None, Some(Again { action, ticket })),
-        _ => (None, None),
+    let (title, explained) = troubles::of_page(language, trouble, &site.origin);
+    let again = match trouble.clone() {
+        Trouble::Unconfirmed { action, ticket } => Some(Again { action, ticket }),
+        _ => None,
     };
     let mut response = page(&TroublePage {
         shell: Shell::outside(site, language, title),
-        text,
-        reason,
+        explained,
         again,
     });
     *response.status_mut() = trouble.status();
@@ -188,6 +191,7 @@ mod tests {
             for (path, text) in [
                 ("/", w.queue.title),
                 ("/?show=all", w.queue.title_all),
+                ("/cases", case_words(language).older),
                 (CASE, w.case.which),
                 ("/enrol", w.enrol.next),
                 ("/no/such/page", w.shell.home),

@@ -12,6 +12,7 @@ use bailiwick_service::clock;
 use bailiwick_types::{Role, Timestamp};
 use serde::Deserialize;
 
+use super::navigation::{self, Tab};
 use super::{Shell, of_places, page};
 use crate::moments;
 use crate::trouble::Trouble;
@@ -38,7 +39,7 @@ struct QueuePage {
     /// A notice that names the jurisdictions that did not answer.
     missing: Option<String>,
     next: Option<Row>,
-    is_all: bool,
+    tabs: Vec<Tab>,
     counts: String,
     empty: &'static str,
     rows: Vec<Row>,
@@ -86,7 +87,7 @@ pub(crate) async fn show(visit: Visit, Query(part): Query<Part>) -> Result<Respo
         shell: Shell::of(&visit, if is_all { w.title_all } else { w.title }),
         missing: of_places(&queue.missing, w.missing),
         next: queue.requests.iter().find(is_own).map(row),
-        is_all,
+        tabs: navigation::tabs(&visit, if is_all { "/?show=all" } else { "/" }),
         counts: (w.counts)(queue.open, queue.overdue),
         empty: if is_all { w.none } else { w.none_own },
         rows: queue.requests.iter().take(PAGE).map(row).collect(),
@@ -105,13 +106,12 @@ fn row(visit: &Visit, entry: &QueueEntry, now: Timestamp) -> Row {
     let language = visit.language;
     let due = entry.due.0;
     let w = &words(language).queue;
-    let link = format!("/cases/{}/{}", entry.jurisdiction, entry.id);
     let (wanted, found) = match entry.purpose {
         Purpose::Search => (codes::purpose(language, entry.purpose), 0),
         _ => (codes::category(language, entry.category), entry.count),
     };
     Row {
-        link: visit.console.address(&link),
+        link: visit.case_link(entry.jurisdiction, entry.id),
         authority: visit.console.authority(&entry.authority),
         reference: entry.reference.clone(),
         left: moments::left(language, due, now),

@@ -3,11 +3,12 @@
 
 use std::sync::{Arc, Mutex};
 
-use axum::extract::{Path, State};
+use axum::extract::{Path, Query, State};
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Response};
 use axum::routing::{get, post};
 use axum::{Json, Router};
+use bailiwick_api::cases::{CaseEvent, CaseHistory, CaseList, CaseSearch, StateTotal};
 use bailiwick_api::console::{
     AuthorityTitles, CaseFile, FoundDay, ObjectionDetail, OrderSheet, PolicySheet, Possible,
     Prepared, RuleSheet, SeatDetail, ToPrepare,
@@ -41,6 +42,8 @@ pub(crate) struct Approver {
     pub(crate) decisions: Mutex<Vec<Approval>>,
     /// The signed texts of all objections received, or `None` if there is no key to seal them to.
     pub(crate) objections: Mutex<Option<Vec<String>>>,
+    /// All searches received.
+    pub(crate) searches: Mutex<Vec<CaseSearch>>,
     /// All second looks received.
     pub(crate) looks: Mutex<Vec<SecondLook>>,
     /// The number of upcoming submissions that fail with an unknown outcome.
@@ -55,6 +58,7 @@ impl Approver {
             titles: Mutex::default(),
             decisions: Mutex::default(),
             objections: Mutex::new(Some(Vec::new())),
+            searches: Mutex::default(),
             looks: Mutex::default(),
             silent: Mutex::default(),
         }
@@ -67,6 +71,11 @@ impl Approver {
             .route("/v1/authorities", get(show_titles))
             .route("/v1/queue", get(show_queue))
             .route(case, get(show_case))
+            .route("/v1/cases", get(search))
+            .route(
+                &format!("{case}/history"),
+                get(|| async { Json(history()) }),
+            )
             .route(&format!("{case}/prepared"), post(prepare))
             .route(&format!("{case}/decisions"), post(decide))
             .route(&format!("{case}/objection"), post(object))
@@ -89,6 +98,49 @@ async fn show_queue(State(approver): State<Arc<Approver>>) -> Json<QueueReply> {
 
 async fn show_case(State(approver): State<Arc<Approver>>) -> Json<CaseFile> {
     Json(approver.case.lock().expect("unpoisoned").clone())
+}
+
+/// Answers every search with the second page of 20,000 cases, which has one answered case.
+async fn search(
+    State(approver): State<Arc<Approver>>,
+    Query(asked): Query<CaseSearch>,
+) -> Json<CaseList> {
+    approver.searches.lock().expect("unpoisoned").push(asked);
+    let mut list = CaseList::default();
+    list.requests.push(RequestDetail {
+        state: RequestState::Delivered,
+        unsent: Some(false),
+        waits_for: Vec::new(),
+        ..request()
+    });
+    list.totals = vec![StateTotal::new(RequestState::Delivered, 20_000)];
+    list.total = 20_000;
+    list.offset = 50;
+    list.previous = Some("9-cd".to_owned());
+    list.next = Some("7-ab".to_owned());
+    Json(list)
+}
+
+/// Builds the history of a request to which a reviewer objected, and which a clerk then withdrew.
+pub(crate) fn history() -> CaseHistory {
+    let event = |what: &str, by: Option<&str>, outcome: &str, seat: Option<u8>| {
+        let mut event = CaseEvent::new(moment("2026-11-24T09:00:00Z").0, what, by.map(name));
+        event.outcome = Some(outcome.to_owned());
+        event.role = seat.map(|_| Role::Workflow);
+        event.slot = seat.map(slot);
+        event
+    };
+    let mut stopped = event("stopped", Some("intake-1"), "", None);
+    stopped.note = Some("entered twice [by mila]".to_owned());
+    let mut history = CaseHistory::default();
+    history.events = vec![
+        event("entered", Some("clerk-1"), "", None),
+        event("assessed", None, "review", Some(1)),
+        event("assessed", None, "review", Some(2)),
+        event("decided", Some("ben"), "overbroad", Some(2)),
+        stopped,
+    ];
+    history
 }
 
 fn statement(request: RequestId, decision: Decision, checklist: Digest) -> ApprovalStatement {

@@ -8,6 +8,7 @@ use axum::http::StatusCode;
 use axum::response::{IntoResponse, Response};
 use axum::routing::{get, post};
 use axum::{Json, Router};
+use bailiwick_api::cases::{ReadRequests, WantedRequests};
 use bailiwick_api::desk::{
     AskedFound, AskedHoldings, AssessmentDetail, EnterFound, EnterRequest, EnteredRequest, FoundBy,
     FoundPeople, HoldDetail, LetterPart, LetterText, Nothing, OfJurisdiction, OfRequest,
@@ -28,7 +29,7 @@ use bailiwick_envelope::statement::CaseStatement;
 use bailiwick_policy::Policy;
 use bailiwick_types::{HoldId, Jurisdiction, RequestId, RequestState, Role, Slot};
 
-use super::approver::{germany, moment, request};
+use super::approver::{germany, history, moment, request};
 use super::inbox::Inbox;
 use super::name;
 
@@ -53,6 +54,9 @@ const WRONGLY_ENTERED: RequestId = RequestId([6; 32]);
 
 /// A refused request whose letter has not been sent.
 const REFUSED: RequestId = RequestId([8; 32]);
+
+/// A request that waits for reviewers.
+const IN_REVIEW: RequestId = RequestId([9; 32]);
 
 /// A mock desk with a fixed set of requests. The default request is incomplete.
 #[derive(Default)]
@@ -96,6 +100,8 @@ impl Desk {
             .route("/v1/found/{jurisdiction}", post(found))
             .route("/v1/found/{jurisdiction}/requests", post(enter_found))
             .route(of, get(read))
+            .route("/v1/cases/read", post(read_several))
+            .route(&format!("{of}/history"), get(|| async { Json(history()) }))
             .route(&format!("{of}/withdrawal"), post(withdraw))
             .route(&format!("{of}/objections"), get(objections))
             .route(&format!("{of}/statements"), post(state))
@@ -163,6 +169,7 @@ fn tasks() -> TaskList {
             entered(SEARCHED, RequestState::Disclosed),
             entered(OPENED, RequestState::Delivered),
             entered(RequestId([1; 32]), RequestState::Incomplete),
+            entered(IN_REVIEW, RequestState::InReview),
         ],
     }
 }
@@ -294,6 +301,19 @@ async fn enter_found(
     })
 }
 
+async fn read_several(
+    State(desk): State<Arc<Desk>>,
+    Json(wanted): Json<WantedRequests>,
+) -> Json<ReadRequests> {
+    let mut several = ReadRequests::default();
+    for of in wanted.requests {
+        several
+            .requests
+            .push(read(State(desk.clone()), Path(of)).await.0);
+    }
+    Json(several)
+}
+
 async fn read(State(desk): State<Arc<Desk>>, Path(of): Path<OfRequest>) -> Json<RequestDetail> {
     Json(match of.request {
         DISCLOSED => disclosed(),
@@ -301,6 +321,8 @@ async fn read(State(desk): State<Arc<Desk>>, Path(of): Path<OfRequest>) -> Json<
         UNANSWERED => unanswered(),
         OPENED => {
             let mut opened = request();
+            opened.id = OPENED;
+            opened.waits_for.clear();
             opened.state = RequestState::Delivered;
             opened.unsent = Some(true);
             let case = opened.case.as_mut().expect("it came with its order");
@@ -324,6 +346,12 @@ async fn read(State(desk): State<Arc<Desk>>, Path(of): Path<OfRequest>) -> Json<
             id: WRONGLY_ENTERED,
             state: RequestState::Refused,
             wrongly_entered: Some(true),
+            waits_for: Vec::new(),
+            unsent: Some(true),
+            ..request()
+        },
+        IN_REVIEW => RequestDetail {
+            id: IN_REVIEW,
             ..request()
         },
         _ => incomplete(),
@@ -335,6 +363,7 @@ fn disclosed() -> RequestDetail {
         id: DISCLOSED,
         state: RequestState::Disclosed,
         waits_for: vec!["the recipient".to_owned()],
+        lapses: moment("2099-12-23T09:00:00Z"),
         ..request()
     }
 }

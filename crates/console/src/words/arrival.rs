@@ -3,23 +3,8 @@
 
 use bailiwick_answer::Language;
 
-/// Defines [`ArrivalWords`] from a table that has each text in English, French and German.
-macro_rules! texts {
-    ($($name:ident: $texts:expr,)+) => {
-        /// The texts for an order's arrival, in one language.
-        pub(crate) struct ArrivalWords {
-            $(pub(crate) $name: &'static str,)+
-        }
-
-        pub(crate) fn arrival_words(language: Language) -> ArrivalWords {
-            ArrivalWords {
-                $($name: language.of($texts),)+
-            }
-        }
-    };
-}
-
 texts! {
+    ArrivalWords, arrival_words:
     original: [
         "The original",
         "L'original",

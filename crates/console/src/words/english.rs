@@ -36,9 +36,8 @@ pub(super) static ENGLISH: Words = Words {
         next: "Next",
         open: "Open the case",
         emergency: "Emergency",
-        filter: "Which cases",
-        mine: "Only mine",
-        all: "All",
+        mine: "To decide",
+        all: "Open cases",
         due: "Due",
         case: "Authority and case",
         wanted: "Data requested",
@@ -120,17 +119,13 @@ pub(super) static ENGLISH: Words = Words {
             _ => format!("{count} rules raise no objection"),
         },
 
-        decided: "Who has decided",
-        undecided: "Nobody yet.",
         needed: |committee, more| {
             let more = counted(more.into(), "more approval", "more approvals");
             format!("{committee}: {more} needed.")
         },
         approved: "approved",
         refused: |reason| format!("refused: {reason}"),
-        cleared: "lets the case go on",
         panel_seat: |seat| format!("Rights panel, seat {seat}"),
-        machine: "automatic check",
 
         earlier: "Earlier requests",
         first: "Nobody has asked about these accounts before.",

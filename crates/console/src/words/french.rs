@@ -38,9 +38,8 @@ pub(super) static FRENCH: Words = Words {
         next: "Prochain dossier",
         open: "Ouvrir le dossier",
         emergency: "Urgence vitale",
-        filter: "Choix des dossiers",
-        mine: "Les miens",
-        all: "Tous",
+        mine: "À décider",
+        all: "Dossiers ouverts",
         due: "Échéance",
         case: "Autorité et référence",
         wanted: "Données demandées",
@@ -124,8 +123,6 @@ pub(super) static FRENCH: Words = Words {
             _ => format!("{count} règles ne soulèvent aucune objection"),
         },
 
-        decided: "Qui a décidé",
-        undecided: "Personne pour le moment.",
         needed: |committee, more| {
             let more = counted(
                 more.into(),
@@ -136,9 +133,7 @@ pub(super) static FRENCH: Words = Words {
         },
         approved: "approuvé",
         refused: |reason| format!("refusé : {reason}"),
-        cleared: "laisse le dossier suivre son cours",
         panel_seat: |seat| format!("Collège des droits fondamentaux, siège {seat}"),
-        machine: "contrôle automatique",
 
         earlier: "Demandes antérieures",
         first: "Aucune demande n'a encore porté sur ces comptes.",

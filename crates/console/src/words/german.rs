@@ -32,9 +32,8 @@ pub(super) static GERMAN: Words = Words {
         next: "Als Nächstes",
         open: "Vorgang öffnen",
         emergency: "Notfall",
-        filter: "Auswahl der Vorgänge",
-        mine: "Nur meine",
-        all: "Alle",
+        mine: "Zu entscheiden",
+        all: "Offene Vorgänge",
         due: "Frist",
         case: "Behörde und Aktenzeichen",
         wanted: "Verlangte Daten",
@@ -116,8 +115,6 @@ pub(super) static GERMAN: Words = Words {
             _ => format!("{count} Regeln ohne Beanstandung"),
         },
 
-        decided: "Wer entschieden hat",
-        undecided: "Noch niemand.",
         needed: |committee, more| {
             let more = counted(
                 more.into(),
@@ -128,9 +125,7 @@ pub(super) static GERMAN: Words = Words {
         },
         approved: "genehmigt",
         refused: |reason| format!("abgelehnt: {reason}"),
-        cleared: "lässt die weitere Bearbeitung zu",
         panel_seat: |seat| format!("Grundrechtsgremium, Sitz {seat}"),
-        machine: "automatische Prüfung",
 
         earlier: "Frühere Ersuchen",
         first: "Zu diesen Konten hat noch niemand Auskunft verlangt.",

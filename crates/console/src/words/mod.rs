@@ -2,15 +2,36 @@
 //! Texts are plain text, which the templates escape.
 //!
 //! Sentences that contain values are functions. Texts for enumerated values are in [`codes`],
-//! [`rules`] and [`reasons`], and error messages are in [`troubles`].
+//! [`rules`] and [`reasons`], and error messages are in [`troubles`] and [`errors`].
+
+/// Defines a struct of texts, and a function that fills it for one language, from a table that has
+/// each text in English, French and German.
+macro_rules! texts {
+    ($words:ident, $function:ident: $($name:ident: $texts:expr,)+) => {
+        /// The texts of this module, in one language.
+        pub(crate) struct $words {
+            $(pub(crate) $name: &'static str,)+
+        }
+
+        pub(crate) fn $function(language: Language) -> $words {
+            $words {
+                $($name: language.of($texts),)+
+            }
+        }
+    };
+}
 
 pub(crate) mod arrival;
+pub(crate) mod cases;
 pub(crate) mod codes;
 pub(crate) mod desk;
 mod english;
 pub(crate) mod enrolment;
+mod error_table;
+pub(crate) mod errors;
 mod french;
 mod german;
+pub(crate) mod limits;
 pub(crate) mod reasons;
 pub(crate) mod rules;
 pub(crate) mod troubles;
@@ -54,7 +75,6 @@ pub(crate) struct QueueWords {
     pub(crate) next: &'static str,
     pub(crate) open: &'static str,
     pub(crate) emergency: &'static str,
-    pub(crate) filter: &'static str,
     pub(crate) mine: &'static str,
     pub(crate) all: &'static str,
     pub(crate) due: &'static str,
@@ -132,15 +152,11 @@ pub(crate) struct CaseWords {
     pub(crate) policy_of: fn(&str) -> String,
     pub(crate) met: fn(usize) -> String,
 
-    pub(crate) decided: &'static str,
-    pub(crate) undecided: &'static str,
     /// Formats the number of approvals that a committee still needs.
     pub(crate) needed: fn(&str, u8) -> String,
     pub(crate) approved: &'static str,
     pub(crate) refused: fn(&str) -> String,
-    pub(crate) cleared: &'static str,
     pub(crate) panel_seat: fn(u8) -> String,
-    pub(crate) machine: &'static str,
 
     pub(crate) earlier: &'static str,
     pub(crate) first: &'static str,

@@ -1,6 +1,5 @@
 //! The translated plain-language descriptions of the policy rules and of their outcomes. The
-//! reasons why a rule fails are in [`super::reasons`]. The values that a rule checked are shown in
-//! English, because that text comes from `bailiwick-policy`.
+//! reasons why a rule fails are in [`super::reasons`], and its limits in [`super::limits`].
 
 use bailiwick_answer::Language;
 use bailiwick_policy::RuleId;

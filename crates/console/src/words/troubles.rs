@@ -4,33 +4,36 @@ use bailiwick_answer::Language;
 use bailiwick_envelope::passkey::AssertionError;
 
 use crate::trouble::Trouble;
+use crate::words::errors::{self, Explained};
 
-/// Returns the title and text of the error page for `trouble`. `origin` is the console's own
-/// address.
+/// Returns the title and the explanation of the error page for `trouble`. `origin` is the console's
+/// own address.
 pub(crate) fn of_page(
     language: Language,
     trouble: &Trouble,
     origin: &str,
-) -> (&'static str, String) {
+) -> (&'static str, Explained) {
     let (titles, texts) = texts_of(trouble);
     let text = language.of(texts);
-    let text = match trouble {
-        Trouble::OtherName => format!("{text} {origin}"),
-        _ => text.to_owned(),
+    let explained = match trouble {
+        Trouble::Refused { error, .. } => errors::explain(language, error),
+        Trouble::OtherName => Explained::plain(format!("{text} {origin}")),
+        _ => Explained::plain(text),
     };
-    (language.of(titles), text)
+    (language.of(titles), explained)
 }
 
 #[allow(clippy::too_many_lines, reason = "a table of texts")]
 fn texts_of(trouble: &Trouble) -> ([&'static str; 3], [&'static str; 3]) {
     match trouble {
+        // The text depends on the service's error.
         Trouble::Refused { .. } => (
-            ["This was refused", "Refusé", "Das wurde abgelehnt"],
             [
-                "Your organisation's server does not accept it, and says why:",
-                "Le serveur de votre organisation ne l'accepte pas, pour la raison suivante :",
-                "Der Server Ihrer Organisation nimmt es nicht an, mit dieser Begründung:",
+                "That did not work",
+                "Cela n'a pas abouti",
+                "Das hat nicht geklappt",
             ],
+            [""; 3],
         ),
         Trouble::Away => (
             [

@@ -152,6 +152,7 @@ table! {
     /// The pages of an approver's console. The approver checks the conditions.
     REVIEWER_PAGES = "Pages of an approver's console":
     "GET /", Reviewer, Jurisdiction;
+    "GET /cases", Reviewer, Jurisdiction;
     "GET /cases/{jurisdiction}/{request}", Reviewer, Jurisdiction;
     "GET /cases/{jurisdiction}/{request}/original", Reviewer, Jurisdiction;
     "GET /cases/{jurisdiction}/{request}/original/{file}/{item}", Reviewer, Jurisdiction;
@@ -167,6 +168,7 @@ table! {
     /// The pages of a desk's console. The desk or the service for answers checks the conditions.
     DESK_PAGES = "Pages of a desk's console":
     "GET /", Clerk | Panel, Jurisdiction;
+    "GET /cases", Clerk, Jurisdiction;
     "GET /orders", Clerk, Always;
     "POST /orders", Clerk, Always;
     "GET /orders/{order}", Clerk, Always;

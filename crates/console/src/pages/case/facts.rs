@@ -13,6 +13,7 @@ use bailiwick_types::time::MICROS_PER_MINUTE;
 use bailiwick_types::{Name, Timestamp};
 
 use crate::moments;
+use crate::visit::Visit;
 use crate::words::arrival::arrival_words;
 use crate::words::{CaseWords, codes, words};
 
@@ -96,22 +97,28 @@ pub(in crate::pages) fn order(file: &CaseFile) -> Option<Order> {
 }
 
 /// Builds all sections of facts for a case.
-pub(in crate::pages) fn sections(language: Language, file: &CaseFile) -> Vec<Section> {
+pub(in crate::pages) fn sections(visit: &Visit, file: &CaseFile) -> Vec<Section> {
+    let language = visit.language;
     let w = &words(language).case;
     let order = order(file);
     let order = order.as_ref();
     let section = |id, heading, facts| Section { id, heading, facts };
     vec![
-        section("who", w.who, who(language, w, file, order)),
+        section("who", w.who, who(visit, w, file, order)),
         section("whom", w.whom, whom(language, w, file, order)),
         section("purpose", w.what_for, what_for(language, w, file, order)),
         section("records", w.which, which(language, w, file, order)),
     ]
 }
 
-fn who(language: Language, w: &CaseWords, file: &CaseFile, order: Option<&Order>) -> Vec<Fact> {
+fn who(visit: &Visit, w: &CaseWords, file: &CaseFile, order: Option<&Order>) -> Vec<Fact> {
+    let language = visit.language;
     let request = &file.request;
-    let authority = format!("{} ({})", request.authority, request.forum);
+    let authority = format!(
+        "{} ({})",
+        visit.console.authority(&request.authority),
+        request.forum
+    );
     let mut facts = vec![
         fact(w.authority, authority),
         fact(w.reference, request.reference.as_str()),
@@ -131,7 +138,7 @@ fn who(language: Language, w: &CaseWords, file: &CaseFile, order: Option<&Order>
     facts.push(fact(w.issued_by, codes::issuer(language, order.issuer)));
     if let Some(validator) = &order.validator {
         let kind = codes::issuer(language, validator.kind);
-        let by = format!("{} ({kind})", validator.authority);
+        let by = format!("{} ({kind})", visit.console.authority(&validator.authority));
         facts.push(fact(w.validated_by, by));
     }
     facts.push(fact(w.issued_at, instant(language, order.issued_at)));

@@ -4,6 +4,8 @@
 pub(super) mod facts;
 pub(super) mod findings;
 mod form;
+pub(super) mod head;
+pub(super) mod timeline;
 
 use askama::Template;
 use axum::http::StatusCode;
@@ -11,18 +13,17 @@ use axum::response::{IntoResponse, Redirect, Response};
 use bailiwick_answer::Language;
 use bailiwick_api::console::CaseFile;
 use bailiwick_api::desk::OfRequest;
-use bailiwick_envelope::ticket::TicketPriority;
-use bailiwick_service::clock;
-use bailiwick_types::RequestState;
 
-use super::sign::logged;
 use super::{Shell, page};
-use crate::moments;
 use crate::trouble::Trouble;
 use crate::visit::{Fields, OfCase, Visit};
+use crate::words::cases::case_words;
+use crate::words::errors::Explained;
 use crate::words::{codes, words};
 use facts::{Bar, Section, Value};
-use findings::{Event, ListedRequest, Policy};
+use findings::{ListedRequest, Policy};
+use head::Head;
+use timeline::{Event, timeline};
 
 pub(super) use form::{Answers, Form, Open, form};
 
@@ -30,19 +31,12 @@ pub(super) use form::{Answers, Form, Open, form};
 #[template(path = "case.html")]
 struct CasePage {
     shell: Shell,
-    /// The heading and text of the confirmation that is shown after the reviewer has signed.
-    logged: Option<[&'static str; 2]>,
-    authority: String,
-    reference: String,
-    state: codes::State,
-    is_emergency: bool,
-    due: Option<Due>,
-    /// A problem with the order: a heading, and the approver's message, which is in English.
-    warning: Option<(&'static str, String)>,
+    head: Head,
+    /// A problem with the order, under its heading.
+    warning: Option<(&'static str, Explained)>,
     sections: Vec<Section>,
     days: Vec<Bar>,
     policies: Vec<Policy>,
-    needed: Vec<String>,
     events: Vec<Event>,
     earlier: Vec<ListedRequest>,
     order: Option<OrderText>,
@@ -57,14 +51,6 @@ struct CasePage {
     form: Option<Form>,
 }
 
-/// The deadline for deciding on a request or answering the authority, formatted for display.
-pub(crate) struct Due {
-    pub(crate) label: &'static str,
-    pub(crate) instant: String,
-    pub(crate) text: String,
-    pub(crate) left: String,
-}
-
 /// The order as its authority wrote it.
 struct OrderText {
     /// The order's JSON text.
@@ -76,12 +62,19 @@ struct OrderText {
 /// `GET /cases/{jurisdiction}/{request}`: shows a case.
 pub(crate) async fn show(visit: Visit, OfCase(of): OfCase) -> Result<Response, Trouble> {
     let file: CaseFile = visit.read(&of).await?;
-    Ok(page(&case_page(&visit, &of, &file, None)))
+    let events = timeline(&visit, &of, &file).await;
+    Ok(page(&case_page(&visit, &of, &file, events, None)))
 }
 
 /// Shows the case's page again, with the missing input marked.
-pub(super) fn incomplete(visit: &Visit, of: &OfRequest, file: &CaseFile, open: &Open) -> Response {
-    let shown = page(&case_page(visit, of, file, Some(open)));
+pub(super) async fn incomplete(
+    visit: &Visit,
+    of: &OfRequest,
+    file: &CaseFile,
+    open: &Open,
+) -> Response {
+    let events = timeline(visit, of, file).await;
+    let shown = page(&case_page(visit, of, file, events, Some(open)));
     (StatusCode::UNPROCESSABLE_ENTITY, shown).into_response()
 }
 
@@ -100,9 +93,14 @@ pub(crate) async fn keep_answers(
     }
 }
 
-fn case_page(visit: &Visit, of: &OfRequest, file: &CaseFile, open: Option<&Open>) -> CasePage {
+fn case_page(
+    visit: &Visit,
+    of: &OfRequest,
+    file: &CaseFile,
+    events: Vec<Event>,
+    open: Option<&Open>,
+) -> CasePage {
     let language = visit.language;
-    let request = &file.request;
     let w = &words(language).case;
     let obstacle = obstacle(visit, file);
     let own = file.own.as_ref();
@@ -110,18 +108,12 @@ fn case_page(visit: &Visit, of: &OfRequest, file: &CaseFile, open: Option<&Open>
     let has_decided = file.now.obstacle.as_deref() == Some("decided");
     CasePage {
         shell: Shell::of(visit, w.title),
-        logged: logged(visit, of.request),
-        authority: visit.console.authority(&request.authority),
-        reference: request.reference.clone(),
-        state: codes::state_of(language, request.purpose, request.state),
-        is_emergency: is_emergency(file),
-        due: due(language, file),
+        head: Head::new(visit, file, None),
         warning: warning(language, file),
-        sections: facts::sections(language, file),
+        sections: facts::sections(visit, file),
         days: facts::bars(language, &file.days),
         policies: findings::policies(language, file),
-        needed: findings::needed(language, file),
-        events: findings::events(language, file),
+        events,
         earlier: findings::earlier(&visit.console, language, file),
         has_original: file
             .order
@@ -159,43 +151,19 @@ fn obstacle(visit: &Visit, file: &CaseFile) -> Option<&'static str> {
     }
 }
 
-/// Returns whether the order is an emergency order, which means that a life is in danger.
-pub(crate) fn is_emergency(file: &CaseFile) -> bool {
-    let case = file.request.case.as_ref();
-    case.is_some_and(|case| case.priority == TicketPriority::Emergency.as_str())
-}
-
-/// Returns the legal deadline, or `None` if the authority is not known to be waiting for an answer.
-pub(crate) fn due(language: Language, file: &CaseFile) -> Option<Due> {
-    let request = &file.request;
-    let due = request
-        .case
-        .as_ref()
-        .and_then(|case| case.due)
-        .map_or(request.lapses, |due| due.min(request.lapses))
-        .0;
-    let is_waiting = request.state.is_open()
-        || request.state == RequestState::Disclosed
-        || request.unsent == Some(true);
-    let w = words(language);
-    is_waiting.then(|| Due {
-        label: if request.state.is_pending() {
-            w.case.due
-        } else {
-            w.desk.answer_due
-        },
-        instant: due.to_string(),
-        text: moments::at(language, due),
-        left: moments::left(language, due, clock::now()),
-    })
-}
-
-fn warning(language: Language, file: &CaseFile) -> Option<(&'static str, String)> {
+fn warning(language: Language, file: &CaseFile) -> Option<(&'static str, Explained)> {
     let w = &words(language).case;
+    let advice = case_words(language);
     let refusal = file.order.as_ref().and_then(|order| order.refusal.as_ref());
     match (&file.order_fault, refusal) {
-        (_, Some(reason)) => Some((w.other_order, reason.clone())),
-        (Some(reason), None) => Some((w.order_fault, reason.clone())),
+        (_, Some(reason)) => Some((
+            w.other_order,
+            Explained::with_detail(advice.other_order, reason),
+        )),
+        (Some(reason), None) => Some((
+            w.order_fault,
+            Explained::with_detail(advice.unreadable_order, reason),
+        )),
         (None, None) => None,
     }
 }
@@ -224,6 +192,10 @@ mod tests {
         let page = world.get(CASE, &world.cookie()).await.text;
         for (question, answer) in [
             ("who asks", "<dd>amtsgericht-berlin (DE)</dd>"),
+            (
+                "in words",
+                "amtsgericht-berlin asks for the IP addresses of account-4711. The period runs from 20 Nov 2026, 18:00 UTC",
+            ),
             ("by which law", "<dd>Regulation (EU) 2023/1543</dd>"),
             ("by which order", "<dd>European Production Order</dd>"),
             ("about whom", "<dd>account-4711</dd>"),
@@ -234,11 +206,11 @@ mod tests {
             ("which rule is open", "For you to judge</b>"),
             (
                 "who objects, and why",
-                "<b>ben (Workflow committee, seat 2)</b>: refused: it asks for too much",
+                "<b>ben (Workflow committee, seat 2)</b> refused: it asks for too much",
             ),
             (
                 "what is missing",
-                "Workflow committee: 2 more approvals needed.",
+                "Workflow committee: 2 more approvals needed",
             ),
             ("who asked before", r#"href="/cases/FR/0909"#),
         ] {

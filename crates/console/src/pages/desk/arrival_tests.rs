@@ -215,8 +215,8 @@ async fn an_order_that_asks_for_too_much_has_one_verdict_with_the_limit() {
         &page,
         &[
             arrival_words(Language::English).would_fail,
-            "Refused</b> The period is longer than the policy allows.",
-            "days; the limit is 182.5",
+            "Would be refused</b> The period is longer than the policy allows. It covers",
+            "days, and the limit is 182.5 days.",
         ],
     );
     assert!(!page.text.contains("This order can be entered"));

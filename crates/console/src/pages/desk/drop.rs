@@ -24,6 +24,7 @@ use crate::pages::{Shell, page};
 use crate::trouble::Trouble;
 use crate::visit::{Visit, parsed};
 use crate::words::arrival::arrival_words;
+use crate::words::errors::{self, Explained};
 use crate::words::words;
 
 #[derive(Template)]
@@ -32,7 +33,7 @@ struct DropPage {
     shell: Shell,
     tabs: Vec<Tab>,
     text: &'static str,
-    problem: Option<String>,
+    problem: Option<Explained>,
     /// The advice to show if the file withdraws an earlier order.
     withdrawal: Option<&'static str>,
     replaced: Option<OfRequest>,
@@ -45,7 +46,7 @@ pub(crate) struct Replacing {
     request: Option<RequestId>,
 }
 
-fn drop_page(visit: &Visit, replaced: Option<OfRequest>, problem: Option<String>) -> DropPage {
+fn drop_page(visit: &Visit, replaced: Option<OfRequest>, problem: Option<Explained>) -> DropPage {
     let w = &words(visit.language).desk;
     DropPage {
         shell: Shell::of(visit, w.orders),
@@ -79,7 +80,7 @@ pub(crate) async fn read(
 ) -> Result<Response, Trouble> {
     let sent = receive(form).await?;
     let replaced = replaced(&sent.fields)?;
-    let unreadable = |problem: String| {
+    let unreadable = |problem: Explained| {
         let shown = page(&drop_page(&visit, replaced, Some(problem)));
         Ok((StatusCode::UNPROCESSABLE_ENTITY, shown).into_response())
     };
@@ -88,14 +89,7 @@ pub(crate) async fn read(
         .into_iter()
         .partition(|file| is_form(file, FOUND));
     if files.is_empty() {
-        return unreadable(
-            if found.is_empty() {
-                "the file is empty"
-            } else {
-                "it says what a search has found: drop the order with it"
-            }
-            .to_owned(),
-        );
+        return unreadable(errors::no_order(visit.language, !found.is_empty()));
     }
     let received_at = sent.fields.get("received_at").filter(|at| !at.is_empty());
     let received_at = received_at.map(|at| typed_instant(at)).transpose()?;
@@ -112,14 +106,14 @@ pub(crate) async fn read(
                 ..drop_page(&visit, None, None)
             }));
         }
-        Err(error) => return unreadable(error.to_string()),
+        Err(error) => return unreadable(errors::of_file(visit.language, &error)),
     };
     let mut draft = OrderDraft::clone(&*arrival::load(&visit, id).await?);
     draft.found = Arc::default();
     if let Some(Ok((order, _))) = draft.stand().order {
         match found.iter().map(|file| read_found(file, &order)).collect() {
             Ok(found) => draft.found = Arc::new(found),
-            Err(error) => return unreadable(ReadError::to_string(&error)),
+            Err(error) => return unreadable(errors::of_file(visit.language, &error)),
         }
     }
     draft.replaces = match replaced {

@@ -23,11 +23,13 @@ use super::found::{FoundIn, about_found, choices};
 use super::order::place_lines;
 use super::{Here, Tab, tabs};
 use crate::pages::case::facts::found;
+use crate::pages::standing::{Reader, Standing};
 use crate::pages::{Shell, page};
 use crate::trouble::Trouble;
 use crate::visit::{Fields, InAddress, Visit, parsed};
 use crate::words::desk::tables;
-use crate::words::{codes, troubles, words};
+use crate::words::errors::Explained;
+use crate::words::{troubles, words};
 
 /// The default limit on the number of records that a request may disclose. It matches the intake
 /// desk's default.
@@ -296,8 +298,8 @@ pub(super) struct Entered {
     pub(super) jurisdiction: String,
     pub(super) colour: &'static str,
     pub(super) lines: Vec<String>,
-    /// The desk's error message, which is in English.
-    pub(super) reason: Option<String>,
+    /// The explanation of why the order was not entered.
+    pub(super) reason: Option<Explained>,
     pub(super) link: Option<String>,
     /// Whether the request is new, rather than one that was entered earlier.
     pub(super) is_new: bool,
@@ -381,7 +383,8 @@ fn done(visit: &Visit, detail: &RequestDetail) -> Entered {
     let language = visit.language;
     let all = words(visit.language);
     let w = &all.desk;
-    let state = codes::state_of(language, detail.purpose, detail.state);
+    let standing = Standing::of(&Reader::new(visit, None), detail);
+    let state = &standing.state;
     let records = found(language, detail);
     let is_search = detail.purpose == Purpose::Search;
     let before = match detail.entered_by == visit.person {
@@ -406,7 +409,7 @@ fn done(visit: &Visit, detail: &RequestDetail) -> Entered {
     Entered {
         is_new: before.is_none(),
         jurisdiction: detail.jurisdiction.to_string(),
-        colour: "done",
+        colour: standing.banner(),
         lines: first
             .into_iter()
             .chain(is_search.then(|| w.search_hint.to_owned()))
@@ -422,15 +425,11 @@ fn done(visit: &Visit, detail: &RequestDetail) -> Entered {
 pub(super) fn not_done(visit: &Visit, code: Jurisdiction, trouble: Trouble) -> Entered {
     let (_, why) = troubles::of_page(visit.language, &trouble, &visit.console.config.origin);
     let w = &words(visit.language).desk;
-    let (line, reason) = match trouble {
-        Trouble::Refused { error, .. } => (w.refused.to_owned(), Some(error.to_string())),
-        _ => (why, None),
-    };
     Entered {
         jurisdiction: code.to_string(),
         colour: "problem",
-        lines: vec![w.not_entered.to_owned(), line],
-        reason,
+        lines: vec![w.not_entered.to_owned()],
+        reason: Some(why),
         link: None,
         is_new: false,
     }

@@ -15,16 +15,15 @@ use super::preservation;
 use crate::capitalised;
 use crate::pages::case::facts::NOT_LISTED;
 use crate::words::arrival::arrival_words;
-use crate::words::codes;
+use crate::words::cases::case_words;
 use crate::words::desk::tables;
+use crate::words::{codes, errors};
 
 /// The data for one form field, as `templates/desk/field.html` renders it.
 pub(super) struct Field {
     pub(super) name: String,
     pub(super) label: &'static str,
     pub(super) hint: String,
-    /// Whether the hint is in English regardless of the page's language.
-    pub(super) is_english: bool,
     /// The `type` attribute of the HTML `input`.
     pub(super) kind: &'static str,
     pub(super) value: String,
@@ -67,7 +66,6 @@ impl Field {
             name: name.to_owned(),
             label,
             hint: hint.to_owned(),
-            is_english: false,
             kind,
             value,
             options: Vec::new(),
@@ -328,7 +326,7 @@ impl OrderForm<'_> {
         };
         let wrong = self.stand.wrong.iter().find(|(name, _)| name == key);
         let mut field = Field {
-            error: wrong.map(|(_, reason)| reason.clone()),
+            error: wrong.map(|_| errors::of_field(language, key).to_owned()),
             ..Field::typed(key, (label, hint), ("text", String::new()))
         };
         let choice =
@@ -370,8 +368,10 @@ impl OrderForm<'_> {
         }
         if let Some(why) = assumption {
             // The file parser gives its reasons in English only.
-            field.hint = why.to_owned();
-            field.is_english = true;
+            field.hint = match language {
+                Language::English => capitalised(&format!("{why}.")),
+                _ => case_words(language).assumed.to_owned(),
+            };
         }
         Some(field)
     }

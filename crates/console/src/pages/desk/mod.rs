@@ -14,7 +14,6 @@
 mod arrival;
 mod draft;
 mod drop;
-mod duty;
 mod entry;
 mod fields;
 mod find_order;
@@ -47,10 +46,10 @@ use axum::routing::{get, post};
 
 pub(crate) use draft::OrderDraft;
 
+use super::navigation::{self, Tab};
 use super::{case, original, sign, signed_answers};
 use crate::Console;
 use crate::visit::Visit;
-use crate::words::words;
 
 /// Returns the routes of an intake desk's console.
 pub(crate) fn routes() -> Router<Arc<Console>> {
@@ -86,13 +85,6 @@ pub(crate) fn routes() -> Router<Arc<Console>> {
         .route("/packages/{request}", get(packages::take))
 }
 
-/// A navigation tab that links to one of the pages.
-struct Tab {
-    link: String,
-    text: &'static str,
-    is_here: bool,
-}
-
 /// The navigation tab that is currently selected.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Here {
@@ -104,26 +96,11 @@ enum Here {
 
 /// Builds the navigation tabs.
 fn tabs(visit: &Visit, here: Here) -> Vec<Tab> {
-    let console = &visit.console;
-    let w = &words(visit.language).desk;
-    let tab = |of: Here, path: &str, text| Tab {
-        link: console.address(path),
-        text,
-        is_here: of == here,
+    let path = match here {
+        Here::Tasks => "/",
+        Here::Panel => "/?show=panel",
+        Here::Orders => "/orders",
+        Here::Packages => "/packages",
     };
-    let panel = format!("{}?show=panel", console.address("/"));
-    let mut tabs = vec![
-        tab(Here::Tasks, "/", w.tasks),
-        Tab {
-            link: panel,
-            ..tab(Here::Panel, "/", w.panel)
-        },
-    ];
-    if visit.is_clerk() {
-        tabs.push(tab(Here::Orders, "/orders", w.orders));
-    }
-    if visit.is_clerk() && console.packages.is_some() {
-        tabs.push(tab(Here::Packages, "/packages", w.answers));
-    }
-    tabs
+    navigation::tabs(visit, path)
 }

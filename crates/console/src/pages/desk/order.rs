@@ -30,6 +30,7 @@ use crate::trouble::Trouble;
 use crate::visit::{Fields, InAddress, Visit};
 use crate::words::arrival::arrival_words;
 use crate::words::desk::DeskWords;
+use crate::words::errors::{self, Explained};
 use crate::words::words;
 
 /// The HTTP status with which the desk rejects an invalid order.
@@ -63,8 +64,10 @@ struct OrderPage {
 /// A problem that must be fixed before the order can be entered.
 struct Problem {
     text: String,
-    /// The desk's error message, which is in English.
-    reason: Option<String>,
+    /// The desk's or the parser's own message, in English.
+    detail: Option<String>,
+    /// A command that solves the problem.
+    command: Option<String>,
     /// Whether the clerk can fix this problem with the order in the form on the order's page.
     is_typed: bool,
 }
@@ -72,16 +75,17 @@ struct Problem {
 fn problem(text: impl Into<String>) -> Problem {
     Problem {
         text: text.into(),
-        reason: None,
+        detail: None,
+        command: None,
         is_typed: false,
     }
 }
 
-/// Builds the notice that the intake desk rejects an order, with the desk's message.
-fn refused(w: &DeskWords, reason: String) -> Problem {
+/// Builds the notice that an order is rejected.
+fn refused(explained: Explained) -> Problem {
     Problem {
-        reason: Some(reason),
-        ..problem(w.refused)
+        detail: explained.detail,
+        ..problem(explained.text)
     }
 }
 
@@ -99,8 +103,8 @@ enum Evidence {
     CallBack,
     /// There is no evidence of the order's authenticity that the policy accepts.
     Missing,
-    /// The desk rejects the order, with this message.
-    Refused(String),
+    /// The desk rejects the order, for this reason.
+    Refused(Explained),
 }
 
 impl Evidence {
@@ -190,7 +194,7 @@ pub(crate) async fn show(
     let would_fail = rules
         .iter()
         .flat_map(|tried| &tried.objections)
-        .any(|one| one.evidence.is_some());
+        .any(|one| one.refuses);
     Ok(page(&OrderPage {
         headline: headline(&visit, &draft, &facts, &stand),
         ready: match evidence {
@@ -239,14 +243,14 @@ async fn people(
     let w = &words(visit.language).desk;
     let people = match found::people(visit, draft).await {
         Err(Trouble::Refused { status, error }) if status == INVALID_ORDER_STATUS => {
-            problems.push(refused(w, error.to_string()));
+            problems.push(refused(errors::explain(visit.language, &error)));
             return Ok(Vec::new());
         }
         people => people?,
     };
     if !people.is_empty() && !people.iter().any(FoundIn::has_people) {
         problems.extend(found::letter_commands(draft).map(|command| Problem {
-            reason: Some(command),
+            command: Some(command),
             ..problem(w.nobody_found)
         }));
     }
@@ -273,9 +277,10 @@ async fn evidence(
             Ok((Evidence::without_signature(draft, order), summary.search))
         }
         (Ok(summary), _) => Ok((Evidence::Missing, summary.search)),
-        (Err(Trouble::Refused { status, error }), _) if status == INVALID_ORDER_STATUS => {
-            Ok((Evidence::Refused(error.to_string()), Vec::new()))
-        }
+        (Err(Trouble::Refused { status, error }), _) if status == INVALID_ORDER_STATUS => Ok((
+            Evidence::Refused(errors::explain(visit.language, &error)),
+            Vec::new(),
+        )),
         (Err(trouble), _) => Err(trouble),
     }
 }
@@ -289,12 +294,12 @@ fn problems(
 ) -> Vec<Problem> {
     let w = &words(visit.language).desk;
     if let Evidence::Refused(reason) = evidence {
-        return vec![refused(w, reason.clone())];
+        return vec![refused(reason.clone())];
     }
     let missing = draft.missing(stand);
     match &stand.order {
         Some(Ok((order, _))) => problems_of(visit, draft, order, evidence),
-        Some(Err(refusal)) => vec![refused(w, refusal.to_string())],
+        Some(Err(refusal)) => vec![refused(errors::of_order(visit.language, refusal))],
         None => {
             let is_typed = |field: &str| field != "documents";
             let open = missing.iter().filter(|one| is_typed(one.field)).count();

@@ -11,7 +11,6 @@ use bailiwick_api::desk::{EnteredRequest, TaskList};
 use bailiwick_api::packages::{PackageLine, PackageList, ToOpen};
 use bailiwick_types::RequestId;
 
-use super::tasks::link;
 use super::upload::{is_form, receive};
 use super::{Here, Tab, tabs};
 use crate::Console;
@@ -101,7 +100,7 @@ fn row(console: &Console, language: Language, line: &PackageLine) -> Row {
 
 fn unsent(visit: &Visit, entered: &EnteredRequest) -> Unsent {
     Unsent {
-        link: link(visit, entered.jurisdiction, entered.request),
+        link: visit.case_link(entered.jurisdiction, entered.request),
         due: instant(visit.language, entered.due.unwrap_or(entered.lapses).0),
         is_emergency: entered.emergency == Some(true),
     }

@@ -53,19 +53,6 @@ pub(super) fn signed_answers(
         .filter(|_| is_signed)
 }
 
-/// Returns whether the visitor has decided on a request for the panel. Returns `None` if they have
-/// no seat, or entered the request themselves.
-pub(super) fn has_decided(
-    visit: &Visit,
-    detail: &RequestDetail,
-    signer: &SignerDetail,
-) -> Option<bool> {
-    signer
-        .seat
-        .filter(|_| detail.entered_by != visit.person)
-        .map(|seat| is_decided(detail, seat))
-}
-
 /// Returns the visitor's seat on the panel, if they can decide on the request now.
 fn open_seat(visit: &Visit, detail: &RequestDetail, signer: &SignerDetail) -> Option<Slot> {
     let is_open = signer.ready
@@ -190,7 +177,7 @@ mod tests {
         // The member's start page links to the request, and the request's page says how to see the
         // order.
         let hers = "Decide whether the request goes on";
-        let clerks = "Have the rights panel";
+        let clerks = "Decision of the rights panel";
         for path in ["/", "/?show=panel"] {
             let list = world.get(path, &ada).await.text;
             assert!(list.contains(hers) && list.contains(REQUEST), "{list}");

@@ -13,6 +13,7 @@ use super::{arrival, lists};
 use crate::trouble::Trouble;
 use crate::visit::{InAddress, Visit, parsed};
 use crate::words::arrival::arrival_words;
+use crate::words::errors::Explained;
 
 /// The fields that an order needs if it only asks for records to be preserved.
 pub(super) const FIELDS: [&str; 7] = [
@@ -119,8 +120,12 @@ fn done(visit: &Visit, code: Jurisdiction, hold: &HoldDetail) -> Entered {
             }
             .to_owned(),
         ],
-        reason: has_records
-            .then(|| format!("bailiwick hold agree {} --jurisdiction {code}", hold.id)),
+        reason: has_records.then(|| {
+            Explained::plain(format!(
+                "bailiwick hold agree {} --jurisdiction {code}",
+                hold.id
+            ))
+        }),
         link: None,
         is_new: true,
     }
@@ -131,7 +136,9 @@ fn done_before(visit: &Visit, code: Jurisdiction) -> Entered {
         jurisdiction: code.to_string(),
         colour: "done",
         lines: vec![arrival_words(visit.language).preserved_before.to_owned()],
-        reason: Some(format!("bailiwick hold list --jurisdiction {code}")),
+        reason: Some(Explained::plain(format!(
+            "bailiwick hold list --jurisdiction {code}"
+        ))),
         link: None,
         is_new: false,
     }

@@ -12,40 +12,38 @@ use bailiwick_api::desk::{
     KeptOrder, OfRequest, RequestDetail, SignerDetail, TaskKind, Withdrawal,
 };
 use bailiwick_envelope::order::attachments_digest;
-use bailiwick_envelope::request::Purpose;
-use bailiwick_policy::{Order, RuleId};
-use bailiwick_service::clock;
+use bailiwick_policy::Order;
 use bailiwick_types::RequestState;
 use serde::Deserialize;
 
-use super::duty::Duty;
 use super::objections::{self, Objection};
-use super::panel::{has_decided, panel_form, signed_answers};
+use super::panel::{panel_form, signed_answers};
+use super::rules::{self, Objected};
 use super::signer::signer;
 use super::statement::{StateForm, facts_in, facts_of, state_form};
-use crate::pages::case::facts::{Section, Value, instant, order, sections};
-use crate::pages::case::findings::{Event, events, needed};
-use crate::pages::case::{Due, Form, Open, due, is_emergency};
-use crate::pages::sign::logged;
+use crate::moments;
+use crate::pages::case::facts::{Section, order, sections};
+use crate::pages::case::head::Head;
+use crate::pages::case::timeline::{Event, timeline};
+use crate::pages::case::{Form, Open};
+use crate::pages::standing::{Due, Duty, NextStep, open_rules};
 use crate::pages::{Shell, page};
 use crate::trouble::Trouble;
 use crate::visit::{Fields, OfCase, Visit};
+use crate::words::cases::{case_words, how_to_open};
 use crate::words::desk::tables;
-use crate::words::{codes, words};
+use crate::words::words;
 
 #[derive(Template)]
 #[template(path = "desk/request.html")]
 struct RequestPage {
     shell: Shell,
-    /// The heading and text of the confirmation that is shown after the visitor has signed.
-    logged: Option<[&'static str; 2]>,
-    authority: String,
-    reference: String,
-    state: codes::State,
-    is_emergency: bool,
-    due: Option<Due>,
-    steps: Vec<Step>,
-    needed: Vec<String>,
+    head: Head,
+    /// The visitor's own next steps, and those of other people, each under its heading.
+    steps: Vec<(&'static str, Vec<Step>)>,
+    has_own_step: bool,
+    /// The rules that the approvers cited against the order.
+    failed: Vec<Objected>,
     sections: Vec<Section>,
     has_original: bool,
     events: Vec<Event>,
@@ -61,9 +59,8 @@ struct RequestPage {
     has_letter: bool,
     /// Whether a person can record that the authority has been answered.
     can_mark_sent: bool,
-    /// Whether the approvers refused the request because of how it was entered, rather than because
-    /// of the order.
-    is_wrongly_entered: bool,
+    /// The name of a task that needs no reply to the authority, and can be marked as done.
+    to_mark_done: Option<&'static str>,
     is_european: bool,
     /// Whether the visitor can withdraw or replace the request.
     is_open: bool,
@@ -77,7 +74,8 @@ struct RequestPage {
 #[derive(Default)]
 struct Step {
     task: &'static str,
-    by: Option<Value>,
+    in_charge: String,
+    due: Option<Due>,
     how: String,
     /// The form with which the user signs a statement that this step towards answering the request,
     /// such as a call-back, is done.
@@ -94,11 +92,9 @@ struct Step {
 pub(crate) async fn show(visit: Visit, OfCase(of): OfCase) -> Result<Response, Trouble> {
     let detail: RequestDetail = visit.read(&of).await?;
     let signer = signer(&visit, of.jurisdiction).await?;
-    let mut file = with_order(&visit, &of, detail).await?;
-    Ok(page(&RequestPage {
-        objections: objections::read(&visit, &of, &mut file).await?,
-        ..request_page(&visit, &of, file, &signer, None)
-    }))
+    Ok(page(
+        &request_page(&visit, &of, detail, &signer, None).await?,
+    ))
 }
 
 /// Shows the request's page again, with the input marked that a panel member has yet to give.
@@ -109,11 +105,7 @@ pub(super) async fn incomplete(
     signer: &SignerDetail,
     open: &Open,
 ) -> Result<Response, Trouble> {
-    let mut file = with_order(visit, of, detail).await?;
-    let shown = page(&RequestPage {
-        objections: objections::read(visit, of, &mut file).await?,
-        ..request_page(visit, of, file, signer, Some(open))
-    });
+    let shown = page(&request_page(visit, of, detail, signer, Some(open)).await?);
     Ok((StatusCode::UNPROCESSABLE_ENTITY, shown).into_response())
 }
 
@@ -142,94 +134,79 @@ async fn with_order(
     Ok(file)
 }
 
-fn request_page(
+async fn request_page(
     visit: &Visit,
     of: &OfRequest,
-    file: CaseFile,
+    detail: RequestDetail,
     signer: &SignerDetail,
     open: Option<&Open>,
-) -> RequestPage {
-    let language = visit.language;
-    let state = file.request.state;
+) -> Result<RequestPage, Trouble> {
+    let mut file = with_order(visit, of, detail).await?;
+    let objections = objections::read(visit, of, &mut file).await?;
+    let events = timeline(visit, of, &file).await;
+    let failed = rules::cited(visit, &file).await;
+
+    let w = case_words(visit.language);
     let detail = &file.request;
+    let state = detail.state;
     let instrument = detail.case.as_ref().map(|case| &case.instrument);
     let replace = format!(
         "/orders?jurisdiction={}&request={}",
         of.jurisdiction, of.request
     );
-    let can_open = matches!(
-        state,
-        RequestState::Approved | RequestState::Releasing | RequestState::Disclosed
-    );
-    let is_search = detail.purpose == Purpose::Search;
     let is_clerk = visit.is_clerk();
-    let has_answer = is_clerk && can_open && !is_search && visit.console.packages.is_some();
-    let is_wrongly_entered = detail.wrongly_entered == Some(true);
-    let can_be_opened = state == RequestState::Disclosed && clock::now() < detail.lapses.0;
-    let can_mark_sent = is_clerk
-        && detail.unsent == Some(true)
-        && !state.is_open()
-        && !can_be_opened
-        && !is_wrongly_entered;
-    let duty = match Duty::of_request(visit, detail) {
-        // While the approvers are still releasing their shares, the request's page already tells
-        // the clerk to open the records or run the search.
-        None if has_answer => Some(Duty::Open),
-        None if is_clerk && can_open && is_search => Some(Duty::Find),
-        duty => duty,
-    };
+    let head = Head::new(visit, &file, signer.seat);
+    let standing = &head.standing;
     let panel = panel_form(visit, detail, signer, open);
-    RequestPage {
-        shell: Shell::of(visit, words(language).desk.tasks),
-        logged: logged(visit, of.request),
-        authority: visit.console.authority(&detail.authority),
-        reference: detail.reference.clone(),
-        state: codes::state_of(language, detail.purpose, labelled_state(detail)),
-        is_emergency: is_emergency(&file),
-        due: due(language, &file),
-        can_mark_sent,
-        steps: duty
-            .map(|duty| step_of(language, duty, detail))
-            .into_iter()
-            .chain(steps(visit, detail, signer, panel.is_some()))
-            .collect(),
-        needed: needed(language, &file),
+    let steps = |are_yours: bool| -> Vec<Step> {
+        let chosen = standing.steps.iter();
+        chosen
+            .filter(|next| next.is_yours == are_yours)
+            .map(|next| step(visit, detail, signer, (next, panel.is_some())))
+            .collect()
+    };
+    let steps = vec![(w.your_step, steps(true)), (w.waiting, steps(false))];
+    let needs_no_reply = |next: &&NextStep| match next.duty {
+        Duty::EnterAgain | Duty::Missed => true,
+        Duty::Find => state != RequestState::Disclosed,
+        _ => false,
+    };
+    let to_mark_done = standing
+        .steps
+        .iter()
+        .filter(|next| next.is_yours)
+        .find(needs_no_reply)
+        .map(|next| next.name);
+    Ok(RequestPage {
+        shell: Shell::of(visit, words(visit.language).case.title),
+        has_own_step: standing.steps.iter().any(|next| next.is_yours),
+        to_mark_done,
+        steps,
+        failed,
         has_original: order(&file).is_some_and(|order| order.documents != attachments_digest(&[])),
-        sections: sections(language, &file)
+        sections: sections(visit, &file)
             .into_iter()
             .filter(|section| section.id != "whom" || file.order.is_some())
             .collect(),
-        events: events(language, &file),
-        objections: Vec::new(),
+        events,
+        objections,
         panel,
         signed_answers: signed_answers(visit, detail, signer),
         replace: visit.console.address(&replace),
-        has_answer,
+        has_answer: standing.asks(Duty::Open),
         has_letter: match state {
             _ if !is_clerk => false,
-            RequestState::Refused => !is_wrongly_entered,
+            RequestState::Refused => detail.wrongly_entered != Some(true),
             RequestState::NoData | RequestState::Lapsed => true,
             RequestState::Incomplete => is_asked(detail),
             _ => false,
         },
-        is_wrongly_entered: is_clerk && is_wrongly_entered,
+        can_mark_sent: standing.asks(Duty::Send) || standing.asks(Duty::Task(TaskKind::Letter)),
         is_european: instrument.is_some_and(|name| Certificate::of(name).is_some()),
         is_open: is_clerk && state.is_open(),
         stating: state_form(visit, detail, signer, &facts_in(detail)),
-    }
-}
-
-/// Returns the request state whose name is displayed for a request. A search that the vaults
-/// refused because there were no records that it could examine is displayed as not searched.
-fn labelled_state(detail: &RequestDetail) -> RequestState {
-    if detail.purpose == Purpose::Search
-        && detail.state == RequestState::Refused
-        && detail.count == 0
-    {
-        RequestState::NoData
-    } else {
-        detail.state
-    }
+        head,
+    })
 }
 
 /// Wraps a request in the `CaseFile` that the reviewers' pages use. The fields that only an
@@ -250,32 +227,47 @@ fn as_case(request: RequestDetail) -> CaseFile {
     }
 }
 
-/// Builds the instructions on a request's page for what the clerk must do next.
-fn step_of(language: Language, duty: Duty, detail: &RequestDetail) -> Step {
+/// Adds the instructions and forms to one of a request's next steps. `decides` is true if the page
+/// already shows the user the rights panel's decision form.
+fn step(
+    visit: &Visit,
+    detail: &RequestDetail,
+    signer: &SignerDetail,
+    (next, decides): (&NextStep, bool),
+) -> Step {
+    let language = visit.language;
     let w = &words(language).desk;
-    let how = match duty {
-        Duty::Open => return to_open(language, detail),
-        Duty::Find => return to_find(language, detail),
-        Duty::Send => w.send_answer_hint,
-        Duty::Letter => tables::how(language, TaskKind::Letter),
-        Duty::EnterAgain => w.enter_again_hint,
-    };
-    Step {
-        task: duty.name(language),
+    let told = |how: &str| Step {
         how: how.to_owned(),
         ..Step::default()
-    }
-}
-
-/// Builds the instructions on a request's page for opening its records. Approvers may still be
-/// releasing their shares, and release none after the request expires.
-fn to_open(language: Language, detail: &RequestDetail) -> Step {
-    let is_ready = detail.state == RequestState::Disclosed;
+    };
+    let instructions = match next.duty {
+        Duty::Task(TaskKind::Panel) => to_do(visit, detail, signer, TaskKind::Panel, ""),
+        Duty::Decided => told(tables::panel_how(language, true)),
+        _ if !next.is_yours => Step::default(),
+        Duty::Decide => Step {
+            commands: commands(visit, detail, signer, TaskKind::Panel).filter(|_| !decides),
+            ..told(tables::panel_how(language, false))
+        },
+        Duty::Task(kind) => to_do(visit, detail, signer, kind, &next.awaited),
+        Duty::Open => told(&how_to_open(
+            language,
+            &moments::at(language, detail.lapses.0),
+        )),
+        Duty::Find => to_find(language, detail),
+        Duty::Send => told(w.send_answer_hint),
+        Duty::EnterAgain => told(w.enter_again_hint),
+        Duty::Missed => told(case_words(language).missed_hint),
+        Duty::Findings => told(w.findings_hint),
+        Duty::Check | Duty::Approve(..) | Duty::Release | Duty::Recipient | Duty::Notice => {
+            Step::default()
+        }
+    };
     Step {
-        task: Duty::Open.name(language),
-        by: Some(instant(language, detail.lapses.0)),
-        how: tables::how_to_open(language, is_ready).to_owned(),
-        ..Step::default()
+        task: next.name,
+        in_charge: next.in_charge.clone(),
+        due: next.due.clone(),
+        ..instructions
     }
 }
 
@@ -289,8 +281,6 @@ fn to_find(language: Language, detail: &RequestDetail) -> Step {
     let is_made = matches!(detail.state, RequestState::Delivered | RequestState::Closed);
     let hint = if is_made { w.found_hint } else { w.find_hint };
     Step {
-        task: Duty::Find.name(language),
-        by: (!is_made).then(|| instant(language, detail.lapses.0)),
         how: hint.to_owned(),
         commands: (!is_made).then(|| (w.by_recipient, vec![command])),
         takes_found: true,
@@ -298,91 +288,64 @@ fn to_find(language: Language, detail: &RequestDetail) -> Step {
     }
 }
 
-/// Returns the rules under which approvers found the request incomplete.
-fn open_rules(detail: &RequestDetail) -> impl Iterator<Item = RuleId> {
-    detail
-        .case
-        .iter()
-        .flat_map(|case| &case.assessments)
-        .filter(|said| said.disposition == "incomplete")
-        .filter_map(|said| said.rule.as_ref()?.parse::<RuleId>().ok())
-}
-
 /// Returns whether the authority can supply missing information, so that a letter can ask for it.
 fn is_asked(detail: &RequestDetail) -> bool {
     open_rules(detail).any(|rule| question(rule as u8, Language::English).is_some())
 }
 
-/// Returns whether the request is incomplete because the clerk left a finding unanswered. The
-/// authority then has nothing to correct.
-fn lacks_findings(detail: &RequestDetail) -> bool {
-    detail.state == RequestState::Incomplete
-        && open_rules(detail).any(|rule| rule.finding().is_some())
+/// Builds the instructions for a call, letter or notification. `awaited` is the line of the
+/// request's `waits_for` that asks for it.
+fn to_do(
+    visit: &Visit,
+    detail: &RequestDetail,
+    signer: &SignerDetail,
+    kind: TaskKind,
+    awaited: &str,
+) -> Step {
+    let calls = matches!(
+        kind,
+        TaskKind::CallBack | TaskKind::Correction | TaskKind::Signature
+    );
+    let contact = detail.contact.as_deref().filter(|_| calls);
+    let how = tables::how(visit.language, kind);
+    let stating = state_form(visit, detail, signer, facts_of(kind, awaited));
+    // Only the clerk who entered the request can sign its transcription, and only a different
+    // person can make the call-back.
+    let is_own = detail.entered_by == visit.person;
+    let is_for_others = match kind {
+        TaskKind::Transcription => !is_own,
+        TaskKind::CallBack => is_own,
+        _ => false,
+    };
+    Step {
+        how: match contact.map(words(visit.language).desk.call) {
+            Some(call) => format!("{call} {how}"),
+            None => how.to_owned(),
+        },
+        commands: commands(visit, detail, signer, kind)
+            .filter(|_| stating.is_none() && !is_for_others),
+        stating,
+        ..Step::default()
+    }
 }
 
-/// Lists what people outside the committees must do before a request can proceed. `decides` is true
-/// if the page already shows the user the rights panel's decision form.
-fn steps(visit: &Visit, detail: &RequestDetail, signer: &SignerDetail, decides: bool) -> Vec<Step> {
-    let language = visit.language;
+/// Returns the commands with which a person signs the result of a task with a key file, after a
+/// sentence that says why they are needed.
+fn commands(
+    visit: &Visit,
+    detail: &RequestDetail,
+    signer: &SignerDetail,
+    kind: TaskKind,
+) -> Option<(&'static str, Vec<String>)> {
     let w = &words(visit.language).desk;
     let of = format!("{} --jurisdiction {}", detail.id, detail.jurisdiction);
-    let contact = detail.contact.as_deref();
-    let by_command = if signer.ready {
+    let why = if signer.ready {
         w.by_file
     } else {
         w.by_file_yet
     };
-    let step = |waits_for: &String| {
-        let (kind, by) = TaskKind::awaited(waits_for)?;
-        if kind == TaskKind::Correction && lacks_findings(detail) {
-            return Some(Step {
-                task: w.findings,
-                by: by.map(|by| instant(language, by.0)),
-                how: w.findings_hint.to_owned(),
-                ..Step::default()
-            });
-        }
-        let calls = matches!(
-            kind,
-            TaskKind::CallBack | TaskKind::Correction | TaskKind::Signature
-        );
-        let call = contact.filter(|_| calls).map(w.call);
-        let how = tables::how(language, kind);
-        let stating = state_form(visit, detail, signer, facts_of(kind, waits_for));
-        let commands = tables::commands(kind, &of);
-        if kind == TaskKind::Panel
-            && let Some(is_done) = has_decided(visit, detail, signer)
-        {
-            return Some(Step {
-                task: tables::panel_task(language, is_done),
-                by: by.map(|by| instant(language, by.0)),
-                how: tables::panel_how(language, is_done).to_owned(),
-                commands: (!is_done && !decides).then_some((by_command, commands)),
-                ..Step::default()
-            });
-        }
-        // Only the clerk who entered the request can sign its transcription, and only a different
-        // person can make the call-back.
-        let is_own = detail.entered_by == visit.person;
-        let is_for_others = match kind {
-            TaskKind::Transcription => !is_own,
-            TaskKind::CallBack => is_own,
-            _ => false,
-        };
-        let needs_no_command = stating.is_some() || is_for_others;
-        Some(Step {
-            task: tables::task(language, kind),
-            by: by.map(|by| instant(language, by.0)),
-            how: match call {
-                Some(call) => format!("{call} {how}"),
-                None => how.to_owned(),
-            },
-            stating,
-            commands: (!needs_no_command && !commands.is_empty()).then_some((by_command, commands)),
-            takes_found: false,
-        })
-    };
-    detail.waits_for.iter().filter_map(step).collect()
+    let commands = tables::commands(kind, &of);
+    (!commands.is_empty()).then_some((why, commands))
 }
 
 /// The form with the reason for withdrawing a request.

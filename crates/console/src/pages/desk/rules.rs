@@ -1,15 +1,18 @@
 //! Previews how the rules of the issuing state's policy would judge an order, before it is entered.
-//! The preview uses the desk's copy of the policy. Approvers later use their own.
+//! The preview uses the desk's copy of the policy. Approvers later use their own, and the same check
+//! then explains the rules that they cite.
 
 use bailiwick_answer::Language;
+use bailiwick_api::console::CaseFile;
 use bailiwick_intake::{Objection, assess, assess_order};
-use bailiwick_policy::Reason;
+use bailiwick_policy::{Order, Reason};
 use bailiwick_service::clock;
-use bailiwick_types::Jurisdiction;
+use bailiwick_types::{Jurisdiction, RequestState};
 
 use super::draft::{DraftStatus, OrderDraft};
+use super::lists::policy;
 use crate::visit::Visit;
-use crate::words::{reasons, rules, words};
+use crate::words::{limits, reasons, rules, words};
 
 /// The result of trying a policy's rules on an order before it is entered: a summary, and the rules
 /// that object.
@@ -25,9 +28,10 @@ pub(super) struct Objected {
     pub(super) reason: &'static str,
     pub(super) follows: &'static str,
     pub(super) colour: &'static str,
-    /// The values that the rule checked and its limit, in English. Present only if the rule would
-    /// refuse the order.
-    pub(super) evidence: Option<String>,
+    /// Whether the rule refuses the order, and does not leave it to a person.
+    pub(super) refuses: bool,
+    /// A sentence with the limit that the order exceeds.
+    pub(super) limit: Option<String>,
 }
 
 /// Checks a draft against the issuing state's rules. Returns `Ok(None)` if no rules apply to it.
@@ -85,22 +89,45 @@ fn objected(language: Language, objection: Objection) -> Objected {
         demand: rules::demand(language, &objection.rule, "").to_owned(),
         name: objection.rule,
         reason: reasons::reason(language, objection.reason),
-        evidence: objection
-            .code
-            .map(|_| in_days(&objection.evidence).unwrap_or(objection.evidence)),
+        refuses: objection.code.is_some(),
+        limit: limits::limit(language, objection.reason, &objection.evidence),
         follows,
         colour,
     }
 }
 
-/// Rewrites a rule's message that an order's time window is too long, so that it counts days
-/// instead of minutes. Applies only if the limit is a day or more.
-fn in_days(evidence: &str) -> Option<String> {
-    const DAY: f64 = 24.0 * 60.0;
-    let (length, limit) = evidence.split_once(" minutes; the limit is ")?;
-    // Round the length of the order's time window up and the policy's limit down, so that they
-    // never look equal.
-    let length = (length.parse::<f64>().ok()? * 10.0 / DAY).ceil() / 10.0;
-    let limit = (limit.parse::<f64>().ok()? * 10.0 / DAY).floor() / 10.0;
-    (limit >= 1.0).then(|| format!("{length} days; the limit is {limit}"))
+/// Explains the rules under which the approvers refused or returned a request. They report only a
+/// rule's number, so the order is checked again, as of its entry. Returns nothing if the visitor
+/// has no access to the order or the policy.
+pub(super) async fn cited(visit: &Visit, file: &CaseFile) -> Vec<Objected> {
+    let request = &file.request;
+    let has_failed = matches!(
+        request.state,
+        RequestState::Refused | RequestState::Incomplete
+    );
+    let text = file.order.as_ref().and_then(|order| order.text.as_deref());
+    let (Some(text), Some(case)) = (
+        text.filter(|_| has_failed && visit.is_clerk()),
+        &request.case,
+    ) else {
+        return Vec::new();
+    };
+    let Ok(Some(policy)) = policy(visit, request.forum).await else {
+        return Vec::new();
+    };
+    let is_cited = |objection: &Objection| {
+        let mut cited = case.assessments.iter();
+        objection.code.is_some() && cited.any(|said| said.rule.as_ref() == Some(&objection.rule))
+    };
+    Order::parse(text)
+        .ok()
+        .and_then(|order| assess_order(&order, text, &policy, request.received_at.0))
+        .unwrap_or_default()
+        .into_iter()
+        .filter(is_cited)
+        .map(|objection| Objected {
+            follows: rules::outcome(visit.language, "fail").0,
+            ..objected(visit.language, objection)
+        })
+        .collect()
 }

@@ -2,47 +2,36 @@
 //! notifications, records to open, and requests that wait for the rights panel. Below it are the
 //! requests in progress that need nothing from the clerk.
 
-use std::collections::BTreeMap;
-use std::collections::btree_map::Entry;
+use std::collections::{BTreeMap, BTreeSet};
 
 use askama::Template;
 use axum::extract::Query;
 use axum::response::Response;
+use bailiwick_api::cases::{REQUESTS_AT_ONCE, ReadRequests, WantedRequests};
 use bailiwick_api::desk::{
-    ArrivalDetail, ArrivalList, EnteredRequest, OfRequest, RequestDetail, SignerDetail, Task,
-    TaskKind, TaskList,
+    ArrivalDetail, ArrivalList, OfRequest, RequestDetail, TaskKind, TaskList,
 };
 use bailiwick_service::clock;
-use bailiwick_types::{Jurisdiction, RequestId, Timestamp};
-use futures::future::join_all;
+use bailiwick_types::{Jurisdiction, Slot, Timestamp};
 use serde::Deserialize;
 
-use super::duty::Duty;
-use super::panel::has_decided;
 use super::signer::signer;
 use super::{Here, Tab, tabs};
 use crate::moments;
+use crate::pages::cases::CaseRow;
+use crate::pages::standing::{Duty, NextStep, Reader, Standing};
 use crate::pages::{Shell, of_places, page};
 use crate::trouble::Trouble;
 use crate::visit::Visit;
 use crate::words::arrival::arrival_words;
-use crate::words::desk::tables;
-use crate::words::{codes, words};
+use crate::words::cases::case_words;
+use crate::words::words;
 
 /// The maximum number of entries that the clerks' to-do list shows. Further ones appear as these
 /// are done.
 const ROWS: usize = 200;
-/// The maximum number of requests whose details are read, with one call each, for one kind of entry
-/// in the to-do list. Any further requests are assumed to be undecided by the rights panel, or to
-/// need a letter.
-const MAX_READS: usize = 20;
-
-/// The requests before the rights panel on which the signed-in user may decide, each with whether
-/// the user has decided.
-type OwnCases = BTreeMap<RequestId, bool>;
-
-/// What the signed-in user must still do for each ended request whose details have been read.
-type EndedCases = BTreeMap<RequestId, Duty>;
+/// The maximum number of requests in progress below the to-do list. The list of cases has them all.
+const IN_PROGRESS: usize = 25;
 
 /// The query parameters that select a task list.
 #[derive(Default, Deserialize)]
@@ -65,191 +54,172 @@ struct TasksPage {
     /// Whether any entry of the to-do list has a contact to call.
     has_contacts: bool,
     rows: Vec<Row>,
-    going_on: Vec<Row>,
+    /// The requests in progress.
+    cases: Vec<CaseRow>,
 }
 
 /// One row of the to-do list of clerks or of the rights panel.
-struct Row {
-    link: String,
-    authority: String,
-    reference: String,
+pub(super) struct Row {
+    pub(super) link: String,
+    pub(super) authority: String,
+    pub(super) reference: String,
     /// The request's jurisdiction, or `None` for an order that has not been entered.
-    jurisdiction: Option<Jurisdiction>,
-    task: &'static str,
-    contact: String,
-    left: String,
-    due: String,
-    instant: Timestamp,
-    is_overdue: bool,
-    is_emergency: bool,
+    pub(super) jurisdiction: Option<Jurisdiction>,
+    pub(super) task: &'static str,
+    pub(super) in_charge: String,
+    pub(super) contact: String,
+    pub(super) left: String,
+    pub(super) due: String,
+    pub(super) instant: Timestamp,
+    pub(super) is_overdue: bool,
+    pub(super) is_emergency: bool,
 }
 
 /// `GET /`: shows the task list.
 pub(crate) async fn show(visit: Visit, Query(part): Query<Part>) -> Result<Response, Trouble> {
     let list: TaskList = visit.get("/v1/tasks").await?;
-    let here = match part.show.as_str() {
-        "panel" => Here::Panel,
-        _ => Here::Tasks,
-    };
+    let is_panel = part.show == "panel";
     let all = words(visit.language);
     let w = &all.desk;
-    let is_panel = here == Here::Panel;
-    let own = own_cases(&visit, &list).await;
-    let ended = ended_cases(&visit, &list).await;
-    let mut rows = rows(&visit, is_panel, &list, (&own, &ended), clock::now());
+    let (wanted, is_cut) = wanted(&list, is_panel);
+    let read: ReadRequests = visit.post("/v1/cases/read", &wanted).await?;
+    let seats = seats(&visit, &list).await;
+
+    let mut rows: Vec<Row> = Vec::new();
+    let mut cases = Vec::new();
+    for detail in &read.requests {
+        let reader = Reader::new(&visit, seats.get(&detail.jurisdiction).copied());
+        let standing = Standing::of(&reader, detail);
+        let listed = rows.len();
+        rows.extend(
+            standing
+                .steps
+                .iter()
+                .filter(|step| {
+                    if is_panel {
+                        step.duty.is_panel()
+                    } else {
+                        step.is_yours
+                    }
+                })
+                .map(|step| row(&visit, &list, detail, (step, standing.is_emergency))),
+        );
+        let is_entered =
+            visit.is_clerk() && list.entered.iter().any(|one| one.request == detail.id);
+        if rows.len() == listed && is_entered && !is_panel && cases.len() < IN_PROGRESS {
+            cases.push(CaseRow::new(&visit, detail, standing));
+        }
+    }
     if !is_panel && visit.is_clerk() {
         let inbox: ArrivalList = visit.get("/v1/arrivals").await?;
-        rows.extend(
-            inbox
-                .arrivals
-                .iter()
-                .map(|one| to_enter(&visit, one, clock::now())),
-        );
-        rows.sort_by_key(|row| (!row.is_emergency, row.instant));
+        let arrivals = inbox.arrivals.iter();
+        rows.extend(arrivals.map(|one| to_enter(&visit, one, clock::now())));
     }
+    rows.sort_by_key(|row| (!row.is_emergency, row.instant));
+
     let overdue = rows.iter().filter(|row| row.is_overdue).count();
     let more = if is_panel { list.more_panel } else { list.more };
+    let is_cut = more || is_cut || rows.len() > ROWS;
     Ok(page(&TasksPage {
         shell: Shell::of(&visit, if is_panel { w.panel } else { w.tasks }),
-        tabs: tabs(&visit, here),
-        notes: of_places(&list.missing, all.queue.missing)
+        tabs: tabs(&visit, if is_panel { Here::Panel } else { Here::Tasks }),
+        notes: of_places(&missing(&list, &wanted, &read), all.queue.missing)
             .into_iter()
-            .chain(more.then(|| w.more.to_owned()))
+            .chain(is_cut.then(|| w.more.to_owned()))
             .collect(),
         hint: is_panel.then_some(w.panel_hint),
         empty: if is_panel { w.no_panel } else { w.no_tasks },
         counts: (w.counts)(rows.len(), overdue),
         has_contacts: rows.iter().any(|row| !row.contact.is_empty()),
         rows: rows.into_iter().take(ROWS).collect(),
-        going_on: list
-            .entered
-            .iter()
-            .filter(|one| !is_panel && visit.is_clerk() && own_task(&visit, one).is_none())
-            .map(|one| entered_row(&visit, one, state(&visit, one), clock::now()))
-            .collect(),
+        cases,
     }))
 }
 
-/// Asks the desk on which requests the signed-in user can decide for the rights panel. Failures are
-/// ignored, so that the to-do list is still shown.
-async fn own_cases(visit: &Visit, list: &TaskList) -> OwnCases {
-    let mut signers: BTreeMap<Jurisdiction, Option<SignerDetail>> = BTreeMap::new();
-    let mut own = OwnCases::new();
-    let mut unread = MAX_READS;
-    for task in &list.tasks {
-        if task.kind != TaskKind::Panel {
-            continue;
-        }
-        let jurisdiction = task.jurisdiction;
-        let request = task.request;
-        if let Entry::Vacant(unknown) = signers.entry(jurisdiction) {
-            unknown.insert(signer(visit, jurisdiction).await.ok());
-        }
-        let member = signers.get(&jurisdiction).and_then(Option::as_ref);
-        let Some(member) = member.filter(|member| member.seat.is_some()) else {
-            continue;
-        };
-        let mut decided = Some(false);
-        if unread > 0 {
-            unread -= 1;
-            let of = OfRequest {
-                jurisdiction,
-                request,
-            };
-            if let Ok(detail) = visit.read::<RequestDetail>(&of).await {
-                decided = has_decided(visit, &detail, member);
-            }
-        }
-        own.extend(decided.map(|decided| (request, decided)));
-    }
-    own
-}
-
-/// Returns what the signed-in user must do, if anything, for a request that the desk lists as in
-/// progress.
-fn own_task(visit: &Visit, entered: &EnteredRequest) -> Option<&'static str> {
-    Duty::of(visit, entered.purpose, entered.state).map(|duty| duty.name(visit.language))
-}
-
-/// Reads the ended requests for which the desk says that a letter to the authority is due, and
-/// returns what the user must do for each. An order that was wrongly entered needs no letter, but
-/// only the request's details show that.
-async fn ended_cases(visit: &Visit, list: &TaskList) -> EndedCases {
-    let reads = list
-        .tasks
-        .iter()
-        .filter(|task| task.kind == TaskKind::Letter && visit.is_clerk())
-        .take(MAX_READS)
-        .map(|task| async move {
-            let of = OfRequest {
-                jurisdiction: task.jurisdiction,
-                request: task.request,
-            };
-            let detail: RequestDetail = visit.read(&of).await.ok()?;
-            Some((task.request, Duty::of_request(visit, &detail)?))
-        })
-        .collect::<Vec<_>>();
-    join_all(reads).await.into_iter().flatten().collect()
-}
-
-/// Builds the rows of the clerks' or the rights panel's to-do list, most urgent first. Requests
-/// that wait for the user's own panel decision appear in both.
-fn rows(
-    visit: &Visit,
-    is_panel: bool,
-    list: &TaskList,
-    (own, ended): (&OwnCases, &EndedCases),
-    now: Timestamp,
-) -> Vec<Row> {
-    let ready = list
+/// Chooses the requests to read for the clerks' or the panel's list, and returns whether there were
+/// too many.
+fn wanted(list: &TaskList, is_panel: bool) -> (WantedRequests, bool) {
+    let entered = list
         .entered
         .iter()
         .filter(|_| !is_panel)
-        .filter_map(|one| Some(entered_row(visit, one, own_task(visit, one)?, now)));
-    let mut rows: Vec<Row> = list
+        .map(|one| (one.jurisdiction, one.request));
+    let tasks = list
         .tasks
         .iter()
-        .filter(|task| match task.kind {
-            TaskKind::Panel => is_panel || own.get(&task.request) == Some(&false),
-            _ => !is_panel && visit.is_clerk(),
-        })
-        .map(|task| {
-            let mut row = row(visit, task, own, now);
-            if let Some(duty) = ended.get(&task.request) {
-                row.task = duty.name(visit.language);
-            }
-            row
-        })
-        .chain(ready)
+        .filter(|task| !is_panel || task.kind == TaskKind::Panel)
+        .map(|task| (task.jurisdiction, task.request));
+    let mut seen = BTreeSet::new();
+    let mut wanted = WantedRequests::default();
+    wanted
+        .requests
+        .extend(entered.chain(tasks).filter(|one| seen.insert(*one)).map(
+            |(jurisdiction, request)| OfRequest {
+                jurisdiction,
+                request,
+            },
+        ));
+    let is_cut = wanted.requests.len() > REQUESTS_AT_ONCE;
+    wanted.requests.truncate(REQUESTS_AT_ONCE);
+    (wanted, is_cut)
+}
+
+/// Returns the jurisdictions that did not answer, or of which a request could not be read.
+fn missing(list: &TaskList, wanted: &WantedRequests, read: &ReadRequests) -> Vec<Jurisdiction> {
+    let codes: BTreeSet<Jurisdiction> = wanted
+        .requests
+        .iter()
+        .filter(|of| read.requests.iter().all(|detail| detail.id != of.request))
+        .map(|of| of.jurisdiction)
+        .chain(list.missing.iter().copied())
         .collect();
-    rows.sort_by_key(|row| (!row.is_emergency, row.instant));
-    rows
+    codes.into_iter().collect()
 }
 
-/// Returns the URL of a request's page.
-pub(super) fn link(visit: &Visit, jurisdiction: Jurisdiction, request: RequestId) -> String {
-    let path = format!("/requests/{jurisdiction}/{request}");
-    visit.console.address(&path)
+/// Returns the user's seat on each rights panel for which a request waits. Failures are ignored, so
+/// that the to-do list is still shown.
+async fn seats(visit: &Visit, list: &TaskList) -> BTreeMap<Jurisdiction, Slot> {
+    let codes: BTreeSet<Jurisdiction> = list
+        .tasks
+        .iter()
+        .filter(|task| task.kind == TaskKind::Panel)
+        .map(|task| task.jurisdiction)
+        .collect();
+    let mut seats = BTreeMap::new();
+    for code in codes {
+        if let Some(seat) = signer(visit, code).await.ok().and_then(|own| own.seat) {
+            seats.insert(code, seat);
+        }
+    }
+    seats
 }
 
-fn row(visit: &Visit, task: &Task, own: &OwnCases, now: Timestamp) -> Row {
-    let language = visit.language;
-    let due = task.due.0;
+fn row(
+    visit: &Visit,
+    list: &TaskList,
+    detail: &RequestDetail,
+    (step, is_emergency): (&NextStep, bool),
+) -> Row {
+    let now = clock::now();
+    let due = step.due.as_ref().map_or(detail.lapses.0, |due| due.instant);
     Row {
-        link: link(visit, task.jurisdiction, task.request),
-        authority: visit.console.authority(&task.authority),
-        reference: task.reference.clone(),
-        jurisdiction: Some(task.jurisdiction),
-        task: match (task.kind, own.get(&task.request)) {
-            (TaskKind::Panel, Some(decided)) => tables::panel_task(language, *decided),
-            _ => tables::task(language, task.kind),
-        },
-        contact: task.contact.clone().unwrap_or_default(),
-        left: moments::left(language, due, now),
-        due: moments::at(language, due),
+        link: visit.case_link(detail.jurisdiction, detail.id),
+        authority: visit.console.authority(&detail.authority),
+        reference: detail.reference.clone(),
+        jurisdiction: Some(detail.jurisdiction),
+        task: step.name,
+        in_charge: step.in_charge.clone(),
+        contact: list
+            .tasks
+            .iter()
+            .find(|task| task.request == detail.id && Duty::Task(task.kind) == step.duty)
+            .and_then(|task| task.contact.clone())
+            .unwrap_or_default(),
+        left: moments::left(visit.language, due, now),
+        due: moments::at(visit.language, due),
         instant: due,
-        is_overdue: task.overdue,
-        is_emergency: task.emergency,
+        is_overdue: due <= now,
+        is_emergency,
     }
 }
 
@@ -270,36 +240,12 @@ fn to_enter(visit: &Visit, arrival: &ArrivalDetail, now: Timestamp) -> Row {
         } else {
             w.to_enter
         },
+        in_charge: case_words(language).any_clerk.to_owned(),
         contact: String::new(),
         left: moments::left(language, due, now),
         due: moments::at(language, due),
         instant: due,
         is_overdue: due <= now,
         is_emergency: arrival.notes.emergency,
-    }
-}
-
-/// Builds the row for an entered request, with its legal deadline and the text `task`.
-fn entered_row(visit: &Visit, entered: &EnteredRequest, task: &'static str, now: Timestamp) -> Row {
-    let due = entered.due.unwrap_or(entered.lapses).0;
-    Row {
-        link: link(visit, entered.jurisdiction, entered.request),
-        authority: visit.console.authority(&entered.authority),
-        reference: entered.reference.clone(),
-        jurisdiction: Some(entered.jurisdiction),
-        task,
-        contact: String::new(),
-        left: moments::left(visit.language, due, now),
-        due: moments::at(visit.language, due),
-        instant: due,
-        is_overdue: due <= now,
-        is_emergency: entered.emergency == Some(true),
-    }
-}
-
-fn state(visit: &Visit, entered: &EnteredRequest) -> &'static str {
-    match entered.purpose {
-        Some(purpose) => codes::state_of(visit.language, purpose, entered.state).name,
-        None => codes::state(visit.language, entered.state).name,
     }
 }

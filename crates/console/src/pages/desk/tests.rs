@@ -279,7 +279,16 @@ async fn an_order_without_its_signature_goes_back_to_its_officer() {
     // The order was altered after it was signed.
     let forged = signed_order().replace("account-4711", "account-4712");
     let (_, page) = dropped(&world, &[forged.as_bytes()], &mila).await;
-    assert_says(&page, &["It cannot be accepted:", "of another order"]);
+    assert_says(
+        &page,
+        &[
+            "The signature does not match this order",
+            "of another order",
+        ],
+    );
+    let german = format!("{mila}; language=de");
+    let (_, page) = dropped(&world, &[forged.as_bytes()], &german).await;
+    assert_says(&page, &["Die Unterschrift passt nicht zu dieser Anordnung"]);
 }
 
 #[tokio::test]
@@ -367,8 +376,14 @@ async fn a_clerk_is_told_that_records_wait_to_be_opened() {
     let mila = world.cookie();
     let to_open = "<td data-label=\"What to do\">Open the records</td>";
     let page = world.get("/", &mila).await;
-    let in_progress = format!("<li><a href=\"{REQUEST}\">");
-    assert_says(&page, &[to_open, DISCLOSED, &in_progress]);
+    let (tasks, in_progress) = page.text.split_once("id=\"going-on\"").expect("two lists");
+    assert!(
+        tasks.contains(to_open) && tasks.contains(DISCLOSED),
+        "{tasks}"
+    );
+    assert!(tasks.contains("A colleague of clerk-1") && tasks.contains("+49 30 1234567"));
+    let is_listed = in_progress.contains("09090909 · DE") && !in_progress.contains(DISCLOSED);
+    assert!(is_listed, "{in_progress}");
     let panel = world.get("/?show=panel", &mila).await;
     assert!(!panel.text.contains(to_open), "{}", panel.text);
 
@@ -377,8 +392,8 @@ async fn a_clerk_is_told_that_records_wait_to_be_opened() {
     assert_says(
         &page,
         &[
-            "<b>Open the records</b> <time class=\"at soft\" datetime=\"2026-12-23T09:00:00Z\">",
-            "Do that on this page by then",
+            "<b>Open the records</b>",
+            "cannot be opened after 23 Dec 2099",
             "23 Jan 2027",
             secret,
         ],
@@ -521,7 +536,9 @@ async fn a_task_is_the_next_step_on_its_requests_page() {
                 .split("<tr>")
                 .any(|row| row.contains(&request) && row.contains(&format!(">{duty}</td>")));
             let page = world.get(&request, &mila).await.text;
-            let is_step = page.contains(&format!("<li><b>{duty}</b>"));
+            let is_step = page
+                .split_once("class=\"next\"")
+                .is_some_and(|(_, own)| own.contains(&format!("<li><b>{duty}</b>")));
             assert_eq!(
                 (is_listed, is_step),
                 (is_clerk, is_clerk),

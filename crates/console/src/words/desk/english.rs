@@ -47,7 +47,6 @@ pub(in crate::words) const ENGLISH: DeskWords = DeskWords {
     no_paper: "Drop the scan or the PDF of the order, too: a digest of it is part of what is entered.",
     other_case: "It belongs to another case than the request that you are replacing.",
     no_policy: |code| format!("It comes from {code}, for which this desk has no policy."),
-    refused: "It cannot be accepted:",
 
     said: "What it says",
     asked_data: "Asks for",
@@ -58,7 +57,7 @@ pub(in crate::words) const ENGLISH: DeskWords = DeskWords {
         format!("Judging by the order alone, no rule of {code} stands in its way.")
     },
     objections: |code| format!("Under the rules of {code}, it would not pass as it is:"),
-    would_refuse: "Refused",
+    would_refuse: "Would be refused",
     would_ask: "A person decides",
     found_in: |codes| format!("There are records in {codes}."),
     none_in: |codes| format!("There are no records in {codes}."),

@@ -47,7 +47,6 @@ pub(in crate::words) const FRENCH: DeskWords = DeskWords {
     no_paper: "Déposez aussi la version numérisée ou le PDF de l'injonction : une somme de contrôle du fichier fait partie de la saisie.",
     other_case: "Elle concerne une autre affaire que la demande à remplacer.",
     no_policy: |code| format!("Elle vient de {code}, dont ce bureau n'a pas les règles."),
-    refused: "Elle ne peut pas être acceptée :",
 
     said: "Contenu de l'injonction",
     asked_data: "Données demandées",
@@ -60,7 +59,7 @@ pub(in crate::words) const FRENCH: DeskWords = DeskWords {
     objections: |code| {
         format!("Selon les règles de {code}, elle ne serait pas recevable en l'état :")
     },
-    would_refuse: "Refus",
+    would_refuse: "Serait refusée",
     would_ask: "Une personne décide",
     found_in: |codes| format!("Données trouvées : {codes}."),
     none_in: |codes| format!("Aucune donnée : {codes}."),

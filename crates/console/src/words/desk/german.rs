@@ -47,7 +47,6 @@ pub(in crate::words) const GERMAN: DeskWords = DeskWords {
     no_paper: "Legen Sie auch den Scan oder das PDF der Anordnung ab: Die Prüfsumme wird mit eingetragen.",
     other_case: "Sie hat ein anderes Aktenzeichen als das Ersuchen, das Sie ersetzen.",
     no_policy: |code| format!("Sie kommt aus {code}. Dafür hat diese Stelle keine Regeln."),
-    refused: "Sie kann nicht angenommen werden:",
 
     said: "Was darin steht",
     asked_data: "Verlangt",
@@ -58,7 +57,7 @@ pub(in crate::words) const GERMAN: DeskWords = DeskWords {
         format!("Nach der Anordnung selbst zu urteilen, steht keine Regel von {code} entgegen.")
     },
     objections: |code| format!("Nach den Regeln von {code} wäre sie so nicht zulässig:"),
-    would_refuse: "Abgelehnt",
+    would_refuse: "Würde abgelehnt",
     would_ask: "Ein Mensch entscheidet",
     found_in: |codes| format!("Es gibt Datensätze in {codes}."),
     none_in: |codes| format!("Es gibt keine Datensätze in {codes}."),

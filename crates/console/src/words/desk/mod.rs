@@ -49,7 +49,6 @@ pub(crate) struct DeskWords {
     pub(crate) no_paper: &'static str,
     pub(crate) other_case: &'static str,
     pub(crate) no_policy: fn(&str) -> String,
-    pub(crate) refused: &'static str,
 
     pub(crate) said: &'static str,
     pub(crate) asked_data: &'static str,

@@ -43,9 +43,9 @@ pub(crate) fn task(language: Language, kind: TaskKind) -> &'static str {
             "Nachfragen, ob die Vollstreckungsbehörde Einwände hat",
         ],
         TaskKind::Panel => [
-            "Have the rights panel decide",
-            "Faire décider le collège des droits fondamentaux",
-            "Grundrechtsgremium entscheiden lassen",
+            "Decision of the rights panel",
+            "Décision du collège des droits fondamentaux",
+            "Entscheidung des Grundrechtsgremiums",
         ],
         TaskKind::Validation => [
             "Ask for the order's validation",
@@ -136,23 +136,9 @@ pub(crate) fn panel_how(language: Language, has_decided: bool) -> &'static str {
             "La demande attend maintenant la décision d'autres membres du collège.",
             "Das Ersuchen wartet jetzt auf die Entscheidung weiterer Mitglieder des Gremiums.",
         ]} else {[
-            "The panel has no copy of the order: ask a reviewer to show it to you before you answer the checklist. Each member of the panel decides separately.",
-            "Le collège n'a pas de copie de l'injonction : demandez à une personne d'un comité de vous la montrer avant de répondre aux questions. Chaque membre du collège décide séparément.",
-            "Das Gremium hat keine Kopie der Anordnung: Lassen Sie sie sich von jemandem aus einem Ausschuss zeigen, bevor Sie die Fragen beantworten. Jedes Mitglied des Gremiums entscheidet für sich.",
-        ]})
-}
-
-/// Returns the instructions for opening an approved request's records. `is_ready` means that enough
-/// approvers have released their shares.
-pub(crate) fn how_to_open(language: Language, is_ready: bool) -> &'static str {
-    language.of(if is_ready {[
-            "Do that on this page by then: later, the records cannot be opened any more. The answer is then a file under “Answers”.",
-            "Faites-le sur cette page avant cette date : ensuite, les données ne peuvent plus être ouvertes. La réponse est alors un fichier sous « Réponses ».",
-            "Tun Sie das bis dahin auf dieser Seite: Später lassen sich die Datensätze nicht mehr öffnen. Die Antwort finden Sie dann als Datei unter „Antworten“.",
-        ]} else {[
-            "You can do that on this page as soon as enough members have released them. That can take some minutes.",
-            "Vous pourrez le faire sur cette page dès que suffisamment de membres auront remis leur part, ce qui peut prendre quelques minutes.",
-            "Das geht auf dieser Seite, sobald genügend Mitglieder sie freigegeben haben. Das kann einige Minuten dauern.",
+            "Read the order before you answer the checklist. If it is not on this page, ask a reviewer to show it to you. Each member of the panel decides separately.",
+            "Lisez l'injonction avant de répondre aux questions. Si elle ne figure pas sur cette page, demandez à une personne d'un comité de vous la montrer. Chaque membre du collège décide séparément.",
+            "Lesen Sie die Anordnung, bevor Sie die Fragen beantworten. Steht sie nicht auf dieser Seite, lassen Sie sie sich von jemandem aus einem Ausschuss zeigen. Jedes Mitglied des Gremiums entscheidet für sich.",
         ]})
 }
 
@@ -430,10 +416,6 @@ mod tests {
                 let [english, french, german] = texts;
                 assert!(english != french && english != german && french != german);
             }
-        }
-        for is_ready in [true, false] {
-            let texts = Language::ALL.map(|language| how_to_open(language, is_ready));
-            assert!(texts[0] != texts[1] && texts[0] != texts[2], "{texts:?}");
         }
     }
 }

@@ -1,0 +1,81 @@
+//! Builds the top of a case's page, which is the same for clerks and reviewers: the case's name and
+//! number, where it stands, and the order in a few sentences.
+
+use bailiwick_answer::Language;
+use bailiwick_api::console::CaseFile;
+use bailiwick_envelope::request::Purpose;
+use bailiwick_policy::Order;
+use bailiwick_types::Slot;
+
+use super::facts::order;
+use crate::moments;
+use crate::pages::cases::case_number;
+use crate::pages::sign::logged;
+use crate::pages::standing::{Reader, Standing};
+use crate::visit::Visit;
+use crate::words::cases;
+
+/// The maximum number of subjects that the summary names. The facts below it list all of them.
+const MAX_NAMED: usize = 3;
+
+/// The data for `templates/case_head.html`.
+pub(in crate::pages) struct Head {
+    /// The heading and text of the confirmation that is shown after the visitor has signed.
+    pub(in crate::pages) logged: Option<[&'static str; 2]>,
+    pub(in crate::pages) authority: String,
+    pub(in crate::pages) reference: String,
+    pub(in crate::pages) number: String,
+    pub(in crate::pages) jurisdiction: String,
+    pub(in crate::pages) clerk: String,
+    pub(in crate::pages) standing: Standing,
+    /// The order in words, if the reader has it.
+    pub(in crate::pages) summary: Option<String>,
+}
+
+impl Head {
+    /// `seat` is the visitor's seat on the rights panel.
+    pub(in crate::pages) fn new(visit: &Visit, file: &CaseFile, seat: Option<Slot>) -> Self {
+        let request = &file.request;
+        let authority = visit.console.authority(&request.authority);
+        Self {
+            logged: logged(visit, request.id),
+            summary: order(file)
+                .map(|order| summary(visit.language, &authority, request.purpose, &order)),
+            authority,
+            reference: request.reference.clone(),
+            number: case_number(request.id),
+            jurisdiction: request.jurisdiction.to_string(),
+            clerk: request.entered_by.to_string(),
+            standing: Standing::of(&Reader::new(visit, seat), request),
+        }
+    }
+}
+
+fn summary(language: Language, authority: &str, purpose: Purpose, order: &Order) -> String {
+    let scope = &order.scope;
+    let named: Vec<&str> = scope
+        .subjects
+        .iter()
+        .take(MAX_NAMED)
+        .map(String::as_str)
+        .collect();
+    let subjects = cases::some_of(language, &named, scope.subjects.len());
+    let kinds: Vec<_> = scope.kinds.iter().copied().collect();
+    let period = (!scope.is_current).then(|| {
+        let [from, to] = [scope.from, scope.to].map(|at| moments::at(language, at));
+        cases::period(language, &from, &to)
+    });
+    let sentences: Vec<String> = [
+        Some(cases::demand(language, authority, &kinds, &subjects)),
+        period,
+        order
+            .offence
+            .as_ref()
+            .map(|offence| cases::conduct(language, &offence.label)),
+        (purpose == Purpose::Search).then(|| cases::case_words(language).only_search.to_owned()),
+    ]
+    .into_iter()
+    .flatten()
+    .collect();
+    sentences.join(" ")
+}

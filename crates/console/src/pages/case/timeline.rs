@@ -1,0 +1,171 @@
+//! Builds a case's timeline, which says who did what and when, the newest event first.
+
+use bailiwick_answer::Language;
+use bailiwick_api::cases::{CaseEvent, CaseHistory};
+use bailiwick_api::console::{CaseFile, ObjectionDetail};
+use bailiwick_api::desk::OfRequest;
+use bailiwick_envelope::request::Purpose;
+use bailiwick_service::clock;
+
+use super::facts::{Value, instant};
+use crate::visit::Visit;
+use crate::words::cases::{self, case_words};
+use crate::words::{codes, rules, words};
+
+/// One entry of a timeline.
+pub(in crate::pages) struct Event {
+    /// The person or body that acted, or empty if the sentence has its own subject.
+    pub(in crate::pages) who: String,
+    pub(in crate::pages) what: String,
+    /// A further line, such as the reason that somebody gave.
+    pub(in crate::pages) note: Option<String>,
+    pub(in crate::pages) at: Value,
+    pub(in crate::pages) colour: &'static str,
+}
+
+/// Reads a request's timeline. If the history cannot be read at the moment, the timeline says so
+/// and has only the reviewers' objections, which a reviewer must know before deciding.
+pub(in crate::pages) async fn timeline(
+    visit: &Visit,
+    of: &OfRequest,
+    file: &CaseFile,
+) -> Vec<Event> {
+    let language = visit.language;
+    let purpose = file.request.purpose;
+    let path = format!("{}/history", visit.upstream_path(of));
+    if let Ok(history) = visit.get::<CaseHistory>(&path).await {
+        return entries(language, purpose, &history.events);
+    }
+    let objections: Vec<CaseEvent> = file.objections.iter().map(objected).collect();
+    let notice = Event {
+        who: String::new(),
+        what: case_words(language).no_timeline.to_owned(),
+        note: None,
+        at: instant(language, clock::now()),
+        colour: "open",
+    };
+    std::iter::once(notice)
+        .chain(entries(language, purpose, &objections))
+        .collect()
+}
+
+fn objected(objection: &ObjectionDetail) -> CaseEvent {
+    let mut event = CaseEvent::new(objection.at.0, "decided", objection.person.clone());
+    event.role = Some(objection.role);
+    event.slot = Some(objection.slot);
+    event.outcome = Some(objection.code.clone());
+    event
+}
+
+/// Describes the events. The approvers' servers act within moments of each other, so a run of their
+/// equal steps becomes one entry.
+fn entries(language: Language, purpose: Purpose, events: &[CaseEvent]) -> Vec<Event> {
+    let is_repeated = |one: &CaseEvent, other: &CaseEvent| {
+        matches!(one.what.as_str(), "assessed" | "released")
+            && (&one.what, &one.outcome, &one.rule) == (&other.what, &other.outcome, &other.rule)
+    };
+    events
+        .chunk_by(is_repeated)
+        .rev()
+        .filter_map(|run| entry(language, purpose, run.last()?, run.len()))
+        .collect()
+}
+
+fn entry(language: Language, purpose: Purpose, event: &CaseEvent, times: usize) -> Option<Event> {
+    let w = case_words(language);
+    let outcome = event.outcome.as_deref().unwrap_or_default();
+    let refusal = || codes::refusal(language, outcome);
+    let mut note = event.note.clone();
+    let (what, colour) = match event.what.as_str() {
+        "arrived" => (w.arrived.to_owned(), ""),
+        "entered" => (w.entered.to_owned(), ""),
+        "assessed" => {
+            note = Some(rules::disposition(
+                language,
+                outcome,
+                event.rule.as_deref(),
+                None,
+            ));
+            let colour = match outcome {
+                "review" => "",
+                "refuse" => "no",
+                _ => "open",
+            };
+            (cases::checked(language, times), colour)
+        }
+        "stated" => (codes::statement(language, outcome).to_owned(), ""),
+        "panel-decided" if outcome == "approve" => (w.cleared.to_owned(), "yes"),
+        "decided" if outcome == "approve" => (w.approved.to_owned(), "yes"),
+        "decided" | "panel-decided" => (cases::refused_by(language, refusal()), "no"),
+        "confirmed" => (w.confirmed.to_owned(), ""),
+        "taken-back" => (w.taken_back.to_owned(), "open"),
+        "released" => (cases::released(language, times), "yes"),
+        "not-released" => (w.not_released.to_owned(), "no"),
+        "refused" => {
+            note = Some(cases::refusal_reason(language, refusal()));
+            (w.was_refused.to_owned(), "no")
+        }
+        "replaced" => (w.replaced.to_owned(), "no"),
+        "lapsed" => (w.lapsed.to_owned(), "no"),
+        "stopped" => (w.stopped.to_owned(), "no"),
+        "opened" if purpose == Purpose::Search => (w.searched.to_owned(), "yes"),
+        "opened" => (w.opened.to_owned(), "yes"),
+        "sent" => (w.sent.to_owned(), "yes"),
+        _ => return None,
+    };
+    let mut who = actor(language, event);
+    // A desk appends the name of its clerk to the reason for a withdrawal.
+    if let Some((reason, clerk)) = attribution(event) {
+        who = format!("{clerk} ({who})");
+        note = Some(reason.to_owned());
+    }
+    Some(Event {
+        who,
+        what,
+        note,
+        at: instant(language, event.at.0),
+        colour,
+    })
+}
+
+fn attribution(event: &CaseEvent) -> Option<(&str, &str)> {
+    let note = event.note.as_deref().filter(|_| event.what == "stopped")?;
+    note.strip_suffix(']')?.rsplit_once(" [by ")
+}
+
+/// Names the person who acted, with their seat if they have one.
+fn actor(language: Language, event: &CaseEvent) -> String {
+    let seat = match (event.what.as_str(), event.role, event.slot) {
+        ("assessed" | "released", ..) | (_, _, None) => None,
+        (_, Some(role), Some(slot)) => Some(codes::seat(language, role, slot)),
+        (_, None, Some(seat)) => Some((words(language).case.panel_seat)(seat.number())),
+    };
+    match (&event.by, seat) {
+        (Some(person), Some(seat)) => format!("{person} ({seat})"),
+        (Some(person), None) => person.to_string(),
+        (None, seat) => seat.unwrap_or_default(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::testing::history;
+
+    #[test]
+    fn a_timeline_says_who_did_what_with_the_newest_first() {
+        let lines: Vec<String> = entries(Language::English, Purpose::History, &history().events)
+            .into_iter()
+            .map(|one| format!("{}|{}|{}", one.who, one.what, one.note.unwrap_or_default()))
+            .collect();
+        assert_eq!(
+            lines,
+            [
+                "mila (intake-1)|stopped the request|entered twice",
+                "ben (Workflow committee, seat 2)|refused: it asks for too much|",
+                "|2 committee members checked the order automatically|The committees can decide.",
+                "clerk-1|entered the request|",
+            ]
+        );
+    }
+}

@@ -1,0 +1,273 @@
+//! The page on which clerks and reviewers search all cases, including the closed ones.
+
+use askama::Template;
+use axum::extract::Query;
+use axum::extract::rejection::QueryRejection;
+use axum::response::Response;
+use bailiwick_api::cases::CaseList;
+use bailiwick_api::desk::{ArrivalDetail, RequestDetail};
+use bailiwick_types::{RequestId, RequestState};
+use serde::Deserialize;
+
+use super::case::facts::{Value, instant};
+use super::navigation::{self, Tab};
+use super::standing::{Reader, Standing};
+use super::{Shell, of_places, page};
+use crate::moments;
+use crate::trouble::Trouble;
+use crate::visit::Visit;
+use crate::words::arrival::arrival_words;
+use crate::words::cases::{self, case_words};
+use crate::words::{codes, words};
+
+/// The names of the groups of states by which the list can be filtered. The first has all states.
+const GROUPS: [&str; 4] = ["", "open", "granted", "ended"];
+
+/// The query parameters of a search.
+#[derive(Default, Deserialize)]
+#[serde(default)]
+pub(crate) struct Asked {
+    q: String,
+    /// The name of a state or of a group of states.
+    state: String,
+    after: String,
+    before: String,
+}
+
+#[derive(Template)]
+#[template(path = "cases.html")]
+struct CasesPage {
+    shell: Shell,
+    tabs: Vec<Tab>,
+    words: String,
+    groups: Vec<Filter>,
+    states: Vec<Filter>,
+    /// A notice that names the jurisdictions that did not answer.
+    missing: Option<String>,
+    counts: String,
+    cases: Vec<CaseRow>,
+    previous: Option<String>,
+    next: Option<String>,
+    arrivals: Vec<ArrivalRow>,
+}
+
+/// A state or a group of states, with the number of its cases.
+struct Filter {
+    value: &'static str,
+    name: &'static str,
+    count: String,
+    link: String,
+    is_chosen: bool,
+}
+
+/// A table row that describes one case.
+pub(super) struct CaseRow {
+    pub(super) link: String,
+    pub(super) authority: String,
+    pub(super) reference: String,
+    /// The case number and the jurisdiction.
+    pub(super) number: String,
+    pub(super) received: String,
+    pub(super) clerk: String,
+    pub(super) standing: Standing,
+}
+
+/// Files that an authority sent, and for which no request was entered.
+struct ArrivalRow {
+    link: String,
+    title: String,
+    received: Value,
+    state: &'static str,
+}
+
+/// Returns a request's case number, which letters quote: the first eight digits of its id.
+pub(super) fn case_number(id: RequestId) -> String {
+    hex::encode(&id.0[..4])
+}
+
+impl CaseRow {
+    pub(super) fn new(visit: &Visit, detail: &RequestDetail, standing: Standing) -> Self {
+        Self {
+            link: visit.case_link(detail.jurisdiction, detail.id),
+            authority: visit.console.authority(&detail.authority),
+            reference: detail.reference.clone(),
+            number: format!("{} · {}", case_number(detail.id), detail.jurisdiction),
+            received: moments::day(visit.language, detail.received_at.0),
+            clerk: detail.entered_by.to_string(),
+            standing,
+        }
+    }
+}
+
+/// Returns whether a filter, which is the name of a state or of a group, includes a state.
+fn includes(filter: &str, state: RequestState) -> bool {
+    match filter {
+        "" => true,
+        "open" => state.is_open(),
+        "granted" => state.is_disclosed(),
+        "ended" => state.is_end(),
+        name => state.as_str() == name,
+    }
+}
+
+/// Builds a URL's query from the fields that are not empty.
+fn query(fields: &[(&str, &str)]) -> String {
+    let escaped = |byte: u8| {
+        if byte.is_ascii_alphanumeric() || byte == b'-' {
+            char::from(byte).to_string()
+        } else {
+            format!("%{byte:02X}")
+        }
+    };
+    let pairs: Vec<String> = fields
+        .iter()
+        .filter(|(_, value)| !value.is_empty())
+        .map(|(name, value)| format!("{name}={}", value.bytes().map(escaped).collect::<String>()))
+        .collect();
+    if pairs.is_empty() {
+        String::new()
+    } else {
+        format!("?{}", pairs.join("&"))
+    }
+}
+
+/// `GET /cases`: shows a page of the cases that match a search.
+pub(crate) async fn show(
+    visit: Visit,
+    asked: Result<Query<Asked>, QueryRejection>,
+) -> Result<Response, Trouble> {
+    let Query(asked) = asked.map_err(|_| Trouble::Malformed)?;
+    let states: Vec<&str> = RequestState::ALL
+        .into_iter()
+        .filter(|state| includes(&asked.state, *state))
+        .map(RequestState::as_str)
+        .collect();
+    if states.is_empty() {
+        return Err(Trouble::NotFound);
+    }
+    let states = match asked.state.as_str() {
+        "" => String::new(),
+        _ => states.join(","),
+    };
+    let wanted = query(&[
+        ("q", asked.q.trim()),
+        ("states", &states),
+        ("after", &asked.after),
+        ("before", &asked.before),
+    ]);
+    let list: CaseList = visit.get(&format!("/v1/cases{wanted}")).await?;
+    Ok(page(&cases_page(&visit, &asked, &list)))
+}
+
+fn cases_page(visit: &Visit, asked: &Asked, list: &CaseList) -> CasesPage {
+    let language = visit.language;
+    let w = case_words(language);
+    let text = asked.q.trim();
+    let link = |state: &str, cursor: (&str, &str)| {
+        let fields = query(&[("q", text), ("state", state), cursor]);
+        format!("{}{fields}", visit.console.address("/cases"))
+    };
+    let count = |filter: &str| -> u32 {
+        let totals = list.totals.iter();
+        totals
+            .filter(|total| includes(filter, total.state))
+            .map(|total| total.count)
+            .sum()
+    };
+    let filter = |value: &'static str, name: &'static str| Filter {
+        value,
+        name,
+        count: cases::number(language, count(value)),
+        link: link(value, ("", "")),
+        is_chosen: asked.state == value,
+    };
+    let page_link = |name: &str, cursor: &Option<String>| -> Option<String> {
+        Some(link(&asked.state, (name, cursor.as_deref()?)))
+    };
+    let reader = Reader::new(visit, None);
+    let waiting = list.waiting_arrivals.iter().map(|one| (one, true));
+    let closed = list.closed_arrivals.iter().map(|one| (one, false));
+    CasesPage {
+        shell: Shell::of(visit, w.title),
+        tabs: navigation::tabs(visit, "/cases"),
+        words: text.to_owned(),
+        groups: GROUPS
+            .into_iter()
+            .zip([w.all, w.open, w.granted, w.ended])
+            .map(|(value, name)| filter(value, name))
+            .collect(),
+        states: RequestState::ALL
+            .into_iter()
+            .filter(|state| count(state.as_str()) > 0 || asked.state == state.as_str())
+            .map(|state| filter(state.as_str(), codes::state(language, state).name))
+            .collect(),
+        missing: of_places(&list.missing, words(language).queue.missing),
+        counts: cases::shown(
+            language,
+            list.offset,
+            list.requests.len() as u32,
+            list.total,
+        ),
+        cases: list
+            .requests
+            .iter()
+            .map(|detail| CaseRow::new(visit, detail, Standing::of(&reader, detail)))
+            .collect(),
+        previous: page_link("before", &list.previous),
+        next: page_link("after", &list.next),
+        arrivals: waiting
+            .chain(closed)
+            .map(|(arrival, is_waiting)| arrival_row(visit, arrival, is_waiting))
+            .collect(),
+    }
+}
+
+fn arrival_row(visit: &Visit, arrival: &ArrivalDetail, is_waiting: bool) -> ArrivalRow {
+    let language = visit.language;
+    let path = format!("/orders/{}", arrival.arrival);
+    ArrivalRow {
+        link: visit.console.address(&path),
+        title: arrival.title.clone(),
+        received: instant(language, arrival.received_at.0),
+        state: match (is_waiting, arrival.notes.preservation) {
+            (true, true) => arrival_words(language).to_preserve,
+            (true, false) => arrival_words(language).to_enter,
+            (false, _) => case_words(language).closed_arrival,
+        },
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use crate::testing::World;
+
+    #[tokio::test]
+    async fn both_consoles_search_closed_cases_and_keep_the_search_while_paging() {
+        for (world, folder) in [
+            (World::new(), "cases"),
+            (World::at(&Arc::default()), "requests"),
+        ] {
+            let path = "/cases?q=+412+Js+3345%2F26%26x%3D&state=granted";
+            let page = world.get(path, &world.cookie()).await.text;
+            let asked = world.approver.searches.lock().expect("unpoisoned").pop();
+            let asked = asked.expect("a search");
+            assert_eq!(asked.q.as_deref(), Some("412 Js 3345/26&x="));
+            assert_eq!(asked.states.as_deref(), Some("disclosed,delivered,closed"));
+            for text in [
+                format!("href=\"/{folder}/DE/0101").as_str(),
+                "01010101 · DE",
+                "Answer sent",
+                "clerk-1",
+                "Cases 51 to 51 of 20,000",
+                "q=412%20Js%203345%2F26%26x%3D&#38;state=granted&#38;after=7-ab",
+                "state=granted&#38;before=9-cd",
+            ] {
+                assert!(page.contains(text), "{text}: {page}");
+            }
+            let unknown = world.get("/cases?state=lost", &world.cookie()).await;
+            assert_eq!(unknown.status, 404);
+        }
+    }
+}

@@ -1,0 +1,219 @@
+//! Explains in the page's language why a service refused a call, or why a file or a form's field
+//! cannot be read. Services and parsers write English, so their own message is kept as a detail.
+
+use bailiwick_answer::Language;
+use bailiwick_api::edge::FieldError;
+use bailiwick_envelope::approval::RefusalCode;
+use bailiwick_intake::{Input, ReadError, input};
+use bailiwick_policy::OrderRefusal;
+
+use super::cases::refusal_reason;
+use super::codes::refusal_of;
+use super::desk::tables;
+use super::error_table::{ROWS, Row};
+
+/// An error for people to read. `templates/explained.html` shows it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Explained {
+    /// The explanation, in the page's language.
+    pub(crate) text: String,
+    /// The original message, in English.
+    pub(crate) detail: Option<String>,
+}
+
+impl Explained {
+    /// Creates an explanation that needs no further detail.
+    pub(crate) fn plain(text: impl Into<String>) -> Self {
+        Self {
+            text: text.into(),
+            detail: None,
+        }
+    }
+
+    pub(crate) fn with_detail(text: impl Into<String>, detail: impl ToString) -> Self {
+        Self {
+            text: text.into(),
+            detail: Some(detail.to_string()),
+        }
+    }
+}
+
+/// Returns whether a row's list is empty, or has an entry that passes `test`.
+fn allows(list: &[&str], test: impl Fn(&str) -> bool) -> bool {
+    list.is_empty() || list.iter().copied().any(test)
+}
+
+fn applies(row: &Row, error: &FieldError) -> bool {
+    let is_field = |name: &str| error.field == name || error.field.ends_with(&format!(".{name}"));
+    allows(row.codes, |code| error.code.as_str() == code)
+        && allows(row.fields, is_field)
+        && allows(row.phrases, |phrase| error.message.contains(phrase))
+}
+
+/// Explains an error of the service behind the console. If it concerns a field of an order, the
+/// explanation begins with that field's label.
+pub(crate) fn explain(language: Language, error: &FieldError) -> Explained {
+    let known = ROWS.iter().find(|row| applies(row, error));
+    let text = match (known, RefusalCode::from_word(error.code.as_str())) {
+        (Some(row), _) => language.of(row.texts).to_owned(),
+        (None, Some(code)) => {
+            let refused = language.of([
+                "The order cannot be accepted.",
+                "L'injonction ne peut pas être acceptée.",
+                "Die Anordnung kann nicht angenommen werden.",
+            ]);
+            let reason = refusal_reason(language, refusal_of(language, code));
+            format!("{refused} {reason}")
+        }
+        (None, None) => language
+            .of([
+                "The server does not accept this. If you cannot see why, show the technical details to the console's operator.",
+                "Le serveur ne l'accepte pas. Si vous n'en voyez pas la raison, montrez les détails techniques à l'exploitant de la console.",
+                "Der Server nimmt das nicht an. Wenn Sie den Grund nicht erkennen, zeigen Sie dem Betreiber der Konsole die technischen Einzelheiten.",
+            ])
+            .to_owned(),
+    };
+    let key = error.field.trim_start_matches("order.");
+    match tables::field(language, key) {
+        Some(label) => {
+            let colon = language.of([":", " :", ":"]);
+            Explained::with_detail(format!("{label}{colon} {text}"), error)
+        }
+        None => Explained::with_detail(text, error),
+    }
+}
+
+/// Explains why an order is not valid.
+pub(crate) fn of_order(language: Language, refusal: &OrderRefusal) -> Explained {
+    let error = FieldError::new(refusal.field, refusal.code.as_str(), &refusal.reason);
+    explain(language, &error)
+}
+
+/// Explains why a file cannot be read as an order.
+pub(crate) fn of_file(language: Language, error: &ReadError) -> Explained {
+    let text = language.of(match error {
+        ReadError::TooLong(_) => [
+            "The file is too large for an order.",
+            "Le fichier est trop volumineux pour une injonction.",
+            "Die Datei ist zu groß für eine Anordnung.",
+        ],
+        ReadError::OtherKind { .. } | ReadError::Withdrawal { .. } => [
+            "The file is not an order to disclose or preserve data.",
+            "Le fichier n'est pas une injonction de production ou de conservation.",
+            "Die Datei ist keine Anordnung zur Herausgabe oder Sicherung von Daten.",
+        ],
+        ReadError::Field { .. } => [
+            "A part of the file is missing or not valid.",
+            "Une partie du fichier manque ou n'est pas valide.",
+            "Ein Teil der Datei fehlt oder ist ungültig.",
+        ],
+        _ => [
+            "The file is damaged, or has a format that this program does not know.",
+            "Le fichier est endommagé, ou son format est inconnu de ce programme.",
+            "Die Datei ist beschädigt oder hat ein Format, das dieses Programm nicht kennt.",
+        ],
+    });
+    Explained::with_detail(text, error)
+}
+
+/// Explains why an upload has no order: it is empty, or has only the result of a search.
+pub(crate) fn no_order(language: Language, has_found: bool) -> Explained {
+    Explained::plain(language.of(if has_found {
+        [
+            "This is the result of a search: drop the order with it.",
+            "Ceci est le résultat d'une recherche : déposez l'injonction avec lui.",
+            "Das ist das Ergebnis einer Suche: Legen Sie die Anordnung zusammen damit ab.",
+        ]
+    } else {
+        [
+            "The file is empty.",
+            "Le fichier est vide.",
+            "Die Datei ist leer.",
+        ]
+    }))
+}
+
+/// Says what to enter into a field of the order form whose value is not valid.
+pub(crate) fn of_field(language: Language, key: &str) -> &'static str {
+    language.of(match (key, input(key)) {
+        (_, Some(Input::Instant)) => [
+            "Enter a real date and time.",
+            "Saisissez une date et une heure valides.",
+            "Geben Sie ein gültiges Datum mit Uhrzeit ein.",
+        ],
+        (_, Some(Input::Choice(_) | Input::Choices(_))) => [
+            "Choose one of the options.",
+            "Choisissez l'une des options.",
+            "Wählen Sie eine der Möglichkeiten.",
+        ],
+        ("offence.maximum_years", _) => [
+            "Enter a whole number, such as 5.",
+            "Saisissez un nombre entier, par exemple 5.",
+            "Geben Sie eine ganze Zahl ein, etwa 5.",
+        ],
+        ("forum", _) => [
+            "Enter a state's code of two capital letters, such as DE.",
+            "Saisissez le code d'un État en deux majuscules, par exemple DE.",
+            "Geben Sie das Kürzel eines Staates aus zwei Großbuchstaben ein, etwa DE.",
+        ],
+        _ => [
+            "Use up to 64 lower-case letters, digits and hyphens, without spaces or accents.",
+            "Utilisez jusqu'à 64 minuscules, chiffres et traits d'union, sans espace ni accent.",
+            "Verwenden Sie bis zu 64 Kleinbuchstaben, Ziffern und Bindestriche, ohne Leerzeichen und Umlaute.",
+        ],
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+
+    use bailiwick_policy::Order;
+
+    use super::*;
+
+    #[test]
+    fn every_explanation_has_its_own_words_in_each_language() {
+        let texts: BTreeSet<&str> = ROWS.iter().flat_map(|row| row.texts).collect();
+        assert_eq!(texts.len(), 3 * ROWS.len());
+    }
+
+    /// The errors come from the parser itself, so this test notices if its wording changes.
+    #[test]
+    fn an_invalid_order_is_explained_with_its_field() {
+        let sample = include_str!("../../../../config/order.json");
+        for (old, new, german) in [
+            (
+                "account-4711",
+                "account-*",
+                "Konten, eines je Zeile: Nennen Sie jedes Konto einzeln, ohne Platzhalter oder Bereiche.",
+            ),
+            (
+                "2026-11-20T18:00",
+                "2027-11-20T18:00",
+                "Ende des Zeitraums (UTC): Das Ende liegt vor dem Beginn.",
+            ),
+            ("2026/4711", " ", "Aktenzeichen: Diese Angabe fehlt."),
+            (
+                "{",
+                "[",
+                "Die Anordnung kann nicht angenommen werden. Grund: offensichtlicher Fehler.",
+            ),
+        ] {
+            let refusal = Order::parse(&sample.replace(old, new)).expect_err(new);
+            assert_eq!(of_order(Language::German, &refusal).text, german);
+        }
+    }
+
+    #[test]
+    fn an_unknown_error_is_explained_in_the_pages_language_too() {
+        let error = FieldError::new("moon", "eclipse", "it is dark");
+        let explained = explain(Language::French, &error);
+        assert!(explained.text.starts_with("Le serveur"), "{explained:?}");
+        assert!(
+            explained
+                .detail
+                .is_some_and(|detail| detail.contains("it is dark"))
+        );
+    }
+}
