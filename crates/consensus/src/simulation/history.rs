@@ -10,11 +10,12 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 
 use bailiwick_envelope::sha256;
+use bailiwick_storage::Layout;
 use bailiwick_types::store::{ReadStore, StoreError, Table, WriteStore};
-use bailiwick_types::{Digest, ShardId, Timestamp};
+use bailiwick_types::{Digest, GroupId, ShardId, Timestamp};
 
 use crate::locks::lock;
-use crate::state_machine::StateMachine;
+use crate::state_machine::{StateMachine, shard_layout};
 
 /// The table for the hash chain. Neither the state machines nor this crate use its number.
 const CHAIN: Table = Table::new(u16::MAX - 1);
@@ -218,5 +219,11 @@ impl StateMachine for CheckedStateMachine {
 
     fn is_small_block(&self, command: &[u8]) -> bool {
         self.machine.is_small_block(command)
+    }
+
+    /// Gives the first group small segment files, so that its snapshots are sent as files. The other
+    /// group's are sent as rows.
+    fn layout(&self, _: &dyn ReadStore, group: GroupId) -> Result<Option<Layout>, StoreError> {
+        Ok((group == GroupId(1)).then(|| shard_layout(group).with_file_bytes(32 << 10)))
     }
 }
