@@ -13,8 +13,8 @@ use crate::guard;
 use crate::pages::{self, assets::Assets};
 use crate::trouble::Trouble;
 
-/// The maximum size of a form, in bytes. It allows the checklist's fourteen answers of 1,000
-/// characters, where each character can take 12 bytes when URL-encoded.
+/// The maximum size of a form, in bytes. It allows the checklist's fourteen notes and a reason, or
+/// a letter of 25,000 characters, where each character can take 9 bytes when URL-encoded.
 const MAX_FORM_BYTES: usize = 256 << 10;
 
 /// The web origin (scheme, host and port), base path and static files of a set of pages.
