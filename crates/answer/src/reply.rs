@@ -54,6 +54,15 @@ impl Reply {
         }
     }
 
+    /// Returns the reply for a search that has found nobody, or `None` if the request is not a search
+    /// that has been run.
+    pub fn nobody_found(view: &RequestView, _: Language) -> Option<Self> {
+        (view.request.purpose == Purpose::Search && view.state.is_disclosed()).then(|| Self {
+            code: RefusalCode::DataNotHeld,
+            questions: Vec::new(),
+        })
+    }
+
     /// Converts the reply into a letter.
     ///
     /// `has_no_data` means that the order was carried out and no records matched. `is_part` means

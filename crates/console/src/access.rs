@@ -88,6 +88,8 @@ mod tests {
             .replace("{jurisdiction}", "DE")
             .replace("{request}", &id)
             .replace("{order}", &id)
+            .replace("{hold}", &id)
+            .replace("{change}", &id)
             .replace(['{', '}'], "")
     }
 

@@ -90,6 +90,7 @@ pub struct Console {
     prepared: Tickets<ToSign>,
     /// The signed statements whose delivery has not been confirmed.
     signed: Tickets<Signed>,
+    office: pages::desk::office::OfficeTickets,
     authenticator: Option<Arc<dyn Authenticator>>,
 }
 
@@ -116,6 +117,7 @@ impl Console {
             enrolments: Tickets::default(),
             prepared: Tickets::default(),
             signed: Tickets::default(),
+            office: Default::default(),
             authenticator,
             config,
         }))
@@ -157,6 +159,7 @@ fn reviewer_routes() -> Router<Arc<Console>> {
         .route("/", get(pages::queue::show))
         .route(CASE, get(pages::case::show))
         .merge(pages::original::routes(CASE))
+        .merge(pages::desk::office::reviewer_routes())
         .route(
             &of_case("answers"),
             get(pages::signed_answers::download).post(pages::case::keep_answers),

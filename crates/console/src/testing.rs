@@ -26,6 +26,7 @@ use desk::Desk;
 mod approver;
 pub(crate) mod desk;
 mod inbox;
+mod office;
 #[path = "../../envelope/tests/passkeys/signer.rs"]
 mod signer;
 
@@ -125,6 +126,7 @@ impl Page {
 pub(crate) struct World {
     pub(crate) console: Arc<Console>,
     pub(crate) approver: Arc<Approver>,
+    pub(crate) office: Arc<office::Office>,
     /// The roles that the mock services report for every user. At first, they are all roles.
     roles: Arc<Mutex<Vec<AccessRole>>>,
     folder: tempfile::TempDir,
@@ -157,9 +159,11 @@ impl World {
                     .ok_or_else(|| forbidden("not listed")),
             )
         };
+        let office: Arc<office::Office> = Arc::default();
         let router = approver
             .router()
             .merge(desk.router())
+            .merge(office.router())
             .route(ROLES_PATH, get(report));
         tokio::spawn(async move { axum::serve(listener, router).await });
         let config = ConsoleConfig {
@@ -178,6 +182,7 @@ impl World {
         Self {
             console: Console::open(config, None).expect("opens"),
             approver,
+            office,
             roles,
             folder,
         }

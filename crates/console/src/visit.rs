@@ -183,10 +183,17 @@ pub(crate) fn parsed<T: FromStr>(text: &str) -> Result<T, Trouble> {
 fn page_of(path: &str) -> String {
     let parts: Vec<&str> = path.splitn(5, '/').collect();
     match parts[..] {
-        ["", of @ ("cases" | "requests"), jurisdiction, request, ..] => {
-            format!("/{of}/{jurisdiction}/{request}")
+        [
+            "",
+            of @ ("cases" | "requests" | "holds" | "changes"),
+            jurisdiction,
+            id,
+            ..,
+        ] => {
+            format!("/{of}/{jurisdiction}/{id}")
         }
-        ["", "orders", order, ..] => format!("/orders/{order}"),
+        ["", of @ ("orders" | "register"), id, ..] => format!("/{of}/{id}"),
+        ["", "erasure", ..] => "/erasure".to_owned(),
         _ => path.to_owned(),
     }
 }

@@ -119,6 +119,12 @@ shapes! {
     pub struct ErasureReceipts {
         /// Each receipt: canonical bytes, hexadecimal.
         pub receipts: Vec<String>,
+        /// The provider's name and address for the letter to the user, line by line.
+        #[serde(default)]
+        pub letterhead: Vec<String>,
+        /// The name and position of the person who signs letters.
+        #[serde(default)]
+        pub signatory: Vec<String>,
     }
 
     /// Identifies a quarter.

@@ -3,6 +3,7 @@
 use crate::Serves;
 use crate::visit::Visit;
 use crate::words::cases::case_words;
+use crate::words::office::{erasure, holds, register, report};
 use crate::words::words;
 
 /// A link to one section of a console.
@@ -23,6 +24,7 @@ pub(crate) fn tabs(visit: &Visit, here: &str) -> Vec<Tab> {
             ("/", w.queue.mine, true),
             ("/?show=all", w.queue.all, true),
             ("/cases", all_cases, true),
+            ("/holds", visit.say(holds::HOLDS), true),
         ],
         Serves::Desk => vec![
             ("/", w.desk.tasks, true),
@@ -34,6 +36,10 @@ pub(crate) fn tabs(visit: &Visit, here: &str) -> Vec<Tab> {
                 w.desk.answers,
                 is_clerk && console.packages.is_some(),
             ),
+            ("/holds", visit.say(holds::HOLDS), is_clerk),
+            ("/erasure", visit.say(erasure::ERASURE), is_clerk),
+            ("/authorities", visit.say(register::AUTHORITIES), true),
+            ("/report", visit.say(report::REPORT), is_clerk),
         ],
     };
     sections

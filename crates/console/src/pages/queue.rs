@@ -12,12 +12,13 @@ use bailiwick_service::clock;
 use bailiwick_types::{Role, Timestamp};
 use serde::Deserialize;
 
+use super::desk::office::reminders::{Reminder, reminders};
 use super::navigation::{self, Tab};
 use super::{Shell, of_places, page};
 use crate::moments;
 use crate::trouble::Trouble;
 use crate::visit::Visit;
-use crate::words::{codes, words};
+use crate::words::{codes, office, words};
 
 /// The number of cases on one page.
 const PAGE: usize = 50;
@@ -44,6 +45,9 @@ struct QueuePage {
     empty: &'static str,
     rows: Vec<Row>,
     more: Option<String>,
+    /// The holds that need the reviewer's attention.
+    holds: Vec<Reminder>,
+    holds_heading: &'static str,
 }
 
 /// A table row that describes one case.
@@ -83,6 +87,7 @@ pub(crate) async fn show(visit: Visit, Query(part): Query<Part>) -> Result<Respo
     let row = |entry: &QueueEntry| row(&visit, entry, now);
     let is_own = |entry: &&QueueEntry| entry.undecided.contains(&own);
     let show = if is_all { "show=all&" } else { "" };
+    let holds = reminders(&visit).await;
     Ok(page(&QueuePage {
         shell: Shell::of(&visit, if is_all { w.title_all } else { w.title }),
         missing: of_places(&queue.missing, w.missing),
@@ -91,6 +96,8 @@ pub(crate) async fn show(visit: Visit, Query(part): Query<Part>) -> Result<Respo
         counts: (w.counts)(queue.open, queue.overdue),
         empty: if is_all { w.none } else { w.none_own },
         rows: queue.requests.iter().take(PAGE).map(row).collect(),
+        holds,
+        holds_heading: visit.say(office::holds::HOLDS),
         more: queue.next.map(|next| format!("{home}?{show}after={next}")),
     }))
 }

@@ -212,14 +212,14 @@ texts! {
         "Die Sicherung wurde nicht überall eingetragen",
     ],
     preserved_before: [
-        "It was entered here before. This command shows whether a reviewer has agreed:",
-        "Elle a déjà été saisie ici. Cette commande indique si un membre d'un comité a donné son accord :",
-        "Sie wurde hier schon eingetragen. Dieser Befehl zeigt, ob ein Ausschussmitglied zugestimmt hat:",
+        "It was entered here before.",
+        "Elle a déjà été saisie ici.",
+        "Sie wurde hier schon eingetragen.",
     ],
     to_agree: [
-        "Nothing is preserved until a reviewer agrees, with this command:",
-        "Rien n'est conservé avant l'accord d'un membre d'un comité, par cette commande :",
-        "Gesichert wird erst, wenn ein Ausschussmitglied mit diesem Befehl zustimmt:",
+        "Nothing is preserved until a reviewer agrees. The reviewers see the hold on their first page.",
+        "Rien n'est conservé avant l'accord d'un membre d'un comité. Les membres voient la conservation sur leur page d'accueil.",
+        "Gesichert wird erst, wenn ein Ausschussmitglied zustimmt. Die Mitglieder sehen die Sicherung auf ihrer Startseite.",
     ],
     nothing_to_keep: [
         "There are no records to preserve here.",

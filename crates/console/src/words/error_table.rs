@@ -507,6 +507,26 @@ pub(super) const ROWS: &[Row] = &[
         ],
     },
     Row {
+        codes: &["hold-other-subjects"],
+        fields: &[],
+        phrases: &[],
+        texts: [
+            "The request is not about the accounts that this hold protects.",
+            "La demande ne porte pas sur les comptes que protège cette conservation.",
+            "Das Ersuchen betrifft nicht die Konten, die diese Sicherung schützt.",
+        ],
+    },
+    Row {
+        codes: &["change-entry"],
+        fields: &[],
+        phrases: &[],
+        texts: [
+            "The register cannot take this entry. Check that no other authority or officer has one of its keys or seals.",
+            "Le registre ne peut pas accepter cette inscription. Vérifiez qu'aucune autre autorité et aucun agent n'a l'une de ses clés ou l'un de ses cachets.",
+            "Das Register kann diesen Eintrag nicht aufnehmen. Prüfen Sie, ob eine andere Behörde oder Person einen seiner Schlüssel oder eines seiner Siegel hat.",
+        ],
+    },
+    Row {
         codes: &["hold-no-terms"],
         fields: &[],
         phrases: &[],

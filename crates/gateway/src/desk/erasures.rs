@@ -35,6 +35,8 @@ pub(super) async fn erase(
     let mut receipts = Vec::new();
     erasure::erase(&desk.cluster, (code, key), &request.account, &mut receipts).await?;
     let mut erased = ErasureReceipts::default();
+    erased.letterhead = desk.config.letterhead.clone();
+    erased.signatory = desk.config.signatory.clone();
     erased.receipts = receipts
         .iter()
         .map(|one| hex::encode(one.to_bytes()))

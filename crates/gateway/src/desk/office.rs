@@ -282,6 +282,24 @@ pub(super) async fn letter(
     asked: OfRequest,
     part: LetterPart,
 ) -> Result<LetterText, Problem> {
+    write_letter(&desk, asked, &part, Reply::about).await
+}
+
+/// Only the recipient sees a search's result, so the desk takes the clerk's word that it is empty.
+pub(super) async fn nobody_found(
+    desk: Call<Desk>,
+    asked: OfRequest,
+    part: LetterPart,
+) -> Result<LetterText, Problem> {
+    write_letter(&desk, asked, &part, Reply::nobody_found).await
+}
+
+async fn write_letter(
+    desk: &Call<Desk>,
+    asked: OfRequest,
+    part: &LetterPart,
+    reply: fn(&RequestView, bailiwick_answer::Language) -> Option<Reply>,
+) -> Result<LetterText, Problem> {
     desk.home_shard(asked.jurisdiction).await?;
     let view = read_request(&desk.cluster, asked.jurisdiction, asked.request).await?;
     let order = desk.order_said(asked).await?;
@@ -291,7 +309,7 @@ pub(super) async fn letter(
             .parse()
             .map_err(|_| Problem::input("language", "unknown", "neither en, fr nor de"))?,
     };
-    let reply = Reply::about(&view, language).ok_or_else(|| {
+    let reply = reply(&view, language).ok_or_else(|| {
         let reason = if is_wrongly_entered(&view) {
             "members refused how the request was entered, and not the order: enter it again"
         } else {

@@ -261,6 +261,12 @@ pub(super) fn routes() -> Vec<Route<Arc<Desk>>> {
             pending::read,
         ),
         post(
+            "/v1/letters/{jurisdiction}/{request}/nobody-found",
+            "writeThatNobodyWasFound",
+            "Draft the letter which says that a search has found nobody, and names what it could not search.",
+            office::nobody_found,
+        ),
+        post(
             "/v1/erasures/{jurisdiction}",
             "eraseAccount",
             "Erase a user's records, with the signature of the clerk's passkey.",

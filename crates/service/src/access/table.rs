@@ -83,6 +83,7 @@ table! {
     "POST /v1/requests/{jurisdiction}/{request}/decisions", Program, Always, "decide";
     "POST /v1/letters/{jurisdiction}/{request}", Program | Clerk, Jurisdiction, "write-letter";
     "POST /v1/letters/{jurisdiction}/{request}/sent", Program | Clerk, Jurisdiction, "mark-sent";
+    "POST /v1/letters/{jurisdiction}/{request}/nobody-found", Clerk, Jurisdiction, "write-letter";
     "GET /v1/holds/{jurisdiction}", Program | Clerk, Jurisdiction;
     "POST /v1/holds/{jurisdiction}", Program | Clerk, Jurisdiction, "place-hold";
     "GET /v1/holds/{jurisdiction}/{hold}", Program | Clerk, Jurisdiction;
@@ -162,6 +163,10 @@ table! {
     "POST /cases/{jurisdiction}/{request}/take-back", Reviewer, Jurisdiction;
     "POST /cases/{jurisdiction}/{request}/decide", Reviewer, Jurisdiction;
     "POST /cases/{jurisdiction}/{request}/again", Reviewer, Jurisdiction;
+    "GET /holds", Reviewer, Jurisdiction;
+    "GET /holds/{jurisdiction}/{hold}", Reviewer, Jurisdiction;
+    "POST /holds/{jurisdiction}/{hold}/review", Reviewer, Jurisdiction;
+    "POST /holds/{jurisdiction}/{hold}/decide", Reviewer, Jurisdiction;
 }
 
 table! {
@@ -195,4 +200,26 @@ table! {
     "POST /requests/{jurisdiction}/{request}/answer", AnswerClerk, NotStopped;
     "GET /packages", AnswerClerk, Jurisdiction;
     "GET /packages/{request}", AnswerClerk, NotStopped;
+    "POST /requests/{jurisdiction}/{request}/search", AnswerClerk, NotStopped;
+    "GET /holds", Clerk, Jurisdiction;
+    "GET /holds/{jurisdiction}/{hold}", Clerk, Jurisdiction;
+    "POST /holds/{jurisdiction}/{hold}/link", Clerk, Jurisdiction;
+    "POST /holds/{jurisdiction}/{hold}/cancel", Clerk, Jurisdiction;
+    "GET /moderation", Clerk, Jurisdiction;
+    "POST /moderation", Clerk, Jurisdiction;
+    "GET /authorities", Clerk | Panel, Jurisdiction;
+    "GET /authorities/{jurisdiction}/{authority}", Clerk | Panel, Jurisdiction;
+    "GET /authorities/{jurisdiction}/{authority}/entry.toml", Clerk | Panel, Jurisdiction;
+    "GET /register/{jurisdiction}", Panel, Jurisdiction;
+    "POST /register/{jurisdiction}", Panel, Jurisdiction;
+    "POST /register/{jurisdiction}/decide", Panel, Jurisdiction;
+    "GET /changes/{jurisdiction}/{change}", Clerk | Panel, Jurisdiction;
+    "GET /changes/{jurisdiction}/{change}/entry.toml", Clerk | Panel, Jurisdiction;
+    "POST /changes/{jurisdiction}/{change}/review", Panel, Jurisdiction;
+    "POST /changes/{jurisdiction}/{change}/decide", Panel, Jurisdiction;
+    "GET /erasure", Clerk, Jurisdiction;
+    "POST /erasure", Clerk, Jurisdiction;
+    "POST /erasure/decide", Clerk, Jurisdiction;
+    "GET /report", Clerk, Jurisdiction;
+    "GET /report/{quarter}", Clerk, Jurisdiction;
 }

@@ -194,7 +194,7 @@ async fn a_preservation_needs_no_offence_and_no_period() {
         .await;
     assert_says(&world.get(&order, &mila).await, &[w.preservation_ready]);
     let page = world.post(&format!("{order}/preserve"), &[], &mila).await;
-    assert_says(&page, &[w.preserved, "bailiwick hold agree 0707"]);
+    assert_says(&page, &[w.preserved, "href=\"/holds/DE/0707"]);
     let hold = desk
         .holds
         .lock()

@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use bailiwick_api::desk::{ArrivalDetail, OfRequest, OrderPackage, RecordPlaces};
+use bailiwick_api::desk::{ArrivalDetail, OfHold, OfRequest, OrderPackage, RecordPlaces};
 use bailiwick_envelope::order::{FILES_BYTES, attachments_digest};
 use bailiwick_envelope::sha256;
 use bailiwick_intake::{Aim, Draft, Input, Missing, ReadError, Received, input};
@@ -49,6 +49,8 @@ pub(crate) struct OrderDraft {
     pub(super) typed: Vec<(String, String)>,
     /// The request that this order will replace, if any.
     pub(super) replaces: Option<Replaced>,
+    /// The hold that this order follows, if it was uploaded on that hold's page.
+    pub(super) follows: Option<OfHold>,
     /// The jurisdictions in which the accounts have records, once they have been looked up.
     pub(super) places: Option<RecordPlaces>,
     /// The results of searches for the order's phone numbers and IP addresses: each jurisdiction

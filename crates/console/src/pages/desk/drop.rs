@@ -9,7 +9,7 @@ use axum::extract::Query;
 use axum::extract::multipart::{Multipart, MultipartRejection};
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Redirect, Response};
-use bailiwick_api::desk::{OfRequest, RequestDetail};
+use bailiwick_api::desk::{OfHold, OfRequest, RequestDetail};
 use bailiwick_intake::ReadError;
 use bailiwick_types::{Jurisdiction, RequestId};
 use serde::Deserialize;
@@ -116,6 +116,7 @@ pub(crate) async fn read(
             Err(error) => return unreadable(errors::of_file(visit.language, &error)),
         }
     }
+    draft.follows = follows(&sent.fields)?;
     draft.replaces = match replaced {
         None => None,
         Some(of) => Some(earlier(&visit, of).await?),
@@ -133,6 +134,18 @@ fn replaced(fields: &BTreeMap<String, String>) -> Result<Option<OfRequest>, Trou
     Ok(Some(OfRequest {
         jurisdiction: parsed(jurisdiction)?,
         request: parsed(request)?,
+    }))
+}
+
+/// Returns the hold on whose page the files were uploaded, if any.
+fn follows(fields: &BTreeMap<String, String>) -> Result<Option<OfHold>, Trouble> {
+    let (Some(jurisdiction), Some(hold)) = (fields.get("hold_jurisdiction"), fields.get("hold"))
+    else {
+        return Ok(None);
+    };
+    Ok(Some(OfHold {
+        jurisdiction: parsed(jurisdiction)?,
+        hold: parsed(hold)?,
     }))
 }
 

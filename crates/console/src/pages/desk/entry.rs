@@ -20,6 +20,7 @@ use super::arrival;
 use super::draft::OrderDraft;
 use super::fields::{Choice, Field, local};
 use super::found::{FoundIn, about_found, choices};
+use super::office::holds::link_entered;
 use super::order::place_lines;
 use super::{Here, Tab, tabs};
 use crate::pages::case::facts::found;
@@ -301,6 +302,7 @@ pub(super) struct Entered {
     /// The explanation of why the order was not entered.
     pub(super) reason: Option<Explained>,
     pub(super) link: Option<String>,
+    pub(super) link_text: &'static str,
     /// Whether the request is new, rather than one that was entered earlier.
     pub(super) is_new: bool,
 }
@@ -337,7 +339,7 @@ pub(crate) async fn enter(
     let about = |code| is_found.then(|| about_found(&draft, code, &ask, &given.0));
     let entries = places
         .into_iter()
-        .map(|code| enter_in(&visit, code, id, &ask, about(code)));
+        .map(|code| enter_in(&visit, code, (id, &draft), &ask, about(code)));
     let requests: Vec<Entered> = join_all(entries).await;
     let w = &words(visit.language).desk;
     let is_entered = requests.iter().any(|one| one.link.is_some());
@@ -358,7 +360,7 @@ pub(crate) async fn enter(
 async fn enter_in(
     visit: &Visit,
     code: Jurisdiction,
-    arrival: Digest,
+    (arrival, draft): (Digest, &OrderDraft),
     ask: &EnterRequest,
     found: Option<EnterFound>,
 ) -> Entered {
@@ -374,7 +376,15 @@ async fn enter_in(
         }
     };
     match entered {
-        Ok(detail) => done(visit, &detail),
+        Ok(detail) => {
+            let mut entered = done(visit, &detail);
+            if let Some(hold) = draft.follows.as_ref().filter(|_| ask.search.is_none()) {
+                entered
+                    .lines
+                    .extend(link_entered(visit, hold, (code, detail.id)).await);
+            }
+            entered
+        }
         Err(trouble) => not_done(visit, code, trouble),
     }
 }
@@ -419,6 +429,7 @@ fn done(visit: &Visit, detail: &RequestDetail) -> Entered {
             .collect(),
         reason: None,
         link: Some(visit.console.address(&link)),
+        link_text: w.see_request,
     }
 }
 
@@ -431,6 +442,7 @@ pub(super) fn not_done(visit: &Visit, code: Jurisdiction, trouble: Trouble) -> E
         lines: vec![w.not_entered.to_owned()],
         reason: Some(why),
         link: None,
+        link_text: "",
         is_new: false,
     }
 }

@@ -54,6 +54,9 @@ pub(crate) struct Wanted {
     /// The letter's language, or empty for the authority's own.
     #[serde(default)]
     language: String,
+    /// Whether the request is a search that has found nobody.
+    #[serde(default)]
+    nobody_found: bool,
 }
 
 /// `POST /requests/{jurisdiction}/{request}/letter`: shows a draft letter.
@@ -67,7 +70,12 @@ pub(crate) async fn write(
         kind: wanted.kind,
         language: language.clone(),
     };
-    let path = format!("/v1/letters/{}/{}", of.jurisdiction, of.request);
+    let reason = if wanted.nobody_found {
+        "/nobody-found"
+    } else {
+        ""
+    };
+    let path = format!("/v1/letters/{}/{}{reason}", of.jurisdiction, of.request);
     let letter: LetterText = visit.post(&path, &part).await?;
     Ok(page(&LetterPage {
         shell: Shell::of(&visit, words(visit.language).desk.letter),

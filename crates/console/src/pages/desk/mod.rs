@@ -21,6 +21,7 @@ mod found;
 mod letter;
 mod lists;
 mod objections;
+pub(crate) mod office;
 mod order;
 mod packages;
 mod panel;
@@ -83,6 +84,7 @@ pub(crate) fn routes() -> Router<Arc<Console>> {
         .route(&request("/again"), post(sign::again))
         .route("/packages", get(packages::show))
         .route("/packages/{request}", get(packages::take))
+        .merge(office::routes())
 }
 
 /// The navigation tab that is currently selected.

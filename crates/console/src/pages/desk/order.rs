@@ -383,22 +383,32 @@ async fn places(
         to: to.into(),
         reference: order.reference.clone(),
     };
+    let places = look_everywhere(visit, office, &ask).await;
+    let known = OrderDraft {
+        places: Some(places.clone()),
+        ..draft.clone()
+    };
+    visit.session.keep_order(id, known);
+    places
+}
+
+/// Looks up accounts in each of the clerk's jurisdictions.
+pub(super) async fn look_everywhere(
+    visit: &Visit,
+    office: &OfficeDetail,
+    ask: &AskedHoldings,
+) -> RecordPlaces {
     let looks = office
         .jurisdictions
         .iter()
         .copied()
-        .map(|code| look(visit, code, &ask));
+        .map(|code| look(visit, code, ask));
     let mut places = RecordPlaces::default();
     for looked in join_all(looks).await {
         places.found.extend(looked.found);
         places.empty.extend(looked.empty);
         places.unknown.extend(looked.unknown);
     }
-    let known = OrderDraft {
-        places: Some(places.clone()),
-        ..draft.clone()
-    };
-    visit.session.keep_order(id, known);
     places
 }
 

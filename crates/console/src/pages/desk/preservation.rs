@@ -9,11 +9,12 @@ use bailiwick_intake::Draft;
 use bailiwick_types::{Digest, Jurisdiction, RejectionCode};
 
 use super::entry::{Entered, entered_page, not_done};
+use super::office::holds;
 use super::{arrival, lists};
 use crate::trouble::Trouble;
 use crate::visit::{InAddress, Visit, parsed};
 use crate::words::arrival::arrival_words;
-use crate::words::errors::Explained;
+use crate::words::office::holds::{SEE_HOLD, SEE_HOLDS};
 
 /// The fields that an order needs if it only asks for records to be preserved.
 pub(super) const FIELDS: [&str; 7] = [
@@ -31,7 +32,7 @@ const INSTRUMENT: &str = "preservation-request";
 
 /// Builds the hold for a preservation order. The arrival's digest serves as the order's digest, so
 /// the same files yield only one hold per jurisdiction.
-fn hold(order: &Draft, instrument: &str, arrival: Digest, days: u32) -> Result<PlaceHold, Trouble> {
+fn hold(order: &Draft, instrument: &str, arrival: Digest) -> Result<PlaceHold, Trouble> {
     let value = |key| order.value(key).ok_or(Trouble::Malformed);
     let ticket = OrderTicket {
         forum: parsed(value("forum")?)?,
@@ -47,7 +48,7 @@ fn hold(order: &Draft, instrument: &str, arrival: Digest, days: u32) -> Result<P
         subjects: order.texts("scope.subjects").to_vec(),
         kinds: Some(kinds.collect::<Result<_, _>>()?),
         basis: format!("{} ({})", value("legal_basis")?, value("reference")?),
-        days,
+        days: 0,
         ticket: Some(hex::encode(ticket.to_bytes())),
         case: None,
         accounts_as_written: None,
@@ -65,45 +66,48 @@ pub(crate) async fn enter(
         .stated
         .as_ref()
         .and_then(|stated| stated.value("instrument"));
+    let ask = hold(&stand.filled, stated.unwrap_or(INSTRUMENT), id)?;
+    let (results, is_taken) = place_everywhere(&visit, ask).await?;
+    let w = arrival_words(visit.language);
+    if !is_taken {
+        return Ok(entered_page(&visit, w.not_preserved, results));
+    }
+    arrival::settle(&visit, id).await?;
+    Ok(entered_page(&visit, w.preserved, results))
+}
+
+/// Enters a hold in each jurisdiction whose policy allows holds, for as many days as that policy
+/// grants at first. Also returns whether all of them, and at least one, accepted it.
+pub(super) async fn place_everywhere(
+    visit: &Visit,
+    mut ask: PlaceHold,
+) -> Result<(Vec<Entered>, bool), Trouble> {
     let office: OfficeDetail = visit.get("/v1/office").await?;
     let mut results = Vec::new();
     let mut is_taken = true;
     for code in office.jurisdictions {
-        let policy = lists::policy(&visit, code).await?;
+        let policy = lists::policy(visit, code).await?;
         let Some(law) = policy.as_ref().and_then(|policy| policy.law()) else {
             continue;
         };
-        let ask = hold(
-            &stand.filled,
-            stated.unwrap_or(INSTRUMENT),
-            id,
-            law.preservation.initial_days,
-        )?;
+        ask.days = law.preservation.initial_days;
         let placed = visit.post(&format!("/v1/holds/{code}"), &ask).await;
         results.push(match placed {
-            Ok(hold) => done(&visit, code, &hold),
+            Ok(hold) => done(visit, code, &hold),
             // An earlier attempt placed the hold in this jurisdiction, and failed in another.
             Err(Trouble::Refused { error, .. })
                 if error.code == RejectionCode::HoldReplayed.as_str() =>
             {
-                done_before(&visit, code)
+                done_before(visit, code)
             }
             Err(trouble) => {
                 is_taken = false;
-                not_done(&visit, code, trouble)
+                not_done(visit, code, trouble)
             }
         });
     }
-    if !is_taken || results.is_empty() {
-        let title = arrival_words(visit.language).not_preserved;
-        return Ok(entered_page(&visit, title, results));
-    }
-    arrival::settle(&visit, id).await?;
-    Ok(entered_page(
-        &visit,
-        arrival_words(visit.language).preserved,
-        results,
-    ))
+    let is_taken = is_taken && !results.is_empty();
+    Ok((results, is_taken))
 }
 
 fn done(visit: &Visit, code: Jurisdiction, hold: &HoldDetail) -> Entered {
@@ -120,13 +124,9 @@ fn done(visit: &Visit, code: Jurisdiction, hold: &HoldDetail) -> Entered {
             }
             .to_owned(),
         ],
-        reason: has_records.then(|| {
-            Explained::plain(format!(
-                "bailiwick hold agree {} --jurisdiction {code}",
-                hold.id
-            ))
-        }),
-        link: None,
+        reason: None,
+        link: Some(visit.console.address(&holds::path(hold))),
+        link_text: visit.say(SEE_HOLD),
         is_new: true,
     }
 }
@@ -136,10 +136,9 @@ fn done_before(visit: &Visit, code: Jurisdiction) -> Entered {
         jurisdiction: code.to_string(),
         colour: "done",
         lines: vec![arrival_words(visit.language).preserved_before.to_owned()],
-        reason: Some(Explained::plain(format!(
-            "bailiwick hold list --jurisdiction {code}"
-        ))),
-        link: None,
+        reason: None,
+        link: Some(visit.console.address("/holds")),
+        link_text: visit.say(SEE_HOLDS),
         is_new: false,
     }
 }

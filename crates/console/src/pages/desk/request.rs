@@ -32,6 +32,7 @@ use crate::trouble::Trouble;
 use crate::visit::{Fields, OfCase, Visit};
 use crate::words::cases::{case_words, how_to_open};
 use crate::words::desk::tables;
+use crate::words::office::search;
 use crate::words::words;
 
 #[derive(Template)]
@@ -86,6 +87,8 @@ struct Step {
     /// Whether the clerk must afterwards upload the order again, together with the file of search
     /// results.
     takes_found: bool,
+    /// The text of the button that runs the search, if the console can do that.
+    search_button: Option<&'static str>,
 }
 
 /// `GET /requests/{jurisdiction}/{request}`: shows a request.
@@ -158,11 +161,12 @@ async fn request_page(
     let head = Head::new(visit, &file, signer.seat);
     let standing = &head.standing;
     let panel = panel_form(visit, detail, signer, open);
+    let can_search = visit.console.packages.is_some() && file.order.is_some();
     let steps = |are_yours: bool| -> Vec<Step> {
         let chosen = standing.steps.iter();
         chosen
             .filter(|next| next.is_yours == are_yours)
-            .map(|next| step(visit, detail, signer, (next, panel.is_some())))
+            .map(|next| step(visit, detail, signer, (next, panel.is_some(), can_search)))
             .collect()
     };
     let steps = vec![(w.your_step, steps(true)), (w.waiting, steps(false))];
@@ -233,7 +237,7 @@ fn step(
     visit: &Visit,
     detail: &RequestDetail,
     signer: &SignerDetail,
-    (next, decides): (&NextStep, bool),
+    (next, decides, can_search): (&NextStep, bool, bool),
 ) -> Step {
     let language = visit.language;
     let w = &words(language).desk;
@@ -254,6 +258,7 @@ fn step(
             language,
             &moments::at(language, detail.lapses.0),
         )),
+        Duty::Find if can_search => to_search(language, detail),
         Duty::Find => to_find(language, detail),
         Duty::Send => told(w.send_answer_hint),
         Duty::EnterAgain => told(w.enter_again_hint),
@@ -268,6 +273,19 @@ fn step(
         in_charge: next.in_charge.clone(),
         due: next.due.clone(),
         ..instructions
+    }
+}
+
+/// Builds the step with the button that has the recipient's service run an approved search.
+fn to_search(language: Language, detail: &RequestDetail) -> Step {
+    let [button, how] = match detail.state {
+        RequestState::Delivered | RequestState::Closed => [search::SHOW, search::SHOW_HINT],
+        _ => [search::RUN, search::RUN_HINT],
+    };
+    Step {
+        how: language.of(how).to_owned(),
+        search_button: Some(language.of(button)),
+        ..Step::default()
     }
 }
 

@@ -15,6 +15,7 @@ use bailiwick_service::clock;
 use bailiwick_types::{Jurisdiction, Slot, Timestamp};
 use serde::Deserialize;
 
+use super::office::reminders::{Reminder, reminders};
 use super::signer::signer;
 use super::{Here, Tab, tabs};
 use crate::moments;
@@ -114,6 +115,10 @@ pub(crate) async fn show(visit: Visit, Query(part): Query<Part>) -> Result<Respo
         let inbox: ArrivalList = visit.get("/v1/arrivals").await?;
         let arrivals = inbox.arrivals.iter();
         rows.extend(arrivals.map(|one| to_enter(&visit, one, clock::now())));
+    }
+    if !is_panel {
+        let reminders = reminders(&visit).await.into_iter();
+        rows.extend(reminders.map(|one| reminder_row(&visit, one, clock::now())));
     }
     rows.sort_by_key(|row| (!row.is_emergency, row.instant));
 
@@ -220,6 +225,25 @@ fn row(
         instant: due,
         is_overdue: due <= now,
         is_emergency,
+    }
+}
+
+/// Builds the row for a hold, or for a change to the register.
+fn reminder_row(visit: &Visit, reminder: Reminder, now: Timestamp) -> Row {
+    let due = reminder.due;
+    Row {
+        link: reminder.link,
+        authority: reminder.authority,
+        reference: reminder.reference,
+        jurisdiction: Some(reminder.jurisdiction),
+        task: reminder.task,
+        in_charge: reminder.in_charge.to_owned(),
+        contact: String::new(),
+        left: moments::left(visit.language, due, now),
+        due: moments::at(visit.language, due),
+        instant: due,
+        is_overdue: due <= now,
+        is_emergency: false,
     }
 }
 

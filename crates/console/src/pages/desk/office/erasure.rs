@@ -1,0 +1,240 @@
+//! The pages on which a clerk erases a user's records at the user's request, and writes the letter
+//! to them.
+
+use axum::response::Response;
+use bailiwick_answer::Language;
+use bailiwick_answer::heading::PlainLetter;
+use bailiwick_api::desk::{AskedHoldings, ErasureReceipts, OfficeDetail, SignedErasure};
+use bailiwick_casework::erasure::CASE;
+use bailiwick_envelope::Canonical;
+use bailiwick_envelope::passkey::Assertion;
+use bailiwick_envelope::preservation::ErasureReceipt;
+use bailiwick_service::clock;
+use bailiwick_types::{Category, Jurisdiction, Timestamp, account};
+
+use super::sheet::{Form, Link, NO_HINT, Part, Row, Sheet, Typed};
+use super::signing::{self, Unsigned, decoded};
+use crate::pages::case::facts::{Fact, Value, fact};
+use crate::pages::desk::fields::Field;
+use crate::pages::desk::letter::Editor;
+use crate::pages::desk::order::look_everywhere;
+use crate::trouble::Trouble;
+use crate::visit::{Fields, Visit};
+use crate::words::office::{erasure as w, forms};
+
+/// An erasure that a clerk is about to sign.
+pub(super) struct Erasure {
+    pub(super) request: SignedErasure,
+    places: Vec<Jurisdiction>,
+    /// The language of the letter to the user.
+    language: Language,
+}
+
+/// Returns the options of a field that selects a letter's language.
+pub(super) fn languages() -> [(&'static str, &'static str); 3] {
+    [("en", "English"), ("fr", "Français"), ("de", "Deutsch")]
+}
+
+pub(super) fn listed(codes: &[Jurisdiction]) -> String {
+    let codes: Vec<&str> = codes.iter().map(|code| code.as_str()).collect();
+    codes.join(", ")
+}
+
+fn form(visit: &Visit, typed: &Typed) -> Response {
+    let mut sheet = Sheet::of_tab(visit, w::TITLE);
+    sheet.text(visit.say(w::INTRO));
+    let fields = vec![
+        typed.field(visit, "account", [w::ACCOUNT, w::ACCOUNT_HINT]),
+        Field {
+            is_many: true,
+            ..typed.choice(
+                visit,
+                "verified",
+                [w::VERIFIED, NO_HINT],
+                [("yes", visit.say(w::IS_OWNER))],
+            )
+        },
+        typed.choice(
+            visit,
+            "letter_language",
+            [w::LANGUAGE, NO_HINT],
+            languages(),
+        ),
+    ];
+    sheet.add(Part::Form(Form::new(
+        visit,
+        "/erasure",
+        fields,
+        forms::CONTINUE,
+    )));
+    sheet.show()
+}
+
+/// `GET /erasure`: shows the form.
+pub(super) async fn show(visit: Visit) -> Response {
+    let mut typed = Typed::default();
+    typed.set("letter_language", visit.language);
+    form(&visit, &typed)
+}
+
+/// `POST /erasure`: shows where the account has records, and asks for the clerk's signature.
+pub(super) async fn review(
+    visit: Visit,
+    Fields(values): Fields<Vec<(String, String)>>,
+) -> Result<Response, Trouble> {
+    let mut typed = Typed::new(values);
+    let id = typed.check("account", w::ACCOUNT_ERROR, |text| {
+        account::stored(&text).is_ok().then_some(text)
+    });
+    typed.check("verified", w::VERIFIED_ERROR, |text| {
+        (text == "yes").then_some(())
+    });
+    let Some(id) = id.filter(|_| typed.is_valid()) else {
+        return Ok(form(&visit, &typed));
+    };
+    let office: OfficeDetail = visit.get("/v1/office").await?;
+    let now = clock::now();
+    let ask = AskedHoldings {
+        accounts: vec![account::marked(&id)],
+        kinds: Category::ALL.to_vec(),
+        from: Timestamp(0).into(),
+        to: now.into(),
+        reference: CASE.to_owned(),
+    };
+    let looked = look_everywhere(&visit, &office, &ask).await;
+    // Erasing a phone number as if it were an account would erase nothing, and yet yield a letter.
+    if looked.found.is_empty() && account::number_or_address(&id).is_some() {
+        typed.reject("account", w::IS_NUMBER);
+        return Ok(form(&visit, &typed));
+    }
+    let mut sheet = Sheet::below(&visit, w::TITLE, "/erasure");
+    let mut facts = vec![fact(visit.say(w::ACCOUNT), id.as_str())];
+    for (name, codes) in [
+        (w::FOUND_IN, &looked.found),
+        (w::EMPTY_IN, &looked.empty),
+        (w::UNKNOWN_IN, &looked.unknown),
+    ] {
+        facts.extend((!codes.is_empty()).then(|| fact(visit.say(name), listed(codes))));
+    }
+    sheet.add(Part::Facts(facts));
+    if looked.found.is_empty() {
+        sheet.note(visit.say(w::NOWHERE));
+    }
+    sheet.note(visit.say(w::EFFECT));
+    let mut places = [looked.found, looked.unknown].concat();
+    if places.is_empty() {
+        // One jurisdiction's log still records that the request was carried out.
+        places.extend(office.jurisdictions.first());
+    }
+    let mut request = SignedErasure::default();
+    request.account = id;
+    request.signed_at = now.minute().0;
+    let language = typed
+        .text("letter_language")
+        .parse()
+        .unwrap_or(visit.language);
+    Ok(signing::ask(
+        &visit,
+        sheet,
+        Unsigned::Erasure(Erasure {
+            request,
+            places,
+            language,
+        }),
+    ))
+}
+
+/// Carries out a signed erasure in each of its jurisdictions. Shows the letter only if none failed.
+pub(super) async fn erase(
+    visit: &Visit,
+    mut erasure: Erasure,
+    assertion: &Assertion,
+) -> Result<Response, Trouble> {
+    erasure.request.assertion = hex::encode(assertion.to_bytes());
+    let mut done = Vec::new();
+    let mut failed = Vec::new();
+    let mut trouble = Trouble::Away;
+    for code in &erasure.places {
+        match visit
+            .post::<_, ErasureReceipts>(&format!("/v1/erasures/{code}"), &erasure.request)
+            .await
+        {
+            Ok(erased) => done.push((*code, erased)),
+            Err(error) => {
+                failed.push(*code);
+                trouble = error;
+            }
+        }
+    }
+    let Some((_, first)) = done.first() else {
+        return Err(trouble);
+    };
+    let mut sheet = Sheet::below(visit, w::TITLE, "/erasure");
+    let mut rows = Vec::new();
+    let mut all: Vec<ErasureReceipt> = Vec::new();
+    for (code, erased) in &done {
+        let receipts: Vec<ErasureReceipt> = erased
+            .receipts
+            .iter()
+            .map(|one| decoded(one))
+            .collect::<Result<_, _>>()?;
+        let sum = |count: fn(&ErasureReceipt) -> u32| -> Value {
+            receipts.iter().map(count).sum::<u32>().to_string().into()
+        };
+        rows.push(Row {
+            first: Link::plain(code),
+            values: vec![
+                sum(|one| one.erased),
+                sum(|one| one.owed),
+                sum(|one| one.held),
+            ],
+        });
+        all.extend(receipts);
+    }
+    sheet.add(Part::Facts(vec![
+        fact(visit.say(w::ACCOUNT), erasure.request.account.as_str()),
+        Fact {
+            name: visit.say(w::RECEIPTS),
+            values: all
+                .iter()
+                .map(|one| one.digest().to_string().into())
+                .collect(),
+        },
+    ]));
+    sheet.table(
+        visit,
+        &[forms::JURISDICTION, w::ERASED, w::OWED, w::HELD],
+        rows,
+    );
+    if all.iter().any(|one| one.held > 0) {
+        sheet.note(visit.say(w::SECRET));
+    }
+    if failed.is_empty() {
+        sheet.notice = Some([visit.say(w::DONE), visit.say(w::DONE_HINT)]);
+        sheet.subheading(visit.say(w::LETTER));
+        sheet.add(Part::Letter(letter(
+            &erasure,
+            (&first.letterhead, &first.signatory),
+        )));
+    } else {
+        sheet.note(format!("{} {}", visit.say(w::PARTLY), listed(&failed)));
+    }
+    Ok(sheet.show())
+}
+
+/// Drafts the letter to the user. It does not depend on the receipts, so it cannot reveal a hold.
+fn letter(erasure: &Erasure, (sender, signatory): (&[String], &[String])) -> Editor {
+    let language = erasure.language;
+    let text = PlainLetter {
+        sender,
+        addressee: &format!("{} {}", language.of(w::ADDRESSEE), erasure.request.account),
+        written_at: clock::now(),
+        references: &[],
+        subject: language.of(w::SUBJECT),
+        body: &[w::LETTER_ERASED, w::LETTER_KEPT, w::LETTER_RIGHTS]
+            .map(|text| language.of(text).to_owned()),
+        signatory,
+    }
+    .write(language);
+    Editor::new(text, Some(language.to_string()))
+}

@@ -1,0 +1,83 @@
+//! The pages for a legal team's work other than requests.
+//!
+//! ```text
+//! /holds                        holds; /holds/<state>/<id> shows one. Reviewers have these pages too.
+//! /authorities                  the registers; /register/<state> proposes an entry, /changes/<state>/<id> confirms it
+//! /erasure                      a user's request for erasure, and the letter to the user
+//! /report                       the quarterly transparency report
+//! /requests/<state>/<id>/search the result of an approved search
+//! ```
+
+mod authority_form;
+mod erasure;
+pub(super) mod holds;
+mod moderation;
+mod register;
+pub(crate) mod reminders;
+mod report;
+mod search;
+mod sheet;
+mod signing;
+
+#[cfg(test)]
+mod tests;
+
+use std::sync::Arc;
+
+use axum::Router;
+use axum::routing::{get, post};
+
+pub(crate) use signing::OfficeTickets;
+
+use crate::Console;
+
+const HOLD: &str = "/holds/{jurisdiction}/{hold}";
+const CHANGE: &str = "/changes/{jurisdiction}/{change}";
+
+/// Returns the routes that a desk's console has for this work.
+pub(super) fn routes() -> Router<Arc<Console>> {
+    Router::new()
+        .route("/holds", get(holds::list))
+        .route(HOLD, get(holds::show))
+        .route(&format!("{HOLD}/link"), post(holds::link_request))
+        .route(&format!("{HOLD}/cancel"), post(holds::cancel))
+        .route("/moderation", get(moderation::show).post(moderation::enter))
+        .route("/authorities", get(register::list))
+        .route(
+            "/authorities/{jurisdiction}/{authority}",
+            get(register::show),
+        )
+        .route(
+            "/authorities/{jurisdiction}/{authority}/entry.toml",
+            get(register::download),
+        )
+        .route(
+            "/register/{jurisdiction}",
+            get(authority_form::show).post(authority_form::review),
+        )
+        .route("/register/{jurisdiction}/decide", post(signing::decide))
+        .route(CHANGE, get(register::show_change))
+        .route(
+            &format!("{CHANGE}/entry.toml"),
+            get(register::download_change),
+        )
+        .route(&format!("{CHANGE}/review"), post(register::review))
+        .route(&format!("{CHANGE}/decide"), post(signing::decide))
+        .route("/erasure", get(erasure::show).post(erasure::review))
+        .route("/erasure/decide", post(signing::decide))
+        .route("/report", get(report::show))
+        .route("/report/{quarter}", get(report::download))
+        .route(
+            "/requests/{jurisdiction}/{request}/search",
+            post(search::run),
+        )
+}
+
+/// Returns the routes on which reviewers decide on holds.
+pub(crate) fn reviewer_routes() -> Router<Arc<Console>> {
+    Router::new()
+        .route("/holds", get(holds::list))
+        .route(HOLD, get(holds::show))
+        .route(&format!("{HOLD}/review"), post(holds::review))
+        .route(&format!("{HOLD}/decide"), post(signing::decide))
+}

@@ -1,0 +1,83 @@
+//! The form with which a clerk enters a hold for one of the provider's own moderation cases.
+
+use axum::response::Response;
+use bailiwick_api::desk::PlaceHold;
+use bailiwick_types::account;
+
+use super::sheet::{Form, Part, Sheet, Typed};
+use crate::pages::desk::entry::entered_page;
+use crate::pages::desk::preservation::place_everywhere;
+use crate::trouble::Trouble;
+use crate::visit::{Fields, Visit};
+use crate::words::arrival::arrival_words;
+use crate::words::office::{forms, holds as w};
+
+/// The maximum number of accounts in a hold.
+const ACCOUNTS: usize = 256;
+
+fn form(visit: &Visit, typed: &Typed) -> Response {
+    let mut sheet = Sheet::below(visit, w::FOR_MODERATION, "/holds");
+    let fields = vec![
+        typed.list(visit, "accounts", [w::ACCOUNTS, w::ACCOUNTS_HINT]),
+        typed.field(visit, "case", [w::MODERATION, w::CASE_HINT]),
+        typed.field(visit, "basis", [w::OWN_BASIS, w::OWN_BASIS_HINT]),
+    ];
+    sheet.add(Part::Form(Form::new(
+        visit,
+        "/moderation",
+        fields,
+        forms::CONTINUE,
+    )));
+    sheet.show()
+}
+
+/// `GET /moderation`: shows the form.
+pub(super) async fn show(visit: Visit) -> Response {
+    form(&visit, &Typed::default())
+}
+
+/// `POST /moderation`: enters the hold in each jurisdiction whose policy allows holds.
+pub(super) async fn enter(
+    visit: Visit,
+    Fields(values): Fields<Vec<(String, String)>>,
+) -> Result<Response, Trouble> {
+    let mut typed = Typed::new(values);
+    let subjects: Vec<String> = typed
+        .lines("accounts")
+        .into_iter()
+        .map(str::to_owned)
+        .collect();
+    if !(1..=ACCOUNTS).contains(&subjects.len())
+        || subjects.iter().any(|one| account::stored(one).is_err())
+    {
+        typed.reject("accounts", w::ACCOUNTS_ERROR);
+    }
+    let given = |text: String| (!text.is_empty()).then_some(text);
+    let case = typed.check("case", w::CASE_ERROR, given);
+    let Some(basis) = typed
+        .check("basis", w::BASIS_ERROR, given)
+        .filter(|_| typed.is_valid())
+    else {
+        return Ok(form(&visit, &typed));
+    };
+    let hold = PlaceHold {
+        subjects,
+        kinds: None,
+        basis,
+        days: 0,
+        ticket: None,
+        case,
+        accounts_as_written: None,
+    };
+    let (results, is_taken) = place_everywhere(&visit, hold).await?;
+    let w = arrival_words(visit.language);
+    Ok(entered_page(
+        &visit,
+        if is_taken {
+            w.preserved
+        } else {
+            w.not_preserved
+        },
+        results,
+    ))
+}

@@ -1,0 +1,454 @@
+//! The pages that show the jurisdictions' registers of authorities, and on which a second member of
+//! the rights panel confirms a proposed change.
+
+use axum::extract::Query;
+use axum::response::Response;
+use bailiwick_api::desk::{AuthorityRecord, ChangeDetail, OfChange, Pending, RegisterDetail};
+use bailiwick_casework::register::file_section;
+use bailiwick_envelope::Canonical;
+use bailiwick_envelope::consent::{ChangeStep, PasskeyConsent};
+use bailiwick_envelope::proposal::Change;
+use bailiwick_policy::vocabulary::{AuthorityStatus, DataCategory};
+use bailiwick_policy::{AuthorityEntry, OfficerEntry};
+use bailiwick_service::clock;
+use bailiwick_types::{Jurisdiction, Name};
+use serde::Deserialize;
+
+use super::sheet::{Form, NO_HINT, Part, Row, Sheet, attachment, link};
+use super::signing::{self, Done, Unsigned, decoded};
+use crate::moments;
+use crate::pages::case::facts::{Fact, Value, fact, instant};
+use crate::pages::of_places;
+use crate::trouble::Trouble;
+use crate::visit::{InAddress, Visit};
+use crate::words::office::{Text, forms, register as w};
+use crate::words::{codes, words};
+
+/// One jurisdiction's register.
+pub(super) struct Register {
+    entries: Vec<(AuthorityEntry, AuthorityRecord)>,
+    changes: Vec<ChangeDetail>,
+}
+
+impl Register {
+    pub(super) async fn read(visit: &Visit, code: Jurisdiction) -> Result<Self, Trouble> {
+        let detail: RegisterDetail = visit.get(&format!("/v1/register/{code}")).await?;
+        let entries = detail
+            .authorities
+            .into_iter()
+            .map(|record| Ok((decoded(&record.entry)?, record)));
+        Ok(Self {
+            entries: entries.collect::<Result<_, Trouble>>()?,
+            changes: detail.changes,
+        })
+    }
+
+    fn record(&self, name: &Name) -> Option<&(AuthorityEntry, AuthorityRecord)> {
+        self.entries.iter().find(|(entry, _)| entry.name == *name)
+    }
+
+    pub(super) fn entry(&self, name: &Name) -> Option<&AuthorityEntry> {
+        self.record(name).map(|(entry, _)| entry)
+    }
+
+    /// Finds a change, and checks that its content has the id that a second person would sign.
+    fn proposal(&self, of: &OfChange) -> Result<Proposal<'_>, Trouble> {
+        let detail = self
+            .changes
+            .iter()
+            .find(|one| one.id == of.change)
+            .ok_or(Trouble::NotFound)?;
+        let change: Change = decoded(&detail.to_sign)?;
+        if change.id() != of.change {
+            return Err(Trouble::Away);
+        }
+        let Change::Authority(statement) = change else {
+            return Err(Trouble::NotFound);
+        };
+        let entry = AuthorityEntry::from_bytes(&statement.entry).map_err(|_| Trouble::Away)?;
+        Ok(Proposal {
+            detail,
+            before: self.entry(&entry.name),
+            entry,
+            call: statement.callback.map(|call| call.finding),
+        })
+    }
+}
+
+/// A change to an authority that has not taken effect.
+struct Proposal<'a> {
+    detail: &'a ChangeDetail,
+    entry: AuthorityEntry,
+    before: Option<&'a AuthorityEntry>,
+    /// The proposer's notes of the call to the authority.
+    call: Option<String>,
+}
+
+pub(super) fn status(status: AuthorityStatus) -> Text {
+    match status {
+        AuthorityStatus::Pending => w::PENDING,
+        AuthorityStatus::Active => w::ACTIVE,
+        AuthorityStatus::Suspended => w::SUSPENDED,
+        AuthorityStatus::Revoked => w::REVOKED,
+    }
+}
+
+pub(super) fn competence(category: DataCategory) -> Text {
+    match category {
+        DataCategory::Subscriber => w::SUBSCRIBER,
+        DataCategory::Identification => w::IDENTIFICATION,
+        DataCategory::Traffic => w::TRAFFIC,
+    }
+}
+
+/// Lists every field of an entry, because people sign all of it.
+fn entry_facts(visit: &Visit, entry: &AuthorityEntry) -> Vec<Fact> {
+    let many = |name: Text, texts: Vec<String>| {
+        let mut values: Vec<Value> = texts.into_iter().map(Value::from).collect();
+        if values.is_empty() {
+            values.push(visit.say(w::NOTHING).into());
+        }
+        Fact {
+            name: visit.say(name),
+            values,
+        }
+    };
+    let officer = |one: &OfficerEntry| {
+        let [from, until] =
+            [one.valid_from, one.valid_until].map(|at| moments::day(visit.language, at));
+        format!(
+            "{} ({}, {from} – {until}): {}",
+            one.name,
+            visit.say(status(one.status)),
+            one.key
+        )
+    };
+    vec![
+        fact(visit.say(w::NAME), entry.name.as_str()),
+        fact(visit.say(w::FORUM), entry.forum.as_str()),
+        fact(
+            visit.say(w::KIND),
+            codes::issuer(visit.language, entry.kind),
+        ),
+        many(
+            w::COMPETENCES,
+            entry
+                .competences
+                .iter()
+                .map(|one| visit.say(competence(*one)).to_owned())
+                .collect(),
+        ),
+        fact(visit.say(w::STATUS), visit.say(status(entry.status))),
+        fact(visit.say(w::CONTACT), entry.callback_contact.as_str()),
+        many(
+            w::KEYS,
+            entry.keys.iter().map(ToString::to_string).collect(),
+        ),
+        many(
+            w::SEALS,
+            entry.seals.iter().map(ToString::to_string).collect(),
+        ),
+        many(w::OFFICERS, entry.officers.iter().map(officer).collect()),
+    ]
+}
+
+/// Describes a proposed entry, followed by the current values of the fields that it changes.
+pub(super) fn add_proposal(
+    visit: &Visit,
+    sheet: &mut Sheet,
+    (entry, before): (&AuthorityEntry, Option<&AuthorityEntry>),
+    call: Option<&str>,
+) {
+    let mut facts = entry_facts(visit, entry);
+    let texts = |fact: &Fact| -> Vec<String> {
+        fact.values.iter().map(|value| value.text.clone()).collect()
+    };
+    let replaced: Vec<Fact> = before
+        .into_iter()
+        .flat_map(|before| entry_facts(visit, before))
+        .zip(&facts)
+        .filter(|(old, new)| texts(old) != texts(new))
+        .map(|(old, _)| old)
+        .collect();
+    facts.extend(call.map(|call| fact(visit.say(w::CALL), call)));
+    sheet.subheading(visit.say(w::PROPOSED_ENTRY));
+    sheet.add(Part::Facts(facts));
+    if !replaced.is_empty() {
+        sheet.subheading(visit.say(w::REPLACED));
+        sheet.add(Part::Facts(replaced));
+    }
+}
+
+fn change_state(change: &ChangeDetail) -> Text {
+    if change.confirmed_by.is_some() {
+        w::CONFIRMED
+    } else {
+        w::UNCONFIRMED
+    }
+}
+
+/// `GET /authorities`: lists the authorities and the waiting changes of each of the user's
+/// jurisdictions.
+pub(super) async fn list(visit: Visit) -> Result<Response, Trouble> {
+    let pending: Pending = visit.get("/v1/pending").await?;
+    let mut sheet = Sheet::of_tab(&visit, w::AUTHORITIES);
+    sheet.text(visit.say(w::INTRO));
+    for code in pending.jurisdictions {
+        sheet.subheading(format!("{} {code}", visit.say(forms::JURISDICTION)));
+        match Register::read(&visit, code).await {
+            Ok(register) => add_register(&visit, code, &register, &mut sheet),
+            Err(_) => sheet
+                .note(of_places(&[code], words(visit.language).queue.missing).unwrap_or_default()),
+        }
+    }
+    Ok(sheet.show())
+}
+
+fn add_register(visit: &Visit, code: Jurisdiction, register: &Register, sheet: &mut Sheet) {
+    let row = |(entry, _): &(AuthorityEntry, AuthorityRecord)| Row {
+        first: link(
+            visit,
+            &format!("/authorities/{code}/{}", entry.name),
+            visit.console.authority(&entry.name),
+        ),
+        values: vec![
+            entry.forum.as_str().into(),
+            codes::issuer(visit.language, entry.kind).into(),
+            visit.say(status(entry.status)).into(),
+        ],
+    };
+    if register.entries.is_empty() {
+        sheet.text(visit.say(w::NONE));
+    } else {
+        sheet.table(
+            visit,
+            &[w::AUTHORITY, w::FORUM, w::KIND, w::STATUS],
+            register.entries.iter().map(row).collect(),
+        );
+    }
+    let changes: Vec<Row> = register
+        .changes
+        .iter()
+        .filter_map(|change| {
+            let title = visit.console.authority(change.authority.as_ref()?);
+            Some(Row {
+                first: link(visit, &format!("/changes/{code}/{}", change.id), title),
+                values: vec![
+                    change.proposed_by.as_str().into(),
+                    visit.say(change_state(change)).into(),
+                ],
+            })
+        })
+        .collect();
+    if !changes.is_empty() {
+        sheet.table(visit, &[w::CHANGES, w::PROPOSED_BY, w::STATUS], changes);
+    }
+    if visit.is_on_panel() {
+        let text = format!("{} ({code})", visit.say(w::ADD));
+        sheet.add(Part::Links(vec![link(
+            visit,
+            &format!("/register/{code}"),
+            text,
+        )]));
+    }
+}
+
+/// Identifies an authority in a jurisdiction's register.
+#[derive(Deserialize)]
+pub(super) struct OfAuthority {
+    jurisdiction: Jurisdiction,
+    authority: Name,
+}
+
+fn add_download(visit: &Visit, sheet: &mut Sheet) {
+    sheet.subheading(visit.say(w::FILES));
+    sheet.text(visit.say(w::FILES_HINT));
+    sheet.add(Part::Links(vec![link(
+        visit,
+        &format!("{}/entry.toml", visit.path),
+        visit.say(w::DOWNLOAD),
+    )]));
+}
+
+/// `GET /authorities/{jurisdiction}/{authority}`: shows an authority's entry.
+pub(super) async fn show(
+    visit: Visit,
+    InAddress(of): InAddress<OfAuthority>,
+    Query(done): Query<Done>,
+) -> Result<Response, Trouble> {
+    let register = Register::read(&visit, of.jurisdiction).await?;
+    let (entry, record) = register.record(&of.authority).ok_or(Trouble::NotFound)?;
+    let mut sheet = Sheet::below(&visit, w::AUTHORITY, "/authorities");
+    sheet.heading = visit.console.authority(&entry.name);
+    sheet.notice = done.notice(&visit);
+    let mut facts = entry_facts(&visit, entry);
+    facts.extend(
+        record
+            .call_back
+            .as_deref()
+            .map(|call| fact(visit.say(w::CALL), call)),
+    );
+    facts.extend([
+        fact(visit.say(w::PROPOSED_BY), record.proposed_by.as_str()),
+        fact(visit.say(w::CONFIRMED_BY), record.confirmed_by.as_str()),
+        fact(visit.say(w::SINCE), instant(visit.language, record.since.0)),
+    ]);
+    sheet.add(Part::Facts(facts));
+    if visit.is_on_panel() {
+        let form = format!("/register/{}?authority={}", of.jurisdiction, entry.name);
+        sheet.add(Part::Links(vec![link(&visit, &form, visit.say(w::CHANGE))]));
+    }
+    add_download(&visit, &mut sheet);
+    Ok(sheet.show())
+}
+
+/// `GET /changes/{jurisdiction}/{change}`: shows a change that has not taken effect.
+pub(super) async fn show_change(
+    visit: Visit,
+    InAddress(of): InAddress<OfChange>,
+    Query(done): Query<Done>,
+) -> Result<Response, Trouble> {
+    let register = Register::read(&visit, of.jurisdiction).await?;
+    let Proposal {
+        detail,
+        entry,
+        before,
+        call,
+    } = register.proposal(&of)?;
+    let mut sheet = Sheet::below(&visit, w::A_CHANGE, "/authorities");
+    sheet.heading = format!(
+        "{}: {}",
+        visit.say(w::A_CHANGE),
+        visit.console.authority(&entry.name)
+    );
+    sheet.notice = done.notice(&visit);
+    let is_confirmed = detail.confirmed_by.is_some();
+    sheet.add(Part::State {
+        colour: if is_confirmed { "yes" } else { "open" },
+        name: visit.say(change_state(detail)),
+        meaning: "",
+    });
+    let mut facts = vec![
+        fact(visit.say(forms::JURISDICTION), of.jurisdiction.as_str()),
+        fact(visit.say(w::PROPOSED_BY), detail.proposed_by.as_str()),
+    ];
+    facts.extend(
+        detail
+            .confirmed_by
+            .iter()
+            .map(|name| fact(visit.say(w::CONFIRMED_BY), name.as_str())),
+    );
+    let due = if is_confirmed {
+        w::TAKES_EFFECT
+    } else {
+        w::LAPSES
+    };
+    facts.push(fact(visit.say(due), instant(visit.language, detail.due.0)));
+    sheet.add(Part::Facts(facts));
+    add_proposal(&visit, &mut sheet, (&entry, before), call.as_deref());
+    if is_confirmed {
+        add_download(&visit, &mut sheet);
+    } else if detail.proposed_by == visit.person {
+        sheet.note(visit.say(w::OWN_PROPOSAL));
+    } else if visit.is_on_panel() {
+        sheet.add(Part::Form(Form::new(
+            &visit,
+            &format!("{}/review", visit.path),
+            Vec::new(),
+            w::CONFIRM,
+        )));
+    }
+    Ok(sheet.show())
+}
+
+/// `POST /changes/{jurisdiction}/{change}/review`: asks a second person to sign a change.
+pub(super) async fn review(
+    visit: Visit,
+    InAddress(of): InAddress<OfChange>,
+) -> Result<Response, Trouble> {
+    let register = Register::read(&visit, of.jurisdiction).await?;
+    let Proposal {
+        detail,
+        entry,
+        before,
+        call,
+    } = register.proposal(&of)?;
+    if detail.proposed_by == visit.person {
+        return Ok(signing::done(
+            &visit,
+            &visit.path,
+            [w::OWN_PROPOSAL, NO_HINT],
+        ));
+    }
+    let mut sheet = Sheet::below(&visit, w::CONFIRM, &visit.path);
+    sheet.note(visit.say(w::CONFIRM_EFFECT));
+    sheet.add(Part::Facts(vec![fact(
+        visit.say(forms::JURISDICTION),
+        of.jurisdiction.as_str(),
+    )]));
+    add_proposal(&visit, &mut sheet, (&entry, before), call.as_deref());
+    let consent = PasskeyConsent::unsigned(
+        of.jurisdiction,
+        of.change,
+        ChangeStep::Confirm,
+        clock::now(),
+    );
+    Ok(signing::ask(
+        &visit,
+        sheet,
+        Unsigned::Confirmation(consent, entry.name),
+    ))
+}
+
+fn section(entry: &AuthorityEntry) -> Response {
+    attachment(
+        &format!("{}.toml", entry.name),
+        "application/toml",
+        file_section(entry).into_bytes(),
+    )
+}
+
+/// `GET /authorities/{jurisdiction}/{authority}/entry.toml`: downloads an entry as a section of a
+/// register file.
+pub(super) async fn download(
+    visit: Visit,
+    InAddress(of): InAddress<OfAuthority>,
+) -> Result<Response, Trouble> {
+    let register = Register::read(&visit, of.jurisdiction).await?;
+    register
+        .entry(&of.authority)
+        .map(section)
+        .ok_or(Trouble::NotFound)
+}
+
+/// `GET /changes/{jurisdiction}/{change}/entry.toml`: downloads the entry of a change that two people
+/// have signed.
+pub(super) async fn download_change(
+    visit: Visit,
+    InAddress(of): InAddress<OfChange>,
+) -> Result<Response, Trouble> {
+    let register = Register::read(&visit, of.jurisdiction).await?;
+    let proposal = register.proposal(&of)?;
+    proposal
+        .detail
+        .confirmed_by
+        .as_ref()
+        .map(|_| section(&proposal.entry))
+        .ok_or(Trouble::NotFound)
+}
+
+/// Returns the page that shows the outcome of a confirmed change. A restriction takes effect at once,
+/// and then only the authority has a page.
+pub(super) async fn page_after(
+    visit: &Visit,
+    consent: &PasskeyConsent,
+    authority: &Name,
+) -> String {
+    let code = consent.jurisdiction;
+    match Register::read(visit, code).await {
+        Ok(register) if register.changes.iter().all(|one| one.id != consent.change) => {
+            format!("/authorities/{code}/{authority}")
+        }
+        _ => format!("/changes/{code}/{}", consent.change),
+    }
+}

@@ -1,0 +1,99 @@
+//! Finds the holds and the changes to a register that belong on a user's list of things to do.
+
+use std::time::Duration;
+
+use bailiwick_api::desk::{HoldCase, HoldDetail, Pending};
+use bailiwick_service::clock;
+use bailiwick_types::{Jurisdiction, Timestamp};
+
+use super::holds::{WAITING, asked_by, is_active, offers, path};
+use crate::Serves;
+use crate::visit::Visit;
+use crate::words::cases::case_words;
+use crate::words::office::{Text, holds as w, register};
+use crate::words::words;
+
+/// How long before its end a hold is listed.
+const NOTICE: Duration = Duration::from_secs(7 * 24 * 3600);
+/// How long a hold may wait for reviewers before clerks are asked to remind them.
+const PATIENCE: Duration = Duration::from_secs(3600);
+
+/// A hold or a change that needs the user's attention.
+pub(crate) struct Reminder {
+    pub(crate) link: String,
+    pub(crate) authority: String,
+    pub(crate) reference: String,
+    pub(crate) jurisdiction: Jurisdiction,
+    pub(crate) task: &'static str,
+    pub(crate) in_charge: &'static str,
+    pub(crate) due: Timestamp,
+}
+
+pub(super) fn ends_soon(hold: &HoldDetail, now: Timestamp) -> bool {
+    is_active(hold) && hold.until.0 <= now.plus(NOTICE)
+}
+
+/// Returns what the user must do about a hold, and by when.
+fn task(serves: Serves, case: &HoldCase, now: Timestamp) -> Option<(Text, Timestamp)> {
+    let hold = &case.hold;
+    let agreed_by = hold.received_at.0.plus(PATIENCE);
+    let is_waiting = hold.state == WAITING;
+    let ending = ends_soon(hold, now).then_some((w::ENDING, hold.until.0));
+    if matches!(serves, Serves::Desk) {
+        return ending.or((is_waiting && agreed_by <= now).then_some((w::UNAGREED, agreed_by)));
+    }
+    let offers = offers(case).ok().filter(|offers| !offers.is_empty())?;
+    let is_begun = offers.iter().map(|offer| offer.statement).any(|offer| {
+        hold.signed.iter().any(|one| {
+            one.step == offer.action.as_str() && one.until.0.seconds() == offer.until.seconds()
+        })
+    });
+    if is_waiting {
+        Some((w::TO_DECIDE, agreed_by))
+    } else if is_begun {
+        Some((w::TO_JOIN, hold.until.0))
+    } else {
+        ending
+    }
+}
+
+/// Lists the user's reminders, most urgent first. A failure yields none, so that the page with the
+/// user's other work is still shown.
+pub(crate) async fn reminders(visit: &Visit) -> Vec<Reminder> {
+    let pending: Pending = visit.get("/v1/pending").await.unwrap_or_default();
+    let console = &visit.console;
+    let holds = pending.holds.iter().filter_map(|case| {
+        let (task, due) = task(console.config.serves, case, clock::now())?;
+        Some(Reminder {
+            link: console.address(&path(&case.hold)),
+            authority: asked_by(visit, case),
+            reference: case.hold.basis.clone(),
+            jurisdiction: case.hold.jurisdiction,
+            task: visit.say(task),
+            in_charge: if task == w::ENDING {
+                case_words(visit.language).any_clerk
+            } else {
+                visit.say(w::FOR_REVIEWERS)
+            },
+            due,
+        })
+    });
+    let changes = pending
+        .changes
+        .iter()
+        .filter(|one| one.change.proposed_by != visit.person)
+        .filter_map(|one| {
+            Some(Reminder {
+                link: console.address(&format!("/changes/{}/{}", one.jurisdiction, one.change.id)),
+                authority: console.authority(one.change.authority.as_ref()?),
+                reference: one.jurisdiction.to_string(),
+                jurisdiction: one.jurisdiction,
+                task: visit.say(register::TO_CONFIRM),
+                in_charge: words(visit.language).desk.panel,
+                due: one.change.due.0,
+            })
+        });
+    let mut reminders: Vec<Reminder> = holds.chain(changes).collect();
+    reminders.sort_by_key(|one| one.due);
+    reminders
+}

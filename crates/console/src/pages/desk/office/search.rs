@@ -1,0 +1,87 @@
+//! Has the recipient's service run an approved search for a phone number or an IP address, and
+//! leads the clerk to the next step: the order about the people found, or a letter if there are none.
+
+use std::sync::Arc;
+
+use axum::response::Response;
+use bailiwick_answer::impossibility::Certificate;
+use bailiwick_api::desk::{KeptOrder, Nothing};
+use bailiwick_api::packages::SearchOutcome;
+use bailiwick_policy::Order;
+
+use super::erasure::languages;
+use super::sheet::{Form, Part, Sheet, link};
+use crate::pages::desk::draft::OrderDraft;
+use crate::pages::desk::fields::{Choice, Field};
+use crate::pages::desk::find_order::read_found;
+use crate::pages::desk::{arrival, found};
+use crate::trouble::Trouble;
+use crate::visit::{OfCase, Visit};
+use crate::words::office::{forms, search as w};
+use crate::words::words;
+
+/// `POST /requests/{jurisdiction}/{request}/search`: runs the search, or fetches its kept result.
+pub(super) async fn run(visit: Visit, OfCase(of): OfCase) -> Result<Response, Trouble> {
+    let recipient = visit.console.packages.as_ref().ok_or(Trouble::NotFound)?;
+    let kept: KeptOrder = visit
+        .get(&format!("{}/order", visit.upstream_path(&of)))
+        .await?;
+    let order = Order::parse(&kept.order).map_err(|_| Trouble::Away)?;
+    let mut draft = OrderDraft::clone(&*arrival::load(&visit, kept.arrival).await?);
+    let path = format!("/v1/searches/{}/{}", of.jurisdiction, of.request);
+    let outcome: SearchOutcome = recipient.post(&visit.person, &path, &Nothing {}).await?;
+    let result = read_found(outcome.found.as_bytes(), &order).map_err(|_| Trouble::Away)?;
+    let results = Arc::make_mut(&mut draft.found);
+    results.retain(|(code, _)| *code != of.jurisdiction);
+    results.push(result);
+    let people = found::people(&visit, &draft).await?;
+    visit.session.keep_order(kept.arrival, draft);
+
+    let mut sheet = Sheet::below(&visit, w::RESULT, &visit.path);
+    for line in found::lines(visit.language, &people) {
+        sheet.text(line);
+    }
+    if outcome.has_more {
+        sheet.note(visit.say(w::HAS_MORE));
+    }
+    if people.iter().any(found::FoundIn::has_people) {
+        sheet.add(Part::Links(vec![link(
+            &visit,
+            &format!("/orders/{}", kept.arrival),
+            visit.say(w::ENTER),
+        )]));
+    } else if !outcome.has_more {
+        sheet.note(visit.say(w::NOBODY));
+        sheet.add(Part::Form(letter_form(&visit, &order)));
+    }
+    Ok(sheet.show())
+}
+
+/// Builds the form for the letter which tells the authority that the search found nobody.
+fn letter_form(visit: &Visit, order: &Order) -> Form {
+    let all = words(visit.language);
+    let kind = if Certificate::of(&order.instrument).is_some() {
+        "annex-iii"
+    } else {
+        "letter"
+    };
+    let options = languages().map(|(code, name)| Choice::new(code, name, false));
+    let language = Field::chosen(
+        "language",
+        (all.shell.languages, visit.say(w::LANGUAGE_HINT)),
+        options,
+        false,
+    );
+    let mut form = Form::new(
+        visit,
+        &format!("{}/letter", visit.path),
+        vec![language],
+        forms::CONTINUE,
+    );
+    form.hidden = vec![
+        ("kind", kind.to_owned()),
+        ("nobody_found", true.to_string()),
+    ];
+    form.buttons[0].text = all.desk.write;
+    form
+}

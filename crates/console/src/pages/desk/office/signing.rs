@@ -1,0 +1,175 @@
+//! Has a user sign a decision about a hold, a change to the register or an erasure with their own
+//! passkey. The console only forwards the signature: the desk or the vaults decide whether it counts.
+
+use axum::response::{IntoResponse, Redirect, Response};
+use bailiwick_api::desk::{ChangeTaken, HoldCase, ProposedChange, SignedObject};
+use bailiwick_envelope::Canonical;
+use bailiwick_envelope::consent::PasskeyConsent;
+use bailiwick_envelope::hold::SignedHoldDecision;
+use bailiwick_envelope::proposal::Change;
+use bailiwick_types::{Digest, Jurisdiction, Name};
+use serde::Deserialize;
+
+use super::erasure::{self, Erasure};
+use super::register::page_after;
+use super::sheet::{NO_HINT, Part, Sheet};
+use crate::ceremony::{PasskeyUse, SignedForm};
+use crate::pages::sign::send;
+use crate::tickets::Tickets;
+use crate::trouble::Trouble;
+use crate::visit::{Fields, Visit};
+use crate::words::office::{Text, forms, holds, register};
+use crate::words::words;
+
+/// The values that the console keeps between two of these pages.
+#[derive(Default)]
+pub(crate) struct OfficeTickets {
+    to_sign: Tickets<Waiting>,
+    /// The confirmations to show after a redirect. A link from elsewhere cannot make one appear.
+    notices: Tickets<[Text; 2]>,
+}
+
+/// Something that a user can sign on these pages.
+pub(super) enum Unsigned {
+    Hold(Jurisdiction, SignedHoldDecision),
+    Proposal(Change, PasskeyConsent),
+    /// The second person's consent to a change of the named authority.
+    Confirmation(PasskeyConsent, Name),
+    Erasure(Erasure),
+}
+
+struct Waiting {
+    person: Name,
+    /// The page that asked for the signature. Its row in the access table decides who may sign.
+    path: String,
+    unsigned: Unsigned,
+}
+
+impl Unsigned {
+    fn challenge(&self) -> Digest {
+        match self {
+            Self::Hold(_, decision) => decision.challenge(),
+            Self::Proposal(_, consent) | Self::Confirmation(consent, _) => consent.challenge(),
+            Self::Erasure(erasure) => bailiwick_casework::erasure::challenge(&erasure.request),
+        }
+    }
+}
+
+/// Completes a page that describes `unsigned` with the button that signs it.
+pub(super) fn ask(visit: &Visit, mut sheet: Sheet, unsigned: Unsigned) -> Response {
+    if !visit.can_sign() {
+        sheet.note(visit.say(forms::NO_PASSKEY));
+        return sheet.show();
+    }
+    let console = &visit.console;
+    sheet.add(Part::Sign {
+        asked: console.ask_passkey(
+            Some(&visit.person),
+            PasskeyUse::Decide,
+            &unsigned.challenge(),
+        ),
+        ticket: console.office.to_sign.keep(Waiting {
+            person: visit.person.clone(),
+            path: visit.path.clone(),
+            unsigned,
+        }),
+        button: words(visit.language).decide.sign,
+    });
+    sheet.show()
+}
+
+/// The form with a passkey's signature.
+#[derive(Deserialize)]
+pub(super) struct Answered {
+    ticket: String,
+    #[serde(flatten)]
+    signed: SignedForm,
+}
+
+/// `POST ../decide`: verifies the signature, and submits what was signed.
+pub(super) async fn decide(
+    visit: Visit,
+    Fields(form): Fields<Answered>,
+) -> Result<Response, Trouble> {
+    let console = &visit.console;
+    let Waiting { unsigned, .. } = console
+        .office
+        .to_sign
+        .take(&form.ticket)
+        .filter(|waiting| waiting.person == visit.person && waiting.path == visit.path)
+        .ok_or(Trouble::Expired)?;
+    let (signer, assertion) = console.assertion(PasskeyUse::Decide, &form.signed)?;
+    if signer != visit.person {
+        return Err(Trouble::UnknownPasskey);
+    }
+    assertion
+        .verify(&unsigned.challenge())
+        .map_err(Trouble::NotVerified)?;
+    match unsigned {
+        Unsigned::Hold(code, decision) => {
+            let path = format!(
+                "/v1/preservations/{code}/{}/decisions",
+                decision.statement.hold
+            );
+            let signed = hex::encode(decision.by_passkey(assertion).to_bytes());
+            let _: HoldCase = send(&visit, &path, &SignedObject { signed }).await?;
+            Ok(done(
+                &visit,
+                &visit.path,
+                [holds::DECIDED, holds::DECIDED_HINT],
+            ))
+        }
+        Unsigned::Proposal(change, consent) => {
+            let code = consent.jurisdiction;
+            let proposed = ProposedChange {
+                change: hex::encode(change.to_bytes()),
+                signed: hex::encode(consent.by_passkey(assertion).to_bytes()),
+            };
+            let taken: ChangeTaken =
+                send(&visit, &format!("/v1/changes/{code}"), &proposed).await?;
+            let next = format!("/changes/{code}/{}", taken.change);
+            Ok(done(
+                &visit,
+                &next,
+                [register::PROPOSED, register::PROPOSED_HINT],
+            ))
+        }
+        Unsigned::Confirmation(consent, authority) => {
+            let path = format!(
+                "/v1/changes/{}/{}/confirmations",
+                consent.jurisdiction, consent.change
+            );
+            let signed = hex::encode(consent.clone().by_passkey(assertion).to_bytes());
+            let _: ChangeTaken = send(&visit, &path, &SignedObject { signed }).await?;
+            let next = page_after(&visit, &consent, &authority).await;
+            Ok(done(&visit, &next, [register::IS_CONFIRMED, NO_HINT]))
+        }
+        Unsigned::Erasure(unsigned) => erasure::erase(&visit, unsigned, &assertion).await,
+    }
+}
+
+/// Redirects to `path`, which shows `notice` once.
+pub(super) fn done(visit: &Visit, path: &str, notice: [Text; 2]) -> Response {
+    let ticket = visit.console.office.notices.keep(notice);
+    Redirect::to(&format!("{}?done={ticket}", visit.console.address(path))).into_response()
+}
+
+/// The query parameter that [`done`] adds.
+#[derive(Deserialize)]
+pub(super) struct Done {
+    #[serde(default)]
+    done: String,
+}
+
+impl Done {
+    pub(super) fn notice(&self, visit: &Visit) -> Option<[&'static str; 2]> {
+        let notice = visit.console.office.notices.take(&self.done)?;
+        Some(notice.map(|text| visit.say(text)))
+    }
+}
+
+/// Decodes canonical bytes that the service behind the console has sent in hexadecimal.
+pub(super) fn decoded<T: Canonical>(text: &str) -> Result<T, Trouble> {
+    let bytes = hex::decode(text).map_err(|_| Trouble::Away)?;
+    T::from_bytes(&bytes).map_err(|_| Trouble::Away)
+}

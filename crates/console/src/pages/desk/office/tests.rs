@@ -1,0 +1,412 @@
+//! Tests of the pages for holds, authorities, erasures and the report, against mock services.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::time::Duration;
+
+use bailiwick_answer::Language;
+use bailiwick_api::desk::{
+    AuthorityRecord, ChangeDetail, ChangeTaken, ErasureReceipts, HoldCase, HoldCases, HoldDetail,
+    Pending, PendingChange, ProposedChange, QuarterReport, RegisterDetail, ReportFile,
+    SignedErasure, SignedObject,
+};
+use bailiwick_casework::register::change;
+use bailiwick_envelope::Canonical;
+use bailiwick_envelope::consent::{ChangeStep, PasskeyConsent};
+use bailiwick_envelope::hold::{HoldAction, HoldStatement, SignedHoldDecision};
+use bailiwick_envelope::preservation::ErasureReceipt;
+use bailiwick_envelope::proposal::Change;
+use bailiwick_policy::AuthorityEntry;
+use bailiwick_policy::vocabulary::{AuthorityStatus, DataCategory, IssuerKind};
+use bailiwick_service::access::AccessRole;
+use bailiwick_service::clock;
+use bailiwick_types::{Digest, HoldId, Jurisdiction, Role, SubjectPseudonym};
+
+use super::signing::decoded;
+use crate::testing::{Page, World, name};
+use crate::words::office::{Text, erasure, forms, holds, register, report};
+
+const ID: HoldId = HoldId([7; 32]);
+const DAY: Duration = Duration::from_secs(24 * 3600);
+
+fn germany() -> Jurisdiction {
+    "DE".parse().expect("a state")
+}
+
+fn says(page: &Page, text: Text) -> bool {
+    page.text.replace("&#39;", "'").contains(text[0])
+}
+
+fn hold(state: &str, days: u32, offers: &[HoldAction]) -> HoldCase {
+    let until = clock::now().plus(DAY * days);
+    let mut case = HoldCase::new(HoldDetail {
+        id: ID,
+        jurisdiction: germany(),
+        state: state.to_owned(),
+        authority: name("polizei-berlin"),
+        basis: "Article 6 (P-1)".to_owned(),
+        entered_by: name("mila"),
+        received_at: clock::now().into(),
+        until: until.into(),
+        extensions: 0,
+        persons: 1,
+        signed: Vec::new(),
+        request: None,
+        to_sign: String::new(),
+    });
+    let offer = |action: &HoldAction| {
+        let statement = HoldStatement {
+            hold: ID,
+            action: *action,
+            until,
+            root: Digest([0; 32]),
+        };
+        let slot = 1.try_into().expect("a slot");
+        hex::encode(SignedHoldDecision::unsigned(statement, Role::ALL[0], slot).to_bytes())
+    };
+    case.offers = offers.iter().map(offer).collect();
+    case
+}
+
+/// Makes the mock service report one hold, and returns the path of its page.
+fn serve_hold(world: &World, case: &HoldCase) -> String {
+    let mut pending = Pending::default();
+    pending.holds = vec![case.clone()];
+    let mut all = HoldCases::default();
+    all.holds = vec![case.clone()];
+    world.office.answer("/v1/pending", &pending);
+    world.office.answer("/v1/preservations", &all);
+    world
+        .office
+        .answer(&format!("/v1/preservations/DE/{ID}"), case);
+    world
+        .office
+        .answer(&format!("/v1/preservations/DE/{ID}/decisions"), case);
+    format!("/holds/DE/{ID}")
+}
+
+#[tokio::test]
+async fn a_reviewer_signs_only_a_decision_that_the_hold_allows() {
+    let world = World::new();
+    let ada = world.cookie();
+    let path = serve_hold(
+        &world,
+        &hold("received", 60, &[HoldAction::Place, HoldAction::Refuse]),
+    );
+    assert!(says(&world.get("/", &ada).await, holds::TO_DECIDE));
+    assert!(says(&world.get(&path, &ada).await, holds::UNSIGNED));
+    let review = format!("{path}/review");
+    assert_eq!(
+        world
+            .post(&review, &[("action", "releases")], &ada)
+            .await
+            .status,
+        410
+    );
+
+    let asked = world.post(&review, &[("action", "refuses")], &ada).await;
+    let signed = world.sign_here(&path, &asked, &ada).await;
+    assert!(says(
+        &world.get(signed.location(), &ada).await,
+        holds::DECIDED
+    ));
+    assert!(!says(
+        &world.get(signed.location(), &ada).await,
+        holds::DECIDED
+    ));
+    assert_eq!(world.sign_here(&path, &asked, &ada).await.status, 410);
+    let sent: Vec<SignedObject> = world
+        .office
+        .posted(&format!("/v1/preservations/DE/{ID}/decisions"));
+    assert_eq!(sent.len(), 1);
+    let decision: SignedHoldDecision = decoded(&sent[0].signed).expect("a decision");
+    assert_eq!(decision.statement.action, HoldAction::Refuse);
+    assert!(decision.is_by_passkey() && decision.verify().is_ok());
+}
+
+#[tokio::test]
+async fn a_hold_is_on_the_to_do_list_in_its_last_week() {
+    for world in [World::new(), World::at(&Arc::default())] {
+        let ada = world.cookie();
+        for (state, days, is_listed) in [
+            ("active", 8, false),
+            ("active", 6, true),
+            ("released", 6, false),
+        ] {
+            serve_hold(&world, &hold(state, days, &[HoldAction::Extend]));
+            assert_eq!(
+                says(&world.get("/", &ada).await, holds::ENDING),
+                is_listed,
+                "{state} {days}"
+            );
+        }
+        assert!(
+            world
+                .get("/holds?q=p-1", &ada)
+                .await
+                .text
+                .contains("Article 6")
+        );
+        assert!(says(&world.get("/holds?q=P-2", &ada).await, holds::NONE));
+    }
+}
+
+fn police() -> AuthorityEntry {
+    AuthorityEntry {
+        name: name("polizei-berlin"),
+        forum: germany(),
+        kind: IssuerKind::Police,
+        competences: [DataCategory::Subscriber].into(),
+        status: AuthorityStatus::Active,
+        keys: BTreeSet::new(),
+        callback_contact: "+49 30 46640".to_owned(),
+        officers: Vec::new(),
+        seals: BTreeSet::new(),
+    }
+}
+
+/// Makes the mock desk report a register with one authority, and one change by `proposer`. Returns
+/// the change's id.
+fn serve_register(world: &World, proposer: &str) -> Digest {
+    let entry = AuthorityEntry {
+        callback_contact: "+49 30 11111".to_owned(),
+        ..police()
+    };
+    let proposed = change(&entry, Some(&police()), None);
+    let now = clock::now().into();
+    let detail = ChangeDetail {
+        id: proposed.id(),
+        authority: Some(entry.name),
+        policy: None,
+        proposed_by: name(proposer),
+        proposed_at: now,
+        confirmed_by: None,
+        due: now,
+        to_sign: hex::encode(proposed.to_bytes()),
+    };
+    let mut register = RegisterDetail::default();
+    register.authorities = vec![AuthorityRecord::new(
+        hex::encode(police().to_bytes()),
+        name("gina"),
+        name("hugo"),
+        now,
+    )];
+    register.changes = vec![detail.clone()];
+    let mut pending = Pending::default();
+    pending.changes = vec![PendingChange::new(germany(), detail)];
+    pending.jurisdictions = vec![germany()];
+    world.office.answer("/v1/register/DE", &register);
+    world.office.answer("/v1/pending", &pending);
+    let taken = ChangeTaken {
+        change: proposed.id(),
+        due: now,
+    };
+    world.office.answer("/v1/changes/DE", &taken);
+    world.office.answer(
+        &format!("/v1/changes/DE/{}/confirmations", taken.change),
+        &taken,
+    );
+    taken.change
+}
+
+#[tokio::test]
+async fn only_a_restriction_is_proposed_without_a_call() {
+    let world = World::at(&Arc::default());
+    let ada = world.cookie();
+    serve_register(&world, "gina");
+    let shown = police().digest().to_string();
+    let submit = async |replaces: &str, more: &[(&str, &str)]| {
+        let known = [
+            ("name", "polizei-berlin"),
+            ("replaces", replaces),
+            ("forum", "de"),
+            ("kind", "police"),
+            ("contact", "+49 30 46640"),
+        ];
+        world
+            .post("/register/DE", &[&known[..], more].concat(), &ada)
+            .await
+    };
+    let wider = [
+        ("status", "active"),
+        ("competences", "traffic"),
+        ("keys", "12"),
+    ];
+    let page = submit(&shown, &wider).await;
+    assert!(
+        page.status == 422 && says(&page, forms::PROBLEM) && page.text.contains("href=\"#keys\"")
+    );
+    assert!(says(
+        &submit(&shown, &wider[..2]).await,
+        register::CALL_ERROR
+    ));
+    assert!(says(&submit("", &wider[..2]).await, register::NAME_TAKEN));
+    assert_eq!(submit("an older entry", &wider[..2]).await.status, 410);
+
+    let asked = submit(&shown, &[("status", "suspended")]).await;
+    assert!(says(&asked, register::REPLACED));
+    assert_eq!(
+        world.sign_here("/register/DE", &asked, &ada).await.status,
+        303
+    );
+    let sent: Vec<ProposedChange> = world.office.posted("/v1/changes/DE");
+    let proposed: Change = decoded(&sent[0].change).expect("a change");
+    let consent: PasskeyConsent = decoded(&sent[0].signed).expect("a consent");
+    assert_eq!(
+        (consent.change, consent.step),
+        (proposed.id(), ChangeStep::Propose)
+    );
+}
+
+#[tokio::test]
+async fn only_a_second_person_is_asked_to_confirm_a_change() {
+    for (proposer, is_asked) in [("ada", false), ("gina", true)] {
+        let world = World::at(&Arc::default());
+        let ada = world.cookie();
+        let id = serve_register(&world, proposer);
+        let path = format!("/changes/DE/{id}");
+        assert_eq!(
+            says(&world.get("/", &ada).await, register::TO_CONFIRM),
+            is_asked
+        );
+        let page = world.get(&path, &ada).await;
+        assert!(page.text.contains("+49 30 11111") && page.text.contains("+49 30 46640"));
+        assert_eq!(says(&page, register::CONFIRM), is_asked);
+        assert_eq!(
+            world.get(&format!("{path}/entry.toml"), &ada).await.status,
+            404
+        );
+        let asked = world.post(&format!("{path}/review"), &[], &ada).await;
+        assert_eq!(asked.text.contains("data-challenge"), is_asked);
+    }
+}
+
+#[tokio::test]
+async fn a_change_is_not_shown_under_the_id_of_another() {
+    let world = World::at(&Arc::default());
+    let ada = world.cookie();
+    serve_register(&world, "gina");
+    let mut register = RegisterDetail::default();
+    let id = Digest([9; 32]);
+    register.changes = vec![ChangeDetail {
+        id,
+        authority: Some(police().name),
+        policy: None,
+        proposed_by: name("gina"),
+        proposed_at: clock::now().into(),
+        confirmed_by: None,
+        due: clock::now().into(),
+        to_sign: hex::encode(change(&police(), None, None).to_bytes()),
+    }];
+    world.office.answer("/v1/register/DE", &register);
+    assert_eq!(
+        world
+            .post(&format!("/changes/DE/{id}/review"), &[], &ada)
+            .await
+            .status,
+        503
+    );
+}
+
+const ERASE: [(&str, &str); 3] = [
+    ("account", "account-4711"),
+    ("verified", "yes"),
+    ("letter_language", "de"),
+];
+
+fn serve_erasure(world: &World, held: u32) {
+    let receipt = ErasureReceipt {
+        jurisdiction: germany(),
+        subject: SubjectPseudonym([1; 16]),
+        at: clock::now(),
+        erased: 5 - held,
+        held,
+        owed: 0,
+        salt: [2; 32],
+    };
+    let mut receipts = ErasureReceipts::default();
+    receipts.receipts = vec![hex::encode(receipt.to_bytes())];
+    world.office.answer("/v1/erasures/DE", &receipts);
+}
+
+#[tokio::test]
+async fn the_letter_about_an_erasure_does_not_reveal_a_hold() {
+    let world = World::at(&Arc::default());
+    let ada = world.cookie();
+    let unchecked = world.post("/erasure", &ERASE[..1], &ada).await;
+    assert!(unchecked.status == 422 && says(&unchecked, erasure::VERIFIED_ERROR));
+    let mut letters = Vec::new();
+    for held in [0, 3] {
+        serve_erasure(&world, held);
+        let asked = world.post("/erasure", &ERASE, &ada).await;
+        assert_eq!(
+            world
+                .office
+                .posted::<SignedErasure>("/v1/erasures/DE")
+                .len(),
+            letters.len()
+        );
+        let page = world.sign_here("/erasure", &asked, &ada).await;
+        assert_eq!(says(&page, erasure::SECRET), held > 0);
+        let (_, letter) = page.text.split_once("<textarea").expect("a letter");
+        letters.push(
+            letter
+                .split_once("</textarea>")
+                .expect("its end")
+                .0
+                .to_owned(),
+        );
+    }
+    assert!(letters[0].contains(Language::German.of(erasure::SUBJECT)));
+    assert_eq!(letters[0], letters[1]);
+    assert!(
+        world
+            .office
+            .posted::<SignedErasure>("/v1/erasures/FR")
+            .is_empty()
+    );
+}
+
+/// A person who has lost the clerk's role cannot finish an erasure on a page of the rights panel.
+#[tokio::test]
+async fn a_signature_counts_only_on_the_page_that_asked_for_it() {
+    let world = World::at(&Arc::default());
+    let ada = world.cookie();
+    serve_erasure(&world, 0);
+    let asked = world.post("/erasure", &ERASE, &ada).await;
+    world.give_roles(&[AccessRole::SignedIn, AccessRole::Panel]);
+    assert_eq!(
+        world.sign_here("/register/DE", &asked, &ada).await.status,
+        410
+    );
+}
+
+#[tokio::test]
+async fn the_report_warns_before_it_is_published() {
+    let world = World::at(&Arc::default());
+    let ada = world.cookie();
+    let mut built = QuarterReport::default();
+    world.office.answer("/v1/reports/2026-Q3", &built);
+    assert!(says(
+        &world.get("/report?quarter=2026-Q3", &ada).await,
+        report::NO_COUNTS
+    ));
+    built.has_tags = true;
+    let table = "country,period,fulfilled_requests,affected_users\nDE,2026-Q3,17,23\n";
+    built.files = vec![ReportFile::new("short.csv".to_owned(), table.to_owned())];
+    world.office.answer("/v1/reports/2026-Q3", &built);
+    let page = world.get("/report?quarter=2026-Q3", &ada).await;
+    assert!(
+        says(&page, report::UNFINISHED)
+            && says(&page, report::HAS_TAGS)
+            && page.text.contains(">23<")
+    );
+    assert!(
+        world
+            .get("/report/2026-Q3", &ada)
+            .await
+            .bytes
+            .starts_with(b"PK")
+    );
+    assert_eq!(world.get("/report?quarter=soon", &ada).await.status, 422);
+}

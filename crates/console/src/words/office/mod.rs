@@ -1,0 +1,11 @@
+//! The translated texts for a legal team's work other than requests.
+
+pub(crate) mod erasure;
+pub(crate) mod forms;
+pub(crate) mod holds;
+pub(crate) mod register;
+pub(crate) mod report;
+pub(crate) mod search;
+
+/// A text in English, French and German.
+pub(crate) type Text = [&'static str; 3];
