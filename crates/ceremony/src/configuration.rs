@@ -189,7 +189,9 @@ impl Generator<'_> {
         let recipients: Vec<String> = (provider.all(Kind::Recipient))
             .map(|one| self.unpacked(&format!("keys/{}.card.toml", one.card.name)))
             .collect();
+        let is_first = provider.all(Kind::Desk).next() == Some(self.member);
         json!({
+            "panel_key": is_first.then(|| text(&self.paths.encryption_key)),
             "callers": callers,
             "recipients": recipients,
             "policies": self.unpacked("policies"),

@@ -41,11 +41,14 @@ pub fn run(
     options: &ServiceOptions,
     start: impl FnOnce(CancellationToken) -> BoxFuture<'static, anyhow::Result<()>>,
 ) -> Result<(), Failure> {
-    if let Some(joined) = Joined::of_config(&options.config)? {
-        joined.watch();
-    }
+    let joined = Joined::of_config(&options.config)?;
     let stop = options.exit_with_parent;
-    let service = async move { check_exit(what, start(shutdown_token(stop)).await) };
+    let service = async move {
+        if let Some(joined) = joined {
+            joined.watch();
+        }
+        check_exit(what, start(shutdown_token(stop)).await)
+    };
     block_on(supervise(Some(options.config.clone()), service))
 }
 

@@ -24,6 +24,7 @@ use bailiwick_ceremony::{Bundle, DOCUMENT_BYTES, Kind};
 use bailiwick_envelope::IdentityKey;
 use bailiwick_threshold::DecapsulationKey;
 use bailiwick_types::Name;
+use rustix::process::{Signal, getpid, kill_process};
 use serde::{Deserialize, Serialize};
 
 use crate::config::vault::NOTE_KEY;
@@ -199,15 +200,22 @@ impl Joined {
             .with_context(|| format!("bundle {} is not used", self.offered.display()))
     }
 
-    /// Starts a thread that installs each new bundle until the process ends.
+    /// Starts a thread that installs each new bundle until the process ends. The process must already
+    /// listen for SIGHUP, which it gets after each new bundle.
     pub fn watch(self) {
         std::thread::spawn(move || {
             loop {
                 std::thread::sleep(POLL_INTERVAL);
-                let refreshed = self.refresh();
+                let refreshed = self.refresh().or_else(|_| {
+                    // The file may have been read while it was being copied.
+                    std::thread::sleep(POLL_INTERVAL);
+                    self.refresh()
+                });
                 if let Ok(Some(bundle)) = &refreshed {
                     let digest = bundle.rosters().digest();
                     tracing::info!(version = bundle.version(), %digest, "bundle accepted");
+                    // Load the bundle's certificate and revocation lists now, and not in 30 seconds.
+                    let _ = kill_process(getpid(), Signal::HUP);
                 }
                 let found = refreshed.err().map(|error| format!("{error:#}"));
                 let before = fault();

@@ -25,6 +25,9 @@ of these files. Other pages describe [trust files](trust-files.md) and [policies
 
 Unknown keys are refused, and relative paths are relative to the file. A key that is required in an optional section is needed
 only if the section is present. To check a file before you use it, run `bailiwick config check FILE`.
+
+A file that `bailiwick node join` wrote has the key `bundle`, which names the [organisation's bundle](install.md). The bundle supplies
+all required keys. A key that you add to such a file replaces the generated value, and the keys of `[tls]` do so one by one.
 ";
 
 /// The crates that declare configuration structs.

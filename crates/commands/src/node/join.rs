@@ -22,9 +22,9 @@ const CONSOLE_LISTEN: &str = "127.0.0.1:7443";
 /// `bailiwick node join`.
 #[derive(Clone, Debug, Args)]
 pub struct JoinOptions {
-    /// Your organisation's bundle.
+    /// Your organisation's bundle; by default organisation.bundle in the folder of the keys.
     #[arg(value_name = "FILE")]
-    pub bundle: PathBuf,
+    pub bundle: Option<PathBuf>,
     /// Your organisation's code, from `bailiwick org show`. You are not asked then.
     #[arg(long)]
     pub code: Option<String>,
@@ -43,8 +43,9 @@ pub struct JoinOptions {
 }
 
 pub(super) fn run(options: &JoinOptions, output: Output) -> Result<(), Failure> {
-    let what = format!("{} was not accepted", options.bundle.display());
     let mut joined = open(options.dir.as_deref())?;
+    let source = options.bundle.as_ref().unwrap_or(&joined.offered).clone();
+    let what = format!("{} was not accepted", source.display());
     let kind = joined.node.kind;
     let is_system = joined.folder == Path::new(CONFIGURATION);
     if options.console.is_some() && !matches!(kind, Kind::Approver | Kind::Desk) {
@@ -55,7 +56,7 @@ pub(super) fn run(options: &JoinOptions, output: Output) -> Result<(), Failure> 
         let why = format!("only a service or an operator in {CONFIGURATION} has systemd units");
         return Err(Failure::usage(what, why, "leave --start out"));
     }
-    let text = read(&options.bundle)?;
+    let text = read(&source)?;
     let bundle = Bundle::verify(&text, joined.node.organisation).map_err(refusal(&what))?;
     let member = (bundle.member(&joined.node.name, joined.node.identity)).or_refused(
         &what,

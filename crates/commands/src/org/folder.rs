@@ -73,6 +73,9 @@ impl OrgFolder {
             let key = authority.private_key();
             write_new(&path.join(AUTHORITY_KEY), key.as_bytes())?;
         }
+        for private in ["private", SIGNING_KEY, ENCRYPTION_KEY, AUTHORITY_KEY] {
+            files::optional(files::give_to_folder_owner(&path.join(private))).for_file(path)?;
+        }
         if !path.join(SETTINGS).exists() {
             write_public(&path.join(SETTINGS), DEFAULT_SETTINGS)?;
         }
@@ -134,7 +137,10 @@ impl OrgFolder {
     pub fn save(&self) -> Result<(), Failure> {
         let path = self.path.join(STATE);
         let text = toml::to_string(self.organisation.state()).for_file(&path)?;
-        files::replace(&path, text.as_bytes()).for_file(&path)
+        // The timer for revocation lists runs as the folder's owner, and the administrator may be root.
+        files::replace(&path, text.as_bytes())
+            .and_then(|()| files::give_to_folder_owner(&path))
+            .for_file(&path)
     }
 
     /// Signs the next roster and bundle, and checks that approvers would accept the trust file.
