@@ -6,21 +6,21 @@
 
 use std::time::Duration;
 
-use bailiwick_api::cluster::{Enrolment, VersionsInForce};
+use bailiwick_api::cluster::Enrolment;
 use bailiwick_casework::profile::Profile;
+use bailiwick_ceremony::Served;
 use bailiwick_client::Cluster;
 use bailiwick_client::operator::Operator;
-use bailiwick_client::signing::read_root;
+use bailiwick_commands::bootstrap;
 use bailiwick_commands::caller::Caller;
 use bailiwick_commands::connect;
 use bailiwick_commands::key::certify::{certify, plan_for};
 use bailiwick_commands::key::{DAY, lasting};
 use bailiwick_commands::setup::{NodesFile, read_new_policy, recipient};
 use bailiwick_envelope::IdentityKey;
-use bailiwick_service::failure::{Failure, ForFile, OrFail, ToFailure};
+use bailiwick_service::failure::{Failure, ForFile, OrFail};
 use bailiwick_service::probe::get;
-use bailiwick_transport::Operation;
-use bailiwick_types::{Jurisdiction, ShardId, Timestamp};
+use bailiwick_types::{Jurisdiction, Timestamp};
 use futures::future::LocalBoxFuture;
 use tokio::time::Instant;
 
@@ -32,9 +32,6 @@ use super::people::PANEL;
 const DAYS: u16 = 7;
 /// The timeout for the approvers to sign a key certificate.
 const CERTIFY_TIMEOUT: Duration = Duration::from_secs(60);
-/// The command version from which a jurisdiction has a root, the list of keys that may sign
-/// commands.
-const SIGNED_COMMANDS: u16 = 15;
 /// The timeout for a service to become ready.
 const READY_TIMEOUT: Duration = Duration::from_secs(60);
 /// How often to poll a service's health port.
@@ -77,7 +74,8 @@ pub(super) async fn found(
 ) -> Result<(), Failure> {
     let cluster = &caller.cluster;
     let operator = caller.operator();
-    initialise(layout, cluster, &operator).await?;
+    let nodes = NodesFile::load(&layout.root().join("nodes.toml"))?.nodes;
+    bootstrap::initialise(cluster, nodes).await?;
     tell("cluster initialised with 6 vault nodes".to_owned());
     for (code, region, _) in JURISDICTIONS {
         create(layout, cluster, &operator, code, region).await?;
@@ -110,27 +108,6 @@ pub fn settle<'a>(
     })
 }
 
-async fn initialise(
-    layout: &Layout,
-    cluster: &Cluster,
-    operator: &Operator,
-) -> Result<(), Failure> {
-    let what = "could not initialise the cluster";
-    let described = cluster.describe().await.or_fail(what)?;
-    if described.cluster.is_some() {
-        return Ok(());
-    }
-    let nodes = NodesFile::load(&layout.root().join("nodes.toml"))?.nodes;
-    match operator.initialise(nodes).await {
-        Ok(_) => Ok(()),
-        // The response may have been lost, so check whether the cluster was initialised anyway.
-        Err(error) => match cluster.describe().await {
-            Ok(described) if described.cluster.is_some() => Ok(()),
-            _ => Err(error.to_failure(what)),
-        },
-    }
-}
-
 /// Creates a jurisdiction from its policy file in the layout, unless it already exists.
 ///
 /// # Errors
@@ -143,18 +120,16 @@ pub fn create<'a>(
     region: &'a str,
 ) -> LocalBoxFuture<'a, Result<(), Failure>> {
     Box::pin(async move {
-        let what = format!("could not create {code}");
-        let jurisdiction = jurisdiction(code);
-        let described = cluster.describe().await.or_fail(&what)?;
-        if described.group(ShardId::home(jurisdiction)).is_some() {
-            return Ok(());
-        }
-        let policy = read_new_policy(&layout.policy(code), jurisdiction)?;
-        let regions = vec![name(region)];
-        operator
-            .create_jurisdiction(jurisdiction, regions, 3, policy.digest())
-            .await
-            .or_fail(&what)
+        let path = layout.policy(code);
+        read_new_policy(&path, jurisdiction(code))?;
+        let served = Served {
+            code: jurisdiction(code),
+            regions: vec![name(region)],
+            replicas: 3,
+            partitions: 1,
+            policy: std::fs::read_to_string(&path).for_file(&path)?,
+        };
+        bootstrap::create(cluster, operator, &served).await.map(drop)
     })
 }
 
@@ -229,7 +204,7 @@ async fn certify_one(
         let today = Timestamp::from_seconds(now.seconds() - now.seconds() % DAY);
         let plan = plan_for(profile, code, (today, DAYS), None)?;
         certify(operator, &plan, CERTIFY_TIMEOUT, |_| {}).await?;
-        wait_for_root(&connect::cluster(profile)?, code).await?;
+        bootstrap::wait_for_root(&connect::cluster(profile)?, code, CERTIFY_TIMEOUT).await?;
     }
     if !lasting::are_needed(profile, code) {
         return Ok(!covers);
@@ -237,34 +212,6 @@ async fn certify_one(
     let trust = profile.trust_of(code)?;
     let time = now..now.plus(Duration::from_secs(DAY));
     Ok(lasting::cover(operator, &trust, time, CERTIFY_TIMEOUT, |_| {}).await? || !covers)
-}
-
-/// Waits until the approvers have told the vaults who may sign commands and statements. Returns at
-/// once if a vault is too old for that.
-async fn wait_for_root(cluster: &Cluster, code: Jurisdiction) -> Result<(), Failure> {
-    let until = Instant::now() + CERTIFY_TIMEOUT;
-    let what = format!("could not read the signers of {code}");
-    loop {
-        let versions: VersionsInForce = cluster
-            .call(None, Operation::ReadVersions, &())
-            .await
-            .or_fail(&what)?;
-        let is_old = |newest: &Option<u16>| newest.is_some_and(|it| it < SIGNED_COMMANDS);
-        if versions.nodes.iter().any(|(_, newest)| is_old(newest)) {
-            return Ok(());
-        }
-        let status = read_root(cluster, ShardId::home(code))
-            .await
-            .or_fail(&what)?;
-        if status.root.is_some() {
-            return Ok(());
-        }
-        if Instant::now() >= until {
-            let why = "too few approvers have sent their rosters";
-            return Err(Failure::refused(what, why, "read their logs in logs/"));
-        }
-        tokio::time::sleep(POLL_INTERVAL).await;
-    }
 }
 
 /// Waits until a service's health port answers `path` with status 200.

@@ -1,22 +1,19 @@
 //! Issues the TLS certificates of a development cluster. One certificate authority signs one
 //! certificate per identity, each with exactly one URI name.
 //!
-//! A real cluster gets its certificates from the organisation's own issuer: see deploy/.
+//! In a real cluster each organisation has its own authority: see docs/install.md.
 
 use std::fs;
-use std::io::Write;
-use std::os::unix::fs::OpenOptionsExt;
+use std::ops::Range;
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
 use anyhow::Context;
-use bailiwick_envelope::sha256;
+use bailiwick_casework::files::write_new;
+use bailiwick_ceremony::authority::{new_tls_key, signing_request};
 use bailiwick_types::{Digest, Identity, Name, PeerRole, Region, Timestamp};
-use rcgen::{
-    BasicConstraints, Certificate, CertificateParams, DnType, ExtendedKeyUsagePurpose, IsCa,
-    Issuer, KeyPair, KeyUsagePurpose, SanType,
-};
-use time::{Duration, OffsetDateTime};
 
+const DAY: Duration = Duration::from_secs(86_400);
 /// The validity of development certificates, in days. It must exceed the longest test that does not
 /// renew them, which moves the clocks by more than forty days.
 pub const VALID_DAYS: i64 = 60;
@@ -25,13 +22,11 @@ pub(super) const AUTHORITIES: &str = "authority.pem";
 
 /// A certificate authority with its private key.
 pub struct Authority {
-    issuer: Issuer<'static, KeyPair>,
-    /// The certificate authority's own certificate, as PEM.
-    certificate: String,
+    issuer: bailiwick_ceremony::Authority,
     folder: PathBuf,
     trust_domain: Name,
     /// The validity period of the certificate authority and of every certificate that it issues.
-    validity: (OffsetDateTime, OffsetDateTime),
+    validity: Range<Timestamp>,
 }
 
 impl Authority {
@@ -43,9 +38,9 @@ impl Authority {
     pub fn create(folder: &Path, trust_domain: &Name) -> anyhow::Result<Self> {
         fs::create_dir_all(folder)
             .with_context(|| format!("cannot create {}", folder.display()))?;
-        let now = OffsetDateTime::now_utc();
-        let authority = Self::new(folder, trust_domain, (now - Duration::hours(1), now))?;
-        fs::write(folder.join(AUTHORITIES), &authority.certificate)?;
+        let now = bailiwick_client::now();
+        let authority = Self::new(folder, trust_domain, now.minus(DAY / 24), now)?;
+        fs::write(folder.join(AUTHORITIES), authority.issuer.certificate())?;
         Ok(authority)
     }
 
@@ -59,10 +54,9 @@ impl Authority {
         trust_domain: &Name,
         now: Timestamp,
     ) -> anyhow::Result<Self> {
-        let now = OffsetDateTime::from_unix_timestamp(now.seconds() as i64)?;
         // Backdate the validity by a year. When clocks are moved for practice, they do not move for
         // all processes at once, and they may be moved back.
-        let authority = Self::new(folder, trust_domain, (now - Duration::days(366), now))?;
+        let authority = Self::new(folder, trust_domain, now.minus(DAY * 366), now)?;
         let path = folder.join(AUTHORITIES);
         let present =
             fs::read_to_string(&path).with_context(|| format!("cannot read {}", path.display()))?;
@@ -71,7 +65,7 @@ impl Authority {
         let present = present
             .split_inclusive("-----END CERTIFICATE-----\n")
             .take(2);
-        let all = std::iter::once(authority.certificate.as_str()).chain(present);
+        let all = std::iter::once(authority.issuer.certificate()).chain(present);
         replace(&path, all.collect::<String>().as_bytes())?;
         Ok(authority)
     }
@@ -79,22 +73,13 @@ impl Authority {
     fn new(
         folder: &Path,
         trust_domain: &Name,
-        (begins, made_at): (OffsetDateTime, OffsetDateTime),
+        begins: Timestamp,
+        made_at: Timestamp,
     ) -> anyhow::Result<Self> {
-        let validity = (begins, made_at + Duration::days(VALID_DAYS));
-        let mut params = CertificateParams::default();
-        params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
-        params.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::CrlSign];
-        params.distinguished_name.push(
-            DnType::CommonName,
-            format!("Bailiwick development authority of {}", made_at.date()),
-        );
-        (params.not_before, params.not_after) = validity;
-        let key = KeyPair::generate()?;
-        let certificate = params.self_signed(&key)?.pem();
+        let validity = begins..made_at.plus(DAY * VALID_DAYS as u32);
+        let title = format!("Bailiwick development authority of {made_at}");
         Ok(Self {
-            issuer: Issuer::new(params, key),
-            certificate,
+            issuer: bailiwick_ceremony::Authority::create(&title, validity.clone())?,
             folder: folder.to_owned(),
             trust_domain: trust_domain.clone(),
             validity,
@@ -112,16 +97,11 @@ impl Authority {
         region: Option<&Region>,
         id: &Name,
     ) -> anyhow::Result<Digest> {
-        let key = KeyPair::generate()?;
-        let certificate = self.sign((role, region, id), &key)?;
-        fs::write(self.folder.join(format!("{id}.pem")), certificate.pem())?;
-        let mut file = fs::OpenOptions::new()
-            .write(true)
-            .create_new(true)
-            .mode(0o600)
-            .open(self.folder.join(format!("{id}.key")))?;
-        file.write_all(key.serialize_pem().as_bytes())?;
-        Ok(sha256(certificate.der()))
+        let key = new_tls_key()?;
+        let (certificate, digest) = self.sign((role, region, id), &key)?;
+        fs::write(self.folder.join(format!("{id}.pem")), certificate)?;
+        write_new(&self.folder.join(format!("{id}.key")), key.as_bytes())?;
+        Ok(digest)
     }
 
     /// Replaces the certificate of `id` with one from this certificate authority, for the same key.
@@ -137,40 +117,29 @@ impl Authority {
         let key = self.folder.join(format!("{id}.key"));
         let key =
             fs::read_to_string(&key).with_context(|| format!("cannot read {}", key.display()))?;
-        let certificate = self.sign((role, region, id), &KeyPair::from_pem(&key)?)?;
+        let (certificate, _) = self.sign((role, region, id), &key)?;
         let path = self.folder.join(format!("{id}.pem"));
-        replace(&path, certificate.pem().as_bytes())
+        replace(&path, certificate.as_bytes())
     }
 
     fn sign(
         &self,
         (role, region, id): (PeerRole, Option<&Region>, &Name),
-        key: &KeyPair,
-    ) -> anyhow::Result<Certificate> {
+        key: &str,
+    ) -> anyhow::Result<(String, Digest)> {
         let identity = Identity {
             trust_domain: self.trust_domain.clone(),
             role,
             region: region.cloned(),
             id: id.clone(),
         };
-        let mut params = CertificateParams::default();
-        params.subject_alt_names = vec![
-            SanType::URI(identity.to_string().try_into()?),
-            SanType::DnsName("localhost".try_into()?),
-            SanType::IpAddress([127, 0, 0, 1].into()),
-        ];
-        params
-            .distinguished_name
-            .push(DnType::CommonName, id.as_str());
-        // Strict verifiers, such as Python 3.13, need this extension.
-        params.use_authority_key_identifier_extension = true;
-        params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
-        params.extended_key_usages = vec![
-            ExtendedKeyUsagePurpose::ServerAuth,
-            ExtendedKeyUsagePurpose::ClientAuth,
-        ];
-        (params.not_before, params.not_after) = self.validity;
-        Ok(params.signed_by(key, &self.issuer)?)
+        Ok(self.issuer.issue(
+            &identity,
+            &["localhost", "127.0.0.1"],
+            &signing_request(key, id.as_str())?,
+            rand::random(),
+            self.validity.clone(),
+        )?)
     }
 }
 

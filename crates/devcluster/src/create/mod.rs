@@ -2,43 +2,30 @@
 //! configurations and profiles. It is written under another name and then renamed, so an
 //! interruption leaves no half-made cluster.
 
-mod trust;
+mod organisations;
+mod services;
 
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 
 use anyhow::Context;
-use bailiwick_approver::config::ApproverConfig;
-use bailiwick_casework::keys::{
-    RecipientCard, draw, generate_panel_key, generate_recipient_key, generate_signing_key,
-};
-use bailiwick_casework::profile::{PanelSection, Profile, ReviewerSection};
-use bailiwick_client::normalise::Unplanned;
-use bailiwick_envelope::passkey::Credential;
-use bailiwick_envelope::{EncapsulationKey, IdentityKey};
+use bailiwick_casework::keys::draw;
 use bailiwick_gateway::desk::DeskConfig;
-use bailiwick_gateway::edge::config::EdgeConfig;
-use bailiwick_policy::Register;
-use bailiwick_service::config::{
-    ConsoleSection, LogFormat, LogSection, PublicSection, RaftSection, Seed, Unserved, VaultConfig,
-    default_cache_mib,
-};
+use bailiwick_service::config::{ConsoleSection, LogFormat, LogSection};
 use bailiwick_transport::TlsFiles;
 use bailiwick_types::{
-    ClusterId, Digest, Jurisdiction, Name, NodeId, PeerRole, Region, Role, Threshold, Timestamp,
+    ClusterId, Jurisdiction, Name, PeerRole, Region, Role, Threshold, Timestamp,
 };
 use serde::Serialize;
 
 use crate::certificates::Authority;
 use crate::layout::{
-    AUDITOR, BACKEND, CLERK, COLLEAGUE, CONSOLE_SOCKET, ClusterFile, EDGE, INTAKE, JURISDICTIONS,
-    Layout, OPERATOR, RECIPIENT, SECOND_OPERATOR, TRUST_DOMAIN, VAULTS, approver, jurisdiction,
-    name, organisation, reviewers, slot, usual_committee,
+    AUDITOR, BACKEND, CONSOLE_SOCKET, ClusterFile, EDGE, INTAKE, JURISDICTIONS, Layout, OPERATOR,
+    RECIPIENT, SECOND_OPERATOR, TRUST_DOMAIN, VAULTS, approver, jurisdiction, name, reviewers,
+    usual_committee,
 };
-use crate::passkeys::DevelopmentPasskey;
-use crate::people::{self, PANEL, PANEL_KEY};
-use crate::policies::{authorities, policy};
+use crate::people::{PANEL, PANEL_KEY};
 use crate::ports::Ports;
 
 /// How often the audit logs are published. It is short so that people who try Bailiwick out do not
@@ -52,11 +39,6 @@ struct Maker {
     root: PathBuf,
     ports: Ports,
     committee: Threshold,
-    identities: BTreeMap<Name, IdentityKey>,
-    passkeys: BTreeMap<Name, Credential>,
-    recipient: Option<(EncapsulationKey, Digest)>,
-    /// The rights panel's public key, in hexadecimal.
-    panel_key: String,
 }
 
 /// Returns the role, region and name of every holder of a TLS certificate, except the recipient.
@@ -111,14 +93,10 @@ pub fn create_with(
         fs::remove_dir_all(&beside)
             .with_context(|| format!("cannot remove {}", beside.display()))?;
     }
-    let mut maker = Maker {
+    let maker = Maker {
         root: beside.clone(),
         ports: Ports::from_base(port),
         committee,
-        identities: BTreeMap::new(),
-        passkeys: BTreeMap::new(),
-        recipient: None,
-        panel_key: String::new(),
     };
     maker
         .make(now)
@@ -128,33 +106,20 @@ pub fn create_with(
 }
 
 impl Maker {
-    fn make(&mut self, now: Timestamp) -> anyhow::Result<()> {
+    fn make(&self, now: Timestamp) -> anyhow::Result<()> {
         for folder in ["tls", "keys", "policies", "profiles", "logs"] {
             fs::create_dir_all(self.root.join(folder))?;
         }
-        let recipient_certificate = self.issue_certificates()?;
-        self.make_keys(recipient_certificate)?;
-        self.make_passkeys()?;
-        for (code, _, authority) in JURISDICTIONS {
-            fs::write(
-                self.root.join(format!("policies/{code}.toml")),
-                policy(code, authority),
-            )?;
-        }
-        let trust = self.trust_file()?;
-        bailiwick_disclosure::TrustFile::parse(&trust).context("the trust file just made")?;
-        fs::write(self.root.join("trust.toml"), &trust)?;
-        let register = people::register(|id| self.identity(id))?;
-        Register::parse(&register).context("the register just made")?;
-        fs::write(self.root.join(REGISTER), register)?;
-        self.write("nodes.toml", &BTreeMap::from([("nodes", self.seeds())]))?;
-        self.write_vaults()?;
-        self.write_approvers(&trust)?;
-        self.write_edge(&trust)?;
+        self.issue_certificates()?;
+        let [provider, counsel] = self.bundles(now)?;
+        self.unpack(&provider)?;
+        self.write_members(&provider)?;
+        self.write_members(&counsel)?;
+        let nodes = BTreeMap::from([("nodes", provider.own.vaults())]);
+        self.write("nodes.toml", &nodes)?;
         // `bailiwick dev` does not start this desk. It is for API clients, and users start it
         // themselves.
         self.write(format!("{INTAKE}/{INTAKE}.toml"), &desk(self.ports))?;
-        self.write_profiles()?;
         let mut cluster = [0; 16];
         cluster.copy_from_slice(&draw()?[..16]);
         let cluster = ClusterId(cluster);
@@ -180,279 +145,20 @@ impl Maker {
         fs::write(&path, text).with_context(|| format!("cannot write {}", path.display()))
     }
 
-    /// Issues all TLS certificates. Returns the digest of the recipient's certificate.
-    fn issue_certificates(&self) -> anyhow::Result<Digest> {
+    /// Issues all TLS certificates, as an organisation's own issuer would. One authority vouches for
+    /// everybody here, so that [`crate::renewal`] can replace it whenever the clocks are moved.
+    fn issue_certificates(&self) -> anyhow::Result<()> {
         let authority = Authority::create(&self.root.join("tls"), &name(TRUST_DOMAIN))?;
-        for (role, region, id) in identities(self.committee) {
+        let recipient = (PeerRole::Recipient, None, name(RECIPIENT));
+        for (role, region, id) in identities(self.committee).into_iter().chain([recipient]) {
             authority.issue(role, region.as_ref(), &id)?;
-        }
-        authority.issue(PeerRole::Recipient, None, &name(RECIPIENT))
-    }
-
-    fn make_keys(&mut self, recipient_certificate: Digest) -> anyhow::Result<()> {
-        let keys = self.root.join("keys");
-        let size = self.committee.members();
-        let members = Role::ALL
-            .into_iter()
-            .flat_map(|role| (1..=size).map(move |slot| approver(role, slot)));
-        let panel = PANEL.iter().map(|(_, person)| name(person));
-        let authorities = authorities().map(|(_, authority)| authority);
-        let officers = authorities.clone().map(people::officer);
-        let persons = reviewers(self.committee)
-            .map(|(_, _, person)| name(person))
-            .chain(panel)
-            .chain(authorities.map(name))
-            .chain(officers);
-        for id in members
-            .chain(persons)
-            .chain([EDGE, INTAKE, OPERATOR, SECOND_OPERATOR].map(name))
-        {
-            let key = generate_signing_key(&keys.join(format!("{id}.key")))?;
-            self.identities.insert(id, key);
-        }
-        for (number, _) in VAULTS {
-            let id = name(&format!("vault-{number}"));
-            let data = self.root.join(id.as_str()).join("data");
-            bailiwick_service::files::create_private_folder(&data)?;
-            let key = generate_signing_key(&data.join(bailiwick_service::config::vault::NOTE_KEY))?;
-            self.identities.insert(id, key);
-        }
-        for (code, _, _) in JURISDICTIONS {
-            let path = keys.join(format!("pseudonym-{code}.key"));
-            bailiwick_service::files::write_secret(&path, &draw()?)?;
-        }
-        let private = keys.join(format!("{RECIPIENT}.key"));
-        let key = generate_recipient_key(&private)?;
-        let card = RecipientCard::new(name(RECIPIENT), recipient_certificate, &key);
-        fs::write(RecipientCard::beside(&private), toml::to_string(&card)?)?;
-        self.recipient = Some((key, recipient_certificate));
-        self.panel_key = generate_panel_key(&keys.join(format!("{PANEL_KEY}.key")))?;
-        Ok(())
-    }
-
-    fn make_passkeys(&mut self) -> anyhow::Result<()> {
-        let keys = self.root.join("keys");
-        let origin = self.ports.console_origin();
-        let people = reviewers(self.committee)
-            .map(|(_, _, person)| person)
-            .chain(PANEL.iter().map(|(_, person)| *person))
-            .chain([CLERK, COLLEAGUE]);
-        for person in people {
-            let passkey = DevelopmentPasskey::open(&keys, name(person), &origin)?;
-            self.passkeys
-                .insert(name(person), passkey.credential().clone());
-        }
-        Ok(())
-    }
-
-    fn identity(&self, id: &Name) -> anyhow::Result<IdentityKey> {
-        self.identities
-            .get(id)
-            .copied()
-            .with_context(|| format!("{id} has a key"))
-    }
-
-    fn seeds(&self) -> Vec<Seed> {
-        VAULTS
-            .iter()
-            .map(|(number, region)| Seed {
-                id: NodeId(u64::from(*number)),
-                name: name(&format!("vault-{number}")),
-                region: name(region),
-                address: local(self.ports.vault(*number)),
-            })
-            .collect()
-    }
-
-    fn write_vaults(&self) -> anyhow::Result<()> {
-        let seeds = self.seeds();
-        for ((number, _), seed) in VAULTS.iter().zip(&seeds) {
-            let config = VaultConfig {
-                node: seed.id,
-                name: seed.name.clone(),
-                region: seed.region.clone(),
-                trust_domain: name(TRUST_DOMAIN),
-                data: PathBuf::from("data"),
-                listen: seed.address.clone(),
-                health: local(self.ports.vault_health(*number)),
-                cache_mib: default_cache_mib(),
-                max_group_records: None,
-                tls: tls(seed.name.as_str()),
-                seeds: seeds.clone(),
-                raft: RaftSection::default(),
-                snapshots: None,
-                public: Some(PublicSection {
-                    listen: local(self.ports.vault_public(*number)),
-                    period_seconds: PUBLIC_PERIOD_SECONDS,
-                    // Do not pad the published audit log to a round size. With a publication every
-                    // few seconds, padding would fill it with empty leaves.
-                    size_step: 0,
-                    url: None,
-                    policy_url: None,
-                }),
-                witnesses: Vec::new(),
-                log: log(),
-            };
-            self.write(format!("{0}/{0}.toml", seed.name), &config)?;
-        }
-        Ok(())
-    }
-
-    fn write_approvers(&self, trust: &str) -> anyhow::Result<()> {
-        for (role, number, _) in reviewers(self.committee) {
-            let id = approver(role, number);
-            let config = ApproverConfig {
-                role,
-                slot: slot(number),
-                organisation: name(organisation(role)),
-                trust_domain: name(TRUST_DOMAIN),
-                data: PathBuf::from("data"),
-                health: local(self.ports.approver_health(role, number)),
-                seeds: addresses(self.ports),
-                tls: tls(id.as_str()),
-                identity_key: PathBuf::from(format!("../keys/{id}.key")),
-                trust: PathBuf::from("trust.toml"),
-                trust_signer: None,
-                file: None,
-                pseudonym_keys: pseudonym_keys(),
-                wrapping: None,
-                jurisdictions: jurisdictions(),
-                least_days: 1,
-                most_days: 366,
-                grace_days: 3,
-                console: Some(console()),
-                log: log(),
-                name: id.clone(),
-            };
-            self.write(format!("{id}/{id}.toml"), &config)?;
-            let folder = self.root.join(id.as_str());
-            fs::write(folder.join("trust.toml"), trust)?;
-            fs::copy(self.root.join(REGISTER), folder.join(REGISTER))?;
-            fs::create_dir_all(folder.join("policies"))?;
-            for (code, _, _) in JURISDICTIONS {
-                let file = format!("policies/{code}.toml");
-                fs::copy(self.root.join(&file), folder.join(&file))?;
-            }
-        }
-        Ok(())
-    }
-
-    fn write_edge(&self, trust: &str) -> anyhow::Result<()> {
-        let config = EdgeConfig {
-            name: name(EDGE),
-            trust_domain: name(TRUST_DOMAIN),
-            data: PathBuf::from("data"),
-            listen: local(self.ports.edge()),
-            health: local(self.ports.edge_health()),
-            seeds: addresses(self.ports),
-            tls: tls(EDGE),
-            signing_key: PathBuf::from(format!("../keys/{EDGE}.key")),
-            trust: PathBuf::from("trust.toml"),
-            trust_signer: None,
-            file: None,
-            pseudonym_keys: pseudonym_keys(),
-            record_key: None,
-            unknown: jurisdictions()[0],
-            unserved: Unserved::Refuse,
-            unplanned: Unplanned::default(),
-            territories: BTreeMap::new(),
-            opaque_accounts: false,
-            allow_documentation_ranges: true,
-            lanes: 2,
-            session_seconds: 600,
-            log: log(),
-        };
-        self.write(format!("{EDGE}/{EDGE}.toml"), &config)?;
-        Ok(fs::write(self.root.join(EDGE).join("trust.toml"), trust)?)
-    }
-
-    fn profile(&self, id: &str) -> Profile {
-        Profile {
-            name: name(id),
-            trust_domain: name(TRUST_DOMAIN),
-            seeds: addresses(self.ports),
-            jurisdiction: Some(jurisdictions()[0]),
-            edge: None,
-            trust: Some(PathBuf::from("../trust.toml")),
-            policies: None,
-            letterhead: letterhead(),
-            signatory: signatory(),
-            delivery: None,
-            register: None,
-            recipient_key: None,
-            access_log: None,
-            caseworker_key: None,
-            signing_key: [OPERATOR, SECOND_OPERATOR, INTAKE]
-                .contains(&id)
-                .then(|| signing_key(id)),
-            reviewer: None,
-            panel: None,
-            tls: tls(id),
-            pseudonym_keys: BTreeMap::new(),
-        }
-    }
-
-    fn write_profiles(&self) -> anyhow::Result<()> {
-        let edge = Some(format!("https://{}", local(self.ports.edge())));
-        let policies = Some(PathBuf::from("../policies"));
-        let register = Some(PathBuf::from("..").join(REGISTER));
-        let profiles = [
-            Profile {
-                policies: policies.clone(),
-                ..self.profile(OPERATOR)
-            },
-            Profile {
-                policies: policies.clone(),
-                ..self.profile(SECOND_OPERATOR)
-            },
-            Profile {
-                edge,
-                seeds: Vec::new(),
-                trust: None,
-                ..self.profile(BACKEND)
-            },
-            Profile {
-                policies,
-                register: register.clone(),
-                pseudonym_keys: pseudonym_keys(),
-                ..self.profile(INTAKE)
-            },
-            Profile {
-                register,
-                recipient_key: Some(PathBuf::from(format!("../keys/{RECIPIENT}.key"))),
-                access_log: Some(PathBuf::from(format!("../{RECIPIENT}/access-log"))),
-                ..self.profile(RECIPIENT)
-            },
-            Profile {
-                pseudonym_keys: pseudonym_keys(),
-                ..self.profile(AUDITOR)
-            },
-        ];
-        let reviewers = reviewers(self.committee).map(|(role, number, person)| Profile {
-            reviewer: Some(ReviewerSection {
-                role,
-                slot: slot(number),
-                person: name(person),
-                key: PathBuf::from(format!("../keys/{person}.key")),
-            }),
-            ..self.profile(person)
-        });
-        let panel = PANEL.iter().map(|(seat, person)| Profile {
-            panel: Some(PanelSection {
-                seat: slot(*seat),
-                key: PathBuf::from(format!("../keys/{person}.key")),
-            }),
-            ..self.profile(person)
-        });
-        for profile in profiles.into_iter().chain(reviewers).chain(panel) {
-            self.write(format!("profiles/{}.toml", profile.name), &profile)?;
         }
         Ok(())
     }
 }
 
 /// Returns the configuration of an intake desk whose folder lies next to the other services'
-/// folders.
+/// folders. It needs no bundle, because the clerk's desk also runs in folders of earlier versions.
 pub(super) fn desk(ports: Ports) -> DeskConfig {
     DeskConfig {
         name: name(INTAKE),
@@ -535,28 +241,25 @@ fn tls(id: &str) -> TlsFiles {
     }
 }
 
-fn jurisdictions() -> Vec<Jurisdiction> {
+/// Returns the path of each jurisdiction's pseudonym key.
+fn pseudonym_keys() -> BTreeMap<Jurisdiction, PathBuf> {
     JURISDICTIONS
-        .iter()
-        .map(|(code, _, _)| jurisdiction(code))
-        .collect()
-}
-
-/// Returns the path of each jurisdiction's pseudonym key. The map's key type is generic because a
-/// profile names jurisdictions by plain codes.
-fn pseudonym_keys<Code: From<Jurisdiction> + Ord>() -> BTreeMap<Code, PathBuf> {
-    jurisdictions()
-        .into_iter()
-        .map(|code| {
+        .map(|(code, _, _)| {
             let path = PathBuf::from(format!("../keys/pseudonym-{code}.key"));
-            (code.into(), path)
+            (jurisdiction(code), path)
         })
-        .collect()
+        .into()
 }
 
 #[cfg(test)]
 mod tests {
     #![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
+    use bailiwick_approver::config::ApproverConfig;
+    use bailiwick_casework::profile::Profile;
+    use bailiwick_envelope::IdentityKey;
+    use bailiwick_gateway::edge::config::EdgeConfig;
+    use bailiwick_service::config::VaultConfig;
+
     use super::*;
 
     #[test]
