@@ -8,7 +8,7 @@ put() { # a record: the backend service
 request() { # SUBJECT CASE: the disclosure workflow
   bailiwick --profile profiles/intake-1.toml request new --subject $1 --reference $2 --kind phone --kind ip \
     --from "$(date -u -d '2 hours ago' +%FT%TZ)" --to "$(date -u -d '5 minutes ago' +%FT%TZ)" --purpose history \
-    --legal-basis "an example" --authority tribunal-paris --recipient keys/desk-1.card.toml |
+    --legal-basis "an example" --authority tribunal-paris --recipient nodes/intake-1/bundle/keys/desk-1.card.toml |
     awk '$1 == "request" { print $2 }'
 }
 sed 's/$/ yes/' "$SOURCE/config/checklist.txt" > answers.txt   # each person writes their own

@@ -1,32 +1,23 @@
-# Sourced by the commands of docs/operations.md: makes the certificates and keys of everybody who takes part in a cluster on
-# one machine. In production each organisation makes its own certificates, and each member, person, edge and recipient its own
-# keys. `certificates` is the path of certificates.sh.
+# Sourced by the commands of docs/operations.md: creates both organisations, and the keys and cards of everybody in a cluster
+# on one machine. In production each of these commands runs on its owner's machine (docs/install.md).
 
-for family in storage service workflow legal-review; do $certificates authority $family; done
+card() { # ORGANISATION ROLE ID [OPTION..]
+  bailiwick node init "${@:2}" --dir nodes/$3 --out $1/$3.card
+}
+note_key() { # VAULT: its keys include the note key, which signs the checkpoints of its logs
+  card provider vault $1 --region eu --address 127.0.0.1:$((PORT + ${1#vault-}))
+}
+
+bailiwick org init provider --committee workflow --domain $BAILIWICK_TRUST_DOMAIN --dir provider
+bailiwick org init counsel --committee legal-review --domain $BAILIWICK_TRUST_DOMAIN --dir counsel
 for number in 1 2 3; do
-  $certificates issue storage vault vault-$number eu
-  $certificates issue workflow approver-workflow workflow-$number
-  $certificates issue legal-review approver-legal-review legal-$number
+  note_key vault-$number
+  card provider approver workflow-$number
+  card counsel approver legal-$number
 done
-for person in anna ben chloe; do $certificates issue workflow reviewer $person; done
-for person in dora emil fay; do $certificates issue legal-review reviewer $person; done
-for role in edge backend intake operator auditor; do $certificates issue service $role $role-1; done
-$certificates issue service operator operator-2
-$certificates issue service recipient desk-1
-$certificates bundle
-
-key() { # KIND FILE ID
-  bailiwick key generate $1 --out $2 | awk '$1 == "public" { print $2 }' > keys/$3.pub
-}
-note_key() { # VAULT: it signs the checkpoints of the vault's logs
-  (umask 077 && mkdir -p data/$1)
-  key identity data/$1/note.key $1
-}
-
-for vault in vault-1 vault-2 vault-3; do note_key $vault; done
-for id in workflow-1 workflow-2 workflow-3 legal-1 legal-2 legal-3 edge-1 intake-1 operator-1 operator-2; do
-  key identity keys/$id.key $id
+for pair in anna:1 ben:2 chloe:3; do card provider reviewer ${pair%:*} --for workflow-${pair#*:}; done
+for pair in dora:1 emil:2 fay:3; do card counsel reviewer ${pair%:*} --for legal-${pair#*:}; done
+card provider edge edge-1 --address 127.0.0.1:$PORT
+for pair in backend:backend-1 clerk:intake-1 operator:operator-1 operator:operator-2 auditor:auditor-1 recipient:desk-1; do
+  card provider ${pair%:*} ${pair#*:}
 done
-for person in anna ben chloe dora emil fay; do key reviewer keys/$person.key $person; done
-bailiwick key generate recipient --out keys/desk-1.key --name desk-1 --certificate certificates/issued/desk-1.pem
-(umask 077 && openssl rand -hex 32 > keys/pseudonym-FR.key)

@@ -12,10 +12,15 @@ stop() { # ID
 wait_until() { # PATH HEALTH-PORT: livez is up, readyz is ready for work
   curl --silent --fail --retry 60 --retry-delay 1 --retry-all-errors "http://127.0.0.1:$2/$1"
 }
-trust_instead() { # OLD-VAULT NEW-VAULT: in all trust files, as each organisation does by itself; then its approver starts again
-  sed -i "s/\"$1\"/\"$2\"/; s/$(cat keys/$1.pub)/$(cat keys/$2.pub)/" trust.toml
-  for member in workflow-1 workflow-2 workflow-3 legal-1 legal-2 legal-3; do
-    stop $member
-    start approver $member
+hand_out() { # each organisation accepts the other's newest roster, and copies its bundle to its machines
+  bailiwick org trust counsel/counsel.roster --yes --dir provider
+  bailiwick org trust provider/provider.roster --yes --dir counsel
+  for file in provider/*.card counsel/*.card; do
+    folder=nodes/$(basename $file .card)
+    if [ -d $folder ]; then cp ${file%/*}/${file%/*}.bundle $folder/organisation.bundle; fi
   done
+}
+trust_instead() { # OLD-VAULT NEW-VAULT: the new one is already admitted
+  bailiwick org remove $1 --departure lost --yes --dir provider
+  hand_out
 }

@@ -113,7 +113,7 @@ fn prepared(folder: &Path) -> anyhow::Result<std::path::PathBuf> {
     script
         .env("PATH", std::env::join_paths(path)?)
         .env("BAILIWICK_FOLDER", &root);
-    told(&mut script, "apt-get install openssl")?;
+    told(&mut script, "")?;
     // A second run refuses to touch the existing files.
     let again = run(&mut script, "")?;
     ensure!(again.status.code() == Some(2), "made twice");
