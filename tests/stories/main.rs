@@ -21,6 +21,8 @@ mod drill;
 mod formats;
 #[cfg(feature = "tools")]
 mod generated_clients;
+#[cfg(feature = "tools")]
+mod install;
 mod keeping;
 #[cfg(feature = "tools")]
 mod keys_and_time;

@@ -151,7 +151,10 @@ fn jurisdiction(rosters: Rosters<'_>, served: &Served) -> Result<Value, Ceremony
         table[key] = Value::Array(list);
     }
     // The reasons for objections are sealed to the first desk, whose console the rights panel uses.
-    if let Some(key) = provider.all(Kind::Desk).find_map(|desk| desk.card.encryption.as_ref()) {
+    if let Some(key) = provider
+        .all(Kind::Desk)
+        .find_map(|desk| desk.card.encryption.as_ref())
+    {
         table["panel_key"] = json!(hex::encode(key.0.as_bytes()));
     }
     if let Some(search) = policy.search() {

@@ -129,7 +129,9 @@ pub fn create<'a>(
             partitions: 1,
             policy: std::fs::read_to_string(&path).for_file(&path)?,
         };
-        bootstrap::create(cluster, operator, &served).await.map(drop)
+        bootstrap::create(cluster, operator, &served)
+            .await
+            .map(drop)
     })
 }
 

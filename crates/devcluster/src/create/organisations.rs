@@ -56,7 +56,11 @@ impl Maker {
         for clerk in [CLERK, COLLEAGUE] {
             provider.admit_clerk(name(clerk));
         }
-        for person in PANEL.map(|(_, person)| person).into_iter().chain([CLERK, COLLEAGUE]) {
+        for person in PANEL
+            .map(|(_, person)| person)
+            .into_iter()
+            .chain([CLERK, COLLEAGUE])
+        {
             provider.admit_passkey(self.passkey(person)?)?;
         }
         for (code, region, authority) in JURISDICTIONS {
@@ -72,7 +76,9 @@ impl Maker {
         provider.accept(provider.examine(&counsel.publish(&own, now, rng)?.roster)?);
         let published = provider.publish(&own, now, rng)?;
         counsel.accept(counsel.examine(&published.roster)?);
-        let bundles = published.bundle.zip(counsel.publish(&own, now, rng)?.bundle);
+        let bundles = published
+            .bundle
+            .zip(counsel.publish(&own, now, rng)?.bundle);
         Ok(bundles.context("both rosters were accepted")?.into())
     }
 
@@ -134,7 +140,9 @@ impl Maker {
             });
         }
         cards.push(Card {
-            authorities: authorities().map(|(_, authority)| name(authority)).collect(),
+            authorities: authorities()
+                .map(|(_, authority)| name(authority))
+                .collect(),
             searches: true,
             ..self.card(Kind::Recipient, RECIPIENT)?
         });
@@ -144,7 +152,8 @@ impl Maker {
             (Kind::Backend, BACKEND),
             (Kind::Auditor, AUDITOR),
         ];
-        for (kind, id) in (staff.into_iter()).chain(PANEL.map(|(_, person)| (Kind::Panel, person))) {
+        for (kind, id) in (staff.into_iter()).chain(PANEL.map(|(_, person)| (Kind::Panel, person)))
+        {
             cards.push(self.card(kind, id)?);
         }
         Ok(cards)
@@ -169,7 +178,12 @@ impl Maker {
         let encryption = || EncryptionKey(DecapsulationKey::from_bytes(&seed).encapsulation_key());
         Ok(Card {
             encryption: kind.has_encryption_key().then(encryption),
-            ..Card::new(kind, name(id), identity, signing_request(&new_tls_key()?, id)?)
+            ..Card::new(
+                kind,
+                name(id),
+                identity,
+                signing_request(&new_tls_key()?, id)?,
+            )
         })
     }
 

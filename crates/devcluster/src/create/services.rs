@@ -89,7 +89,10 @@ impl Maker {
     fn approver(&self, generator: Generator<'_>) -> anyhow::Result<ApproverConfig> {
         let config: ApproverConfig = generated(generator)?;
         Ok(ApproverConfig {
-            health: local(self.ports.approver_health(config.role, config.slot.number())),
+            health: local(
+                self.ports
+                    .approver_health(config.role, config.slot.number()),
+            ),
             tls: tls(config.name.as_str()),
             trust: PathBuf::from("trust.toml"),
             trust_signer: None,

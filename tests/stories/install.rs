@@ -1,0 +1,25 @@
+//! Follows docs/install.md on separate hosts, from nothing to an opened disclosure, and then through
+//! its changes. `install/follow.py` runs the page's commands and makes the checks.
+
+use std::process::Command;
+
+use anyhow::{Context, ensure};
+use bailiwick_tests::namespace::{is_isolated, run_isolated};
+use bailiwick_tests::pages::repository;
+
+#[test]
+fn two_organisations_set_up_and_change_a_cluster_by_the_guide() -> anyhow::Result<()> {
+    if !is_isolated() {
+        return run_isolated();
+    }
+    let folder = tempfile::tempdir()?;
+    let status = Command::new("python3")
+        .arg("-B")
+        .arg(repository().join("tests/stories/install/follow.py"))
+        .arg(env!("CARGO_BIN_EXE_bailiwick-process"))
+        .arg(folder.path())
+        .status()
+        .context("run python3 (apt-get install python3)")?;
+    ensure!(status.success(), "the guide could not be followed");
+    Ok(())
+}
