@@ -6,8 +6,8 @@
 //! the answer, and a court annuls the order. A third order arrives by e-mail, as courts send them.
 //! Every page on the way is inspected.
 //!
-//! The second test covers readers: a new reviewer, people with other languages and time zones, and
-//! the public.
+//! In the second test, a legal team does each kind of its work without a terminal. Then it covers
+//! readers: a new reviewer, people with other languages and time zones, and the public.
 
 use std::ffi::OsStr;
 use std::process::{Command, Stdio};
@@ -31,6 +31,7 @@ use serde_json::{Value, json};
 
 mod around;
 mod inspection;
+mod legal_team;
 mod mailed;
 mod new_reviewer;
 mod pictures;
@@ -113,6 +114,9 @@ return navigator.credentials.get({ publicKey }).then(({ rawId, response }) => {
 const ANSWER: &str =
     "return [location.pathname, performance.getEntriesByType('navigation')[0].responseStatus];";
 
+/// A script that returns the current page's URL and text.
+const SHOWN_PAGE: &str = "return [location.href, document.body.textContent];";
+
 /// A test's browser, and the page defects found so far.
 struct Story<'a> {
     browser: &'a Browser,
@@ -126,7 +130,22 @@ async fn an_order_is_decided_and_answered_in_a_browser() -> anyhow::Result<()> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn pages_are_for_every_reader() -> anyhow::Result<()> {
-    in_a_browser(async |story, cluster| story.readers(cluster).await).await
+    in_a_browser(async |story, cluster| {
+        // The team has its own browser, because the readers start without being signed in.
+        let browser = Browser::start().await?;
+        let mut team = Story {
+            browser: &browser,
+            faults: Vec::new(),
+        };
+        let told = Box::pin(team.legal_team(cluster)).await;
+        story.faults.append(&mut team.faults);
+        if let Err(error) = told {
+            let shown = browser.script(SHOWN_PAGE, json!([])).await?;
+            return Err(error.context(format!("the browser shows {shown}")));
+        }
+        story.readers(cluster).await
+    })
+    .await
 }
 
 async fn in_a_browser(
@@ -357,6 +376,7 @@ impl Story<'_> {
             let stale = pictures::stale(self.browser, page).await?;
             self.faults.extend(stale);
         }
+        pictures::save_for_review(self.browser, page).await?;
         let faults = inspection::faults(self.browser, page).await?;
         self.faults.extend(faults);
         Ok(())

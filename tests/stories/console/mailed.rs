@@ -28,17 +28,17 @@ const ANNEX_BYTES: usize = 3 << 19;
 /// How long the e-mail lay in the mailbox before the clerk uploads it.
 const UNREAD_FOR: Duration = Duration::from_secs(24 * 3600);
 /// The reviewers who approve, two of each committee.
-const REVIEWERS: [&str; 4] = ["anna", "ben", "dora", "emil"];
+pub(super) const REVIEWERS: [&str; 4] = ["anna", "ben", "dora", "emil"];
 /// A script that downloads the file behind a link, and returns it in hexadecimal.
 const DOWNLOAD: &str = "
 const address = document.querySelector(arguments[0]).href;
 return fetch(address).then((answer) => answer.arrayBuffer()).then((file) => new Uint8Array(file).toHex());";
-const CHECK: &str = "form:has(#fill-in) button";
+pub(super) const CHECK: &str = "form:has(#fill-in) button";
 const TRANSCRIBED: &str = "button[value='transcribed']";
-const CONFIRMED: &str = "button[value='confirmed']";
+pub(super) const CONFIRMED: &str = "button[value='confirmed']";
 /// A script that fills in a form. It takes, for each field name, a value or a list of values to
 /// tick.
-const FILL_IN: &str = "
+pub(super) const FILL_IN: &str = "
 for (const [name, value] of Object.entries(arguments[0])) {
   const fields = [...document.getElementsByName(name)];
   if (!fields.length) throw new Error(`the form does not ask for ${name}`);
@@ -178,7 +178,11 @@ impl Story<'_> {
 
     /// Opens a request's records as the clerk, downloads the answer, and returns the text of its
     /// PDF.
-    async fn answer(&self, cluster: &Development, request: &str) -> anyhow::Result<String> {
+    pub(crate) async fn answer(
+        &self,
+        cluster: &Development,
+        request: &str,
+    ) -> anyhow::Result<String> {
         let browser = self.browser;
         self.is_told(cluster, request).await?;
         browser.open(request).await?;
@@ -226,7 +230,7 @@ impl Story<'_> {
 
     /// Reloads a page until it has an element. This takes a moment, because approvers check a
     /// request again after each statement.
-    async fn wait_for(&self, page: &str, css: &str) -> anyhow::Result<()> {
+    pub(crate) async fn wait_for(&self, page: &str, css: &str) -> anyhow::Result<()> {
         eventually(css, RELEASED, || async {
             self.browser.open(page).await?;
             let found = self.browser.script(ADDRESSES, json!([css])).await?;
@@ -236,7 +240,7 @@ impl Story<'_> {
     }
 
     /// Clicks a statement's button on a request's page, and signs the statement.
-    async fn state(&self, request: &str, button: &str) -> anyhow::Result<()> {
+    pub(crate) async fn state(&self, request: &str, button: &str) -> anyhow::Result<()> {
         self.wait_for(request, button).await?;
         self.use_by_keys(button).await?;
         self.use_by_keys(DEVELOPMENT).await?;

@@ -1,0 +1,506 @@
+//! Takes a legal team through its work with nothing but a browser. Only the court and the provider's
+//! backend use other tools, to sign orders and to store records.
+
+use std::path::PathBuf;
+
+use anyhow::{Context, ensure};
+use bailiwick_api::desk::OrderPackage;
+use bailiwick_cli::dev::console::example;
+use bailiwick_cli::dev::layout::{BACKEND, CLERK, COLLEAGUE, Layout};
+use bailiwick_tests::development::Development;
+use bailiwick_types::Quarter;
+use serde_json::{Value, json};
+
+use super::mailed::{CHECK, CONFIRMED, FILL_IN, REVIEWERS};
+use super::{
+    ADDRESSES, APPROVE, DEVELOPMENT, ENTER_FILE, FILES, FINDINGS, LOGGED, READ, READY, REQUEST,
+    Story, said,
+};
+
+/// The members of the rights panel who decide.
+const PANEL: [&str; 2] = ["gina", "hugo"];
+/// The account that a hold protects, and its phone number.
+const PRESERVED: (&str, &str) = ("example-preserved", "+4915100000001");
+/// The account whose order names only its phone number.
+const SEARCHED: (&str, &str) = ("example-searched", "+4915100000002");
+const IN_DANGER: (&str, &str) = ("example-in-danger", "+4915100000003");
+/// The account whose order is refused, and whose user later asks for erasure.
+const SPARED: (&str, &str) = ("example-spared", "+4915100000004");
+const REFUSED_REFERENCE: &str = "31 Gs 404/26";
+const HOLD: &str = "main a[href*='/holds/DE/']";
+const STATE: &str = "main .lead .tag";
+const SUBMIT: &str = ".sheet form button";
+const ERRORS: &str = ".problem[role='alert'] a";
+/// A script that submits the letter's form, and returns the PDF in hexadecimal.
+const LETTER_PDF: &str = "
+const form = document.querySelector(`form[action$='/letter.pdf']`);
+return fetch(form.action, { method: 'POST', body: new URLSearchParams(new FormData(form)) })
+  .then((answer) => answer.arrayBuffer())
+  .then((file) => new Uint8Array(file).toHex());";
+
+/// A court that writes and signs orders.
+struct Court<'a> {
+    layout: &'a Layout,
+    /// An order that passes every rule.
+    model: Value,
+}
+
+impl<'a> Court<'a> {
+    /// Also stores the phone numbers that the court's orders will ask for.
+    async fn new(layout: &'a Layout) -> anyhow::Result<Self> {
+        let package: OrderPackage = serde_json::from_str(&example::file(layout).await?)?;
+        let model: Value = serde_json::from_str(&package.order)?;
+        let since = model["scope"]["from"].as_str().context("a time")?;
+        let rows = [PRESERVED, SEARCHED, IN_DANGER, SPARED]
+            .map(|(account, number)| format!("{account},DE,{number},{since}\n"));
+        let table = layout.root().join("team.csv");
+        std::fs::write(
+            &table,
+            format!("account,residence,phone,confirmed_at\n{}", rows.concat()),
+        )?;
+        let [profile, table] =
+            [layout.profile(BACKEND), table].map(|path| path.display().to_string());
+        said(["--profile", &profile, "record", "import", &table]).await?;
+        Ok(Self { layout, model })
+    }
+
+    /// Returns the file of a signed order about `subject`, with the `other` fields changed.
+    async fn order(&self, reference: &str, subject: &str, other: Value) -> anyhow::Result<PathBuf> {
+        let mut order = self.model.clone();
+        order["reference"] = reference.into();
+        order["scope"]["subjects"] = json!([subject]);
+        for (name, value) in other.as_object().context("fields")? {
+            order[name] = value.clone();
+        }
+        let name = reference.replace([' ', '/'], "-");
+        let [plain, signed] =
+            ["json", "signed.json"].map(|end| self.layout.root().join(format!("{name}.{end}")));
+        std::fs::write(&plain, order.to_string())?;
+        let key = self
+            .layout
+            .key(order["officer"].as_str().context("an officer")?);
+        let [plain, key, out] = [&plain, &key, &signed].map(|path| path.display().to_string());
+        said(["order", "sign", &plain, "--key", &key, "--out", &out]).await?;
+        Ok(signed)
+    }
+}
+
+/// Converts a URL of the clerk's console to the same page in another person's console.
+fn page_of(person: &str, address: &str) -> String {
+    let own = address.replace(&format!("/{CLERK}/"), &format!("/{person}/"));
+    if REVIEWERS.contains(&person) {
+        own.replace("/requests/", "/cases/")
+    } else {
+        own
+    }
+}
+
+impl Story<'_> {
+    pub(crate) async fn legal_team(&mut self, cluster: &Development) -> anyhow::Result<()> {
+        let court = Court::new(&cluster.layout).await?;
+        for person in [CLERK, COLLEAGUE].into_iter().chain(REVIEWERS).chain(PANEL) {
+            self.browser
+                .open(&format!("{}/{person}", cluster.address))
+                .await?;
+            self.use_by_keys(DEVELOPMENT).await?;
+            self.browser.find(".tabs").await?;
+        }
+        let desk = format!("{}/{CLERK}/", cluster.address);
+        Box::pin(self.preservation(cluster, &court, &desk))
+            .await
+            .context("the preservation")?;
+        Box::pin(self.phone_number(cluster, &court, &desk))
+            .await
+            .context("the phone number")?;
+        Box::pin(self.emergency(cluster, &court, &desk))
+            .await
+            .context("the emergency")?;
+        Box::pin(self.refusal(&court, &desk))
+            .await
+            .context("the refusal")?;
+        Box::pin(self.closed_case(&desk))
+            .await
+            .context("the closed case")?;
+        Box::pin(self.new_authority(&desk))
+            .await
+            .context("the new authority")?;
+        Box::pin(self.erasure(&desk)).await.context("the erasure")?;
+        Box::pin(self.report(&desk)).await.context("the report")
+    }
+
+    /// The police ask for records to be preserved. A reviewer agrees and later extends the hold, and
+    /// a court's production order is linked to it and answered.
+    async fn preservation(
+        &mut self,
+        cluster: &Development,
+        court: &Court<'_>,
+        desk: &str,
+    ) -> anyhow::Result<()> {
+        let browser = self.browser;
+        let scan = cluster.layout.root().join("preserve.pdf");
+        std::fs::write(&scan, b"%PDF-1.7 preserve \xff")?;
+        browser.open(&format!("{desk}orders")).await?;
+        self.upload(&scan).await?;
+        browser.find(CHECK).await?;
+        self.fill_in(
+            json!({"aim": "preserve", "authority": "polizei-berlin"}),
+            CHECK,
+        )
+        .await?;
+        browser.find("#legal_basis").await?;
+        let typed = json!({
+            "officer": "not-listed", "reference": "LKA 17/26", "legal_basis": "Regulation (EU) 2023/1543",
+            "scope.subjects": PRESERVED.0, "scope.kinds": ["phone"],
+        });
+        self.fill_in(typed, CHECK).await?;
+        browser.find(READY).await?;
+        self.inspect("preservation request").await?;
+        self.use_by_keys("form[action$='/preserve'] button").await?;
+        let hold = self.address(HOLD).await?;
+        self.inspect("preservation entered").await?;
+
+        self.open_home("anna", desk).await?;
+        browser.find(HOLD).await?;
+        self.inspect("queue with a hold").await?;
+        self.use_by_keys(HOLD).await?;
+        browser.find("button[value='places']").await?;
+        self.inspect("hold for a reviewer").await?;
+        self.use_by_keys("button[value='places']").await?;
+        browser.find(DEVELOPMENT).await?;
+        self.inspect("hold signature").await?;
+        self.sign_here().await?;
+        self.is_in(STATE, "Active").await?;
+        self.decide_hold("dora", &hold, "extends").await?;
+        self.is_in(STATE, "Extended").await?;
+
+        browser.open(&format!("{desk}holds")).await?;
+        self.inspect("holds").await?;
+        self.use_by_keys(HOLD).await?;
+        browser.find(FILES).await?;
+        self.inspect("hold for a clerk").await?;
+        self.upload(&court.order("31 Gs 101/26", PRESERVED.0, json!({})).await?)
+            .await?;
+        let request = self.enter().await?;
+        self.is_in("main", "linked to the hold").await?;
+        browser.open(&hold).await?;
+        self.is_in(STATE, "Production order entered").await?;
+        self.all_approve(&request).await?;
+        let answer = self.answer(cluster, &request).await?;
+        ensure!(answer.contains(PRESERVED.1), "{answer}");
+        Ok(())
+    }
+
+    /// An order names a phone number. The committees approve the search, and then the order about
+    /// the person that it finds.
+    async fn phone_number(
+        &mut self,
+        cluster: &Development,
+        court: &Court<'_>,
+        desk: &str,
+    ) -> anyhow::Result<()> {
+        let browser = self.browser;
+        let run = "form[action$='/search'] button";
+        let to_order = ".sheet a[href*='/orders/']";
+        browser.open(&format!("{desk}orders")).await?;
+        self.upload(&court.order("31 Gs 202/26", SEARCHED.1, json!({})).await?)
+            .await?;
+        browser.find(READY).await?;
+        self.inspect("order for a phone number").await?;
+        let search = self.enter().await?;
+        self.all_approve(&search).await?;
+        self.wait_for(&search, run).await?;
+        self.inspect("approved search").await?;
+        self.use_by_keys(run).await?;
+        browser.find(to_order).await?;
+        self.inspect("search result").await?;
+        self.use_by_keys(to_order).await?;
+        browser.find(READY).await?;
+        self.inspect("order for the person found").await?;
+        let request = self.enter().await?;
+        ensure!(request != search, "the search was entered again");
+        self.all_approve(&request).await?;
+        let answer = self.answer(cluster, &request).await?;
+        ensure!(answer.contains(SEARCHED.1), "{answer}");
+        Ok(())
+    }
+
+    /// An emergency is answered after a second clerk has called the court back.
+    async fn emergency(
+        &mut self,
+        cluster: &Development,
+        court: &Court<'_>,
+        desk: &str,
+    ) -> anyhow::Result<()> {
+        let threat = json!({"priority": "emergency", "threat": {"victim": "child", "statement": "A child was taken."}});
+        self.browser.open(&format!("{desk}orders")).await?;
+        self.upload(&court.order("31 Gs 303/26", IN_DANGER.0, threat).await?)
+            .await?;
+        let request = self.enter().await?;
+        let colleagues = page_of(COLLEAGUE, &request);
+        self.wait_for(&colleagues, CONFIRMED).await?;
+        self.inspect("emergency").await?;
+        self.open_home(COLLEAGUE, desk).await?;
+        self.is_in("table.cases tbody tr", "Emergency").await?;
+        self.inspect("to do with an emergency").await?;
+        self.state(&colleagues, CONFIRMED).await?;
+        self.all_approve(&request).await?;
+        let answer = self.answer(cluster, &request).await?;
+        ensure!(answer.contains(IN_DANGER.1), "{answer}");
+        Ok(())
+    }
+
+    /// A reviewer objects, the rights panel refuses the order, and the clerk edits the letter.
+    async fn refusal(&mut self, court: &Court<'_>, desk: &str) -> anyhow::Result<()> {
+        let browser = self.browser;
+        let write = "form[action$='/letter'] button";
+        let addition = "Bitte rufen Sie uns bei Fragen an.";
+        browser.open(&format!("{desk}orders")).await?;
+        self.upload(&court.order(REFUSED_REFERENCE, SPARED.0, json!({})).await?)
+            .await?;
+        let request = self.enter().await?;
+        self.wait_for(&page_of("anna", &request), APPROVE).await?;
+        self.refuse(&page_of("anna", &request)).await?;
+        self.sign_here().await?;
+        for member in PANEL {
+            self.wait_for(&page_of(member, &request), "#objections blockquote")
+                .await?;
+            if member == PANEL[0] {
+                self.inspect("objection before the panel").await?;
+            }
+            browser
+                .find("#reason option[value='overbroad']")
+                .await?
+                .click()
+                .await?;
+            self.use_by_keys("button[value='refuse']").await?;
+            self.sign_here().await?;
+        }
+        self.wait_for(&request, write).await?;
+        self.inspect("refused request").await?;
+        self.use_by_keys(write).await?;
+        browser
+            .find("#letter-text")
+            .await?
+            .write(&format!("\n{addition}"))
+            .await?;
+        self.inspect("edited letter").await?;
+        let letter = self.letter().await?;
+        ensure!(
+            letter.contains(addition) && letter.contains(REFUSED_REFERENCE),
+            "{letter}"
+        );
+        self.use_by_keys("form[action$='/sent'] button").await?;
+        browser.find(".tabs").await.map(drop)
+    }
+
+    /// Another clerk finds the refused order by its reference.
+    async fn closed_case(&mut self, desk: &str) -> anyhow::Result<()> {
+        let browser = self.browser;
+        browser
+            .open(&page_of(COLLEAGUE, &format!("{desk}cases")))
+            .await?;
+        self.fill_in(
+            json!({"q": REFUSED_REFERENCE}),
+            "form[role='search'] button",
+        )
+        .await?;
+        browser
+            .find(&format!("#q[value='{REFUSED_REFERENCE}']"))
+            .await?;
+        let found = browser
+            .script(ADDRESSES, json!(["table.cases th a"]))
+            .await?;
+        ensure!(
+            found.as_array().is_some_and(|found| found.len() == 1),
+            "{found}"
+        );
+        self.inspect("cases found").await?;
+        self.use_by_keys("table.cases th a").await?;
+        self.is_in("h1 + .lead", "Refused").await?;
+        self.inspect("closed case").await
+    }
+
+    /// One member of the rights panel proposes an authority, and cannot confirm it. Another does.
+    async fn new_authority(&mut self, desk: &str) -> anyhow::Result<()> {
+        let browser = self.browser;
+        let confirm = "form[action$='/review'] button";
+        let task = "table.cases a[href*='/changes/']";
+        let [first, second] = PANEL;
+        browser
+            .open(&page_of(first, &format!("{desk}authorities")))
+            .await?;
+        self.inspect("authorities").await?;
+        self.use_by_keys("a[href$='/register/DE']").await?;
+        browser.find("#contact").await?;
+        self.fill_in(json!({"name": "Landgericht Bonn"}), SUBMIT)
+            .await?;
+        browser.find(ERRORS).await?;
+        self.inspect("authority with errors").await?;
+        let typed = json!({
+            "name": "landgericht-bonn", "kind": "court", "competences": ["subscriber", "traffic"],
+            "contact": "+49 228 7020", "call": "Ms Klein of the registry confirmed the number.",
+        });
+        self.fill_in(typed, SUBMIT).await?;
+        browser.find(DEVELOPMENT).await?;
+        self.inspect("authority signature").await?;
+        self.sign_here().await?;
+        self.is_in("main", "another person must confirm").await?;
+
+        self.open_home(second, desk).await?;
+        self.use_by_keys(task).await?;
+        browser.find(confirm).await?;
+        self.inspect("proposed authority").await?;
+        self.use_by_keys(confirm).await?;
+        self.sign_here().await?;
+        self.is_in("main", "Confirmed by").await?;
+        self.inspect("confirmed authority").await?;
+
+        // Suspending an authority needs no call, and takes effect as soon as it is confirmed.
+        browser
+            .open(&page_of(
+                second,
+                &format!("{desk}authorities/DE/polizei-berlin"),
+            ))
+            .await?;
+        self.inspect("authority").await?;
+        self.use_by_keys("a[href*='/register/']").await?;
+        browser.find("#contact").await?;
+        self.fill_in(json!({"status": "suspended"}), SUBMIT).await?;
+        self.sign_here().await?;
+        self.open_home(first, desk).await?;
+        self.use_by_keys(task).await?;
+        self.use_by_keys(confirm).await?;
+        self.sign_here().await?;
+        self.is_in("main", "Suspended").await
+    }
+
+    /// A user asks for erasure while a moderation case holds their records. They are erased only
+    /// after both committees have released the hold.
+    async fn erasure(&mut self, desk: &str) -> anyhow::Result<()> {
+        let browser = self.browser;
+        browser.open(&format!("{desk}moderation")).await?;
+        self.inspect("moderation hold").await?;
+        self.fill_in(
+            json!({"accounts": SPARED.0, "case": "M-17", "basis": "terms of service"}),
+            SUBMIT,
+        )
+        .await?;
+        let hold = self.address(HOLD).await?;
+        self.decide_hold("ben", &hold, "places").await?;
+
+        browser.open(&format!("{desk}erasure")).await?;
+        self.inspect("erasure").await?;
+        self.fill_in(json!({"account": SPARED.0, "verified": ["yes"]}), SUBMIT)
+            .await?;
+        browser.find(DEVELOPMENT).await?;
+        self.inspect("erasure signature").await?;
+        self.sign_here().await?;
+        self.is_in("main", "The letter does not reveal this")
+            .await?;
+        self.inspect("erasure receipt").await?;
+        let letter = self.letter().await?;
+        ensure!(
+            letter.contains("Your request for erasure") && letter.contains(SPARED.0),
+            "{letter}"
+        );
+
+        self.decide_hold("anna", &hold, "releases").await?;
+        self.is_in(STATE, "Active").await?;
+        self.open_home("dora", desk).await?;
+        self.is_in("section:has(#holds)", "Another reviewer has signed")
+            .await?;
+        self.decide_hold("dora", &hold, "releases").await?;
+        self.is_in(STATE, "Released").await
+    }
+
+    async fn report(&mut self, desk: &str) -> anyhow::Result<()> {
+        let quarter = Quarter::of(bailiwick_client::now()).to_string();
+        self.browser.open(&format!("{desk}report")).await?;
+        self.fill_in(json!({"quarter": quarter}), SUBMIT).await?;
+        self.is_in(".sheet h2", &quarter).await?;
+        self.inspect("quarterly report").await?;
+        let pages = ["holds", "erasure", "authorities"].map(|name| (name, format!("{desk}{name}")));
+        self.translated(
+            &pages
+                .each_ref()
+                .map(|(name, address)| (*name, address.as_str())),
+        )
+        .await
+    }
+
+    async fn open_home(&self, person: &str, desk: &str) -> anyhow::Result<()> {
+        self.browser
+            .open(page_of(person, desk).trim_end_matches('/'))
+            .await
+    }
+
+    /// Waits for a link, and returns its target.
+    async fn address(&self, css: &str) -> anyhow::Result<String> {
+        self.browser.find(css).await?;
+        let found = self.browser.script(ADDRESSES, json!([css])).await?;
+        found[0].as_str().map(str::to_owned).context("an address")
+    }
+
+    /// Checks that the first element that matches a selector contains a text.
+    async fn is_in(&self, css: &str, expected: &str) -> anyhow::Result<()> {
+        let text = self.browser.find(css).await?.text().await?;
+        ensure!(text.contains(expected), "{css} lacks {expected:?}: {text}");
+        Ok(())
+    }
+
+    async fn fill_in(&self, fields: Value, button: &str) -> anyhow::Result<()> {
+        self.browser.script(FILL_IN, json!([fields])).await?;
+        self.use_by_keys(button).await
+    }
+
+    async fn upload(&self, file: &std::path::Path) -> anyhow::Result<()> {
+        self.browser
+            .find(FILES)
+            .await?
+            .write(&file.display().to_string())
+            .await?;
+        self.use_by_keys(READ).await
+    }
+
+    /// Enters the order that the browser shows, and returns the URL of its request.
+    async fn enter(&self) -> anyhow::Result<String> {
+        self.browser.find(READY).await?;
+        for finding in FINDINGS {
+            self.browser.find(finding).await?.click().await?;
+        }
+        self.use_by_keys(ENTER_FILE).await?;
+        self.address(REQUEST).await
+    }
+
+    async fn sign_here(&self) -> anyhow::Result<()> {
+        self.use_by_keys(DEVELOPMENT).await?;
+        self.browser
+            .find("[role='status'][autofocus]")
+            .await
+            .map(drop)
+    }
+
+    async fn decide_hold(&self, reviewer: &str, hold: &str, action: &str) -> anyhow::Result<()> {
+        self.browser.open(&page_of(reviewer, hold)).await?;
+        self.use_by_keys(&format!("button[value='{action}']"))
+            .await?;
+        self.sign_here().await
+    }
+
+    async fn all_approve(&self, request: &str) -> anyhow::Result<()> {
+        for reviewer in REVIEWERS {
+            self.wait_for(&page_of(reviewer, request), APPROVE).await?;
+            self.answer_checklist().await?;
+            self.use_by_keys(DEVELOPMENT).await?;
+            self.browser.find(LOGGED).await?;
+        }
+        Ok(())
+    }
+
+    /// Downloads the letter that the browser shows, and returns the text of the PDF.
+    async fn letter(&self) -> anyhow::Result<String> {
+        let pdf = self.browser.script(LETTER_PDF, json!([])).await?;
+        let pdf = hex::decode(pdf.as_str().context("a file")?)?;
+        bailiwick_answer::pdf::text_of(&pdf).context("the letter's text")
+    }
+}
