@@ -1,12 +1,21 @@
 //! A Bloom filter that rules out a key without reading a segment's pages. It has no false
 //! negatives, and about 0.1 % false positives.
 //!
+//! Only the first 16 bytes of a key count. In the keys of records, these are the id or the subject,
+//! so the filter also rules out a scan for a subject's rows.
+//!
 //! It is a blocked Bloom filter (Putze, Sanders and Singler, 2009): a key sets one bit in each word
 //! of one block, and a block is one cache line. Filters are stored in segment files, so the hash
 //! function and the choice of bits are part of the file format.
 
+use std::ops::Bound;
+
+use bailiwick_types::store::{KeyRange, prefix_end};
+
 use crate::key::head;
 
+/// The number of leading bytes of a key that a filter knows.
+const PREFIX_BYTES: usize = 16;
 /// The number of 64-bit words in one block of the filter.
 const WORDS: usize = 8;
 /// The number of keys per block, which gives each key 16 bits.
@@ -16,13 +25,29 @@ const BLOCK_KEYS: usize = 32;
 const MIXER: u64 = 0x9e37_79b9_7f4a_7c15;
 
 /// A 64-bit hash of a key. It is fast, and not cryptographic.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) struct KeyHash(pub(crate) u64);
 
 impl KeyHash {
     /// Computes the hash that stored filters use.
     pub(crate) fn of(key: &[u8]) -> Self {
-        Self::seeded(MIXER, key)
+        Self::seeded(MIXER, key.get(..PREFIX_BYTES).unwrap_or(key))
+    }
+
+    /// Returns the hash that stored filters use for every key in a range, if they all have the same.
+    pub(crate) fn of_range((from, to): KeyRange<'_>) -> Option<Self> {
+        let (Bound::Included(from) | Bound::Excluded(from)) = from else {
+            return None;
+        };
+        let prefix = from.get(..PREFIX_BYTES)?;
+        let is_within = match to {
+            Bound::Included(to) => to.starts_with(prefix),
+            Bound::Excluded(to) => {
+                to.starts_with(prefix) || prefix_end(prefix).is_some_and(|end| end == to)
+            }
+            Bound::Unbounded => false,
+        };
+        is_within.then(|| Self::of(prefix))
     }
 
     /// Computes a hash whose collisions depend on `seed`.
@@ -116,6 +141,22 @@ mod tests {
             let filter = Filter::from_bytes(&Filter::of(&hashes).to_bytes()).expect("decodes");
             prop_assert!(hashes.iter().all(|key| filter.may_have(*key)));
         }
+    }
+
+    #[test]
+    fn a_range_has_a_hash_only_if_all_its_keys_share_it() {
+        let own = [5; 16];
+        let longer = [5; 20];
+        let next = prefix_end(&own).expect("not the last");
+        let beyond = [&next[..], &[0]].concat();
+        let of = |from: &[u8], to: Bound<&[u8]>| KeyHash::of_range((Bound::Included(from), to));
+        let hash = Some(KeyHash::of(&longer));
+        assert!(of(&own, Bound::Included(&longer[..])) == hash);
+        assert!(of(&longer, Bound::Excluded(&next[..])) == hash);
+        assert!(of(&own, Bound::Included(&next[..])).is_none());
+        assert!(of(&own, Bound::Excluded(&beyond[..])).is_none());
+        assert!(of(&own, Bound::Unbounded).is_none());
+        assert!(of(&own[..15], Bound::Included(&own[..])).is_none());
     }
 
     #[test]

@@ -230,16 +230,16 @@ pub(crate) const NUMBER_CHECKS: Table = Table::new(120);
 pub const LARGE_SCANNED: &[u16] = &[
     answers(0).kind,
     records(0).kind,
-    subjects(0).kind,
     tokens(0).kind,
     index_erased(0, Category::Phone).kind,
     index_erased(0, Category::Ip).kind,
     LEAVES.kind,
 ];
-/// The kinds of large tables in which single, scattered keys are looked up.
+/// The kinds of large tables in which scattered keys or subjects are looked up.
 pub const LARGE_LOOKED_UP: &[u16] = &[
     headers(0).kind,
     manifests(0).kind,
+    subjects(0).kind,
     record_ids(0).kind,
     block_leaves(0).kind,
     numbers(0).kind,

@@ -109,7 +109,7 @@ fn place(row: u32) -> (Table, Vec<u8>) {
     } else {
         u64::from(row).wrapping_mul(0x9e37_79b9_7f4a_7c15)
     };
-    let key = [&start.to_be_bytes()[..], &MARK, &row.to_be_bytes()].concat();
+    let key = [&start.to_be_bytes()[..], &MARK, &row.to_be_bytes(), &[0]].concat();
     (table, key)
 }
 
@@ -385,6 +385,7 @@ fn is_like(view: &StoreView, model: &MemoryStore, rows: &[u32]) -> Result<bool, 
         let (table, key) = place(*row);
         let keys = (Bound::Excluded(&key[..]), Bound::Unbounded);
         is_like &= view.get(table, &key)? == model.get(table, &key)?
+            && view.scan_prefix(table, &key[..16], 3)? == model.scan_prefix(table, &key[..16], 3)?
             && view.scan(table, keys, 3)? == model.scan(table, keys, 3)?;
     }
     Ok(is_like)
@@ -481,7 +482,7 @@ fn a_power_cut_at_every_write_loses_nothing_and_keeps_no_erased_row() {
 
 #[test]
 fn random_histories_keep_every_invariant() {
-    let seeds = std::env::var("BAILIWICK_STORE_SEEDS").unwrap_or_else(|_| "0..10".to_owned());
+    let seeds = std::env::var("BAILIWICK_STORE_SEEDS").unwrap_or_else(|_| "0..20".to_owned());
     let (from, to) = seeds.split_once("..").expect("a range such as 0..1000");
     let [from, to] = [from, to].map(|seed| seed.parse::<u64>().expect("a number"));
     for seed in from..to {

@@ -4,11 +4,11 @@
 use std::ops::Bound;
 use std::sync::Arc;
 
-use bailiwick_types::store::{KeyRange, StoreError};
+use bailiwick_types::store::StoreError;
 
 use super::page::Decoder;
 use super::segment::{Opened, Segment, damaged, io_error};
-use crate::key::{compare, is_after, is_before};
+use crate::key::{compare, is_before};
 use crate::merge::{Source, Version};
 
 /// The maximum number of bytes that are read at once, unless a single page is larger.
@@ -149,14 +149,12 @@ pub(super) struct RunCursor<'run> {
 }
 
 impl<'run> RunCursor<'run> {
-    /// Returns a cursor at the start of a key range. It ends with the last segment that reaches
-    /// into the range.
+    /// Returns a cursor at the first row that is not before `from`. The first segment must have
+    /// such a row.
     pub(super) fn new(
-        run: &'run [Arc<Segment>],
-        (from, to): KeyRange<'_>,
+        mut rest: &'run [Arc<Segment>],
+        from: Bound<&[u8]>,
     ) -> Result<Self, StoreError> {
-        let run = &run[run.partition_point(|segment| is_before(segment.last(), from))..];
-        let mut rest = &run[..run.partition_point(|segment| !is_after(segment.first(), to))];
         let key: &[u8] = match from {
             Bound::Included(key) | Bound::Excluded(key) => key,
             Bound::Unbounded => &[],

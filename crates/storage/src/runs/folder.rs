@@ -10,15 +10,20 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, Weak};
 
 use bailiwick_types::store::StoreError;
+use rustix::process::{Resource, getrlimit};
 
 use super::segment::{Opened, io_error};
 use crate::disk::Disk;
 use crate::record_store::turn;
 
 const SUFFIX: &str = ".rows";
-/// The least memory that an open file is counted with, which limits the number of open files.
-const OPEN_FILE_BYTES: usize = 64 << 10;
-/// The least memory for open files. It lets a lookup keep one file of each run open.
+/// A store may keep one file open for this many bytes of its cache.
+const CACHE_BYTES_PER_FILE: usize = 8 << 10;
+/// A store may use the process's limit on open files divided by this.
+const FILE_LIMIT_SHARE: u64 = 8;
+/// The least number of open files, and the least memory for their indexes. Both let a lookup keep
+/// one file of each run open.
+const MIN_OPEN_FILES: usize = 64;
 const MIN_CACHE_BYTES: usize = 2 << 20;
 /// How many bytes background work may write between two checks of the free space.
 const SPACE_CHECK_BYTES: u64 = 1 << 20;
@@ -37,6 +42,7 @@ pub(crate) struct Folder {
     names: Mutex<Names>,
     open: Mutex<OpenFiles>,
     cache_bytes: usize,
+    most_open: usize,
     /// Whether background work must end.
     pub(crate) is_stopping: AtomicBool,
 }
@@ -49,7 +55,7 @@ struct Names {
     claims: BTreeMap<u64, Weak<Claim>>,
 }
 
-/// The open files with the memory that each is counted with, in the order of their opening.
+/// The open files with the memory that their indexes use, in the order of their opening.
 #[derive(Default)]
 struct OpenFiles {
     slots: VecDeque<(Weak<Slot>, usize)>,
@@ -94,7 +100,10 @@ impl Folder {
                 names.claims.insert(number, Weak::new());
             }
         }
+        let limit = getrlimit(Resource::Nofile).current.unwrap_or(u64::MAX);
+        let share = usize::try_from(limit / FILE_LIMIT_SHARE).unwrap_or(usize::MAX);
         Ok(Self {
+            most_open: (cache_bytes / CACHE_BYTES_PER_FILE).min(share).max(MIN_OPEN_FILES),
             disk: Arc::clone(disk),
             store_path: path.to_owned(),
             names: Mutex::new(names),
@@ -164,10 +173,9 @@ impl Folder {
     }
 
     /// Counts a file that was just opened, and closes the earliest ones if there are too many.
-    pub(super) fn note_opened(&self, slot: &Arc<Slot>, index_bytes: usize) {
-        let bytes = index_bytes.max(OPEN_FILE_BYTES);
+    pub(super) fn note_opened(&self, slot: &Arc<Slot>, bytes: usize) {
         let mut open = turn(&self.open);
-        while open.bytes + bytes > self.cache_bytes
+        while (open.bytes + bytes > self.cache_bytes || open.slots.len() >= self.most_open)
             && let Some((earliest, freed)) = open.slots.pop_front()
         {
             open.bytes -= freed;

@@ -24,7 +24,7 @@ use std::sync::Arc;
 use bailiwick_types::store::{KeyRange, StoreError};
 
 use crate::filter::KeyHash;
-use crate::key::compare;
+use crate::key::{compare, is_after, is_before};
 use crate::merge::Sources;
 
 pub(crate) use catalogue::Catalogue;
@@ -66,8 +66,18 @@ pub(crate) fn sources<'runs>(
     keys: KeyRange<'_>,
 ) -> Result<Sources<'runs>, StoreError> {
     let mut sources: Sources<'runs> = Vec::new();
+    let hash = KeyHash::of_range(keys);
     for run in runs.iter().rev() {
-        sources.push(Box::new(RunCursor::new(run, keys)?));
+        let run = &run[run.partition_point(|segment| is_before(segment.last(), keys.0))..];
+        let run = &run[..run.partition_point(|segment| !is_after(segment.first(), keys.1))];
+        let may_have = match (run, hash) {
+            ([], _) => false,
+            ([only], Some(hash)) => only.may_have(hash)?,
+            _ => true,
+        };
+        if may_have {
+            sources.push(Box::new(RunCursor::new(run, keys.0)?));
+        }
     }
     Ok(sources)
 }

@@ -5,9 +5,10 @@
 //! every page is affected, and the runs are merged instead.
 
 use std::collections::BTreeMap;
+use std::ops::Bound;
 use std::sync::Arc;
 
-use bailiwick_types::store::{ALL_KEYS, StoreError};
+use bailiwick_types::store::StoreError;
 
 use super::cursor::{RunCursor, SegmentCursor};
 use super::folder::Allowance;
@@ -82,7 +83,7 @@ struct Deletions<'run>(RunCursor<'run>);
 
 impl<'run> Deletions<'run> {
     fn new(segments: &'run [Arc<Segment>]) -> Result<Self, StoreError> {
-        let mut deletions = Self(RunCursor::new(segments, ALL_KEYS)?);
+        let mut deletions = Self(RunCursor::new(segments, Bound::Unbounded)?);
         deletions.skip_values()?;
         Ok(deletions)
     }

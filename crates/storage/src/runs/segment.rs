@@ -178,7 +178,8 @@ impl Segment {
         Ok(found.map(|(_, value)| value.map(<[u8]>::to_vec)))
     }
 
-    fn may_have(&self, hash: KeyHash) -> Result<bool, StoreError> {
+    /// Returns whether the segment may have a key with this hash.
+    pub(super) fn may_have(&self, hash: KeyHash) -> Result<bool, StoreError> {
         let Some(extent) = self.description.filter else {
             return Ok(true);
         };

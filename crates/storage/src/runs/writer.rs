@@ -112,7 +112,10 @@ impl SegmentWriter {
         self.rows += 1;
         self.deletions += u32::from(row.1.is_none());
         if let Some(hashes) = &mut self.hashes {
-            hashes.push(KeyHash::of(row.0));
+            let hash = KeyHash::of(row.0);
+            if hashes.last() != Some(&hash) {
+                hashes.push(hash);
+            }
         }
         let is_full = |start: usize| self.buffer.len() - start >= self.page_bytes;
         if self.page_start.is_some_and(is_full) {

@@ -313,10 +313,10 @@ fn failed_checkpoint_is_made_up_for_by_the_next() {
     assert_eq!(rows[0].1.len(), 2, "{rows:?}");
     match store.checkpoint() {
         Ok(()) => {}
-        // redb may refuse all writes after one I/O error. That is fine, since the process must end
-        // then.
+        // The store refuses all writes after a failed commit. That is fine, since the process must
+        // end then.
         Err(error) => {
-            assert!(error.to_string().contains("Previous I/O error"), "{error}");
+            assert!(error.to_string().contains("an earlier commit"), "{error}");
             return;
         }
     }

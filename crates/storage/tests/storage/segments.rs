@@ -13,7 +13,7 @@ const SUBJECTS: Table = Table::of_period(25, 1);
 const IDS: Table = Table::of_period(26, 1);
 const KINDS: [(u16, Access); 3] = [
     (24, Access::Ranges),
-    (25, Access::Ranges),
+    (25, Access::Lookups),
     (26, Access::Lookups),
 ];
 
@@ -122,8 +122,15 @@ fn a_record_takes_under_250_bytes_and_a_new_id_hardly_a_read() {
     }
     assert!(disk.reads() - before < 100, "{}", disk.reads() - before);
 
-    // Merging has left few runs, and a scan reads one page of each.
-    let scan = || view.scan_prefix(SUBJECTS, &subject(5), 9).expect("scan");
+    let before = disk.reads();
+    for record in 16_000..20_000 {
+        let found = view.scan_prefix(SUBJECTS, &subject(record), 9);
+        assert_eq!(found.expect("scan"), []);
+    }
+    assert!(disk.reads() - before < 100, "{}", disk.reads() - before);
+
+    // Merging has left few runs, and a scan without a filter reads one page of each.
+    let scan = || view.scan_prefix(SUBJECTS, &subject(5)[..15], 9).expect("scan");
     assert_eq!(scan().len(), 1);
     let before = disk.reads();
     scan();
