@@ -26,7 +26,7 @@ pub(crate) mod tombstones;
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use bailiwick_envelope::block::SealedRecord;
+use bailiwick_envelope::block::{BorrowedRecord, LeafHasher, SealedRecord};
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::proposal::RetentionTerms;
 use bailiwick_types::store::{ReadStore, StoreError};
@@ -415,12 +415,14 @@ fn erase_in_block(
     let mut reader = RecordReader::new(machine.reader(), machine.state.shard);
     let (manifest, place) = reader.block(period, *first)?;
     let mut manifest = manifest.clone();
-    let place = place.clone();
+    let mut hasher = LeafHasher::new(place);
+    let mut row = Vec::new();
     for (position, record) in gone {
-        let leaf = record
-            .label(&place, position.index)
-            .manifest_leaf_of(&record.alpha, &record.ciphertext);
-        manifest.dropped.push((position.index, leaf));
+        row.clear();
+        record.write_row(&mut row);
+        let borrowed = BorrowedRecord::from_row(&row).map_err(|_| corrupt(records(period)))?;
+        let leaf = hasher.leaf(position.index, &borrowed);
+        manifest.dropped.push((position.index, leaf.into()));
         let minute = record.minute;
         let category = record.category;
         let subject = subject_key(&record.subject, minute, category, *position);

@@ -146,6 +146,8 @@ pub(super) fn pass_on(
     period: u32,
     gone: &[Placed],
 ) -> Result<(), StoreError> {
+    // Listing the periods costs one lookup for each, so it is not repeated for every record.
+    let mut known = None;
     for (position, record) in gone {
         if record.category != Category::Phone {
             continue;
@@ -155,7 +157,7 @@ pub(super) fn pass_on(
         let Some(NumberEnd::At(end)) = row.map(|row| row.end) else {
             continue;
         };
-        let periods = periods(machine.reader())?;
+        let periods = known.take().map_or_else(|| periods(machine.reader()), Ok)?;
         let history = History::read(machine.reader(), &periods, &record.subject, end)?;
         let heirs: Vec<Confirmation> = history
             .last_before(end)
@@ -165,6 +167,8 @@ pub(super) fn pass_on(
             .copied()
             .collect();
         record_end(machine, &record.subject, &heirs, NumberEnd::At(end))?;
+        // A new row in the table of numbers can make its period complete.
+        known = heirs.iter().all(|one| one.stored.is_some()).then_some(periods);
     }
     Ok(())
 }
