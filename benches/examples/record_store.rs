@@ -158,7 +158,10 @@ fn main() -> anyhow::Result<()> {
         stored = end;
     }
     let (erased, time) = timed(|| erase_account(&store))?;
-    println!("erasing an account's {erased} records: {:.1} ms", time / 1e3);
+    println!(
+        "erasing an account's {erased} records: {:.1} ms",
+        time / 1e3
+    );
     let (deleted, time) = timed(|| sweep(&store))?;
     ensure!(erased + deleted == total && !store.has_files());
     println!(

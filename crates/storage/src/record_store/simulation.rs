@@ -385,7 +385,8 @@ fn is_like(view: &StoreView, model: &MemoryStore, rows: &[u32]) -> Result<bool, 
         let (table, key) = place(*row);
         let keys = (Bound::Excluded(&key[..]), Bound::Unbounded);
         is_like &= view.get(table, &key)? == model.get(table, &key)?
-            && view.scan_prefix(table, &key[..16], 3)? == model.scan_prefix(table, &key[..16], 3)?
+            && view.scan_prefix(table, &key[..16], 3)?
+                == model.scan_prefix(table, &key[..16], 3)?
             && view.scan(table, keys, 3)? == model.scan(table, keys, 3)?;
     }
     Ok(is_like)

@@ -103,7 +103,9 @@ impl Folder {
         let limit = getrlimit(Resource::Nofile).current.unwrap_or(u64::MAX);
         let share = usize::try_from(limit / FILE_LIMIT_SHARE).unwrap_or(usize::MAX);
         Ok(Self {
-            most_open: (cache_bytes / CACHE_BYTES_PER_FILE).min(share).max(MIN_OPEN_FILES),
+            most_open: (cache_bytes / CACHE_BYTES_PER_FILE)
+                .min(share)
+                .max(MIN_OPEN_FILES),
             disk: Arc::clone(disk),
             store_path: path.to_owned(),
             names: Mutex::new(names),

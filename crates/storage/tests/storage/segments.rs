@@ -130,7 +130,10 @@ fn a_record_takes_under_250_bytes_and_a_new_id_hardly_a_read() {
     assert!(disk.reads() - before < 100, "{}", disk.reads() - before);
 
     // Merging has left few runs, and a scan without a filter reads one page of each.
-    let scan = || view.scan_prefix(SUBJECTS, &subject(5)[..15], 9).expect("scan");
+    let scan = || {
+        view.scan_prefix(SUBJECTS, &subject(5)[..15], 9)
+            .expect("scan")
+    };
     assert_eq!(scan().len(), 1);
     let before = disk.reads();
     scan();

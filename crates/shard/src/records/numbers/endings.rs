@@ -168,7 +168,10 @@ pub(super) fn pass_on(
             .collect();
         record_end(machine, &record.subject, &heirs, NumberEnd::At(end))?;
         // A new row in the table of numbers can make its period complete.
-        known = heirs.iter().all(|one| one.stored.is_some()).then_some(periods);
+        known = heirs
+            .iter()
+            .all(|one| one.stored.is_some())
+            .then_some(periods);
     }
     Ok(())
 }
