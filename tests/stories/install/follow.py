@@ -1,0 +1,300 @@
+"""Follows docs/install.md: follow.py PROGRAM FOLDER. Run it as root in new network, mount and process namespaces.
+
+Each host in the guide's prompts gets its own network, /etc, /var/lib, /run and /home. Its commands run as written, and must print
+what the guide shows. The guide's codes stand for the real ones, so a code that the guide shows twice must be the same twice.
+scp, systemctl and journalctl are stand-ins: this script copies the files, and runs the units of deploy/systemd as their users.
+"""
+
+import collections
+import fnmatch
+import os
+import pty
+import re
+import shlex
+import shutil
+import subprocess
+import sys
+import threading
+import time
+from pathlib import Path
+
+REPOSITORY = Path(__file__).resolve().parents[3]
+UNITS = REPOSITORY / "deploy/systemd"
+PROGRAM, WORK = (Path(argument).resolve() for argument in sys.argv[1:3])
+
+ADMINS = ["provider", "counsel"]
+SERVERS = [f"{kind}-{n}" for kind, count in [("vault", 3), ("legal", 4), ("workflow", 4)] for n in range(1, count + 1)]
+SERVERS += ["edge-1", "desk-1", "ops-1"]
+PEOPLE = "anna ben chloe dan dora emil fay finn gus olga omar mila answers backend-1".split()
+NAMES = ADMINS + SERVERS + PEOPLE
+CODE = r"[0-9A-Z]{5}(?:-[0-9A-Z]{5}){3,5}"
+# Ids and times differ in every run.
+VARYING = r"[0-9a-f-]{36,64}|\d{4}-\d\d-\d\dT[\d:.]+Z"
+PATIENCE = 120
+# A user namespace has only root. Otherwise the services run as their own users, which tests the files' owners too.
+HAS_USERS = int(Path("/proc/self/uid_map").read_text().split()[2]) > 1
+USERS = {"root": 0} | {
+    name: (900 + n if HAS_USERS else 0)
+    for n, name in enumerate(re.findall(r"^u (\S+)", (UNITS / "bailiwick.sysusers").read_text(), re.M))
+}
+STAND_INS = {
+    "scp": 'for word; do case $word in *:*) ;; *) word=$PWD/$word ;; esac; printf "%s " "$word"; done >>/run/copies; echo >>/run/copies',
+    "systemctl": 'printf "%s\\n" "$@" | grep ^bailiwick- >>/run/units',
+    "journalctl": 'exec grep -- "$6" "/run/$2.service.log"',
+}
+
+Step = collections.namedtuple("Step", "section hosts command output")
+
+
+def require(condition, message):
+    if not condition:
+        raise AssertionError(message)
+
+
+def ip(arguments, prefix=()):
+    subprocess.run([*prefix, "ip", *arguments.split()], check=True)
+
+
+def address(name):
+    return f"192.0.2.{10 + NAMES.index(name)}"
+
+
+class Host:
+    """A machine on which the package is installed."""
+
+    def __init__(self, name):
+        self.name, self.root, self.functions, self.services = name, WORK / name, "", {}
+        self.home = "/var/lib/bailiwick-org" if name in ADMINS else f"/home/{name}"
+        self.install()
+        mounts = "mount --bind \"$0\" home/bin/bailiwick && for d in etc run var/lib home; do mount --rbind $d /$d || exit; done"
+        self.holder = subprocess.Popen(
+            ["unshare", "--net", "--mount", "sh", "-c", f"{mounts}; echo up; exec cat", PROGRAM],
+            cwd=self.root, stdin=subprocess.PIPE, stdout=subprocess.PIPE,
+        )
+        require(self.holder.stdout.readline() == b"up\n", f"cannot make the namespaces of {name}")
+        self.enter = ["nsenter", "--net", "--mount", f"--target={self.holder.pid}", "--"]
+        ip(f"link add {name} type veth peer name eth0 netns {self.holder.pid}")
+        ip(f"link set dev {name} master hub up")
+        for arguments in [f"address add {address(name)}/24 dev eth0", "link set eth0 up", "link set lo up"]:
+            ip(arguments, ["nsenter", "--net", f"--target={self.holder.pid}", "--"])
+
+    def install(self):
+        for folder in ["/etc", "/run", "/home/bin", f"/home/{self.name}", "/var/lib"]:
+            self.path(folder).mkdir(parents=True)
+        self.path("/etc/hosts").write_text("127.0.0.1 localhost\n" + "".join(f"{address(n)} {n}.example.org\n" for n in NAMES))
+        self.path("/etc/nsswitch.conf").write_text("hosts: files\npasswd: files\ngroup: files\n")
+        self.path("/etc/passwd").write_text("".join(f"{user}:x:{n}:{n}::/:/bin/sh\n" for user, n in USERS.items()))
+        for folder, mode, user, group in re.findall(r"^d (\S+) +(\d+) (\S+) +(\S+)", (UNITS / "bailiwick.tmpfiles").read_text(), re.M):
+            self.make_folder(folder, int(mode, 8), user, group)
+        for name, script in (STAND_INS | {"bailiwick": ""}).items():
+            self.path(f"/home/bin/{name}").write_text(f"#!/bin/sh\n{script}\n")
+            self.path(f"/home/bin/{name}").chmod(0o755)
+        shutil.copytree(REPOSITORY / "config/policies", self.path("/home/config/policies"))
+
+    def path(self, path):
+        return self.root / path.lstrip("/")
+
+    def make_folder(self, folder, mode, user, group):
+        self.path(folder).mkdir(exist_ok=True)
+        os.chown(self.path(folder), USERS[user], USERS[group])
+        self.path(folder).chmod(mode)
+
+    def environment(self):
+        return {"PATH": f"/home/bin:{os.environ['PATH']}", "HOME": self.home, "HOSTNAME": self.name, "USER": self.name}
+
+    def run(self, command):
+        """Runs a command as a person who answers yes to every question. Returns its exit code and output."""
+        keyboard, terminal = pty.openpty()
+        os.write(keyboard, b"yes\n" * 40)
+        command = command.replace("/usr/share/bailiwick/config", "/home/config")
+        done = subprocess.run(
+            [*self.enter, "bash", "-ec", f"cd {self.home}\n{self.functions}\n{command}"], env=self.environment(),
+            stdin=terminal, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=2 * PATIENCE,
+        )
+        os.close(keyboard)
+        os.close(terminal)
+        return done.returncode, done.stdout.replace("to continue: ", "to continue: yes\n")
+
+    def take(self, path):
+        """Returns the lines that a stand-in has written since the last call."""
+        lines = self.path(path).read_text().splitlines() if self.path(path).exists() else []
+        self.path(path).unlink(missing_ok=True)
+        return lines
+
+    def start(self, unit):
+        """Starts a unit as systemd would, without its sandbox."""
+        instance = re.search(r"@(.*)\.", unit)
+        text = (UNITS / re.sub(r"@.*\.", "@.", unit)).read_text()
+        if unit.endswith(".timer"):
+            return
+        text = text.replace("%i", instance[1] if instance else "").replace("/usr/bin/bailiwick", "/home/bin/bailiwick")
+        settings = dict(re.findall(r"^(\w+)=(.*)", text, re.M))
+        self.make_folder(f"/var/lib/{settings['StateDirectory']}", 0o700, settings["User"], settings["Group"])
+        user = USERS[settings["User"]]
+        prefix = self.enter + ([shutil.which("setpriv"), f"--reuid={user}", f"--regid={user}", "--clear-groups"] if HAS_USERS else [])
+        log = self.path(f"/run/{unit}.log")
+        with log.open("a") as file:
+            options = dict(env=self.environment() | {"HOME": "/"}, stdin=subprocess.DEVNULL, stdout=file, stderr=file)
+            if "ExecStartPre" in settings:
+                checked = subprocess.run(prefix + shlex.split(settings["ExecStartPre"]), **options)
+                require(checked.returncode == 0, f"{self.name}: {unit} does not start:\n{log.read_text()}")
+            self.services[unit] = subprocess.Popen(prefix + shlex.split(settings["ExecStart"]), **options)
+
+
+def read_guide():
+    steps, headings, is_inside = [], {}, False
+    for line in (REPOSITORY / "docs/install.md").read_text().splitlines():
+        prompt = re.match(r"([a-z][a-z0-9*,-]*)[#$] (.*)", line)
+        if line.startswith("```"):
+            is_inside, is_open = line == "```console", False
+        elif not is_inside:
+            if heading := re.match(r"(##+) (.*)", line):
+                headings[len(heading[1])] = heading[2]
+        elif prompt:
+            hosts = [name for pattern in prompt[1].split(",") for name in fnmatch.filter(NAMES, pattern)]
+            require(hosts, f"unknown hosts: {line}")
+            steps.append(Step(headings[3] if headings[2] == "Changes" else headings[2], hosts, [prompt[2]], []))
+            is_open = True
+        elif is_open and line.startswith("> "):
+            steps[-1].command.append(line[2:])
+        elif is_open:
+            steps[-1].output.append(line)
+    return [step._replace(command="\n".join(step.command)) for step in steps]
+
+
+class Reader:
+    """A person who types the guide's commands, and remembers what they did."""
+
+    def __init__(self, hosts):
+        self.hosts, self.codes, self.copied, self.counts = hosts, {}, set(), collections.Counter()
+
+    def follow(self, step):
+        command = re.sub(CODE, lambda shown: self.codes[shown[0]], step.command)
+        for name in step.hosts:
+            host = self.hosts[name]
+            if re.match(r"\w+\(\) \{", command):
+                host.functions += command + "\n"
+                continue
+            began = time.monotonic()
+            code, output = host.run(command)
+            while code and command.startswith("journalctl") and time.monotonic() < began + PATIENCE:
+                time.sleep(0.3)
+                code, output = host.run(command)
+            print(f"[{time.monotonic() - began:.1f} s] {name}$ {command}\n{output}", end="", flush=True)
+            require(code == 0, f"the last command ended with {code}")
+            if name == step.hosts[0] and step.output:
+                self.compare(step.output, output)
+            if re.match("bailiwick|systemctl", command):
+                self.counts[step.section, "provider" if "operator bootstrap" in command else name] += 1
+            for unit in host.take("/run/units"):
+                host.start(unit)
+            for line in host.take("/run/copies"):
+                self.copy(host, *line.split())
+
+    def copy(self, host, source, target):
+        name, path = target.split(":")
+        receiver = self.hosts[name]
+        self.copied.add(host.path(source).read_text())
+        shutil.copy(host.path(source), receiver.path(os.path.join(receiver.home, path)))
+
+    def compare(self, shown, output):
+        """Checks the output against the guide, in which `...` stands for any lines."""
+        pattern, codes = "", []
+        for line in shown:
+            parts = re.split(f"({CODE})", line)
+            codes += parts[1::2]
+            plain = (r"\S+".join(map(re.escape, re.split(VARYING, part))) for part in parts[::2])
+            pattern += r"(?:.*\n)*?" if line == "..." else f"({CODE})".join(plain) + " *\n"
+        found = re.fullmatch(pattern, output)
+        require(found, "the guide shows instead:\n" + "\n".join(shown))
+        for code, real in zip(codes, found.groups()):
+            require(self.codes.setdefault(code, real) == real, f"{code} was {self.codes[code]}, and is now {real}")
+
+
+class Backend(threading.Thread):
+    """Stores records without a pause, and keeps the answers to those that were refused."""
+
+    def __init__(self, host):
+        super().__init__(daemon=True)
+        self.host, self.stored, self.refused, self.done = host, 0, [], threading.Event()
+
+    def run(self):
+        while not self.done.wait(0.3):
+            code, output = self.host.run(
+                f"bailiwick record put --account user-{self.stored} --residence FR --phone +33199000000 --at $(date -u +%FT%TZ)"
+            )
+            self.stored += code == 0
+            self.refused += [output] if code else []
+
+
+def check_counts(counts):
+    for name in NAMES:
+        count = counts["Set up", name]
+        require(count <= (6 if name in ADMINS else 2) and (count or name == "gus"), f"{name} ran {count} commands")
+    for section in ["Add a reviewer", "Remove a reviewer", "Add a jurisdiction"]:
+        require([counts[section, name] for name in ADMINS] == [1, 1], f"{section}: more than one command and one acceptance")
+        require(not any(counts[section, name] for name in SERVERS + ["olga"]), f"{section}: a command on a server")
+
+
+def check_keys(hosts, copied):
+    """Checks that each private key is on one host only, and that no key of any kind was in a copied file."""
+    owners, shared = collections.defaultdict(set), collections.defaultdict(set)
+    for host in hosts.values():
+        for path in [*host.root.rglob("*.key"), *host.root.rglob("key.pem")]:
+            # An approver's keys for each period are binary files.
+            secret = "".join(line for line in path.read_text("latin-1").splitlines() if "-----" not in line)
+            (shared if path.match("bundle/keys/*") else owners)[secret].add(host.name)
+    require(len(owners) >= 2 * len(NAMES) and len(shared) == 3, f"found {len(owners)} private and {len(shared)} shared keys")
+    require(all(len(names) == 1 for names in owners.values()), "a private key is on two hosts")
+    require(not any(name.startswith("vault") for names in shared.values() for name in names), "a vault has a shared key")
+    travelled = "".join(copied).replace("\n", "")
+    require("PRIVATE KEY" not in travelled and not any(key in travelled for key in [*owners, *shared]), "a key was copied")
+
+
+def check_shut_out(host, colleague):
+    until = time.monotonic() + PATIENCE
+    while host.run("bailiwick request show 2027/2")[0] == 0:
+        require(time.monotonic() < until, f"{host.name} can still read requests")
+        time.sleep(0.5)
+    require(colleague.run("bailiwick request show 2027/2")[0] == 0, f"{colleague.name} cannot read requests either")
+
+
+def main(hosts):
+    os.umask(0o022)
+    ip("link add hub type bridge")
+    ip("link set hub up")
+    hosts.update({name: Host(name) for name in NAMES})
+    reader, backend = Reader(hosts), Backend(hosts["backend-1"])
+    for step in read_guide():
+        if step.section == "Add a reviewer" and not backend.is_alive():
+            backend.start()
+        reader.follow(step)
+    backend.done.set()
+    backend.join()
+    require(backend.stored >= 5 and not backend.refused, f"{backend.stored} records were stored; refused: {backend.refused}")
+    check_shut_out(hosts["gus"], hosts["dora"])
+    for admin in ADMINS:
+        code, output = hosts[admin].run("bailiwick org revocations")
+        require(code == 0, output)
+    for host in hosts.values():
+        require(bool(host.services) == (host.name in SERVERS), f"{host.name} runs {list(host.services)}")
+        for unit, process in host.services.items():
+            require(process.poll() is None, f"{unit} on {host.name} has stopped")
+    check_counts(reader.counts)
+    check_keys(hosts, reader.copied)
+    print(f"{backend.stored} records were stored during the changes, and none was refused")
+
+
+if __name__ == "__main__":
+    all_hosts = {}
+    try:
+        main(all_hosts)
+    except BaseException:
+        for name in ["vault-1", "legal-1", "workflow-1", "edge-1", "desk-1", "ops-1"]:
+            for log in sorted((WORK / name / "run").glob("*.log")):
+                print(f"--- {name} {log.name}", *log.read_text().splitlines()[-12:], sep="\n")
+        raise
+    finally:
+        for process in [one for host in all_hosts.values() for one in [*host.services.values(), host.holder]]:
+            process.kill()
+            process.wait()
