@@ -10,7 +10,6 @@ use bailiwick_types::{RequestId, RequestState};
 use serde::Deserialize;
 
 use super::case::facts::{Value, instant};
-use super::navigation::{self, Tab};
 use super::standing::{Reader, Standing};
 use super::{Shell, of_places, page};
 use crate::moments;
@@ -38,7 +37,6 @@ pub(crate) struct Asked {
 #[template(path = "cases.html")]
 struct CasesPage {
     shell: Shell,
-    tabs: Vec<Tab>,
     words: String,
     groups: Vec<Filter>,
     states: Vec<Filter>,
@@ -48,6 +46,8 @@ struct CasesPage {
     cases: Vec<CaseRow>,
     previous: Option<String>,
     next: Option<String>,
+    /// The URL of the same search among the holds.
+    holds: String,
     arrivals: Vec<ArrivalRow>,
 }
 
@@ -189,7 +189,6 @@ fn cases_page(visit: &Visit, asked: &Asked, list: &CaseList) -> CasesPage {
     let closed = list.closed_arrivals.iter().map(|one| (one, false));
     CasesPage {
         shell: Shell::of(visit, w.title),
-        tabs: navigation::tabs(visit, "/cases"),
         words: text.to_owned(),
         groups: GROUPS
             .into_iter()
@@ -213,6 +212,7 @@ fn cases_page(visit: &Visit, asked: &Asked, list: &CaseList) -> CasesPage {
             .iter()
             .map(|detail| CaseRow::new(visit, detail, Standing::of(&reader, detail)))
             .collect(),
+        holds: format!("{}{}", visit.console.address("/holds"), query(&[("q", text)])),
         previous: page_link("before", &list.previous),
         next: page_link("after", &list.next),
         arrivals: waiting

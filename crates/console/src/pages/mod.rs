@@ -36,6 +36,7 @@ use crate::words::arrival::{ArrivalWords, arrival_words};
 use crate::words::cases::{CaseListWords, case_words};
 use crate::words::errors::Explained;
 use crate::words::{Words, troubles, words};
+use navigation::Tab;
 
 /// The data for `templates/layout.html`, which every page has in its field `shell`.
 pub(crate) struct Shell {
@@ -52,6 +53,8 @@ pub(crate) struct Shell {
     pub(crate) icon: String,
     /// The name of the person who is signed in, if any.
     pub(crate) person: Option<String>,
+    /// The sections that the person may use.
+    pub(crate) tabs: Vec<Tab>,
     /// The path to return to after the language is changed.
     pub(crate) back: String,
     /// The URL of this page's case, request or order. Its forms are submitted to paths below it.
@@ -63,11 +66,17 @@ pub(crate) struct Shell {
 impl Shell {
     /// Builds the layout data for a visitor who is signed in.
     pub(crate) fn of(visit: &Visit, title: &'static str) -> Self {
+        Self::in_section(visit, title, navigation::section_of(&visit.path))
+    }
+
+    /// Builds the layout data for a page whose path alone does not tell its section.
+    pub(crate) fn in_section(visit: &Visit, title: &'static str, section: &str) -> Self {
         let person = visit.person.to_string();
         let now = moments::at(visit.language, clock::now());
         Self {
             printed: (words(visit.language).shell.printed)(&person, &now),
             person: Some(person),
+            tabs: navigation::tabs(visit, section),
             back: visit.path.clone(),
             here: visit.console.address(&visit.path),
             ..Self::outside(&visit.console.site, visit.language, title)
@@ -89,6 +98,7 @@ impl Shell {
             js: asset(&site.assets.js),
             icon: asset(&site.assets.icon),
             person: None,
+            tabs: Vec::new(),
             back: "/".to_owned(),
             here: String::new(),
             printed: String::new(),

@@ -13,6 +13,21 @@ pub(crate) struct Tab {
     pub(crate) is_here: bool,
 }
 
+/// Returns the path of the section to which a page belongs.
+pub(crate) fn section_of(path: &str) -> &'static str {
+    match path.split('/').nth(1).unwrap_or_default() {
+        "" => "/",
+        "cases" | "requests" => "/cases",
+        "orders" => "/orders",
+        "packages" => "/packages",
+        "holds" | "moderation" => "/holds",
+        "erasure" => "/erasure",
+        "authorities" | "register" | "changes" => "/authorities",
+        "report" => "/report",
+        _ => "",
+    }
+}
+
 /// Returns the sections, with the one at the path `here` marked.
 pub(crate) fn tabs(visit: &Visit, here: &str) -> Vec<Tab> {
     let console = &visit.console;

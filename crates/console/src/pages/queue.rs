@@ -13,7 +13,6 @@ use bailiwick_types::{Role, Timestamp};
 use serde::Deserialize;
 
 use super::desk::office::reminders::{Reminder, reminders};
-use super::navigation::{self, Tab};
 use super::{Shell, of_places, page};
 use crate::moments;
 use crate::trouble::Trouble;
@@ -40,7 +39,6 @@ struct QueuePage {
     /// A notice that names the jurisdictions that did not answer.
     missing: Option<String>,
     next: Option<Row>,
-    tabs: Vec<Tab>,
     counts: String,
     empty: &'static str,
     rows: Vec<Row>,
@@ -89,10 +87,9 @@ pub(crate) async fn show(visit: Visit, Query(part): Query<Part>) -> Result<Respo
     let show = if is_all { "show=all&" } else { "" };
     let holds = reminders(&visit).await;
     Ok(page(&QueuePage {
-        shell: Shell::of(&visit, if is_all { w.title_all } else { w.title }),
+        shell: if is_all { Shell::in_section(&visit, w.title_all, "/?show=all") } else { Shell::of(&visit, w.title) },
         missing: of_places(&queue.missing, w.missing),
         next: queue.requests.iter().find(is_own).map(row),
-        tabs: navigation::tabs(&visit, if is_all { "/?show=all" } else { "/" }),
         counts: (w.counts)(queue.open, queue.overdue),
         empty: if is_all { w.none } else { w.none_own },
         rows: queue.requests.iter().take(PAGE).map(row).collect(),
@@ -153,7 +150,7 @@ mod tests {
     async fn the_most_urgent_case_stands_out() {
         let world = World::new();
         let page = world.get("/", &world.cookie()).await.text;
-        let (next, list) = page.split_once("<nav").expect("the list is below");
+        let (next, list) = page.split_once("<table").expect("the list is below");
         let emergency = r#"<b class="tag no">Emergency</b>"#;
         assert!(
             next.contains("2026/1") && next.contains(emergency),

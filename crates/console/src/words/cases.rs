@@ -35,6 +35,7 @@ texts! {
     jurisdiction: ["Jurisdiction", "Juridiction", "Rechtsraum"],
     arrivals: ["Files without a request", "Fichiers sans demande", "Dateien ohne Ersuchen"],
     closed_arrival: ["Closed", "Clos", "Geschlossen"],
+    in_holds: ["Search the holds instead", "Rechercher plutôt parmi les conservations", "Stattdessen die Sicherungen durchsuchen"],
     all_open: ["See all cases in progress", "Voir tous les dossiers en cours", "Alle laufenden Vorgänge ansehen"],
 
     missed: ["Not opened in time", "Non ouvert à temps", "Nicht rechtzeitig geöffnet"],

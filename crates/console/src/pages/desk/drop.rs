@@ -19,7 +19,6 @@ use super::draft::{OrderDraft, Replaced};
 use super::entry::typed_instant;
 use super::find_order::{FOUND, read_found};
 use super::upload::{is_form, receive};
-use super::{Here, Tab, tabs};
 use crate::pages::{Shell, page};
 use crate::trouble::Trouble;
 use crate::visit::{Visit, parsed};
@@ -31,7 +30,6 @@ use crate::words::words;
 #[template(path = "desk/drop.html")]
 struct DropPage {
     shell: Shell,
-    tabs: Vec<Tab>,
     text: &'static str,
     problem: Option<Explained>,
     /// The advice to show if the file withdraws an earlier order.
@@ -50,7 +48,6 @@ fn drop_page(visit: &Visit, replaced: Option<OfRequest>, problem: Option<Explain
     let w = &words(visit.language).desk;
     DropPage {
         shell: Shell::of(visit, w.orders),
-        tabs: tabs(visit, Here::Orders),
         text: match replaced {
             None => w.drop,
             Some(_) => w.drop_again,

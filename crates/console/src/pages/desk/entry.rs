@@ -22,7 +22,6 @@ use super::fields::{Choice, Field, local};
 use super::found::{FoundIn, about_found, choices};
 use super::office::holds::link_entered;
 use super::order::place_lines;
-use super::{Here, Tab, tabs};
 use crate::pages::case::facts::found;
 use crate::pages::standing::{Reader, Standing};
 use crate::pages::{Shell, page};
@@ -290,7 +289,6 @@ impl Given {
 #[template(path = "desk/entered.html")]
 struct EnteredPage {
     shell: Shell,
-    tabs: Vec<Tab>,
     requests: Vec<Entered>,
 }
 
@@ -311,7 +309,6 @@ pub(super) struct Entered {
 pub(super) fn entered_page(visit: &Visit, title: &'static str, requests: Vec<Entered>) -> Response {
     page(&EnteredPage {
         shell: Shell::of(visit, title),
-        tabs: tabs(visit, Here::Orders),
         requests,
     })
 }

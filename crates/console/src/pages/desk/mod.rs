@@ -47,10 +47,8 @@ use axum::routing::{get, post};
 
 pub(crate) use draft::OrderDraft;
 
-use super::navigation::{self, Tab};
 use super::{case, original, sign, signed_answers};
 use crate::Console;
-use crate::visit::Visit;
 
 /// Returns the routes of an intake desk's console.
 pub(crate) fn routes() -> Router<Arc<Console>> {
@@ -85,24 +83,4 @@ pub(crate) fn routes() -> Router<Arc<Console>> {
         .route("/packages", get(packages::show))
         .route("/packages/{request}", get(packages::take))
         .merge(office::routes())
-}
-
-/// The navigation tab that is currently selected.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Here {
-    Tasks,
-    Panel,
-    Orders,
-    Packages,
-}
-
-/// Builds the navigation tabs.
-fn tabs(visit: &Visit, here: Here) -> Vec<Tab> {
-    let path = match here {
-        Here::Tasks => "/",
-        Here::Panel => "/?show=panel",
-        Here::Orders => "/orders",
-        Here::Packages => "/packages",
-    };
-    navigation::tabs(visit, path)
 }

@@ -12,7 +12,6 @@ use bailiwick_api::packages::{PackageLine, PackageList, ToOpen};
 use bailiwick_types::RequestId;
 
 use super::upload::{is_form, receive};
-use super::{Here, Tab, tabs};
 use crate::Console;
 use crate::pages::case::facts::{Value, instant};
 use crate::pages::{Shell, page};
@@ -29,7 +28,6 @@ const ACCOUNTS: &str = "bailiwick-accounts-";
 #[template(path = "desk/packages.html")]
 struct PackagesPage {
     shell: Shell,
-    tabs: Vec<Tab>,
     rows: Vec<Row>,
 }
 
@@ -80,7 +78,6 @@ pub(crate) async fn show(visit: Visit) -> Result<Response, Trouble> {
     });
     Ok(page(&PackagesPage {
         shell: Shell::of(&visit, words(language).desk.answers),
-        tabs: tabs(&visit, Here::Packages),
         rows: rows.collect(),
     }))
 }

@@ -17,7 +17,6 @@ use serde::Deserialize;
 
 use super::office::reminders::{Reminder, reminders};
 use super::signer::signer;
-use super::{Here, Tab, tabs};
 use crate::moments;
 use crate::pages::cases::CaseRow;
 use crate::pages::standing::{Duty, NextStep, Reader, Standing};
@@ -46,7 +45,6 @@ pub(crate) struct Part {
 #[template(path = "desk/tasks.html")]
 struct TasksPage {
     shell: Shell,
-    tabs: Vec<Tab>,
     /// Notices that the to-do list is incomplete.
     notes: Vec<String>,
     hint: Option<&'static str>,
@@ -126,8 +124,7 @@ pub(crate) async fn show(visit: Visit, Query(part): Query<Part>) -> Result<Respo
     let more = if is_panel { list.more_panel } else { list.more };
     let is_cut = more || is_cut || rows.len() > ROWS;
     Ok(page(&TasksPage {
-        shell: Shell::of(&visit, if is_panel { w.panel } else { w.tasks }),
-        tabs: tabs(&visit, if is_panel { Here::Panel } else { Here::Tasks }),
+        shell: if is_panel { Shell::in_section(&visit, w.panel, "/?show=panel") } else { Shell::of(&visit, w.tasks) },
         notes: of_places(&missing(&list, &wanted, &read), all.queue.missing)
             .into_iter()
             .chain(is_cut.then(|| w.more.to_owned()))

@@ -41,7 +41,7 @@ pub(super) fn listed(codes: &[Jurisdiction]) -> String {
 }
 
 fn form(visit: &Visit, typed: &Typed) -> Response {
-    let mut sheet = Sheet::of_tab(visit, w::TITLE);
+    let mut sheet = Sheet::new(visit, w::TITLE);
     sheet.text(visit.say(w::INTRO));
     let fields = vec![
         typed.field(visit, "account", [w::ACCOUNT, w::ACCOUNT_HINT]),

@@ -101,7 +101,7 @@ pub(super) async fn list(
             Reverse(hold.received_at.0),
         )
     });
-    let mut sheet = Sheet::of_tab(&visit, w::HOLDS);
+    let mut sheet = Sheet::new(&visit, w::HOLDS);
     sheet.text(visit.say(w::INTRO));
     if visit.is_clerk() {
         sheet.add(Part::Links(vec![

@@ -191,7 +191,7 @@ fn change_state(change: &ChangeDetail) -> Text {
 /// jurisdictions.
 pub(super) async fn list(visit: Visit) -> Result<Response, Trouble> {
     let pending: Pending = visit.get("/v1/pending").await?;
-    let mut sheet = Sheet::of_tab(&visit, w::AUTHORITIES);
+    let mut sheet = Sheet::new(&visit, w::AUTHORITIES);
     sheet.text(visit.say(w::INTRO));
     for code in pending.jurisdictions {
         sheet.subheading(format!("{} {code}", visit.say(forms::JURISDICTION)));

@@ -40,7 +40,7 @@ pub(super) async fn show(
         typed.set("quarter", quarters[1]);
         None
     };
-    let mut sheet = Sheet::of_tab(&visit, w::TITLE);
+    let mut sheet = Sheet::new(&visit, w::TITLE);
     sheet.text(visit.say(w::INTRO));
     let field = typed.choice(
         &visit,

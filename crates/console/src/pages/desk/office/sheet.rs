@@ -10,7 +10,6 @@ use crate::ceremony::PasskeyForm;
 use crate::pages::case::facts::{Fact, Value};
 use crate::pages::desk::fields::{Choice, Field};
 use crate::pages::desk::letter::Editor;
-use crate::pages::navigation::{Tab, tabs};
 use crate::pages::{Shell, page};
 use crate::visit::Visit;
 use crate::words::office::{Text, forms};
@@ -22,7 +21,6 @@ pub(super) const NO_HINT: Text = [""; 3];
 #[template(path = "desk/sheet.html")]
 pub(super) struct Sheet {
     shell: Shell,
-    tabs: Vec<Tab>,
     back: Option<Link>,
     pub(super) heading: String,
     /// The heading and text that confirm what the user has just done.
@@ -136,24 +134,15 @@ pub(super) fn link(visit: &Visit, path: &str, text: impl ToString) -> Link {
 }
 
 impl Sheet {
-    fn new(visit: &Visit, title: Text) -> Self {
+    pub(super) fn new(visit: &Visit, title: Text) -> Self {
         Self {
             shell: Shell::of(visit, visit.say(title)),
-            tabs: Vec::new(),
             back: None,
             heading: visit.say(title).to_owned(),
             notice: None,
             problem: visit.say(forms::PROBLEM),
             errors: Vec::new(),
             parts: Vec::new(),
-        }
-    }
-
-    /// Starts the page of a navigation tab.
-    pub(super) fn of_tab(visit: &Visit, title: Text) -> Self {
-        Self {
-            tabs: tabs(visit, &visit.path),
-            ..Self::new(visit, title)
         }
     }
 
