@@ -25,6 +25,7 @@ return [document.title, href, ...links].join('\\n');";
 
 /// Returns the defects of the page that the browser shows.
 pub(crate) async fn faults(browser: &Browser, page: &str) -> anyhow::Result<Vec<String>> {
+    super::pictures::save(browser, page).await?;
     let mut faults = browser.serious_findings().await?;
     let beyond = browser.beyond_keyboard().await?;
     faults.extend(

@@ -290,7 +290,10 @@ impl Story<'_> {
             "{letter}"
         );
         self.use_by_keys("form[action$='/sent'] button").await?;
-        browser.find(".tabs").await.map(drop)
+        browser
+            .find(".tabs a:first-child[aria-current]")
+            .await
+            .map(drop)
     }
 
     /// Another clerk finds the refused order by its reference.

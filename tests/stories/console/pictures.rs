@@ -8,8 +8,13 @@
 //! `BAILIWICK_TESTS_WRITE_PICTURES=1 cargo test -p bailiwick-tests --features tools console` writes
 //! them. Only the texts are compared, because fonts render differently on every machine.
 //!
+//! With `BAILIWICK_TESTS_SCREENSHOTS=FOLDER`, the tests also save every page that they inspect, at
+//! the width of a desktop and of a phone, for a person to look through.
+//!
 //! `BAILIWICK_TESTS_SCREENSHOTS=FOLDER` saves every inspected page in that folder, as a desktop and
 //! a phone show it.
+
+use std::path::PathBuf;
 
 use anyhow::Context;
 use bailiwick_tests::browser::{Browser, WINDOW};
@@ -22,6 +27,10 @@ const WRITE: &str = "BAILIWICK_TESTS_WRITE_PICTURES";
 const REVIEW: &str = "BAILIWICK_TESTS_SCREENSHOTS";
 /// The widths of those screenshots, in pixels.
 const REVIEW_WIDTHS: [u32; 2] = [1280, 390];
+/// The environment variable that names a folder for screenshots of all pages.
+const ALL: &str = "BAILIWICK_TESTS_SCREENSHOTS";
+/// The width of a common phone's screen, in pixels.
+const PHONE: u32 = 390;
 /// A script that returns the page's text and the height of its content, which may be less than the
 /// window's.
 const SEEN: &str = "
@@ -80,6 +89,23 @@ pub(crate) async fn stale(browser: &Browser, name: &str) -> anyhow::Result<Optio
         ))),
         Err(error) => Err(error).with_context(|| path.display().to_string()),
     }
+}
+
+/// Saves screenshots of the whole current page, if `ALL` names a folder for them.
+pub(crate) async fn save(browser: &Browser, name: &str) -> anyhow::Result<()> {
+    let Some(folder) = std::env::var_os(ALL).map(PathBuf::from) else {
+        return Ok(());
+    };
+    std::fs::create_dir_all(&folder)?;
+    let name = name.replace(|letter: char| !letter.is_alphanumeric(), "-");
+    for width in [WINDOW.0, PHONE] {
+        browser.resize(width, WINDOW.1).await?;
+        let seen = browser.script(SEEN, json!([])).await?;
+        let height = u32::try_from(seen[1].as_u64().context("a height")?)?;
+        let picture = browser.screenshot(width, height, false).await?;
+        std::fs::write(folder.join(format!("{name}-{width}.png")), picture)?;
+    }
+    Ok(())
 }
 
 /// Describes the first line in which two texts differ.

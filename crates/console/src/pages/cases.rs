@@ -212,7 +212,11 @@ fn cases_page(visit: &Visit, asked: &Asked, list: &CaseList) -> CasesPage {
             .iter()
             .map(|detail| CaseRow::new(visit, detail, Standing::of(&reader, detail)))
             .collect(),
-        holds: format!("{}{}", visit.console.address("/holds"), query(&[("q", text)])),
+        holds: format!(
+            "{}{}",
+            visit.console.address("/holds"),
+            query(&[("q", text)])
+        ),
         previous: page_link("before", &list.previous),
         next: page_link("after", &list.next),
         arrivals: waiting

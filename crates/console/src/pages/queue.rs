@@ -87,7 +87,11 @@ pub(crate) async fn show(visit: Visit, Query(part): Query<Part>) -> Result<Respo
     let show = if is_all { "show=all&" } else { "" };
     let holds = reminders(&visit).await;
     Ok(page(&QueuePage {
-        shell: if is_all { Shell::in_section(&visit, w.title_all, "/?show=all") } else { Shell::of(&visit, w.title) },
+        shell: if is_all {
+            Shell::in_section(&visit, w.title_all, "/?show=all")
+        } else {
+            Shell::of(&visit, w.title)
+        },
         missing: of_places(&queue.missing, w.missing),
         next: queue.requests.iter().find(is_own).map(row),
         counts: (w.counts)(queue.open, queue.overdue),

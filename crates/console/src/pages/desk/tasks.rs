@@ -124,7 +124,11 @@ pub(crate) async fn show(visit: Visit, Query(part): Query<Part>) -> Result<Respo
     let more = if is_panel { list.more_panel } else { list.more };
     let is_cut = more || is_cut || rows.len() > ROWS;
     Ok(page(&TasksPage {
-        shell: if is_panel { Shell::in_section(&visit, w.panel, "/?show=panel") } else { Shell::of(&visit, w.tasks) },
+        shell: if is_panel {
+            Shell::in_section(&visit, w.panel, "/?show=panel")
+        } else {
+            Shell::of(&visit, w.tasks)
+        },
         notes: of_places(&missing(&list, &wanted, &read), all.queue.missing)
             .into_iter()
             .chain(is_cut.then(|| w.more.to_owned()))
