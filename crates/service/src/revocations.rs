@@ -9,7 +9,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bailiwick_transport::{
-    ExchangeError, ExpectedPeer, TlsError, TlsFiles, TlsIdentity, exchange_lists,
+    ExchangeError, ExpectedPeer, RevocationList, TlsError, TlsFiles, TlsIdentity, exchange_lists,
 };
 use bailiwick_types::{Name, PeerRole};
 use futures::future::join_all;
@@ -100,27 +100,21 @@ pub fn load_for_command(
         return TlsIdentity::load(files.clone(), trust_domain.clone());
     };
     let kept: PathBuf = own.with_added_extension("received");
-    let is_checked = is_recent(own) || is_recent(&kept);
+    let last_check = std::fs::metadata(&kept).and_then(|file| file.modified());
     let tls = TlsIdentity::load_with_kept_lists(files.clone(), trust_domain.clone(), kept)?;
     let now = clock::now();
-    let has_expired = tls.revocation_lists().iter().any(|list| list.ends <= now);
-    if (has_expired || !is_checked) && fetch(&tls, servers) {
+    let is_current = |list: &RevocationList| {
+        let age = match &last_check {
+            Ok(at) => at.elapsed().unwrap_or(Duration::MAX),
+            Err(_) => now.since(list.made),
+        };
+        age < COMMAND_PERIOD && now < list.ends
+    };
+    if !tls.revocation_lists().iter().all(is_current) && fetch(&tls, servers) {
         // The file's modification time records this check.
         tls.save_kept_lists();
     }
     Ok(tls)
-}
-
-fn is_recent(path: &Path) -> bool {
-    let age = || {
-        std::fs::metadata(path)
-            .ok()?
-            .modified()
-            .ok()?
-            .elapsed()
-            .ok()
-    };
-    age().is_some_and(|age| age < COMMAND_PERIOD)
 }
 
 /// Exchanges lists with vaults or edges, and returns whether any of them answered. It uses a thread
