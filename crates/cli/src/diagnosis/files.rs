@@ -8,6 +8,7 @@ use std::path::Path;
 use bailiwick_approver::trust_obstacles;
 use bailiwick_commands::trust_check::sealing_obstacles;
 use bailiwick_disclosure::TrustFile;
+use bailiwick_service::trust_source::TrustSource;
 use bailiwick_service::failure::chain;
 use bailiwick_service::files::read_secret;
 
@@ -69,8 +70,21 @@ fn trust(service: &ServiceFile, path: &Path) -> Finding {
     if let Err(error) = readable(path) {
         return missing(&what, &error);
     }
-    let parsed = std::fs::read_to_string(path)
-        .map_err(|error| error.to_string())
+    let signer = match service {
+        ServiceFile::Approver(config) => config.trust_signer,
+        ServiceFile::Edge(config) => config.trust_signer,
+        ServiceFile::Desk(config) => config.trust_signer,
+        ServiceFile::Vault(_) => None,
+    };
+    let text = TrustSource::open(path, service.data(), signer).read();
+    if let Err(error) = &text
+        && signer.is_some()
+    {
+        let found = format!("{what} is refused: {error:#}");
+        return Finding::fail("files", found, "run `bailiwick node join` with the newest bundle");
+    }
+    let parsed = text
+        .map_err(|error| format!("{error:#}"))
         .and_then(|text| TrustFile::parse(&text).map_err(|error| chain(&error)));
     let trust = match parsed {
         Ok(trust) => trust,

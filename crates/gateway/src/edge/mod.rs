@@ -314,7 +314,11 @@ impl Health for Edge {
 
     fn degraded(&self) -> Vec<String> {
         let awaited = self.awaited.iter().filter_map(|(code, custody)| {
-            let reason = custody.sealing.fault()?;
+            let reason = if custody.sealing.of(0).is_some() {
+                custody.sealing.fault()?
+            } else {
+                "the vaults do not list this jurisdiction".to_owned()
+            };
             Some(format!(
                 "{code}: not served yet, because it has no session: {reason}"
             ))
