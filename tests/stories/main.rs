@@ -35,6 +35,8 @@ mod operations;
 mod partitions;
 #[cfg(feature = "tools")]
 mod released;
+#[cfg(feature = "tools")]
+mod reloading;
 mod replicas;
 mod schedule;
 #[cfg(feature = "tools")]
