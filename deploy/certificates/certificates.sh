@@ -196,7 +196,7 @@ revoke() {
     done
     [ $found = yes ] || fail "the authority $1 has no valid certificate of $2" "certificates.sh list $1"
     revocations "$1"
-    echo "revoked: $2; now: certificates.sh bundle, and copy revocations.pem to every process"
+    echo "revoked: $2; now: certificates.sh bundle, and copy revocations.pem to one service, which passes it on"
 }
 
 # An expired revocation list rejects every certificate, so renew the lists every week.

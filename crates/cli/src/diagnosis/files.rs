@@ -8,9 +8,9 @@ use std::path::Path;
 use bailiwick_approver::trust_obstacles;
 use bailiwick_commands::trust_check::sealing_obstacles;
 use bailiwick_disclosure::TrustFile;
-use bailiwick_service::trust_source::TrustSource;
 use bailiwick_service::failure::chain;
 use bailiwick_service::files::read_secret;
+use bailiwick_service::trust_source::TrustSource;
 
 use super::Finding;
 use super::service::ServiceFile;
@@ -81,7 +81,11 @@ fn trust(service: &ServiceFile, path: &Path) -> Finding {
         && signer.is_some()
     {
         let found = format!("{what} is refused: {error:#}");
-        return Finding::fail("files", found, "run `bailiwick node join` with the newest bundle");
+        return Finding::fail(
+            "files",
+            found,
+            "run `bailiwick node join` with the newest bundle",
+        );
     }
     let parsed = text
         .map_err(|error| format!("{error:#}"))
