@@ -180,6 +180,19 @@ async fn disallowed_placement_is_refused_and_planted_files_are_reported() -> any
         "{said}"
     );
     std::fs::write(&own, kept)?;
+    // A single segment file is recognised in another group's folder.
+    let segment = bailiwick_tests::files(&folders[0].join("groups/1"))?
+        .into_iter()
+        .find(|path| path.extension().is_some_and(|end| end == "rows"))
+        .context("a segment file")?;
+    let planted = american.join("groups/3/records.redb.99999999.rows");
+    std::fs::copy(segment, &planted)?;
+    let (clean, said) = check(&folders)?;
+    ensure!(
+        !clean && said.contains("it belongs to the record store of group 1"),
+        "{said}"
+    );
+    std::fs::remove_file(&planted)?;
     // A planted store is found under another file name too.
     for (from, name, said_of_it) in [
         (

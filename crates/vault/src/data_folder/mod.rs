@@ -366,7 +366,11 @@ impl Inspection {
         let Some(info) = query::shard_info(&view)? else {
             return Ok(None);
         };
-        let foreign = foreign_session(&view, info.shard)?;
+        // A misplaced store may lack its segment files, and must still be reported as misplaced.
+        let foreign = foreign_session(&view, info.shard).unwrap_or_else(|error| {
+            self.unread.push(violation(name, error.to_string()));
+            None
+        });
         Ok(Some(foreign.map_or(info.shard, |(_, other)| other)))
     }
 
