@@ -75,7 +75,9 @@ impl Roster {
             let text = if is_present {
                 format!("former reviewer {} of {}", people.join(", "), one.name)
             } else {
-                format!("former approver {} ({})", one.name, one.departure.as_str())
+                let departure = one.departure.as_str();
+                let people = people.join(", ");
+                format!("former approver {} ({departure}), with {people}", one.name)
             };
             fact("former", text, one)
         }));

@@ -378,6 +378,14 @@ impl Roster {
             .chain(self.retired_edges().map(|one| &one.name))
     }
 
+    /// Iterates over the ids of former approvers and reviewers, which trust files still list.
+    fn former_names(&self) -> impl Iterator<Item = &Name> {
+        self.former.iter().flat_map(|one| {
+            let people = one.reviewers.iter().map(|reviewer| &reviewer.person);
+            people.chain([&one.name])
+        })
+    }
+
     /// Iterates over the edges that have left, but whose records can still be opened.
     pub(crate) fn retired_edges(&self) -> impl Iterator<Item = &Departed> {
         self.departed
@@ -446,8 +454,8 @@ impl<'a> Rosters<'a> {
             provider.trust_domain,
             counsel.trust_domain
         );
-        let taken: BTreeSet<&Name> = provider.names().collect();
-        for name in counsel.names() {
+        let taken: BTreeSet<&Name> = provider.names().chain(provider.former_names()).collect();
+        for name in counsel.names().chain(counsel.former_names()) {
             require!(!taken.contains(name), "both rosters have the name {name}");
         }
         let taken: BTreeMap<IdentityKey, &Name> = provider.keys().collect();

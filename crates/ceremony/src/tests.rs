@@ -308,7 +308,9 @@ fn a_roster_that_is_played_back_is_refused() {
 
 #[test]
 fn a_roster_cannot_claim_the_other_organisations_roles_or_names() {
-    let (provider, counsel) = both();
+    let (provider, mut counsel) = both();
+    counsel.admit(vec![reviewer("gus", "legal-1")]);
+    counsel.remove("gus", Departure::Retired);
     let own = provider.organisation.roster();
     let copied = |id: &str| own.member(&name(id)).unwrap().clone();
     let rename = |roster: &mut Roster, to: &str| roster.members[1].card.name = name(to);
@@ -316,7 +318,10 @@ fn a_roster_cannot_claim_the_other_organisations_roles_or_names() {
     olgas_key[1].card.identity = copied("olga").card.identity;
     for (roster, reason) in [
         (
-            counsel.forge(|it| it.committee = Role::Workflow),
+            counsel.forge(|it| {
+                it.committee = Role::Workflow;
+                it.former.clear();
+            }),
             "both rosters claim the committee workflow",
         ),
         (
@@ -336,11 +341,18 @@ fn a_roster_cannot_claim_the_other_organisations_roles_or_names() {
             "both rosters have the name workflow-1-person",
         ),
         (
+            counsel.forge(|it| it.former[0].reviewers[0].person = name("olga")),
+            "both rosters have the name olga",
+        ),
+        (
             counsel.forge(|it| it.members = olgas_key),
             "and olga have the same key",
         ),
         (
-            counsel.forge(|it| it.organisation = name("provider")),
+            counsel.forge(|it| {
+                it.organisation = name("provider");
+                it.former.clear();
+            }),
             "both organisations are named provider",
         ),
         (
@@ -424,7 +436,9 @@ fn a_successor_takes_the_slot_and_a_committee_is_never_left_short() {
         reviewer("nora", "legal-5"),
     ]);
     let changes = provider.accept(&counsel.roster()).changes;
-    assert!(changes.contains(&"+ former approver legal-2 (stolen)".to_owned()));
+    assert!(
+        changes.contains(&"+ former approver legal-2 (stolen), with legal-2-person".to_owned())
+    );
     let trust = TrustFile::parse(&provider.bundle().trust).unwrap();
     let france = trust.jurisdictions().next().unwrap();
     let second = &france.roster().legal_review.members[1];
