@@ -278,16 +278,38 @@ fn tail_is_damaged(bytes: &[u8], bad: usize, last_batch: u64) -> bool {
     first_follower.is_some_and(|follower| !has_unwritten_sector(bytes, bad, follower))
 }
 
-/// Returns whether a sector that ends between `from` and `to` is all zeros. Bytes before `from` are
-/// ignored.
+/// Returns whether a sector with bytes between `from` and `to` is all zeros. Bytes before `from` are
+/// ignored. The sector may reach past `to`, because a record without a payload starts with zeros and
+/// so survives the loss of its first bytes.
 fn has_unwritten_sector(bytes: &[u8], from: usize, to: usize) -> bool {
     let mut start = from;
     while start < to {
         let end = (start / SECTOR_BYTES + 1) * SECTOR_BYTES;
-        if end <= to && bytes[start..end].iter().all(|byte| *byte == 0) {
+        let sector = bytes.get(start..end);
+        if sector.is_some_and(|sector| sector.iter().all(|byte| *byte == 0)) {
             return true;
         }
         start = end;
     }
     false
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The power fails while a batch is written, and the sector with its start is lost.
+    #[test]
+    fn a_lost_sector_may_end_inside_a_record_that_stays_valid() {
+        for start in SECTOR_BYTES - 30..SECTOR_BYTES - 21 {
+            let mut bytes = vec![1; start];
+            format::encode_record(&mut bytes, GroupId(0), Kind::Batch, 8, &[]);
+            format::encode_record(&mut bytes, GroupId(1), Kind::Truncate, 5, &[]);
+            let mut rotten = bytes.clone();
+            rotten[start + 13] ^= 1;
+            assert!(tail_is_damaged(&rotten, start, 7), "{start}");
+            bytes[start..SECTOR_BYTES].fill(0);
+            assert!(!tail_is_damaged(&bytes, start, 7), "{start}");
+        }
+    }
 }
