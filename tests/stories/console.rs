@@ -376,7 +376,6 @@ impl Story<'_> {
             let stale = pictures::stale(self.browser, page).await?;
             self.faults.extend(stale);
         }
-        pictures::save_for_review(self.browser, page).await?;
         let faults = inspection::faults(self.browser, page).await?;
         self.faults.extend(faults);
         Ok(())

@@ -10,9 +10,6 @@
 //!
 //! With `BAILIWICK_TESTS_SCREENSHOTS=FOLDER`, the tests also save every page that they inspect, at
 //! the width of a desktop and of a phone, for a person to look through.
-//!
-//! `BAILIWICK_TESTS_SCREENSHOTS=FOLDER` saves every inspected page in that folder, as a desktop and
-//! a phone show it.
 
 use std::path::PathBuf;
 
@@ -23,10 +20,6 @@ use serde_json::json;
 
 /// The environment variable that makes the test write new screenshots.
 const WRITE: &str = "BAILIWICK_TESTS_WRITE_PICTURES";
-/// The environment variable that names a folder for screenshots of all pages.
-const REVIEW: &str = "BAILIWICK_TESTS_SCREENSHOTS";
-/// The widths of those screenshots, in pixels.
-const REVIEW_WIDTHS: [u32; 2] = [1280, 390];
 /// The environment variable that names a folder for screenshots of all pages.
 const ALL: &str = "BAILIWICK_TESTS_SCREENSHOTS";
 /// The width of a common phone's screen, in pixels.
@@ -45,25 +38,6 @@ const VARYING_WORDS: [&str; 18] = [
 ];
 /// The minimum length at which a run of hexadecimal digits counts as a digest and not as a word.
 const DIGEST: usize = 8;
-
-/// Saves screenshots of the whole current page if `REVIEW` is set.
-pub(crate) async fn save_for_review(browser: &Browser, name: &str) -> anyhow::Result<()> {
-    let Some(folder) = std::env::var_os(REVIEW).map(std::path::PathBuf::from) else {
-        return Ok(());
-    };
-    std::fs::create_dir_all(&folder)?;
-    for width in REVIEW_WIDTHS {
-        browser.resize(width, WINDOW.1).await?;
-        let seen = browser.script(SEEN, json!([])).await?;
-        let height = u32::try_from(seen[1].as_u64().context("a height")?)?;
-        let picture = browser.screenshot(width, height, false).await?;
-        std::fs::write(
-            folder.join(format!("{}-{width}.png", name.replace(' ', "-"))),
-            picture,
-        )?;
-    }
-    Ok(())
-}
 
 /// Writes the current page's screenshot if `WRITE` is set. Otherwise returns a message if the saved
 /// screenshot's text differs from the page.

@@ -10,6 +10,7 @@ use bailiwick_api::desk::{
     Pending, PendingChange, ProposedChange, QuarterReport, RegisterDetail, ReportFile,
     SignedErasure, SignedObject,
 };
+use bailiwick_casework::erasure::signer;
 use bailiwick_casework::register::change;
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::consent::{ChangeStep, PasskeyConsent};
@@ -365,6 +366,21 @@ async fn the_letter_about_an_erasure_does_not_reveal_a_hold() {
             .posted::<SignedErasure>("/v1/erasures/FR")
             .is_empty()
     );
+}
+
+#[tokio::test]
+async fn the_desk_accepts_a_signed_erasure_only_for_its_account_and_for_a_short_time() {
+    let world = World::at(&Arc::default());
+    let ada = world.cookie();
+    serve_erasure(&world, 0);
+    let asked = world.post("/erasure", &ERASE, &ada).await;
+    world.sign_here("/erasure", &asked, &ada).await;
+    let mut sent: SignedErasure = world.office.posted("/v1/erasures/DE").remove(0);
+    let is_accepted = |sent: &SignedErasure, at| signer(sent, "example.org/DE", at).is_some();
+    assert!(is_accepted(&sent, clock::now()));
+    assert!(!is_accepted(&sent, clock::now().plus(DAY)));
+    sent.account.push('2');
+    assert!(!is_accepted(&sent, clock::now()));
 }
 
 /// A person who has lost the clerk's role cannot finish an erasure on a page of the rights panel.
