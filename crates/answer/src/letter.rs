@@ -98,8 +98,8 @@ impl Letter {
             vec![
                 grounds.opening(is_part, language),
                 format!("{label} {}", grounds.reasons(code, language)),
-                grounds.legal_basis(code, language),
                 say(reason(code).1),
+                grounds.legal_basis(code, language),
                 last.to_owned(),
             ]
         };

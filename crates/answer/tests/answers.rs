@@ -10,8 +10,9 @@ use bailiwick_answer::package::{AnswerRecord, Manifest, package};
 use bailiwick_answer::pdf::{print_letter, text_of};
 use bailiwick_answer::{Heading, Language, Reply};
 use bailiwick_envelope::approval::RefusalCode;
+use bailiwick_envelope::search::{GapCause, SearchGap};
 use bailiwick_envelope::tags::sha256;
-use bailiwick_types::{Category, Digest, Timestamp};
+use bailiwick_types::{Category, Digest, Minute, Timestamp};
 
 fn heading() -> Heading {
     let at = |text| Timestamp::parse_rfc3339(text).unwrap();
@@ -171,14 +172,70 @@ fn the_european_form_has_every_section_and_a_reason_for_every_code() {
     let text = form(RefusalCode::Overbroad).write(&heading, Language::English);
     for said in [
         "[x] Other reason, not listed under point (a):\n    The order asks for more data",
-        "to be executed:\n    Please limit it to the persons",
+        "for its purpose. Please limit it to the persons, the period and the kinds of data that the case requires.\n\nSECTION G",
         "Address: 1 rue Exemple, Paris, Tel Aviv\nTel. No: +33 1 99 00 12 14\nFax No: ______\nEmail: legal@example.org\n",
     ] {
         assert!(text.contains(said), "{said}: {text}");
     }
+}
+
+/// With `BAILIWICK_TESTS_LETTERS` set to a folder, this test also saves the PDFs there.
+#[test]
+fn every_kind_of_letter_is_printed_in_any_script() {
+    let heading = Heading {
+        authority: "Εισαγγελία Πρωτοδικών Αθηνών, Τμήμα Διεθνούς Δικαστικής Συνδρομής και Ηλεκτρονικού Εγκλήματος\n\
+                    Πρώην Σχολή Ευελπίδων, Κτίριο 16\n101 71 Αθήνα"
+            .to_owned(),
+        reference: "ΑΒΜ 12/Дело-7/令和8年(わ)第123号".to_owned(),
+        ..heading()
+    };
+    let grounds = Grounds {
+        issued_at: Timestamp::parse_rfc3339("2026-12-19T09:00:00Z").ok(),
+        cited: Some("§ 100g Abs. 1 und § 101a StPO".to_owned()),
+        custody: "DE".parse().ok(),
+        rules: [15, 16].into(),
+        ..Grounds::default()
+    };
+    let questions: Vec<String> = [
+        "يرجى تحديد الحساب المقصود والفترة الزمنية المطلوبة بدقة، مع ذكر المنطقة الزمنية ورقم المنفذ لكل عنوان من العناوين الواردة في الأمر رقم 4711. ",
+        "请说明该命令涉及的具体账户和时间段，并提供每个地址的准确时间、时区和源端口。",
+        "영장이 대상으로 하는 계정과 기간을 정확히 알려 주시기 바랍니다. ",
+        "कृपया स्पष्ट करें कि आदेश किस खाते और किस अवधि से संबंधित है। ",
+        "โปรดระบุบัญชีและช่วงเวลาที่คำสั่งนี้เกี่ยวข้องให้ชัดเจนพร้อมเขตเวลา",
+        "ہائی کورٹ / ঢাকা / சென்னை / አዲስ አበባ / ភ្នំពេញ / ရန်ကုန် / თბილისი / ירושלים ",
+    ]
+    .map(|sentence| sentence.repeat(2))
+    .into();
+    let gap = SearchGap::new(
+        Category::Ip,
+        GapCause::NoTokens,
+        Minute(29_900_000),
+        Minute(29_910_000),
+    );
+    let letters = [
+        Letter::Refusal(RefusalCode::Overbroad),
+        Letter::RefusalOfPart(RefusalCode::NotReachableUseMla),
+        Letter::Questions(questions),
+        Letter::NoData,
+        Letter::NoDataForPart,
+        Letter::NotSearched(vec![gap]),
+    ];
     for language in Language::ALL {
-        let printed = print_letter(&form(RefusalCode::Overbroad).write(&heading, language));
-        assert!(printed.escaped.is_empty(), "{language}");
+        let forms = [RefusalCode::Overbroad, RefusalCode::ConflictOfLaw].map(form);
+        let texts = letters
+            .iter()
+            .map(|letter| letter.write_with(&heading, &grounds, language))
+            .chain(forms.iter().map(|form| form.write(&heading, language)));
+        for (number, text) in texts.enumerate() {
+            let printed = print_letter(&text);
+            let read = text_of(&printed.bytes).unwrap();
+            assert!(printed.escaped.is_empty(), "{read}");
+            assert!(read.contains("令和8年") && !read.contains("==="), "{read}");
+            if let Some(folder) = std::env::var_os("BAILIWICK_TESTS_LETTERS") {
+                let name = format!("{number}-{language}.pdf");
+                std::fs::write(std::path::Path::new(&folder).join(name), printed.bytes).unwrap();
+            }
+        }
     }
 }
 

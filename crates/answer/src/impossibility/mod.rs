@@ -167,7 +167,8 @@ impl Impossibility {
     /// Fills in Section F with the questions, or else with what the authority can do about the
     /// reason.
     fn further_information(&self, lines: Lines) -> Vec<String> {
-        let remedy = lines.say(reason(self.code).1);
+        let (why, remedy) = reason(self.code);
+        let remedy = lines.say(remedy);
         let answers: Vec<String> = if !self.questions.is_empty() {
             self.questions
                 .iter()
@@ -176,7 +177,7 @@ impl Impossibility {
         } else if remedy.is_empty() {
             vec![lines.say(wording::NOT_APPLICABLE)]
         } else {
-            vec![remedy]
+            vec![format!("{} {remedy}", lines.say(why))]
         };
         std::iter::once(lines.say(wording::FURTHER))
             .chain(answers.iter().map(|line| format!("{INDENT}{line}")))

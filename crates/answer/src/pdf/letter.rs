@@ -10,9 +10,11 @@
 //! ______________            a line to sign on
 //! ```
 
+use std::ops::Range;
+
 use unicode_bidi::{Direction, get_base_direction};
 
-use super::{BODY, Document, Printed, WIDTH};
+use super::{BODY, Cell, Document, Printed, WIDTH};
 
 /// The marks that begin an item of a list, each with the sign that is printed for it.
 const MARKS: [(&str, &str); 4] = [("- ", "–"), ("[x] ", "☒"), ("[X] ", "☒"), ("[ ] ", "☐")];
@@ -20,8 +22,10 @@ const MARKS: [(&str, &str); 4] = [("- ", "–"), ("[x] ", "☒"), ("[X] ", "☒"
 const HANGING: f32 = 14.0;
 /// The height of an empty line, in points.
 const EMPTY_LINE: f32 = 9.0;
-/// The room that a signature needs together with the two paragraphs before it, in points.
-const ENDING: f32 = 150.0;
+/// The room that a signature and the signatory's name need, in points.
+const SIGNATURE: f32 = 80.0;
+/// A paragraph starts on the next page unless it fits, or at least this many of its lines do.
+const FIRST_LINES: usize = 4;
 /// The minimum length of a line to sign on. A blank that is filled in by hand is shorter.
 const SIGNATURE_LINE: usize = 10;
 
@@ -45,8 +49,12 @@ pub fn print_letter(text: &str) -> Printed {
     let ending = ending(body);
     let mut title = None;
     for (at, line) in body.iter().copied().enumerate() {
-        if ending == Some(at) {
-            document.keep_together(ENDING);
+        if at == ending.start && !ending.is_empty() {
+            let height: f32 = body[ending.clone()]
+                .iter()
+                .map(|line| document.height_of(line))
+                .sum();
+            document.keep_together(height + SIGNATURE);
         }
         if line.is_empty() {
             document.space(EMPTY_LINE);
@@ -54,7 +62,6 @@ pub fn print_letter(text: &str) -> Printed {
             title.get_or_insert(line);
             document.heading(line);
         } else if is_rule(line, '_', SIGNATURE_LINE) {
-            document.keep_together(70.0);
             document.signature(&[]);
         } else if !is_rule(line, '=', 3) {
             document.letter_line(line);
@@ -67,19 +74,26 @@ fn is_rule(line: &str, sign: char, length: usize) -> bool {
     line.len() >= length && line.chars().all(|one| one == sign)
 }
 
-/// Returns the first line of the last paragraph but one before the signature. From there on, the
-/// letter stays on one page, so that the signature does not stand alone.
-fn ending(lines: &[&str]) -> Option<usize> {
+/// Returns the lines that stay on one page with the signature, so that it does not stand alone:
+/// the last two that have text, and the empty ones after them.
+fn ending(lines: &[&str]) -> Range<usize> {
     let signature = lines
         .iter()
-        .rposition(|line| is_rule(line, '_', SIGNATURE_LINE))?;
-    (1..signature)
+        .rposition(|line| is_rule(line, '_', SIGNATURE_LINE))
+        .unwrap_or(0);
+    let start = (0..signature)
         .rev()
-        .filter(|at| lines[at - 1].is_empty() && !lines[*at].is_empty())
-        .nth(1)
+        .filter(|at| !lines[*at].is_empty())
+        .nth(1);
+    start.unwrap_or(0)..signature
 }
 
 impl Document {
+    /// Returns the height of one line of a letter's text, once it is broken to fit the page.
+    fn height_of(&mut self, line: &str) -> f32 {
+        self.lines(line, BODY, WIDTH).len() as f32 * BODY.leading()
+    }
+
     /// Adds one line of a letter's text, broken to fit the page.
     fn letter_line(&mut self, line: &str) {
         let words = line.trim_start_matches(' ');
@@ -87,26 +101,29 @@ impl Document {
         let item = MARKS
             .iter()
             .find_map(|(mark, sign)| Some((*sign, words.strip_prefix(mark)?)));
-        if let Some((sign, rest)) = item {
-            let left = indent + HANGING;
-            let cells = [
-                (indent, self.lines(sign, BODY, HANGING)),
-                (left, self.lines(rest, BODY, WIDTH - left)),
-            ];
-            self.row(&cells, BODY);
-            self.space(2.0);
-            return;
-        }
-        let lines = self.lines(words, BODY, WIDTH - indent);
+        let (left, words) = item.map_or((indent, words), |(_, rest)| (indent + HANGING, rest));
+        let lines = self.lines(words, BODY, WIDTH - left);
+        // A line that ends with a colon stays with the start of what it introduces.
+        let kept = lines.len().min(FIRST_LINES) + usize::from(words.ends_with(':'));
+        self.keep_together(kept as f32 * BODY.leading());
         // A short line, such as a name in an address, stays with the lines around it.
         let is_flush_right = lines.len() > 1 && get_base_direction(words) == Direction::Rtl;
+        let mut sign = item.map(|(sign, _)| (indent, self.lines(sign, BODY, HANGING)));
         for line in lines {
             let left = if is_flush_right {
                 WIDTH - line.width() * BODY.size
             } else {
-                indent
+                left
             };
-            self.row(&[(left, vec![line])], BODY);
+            let cells: Vec<Cell> = sign
+                .take()
+                .into_iter()
+                .chain([(left, vec![line])])
+                .collect();
+            self.row(&cells, BODY);
+        }
+        if item.is_some() {
+            self.space(2.0);
         }
     }
 }
@@ -137,8 +154,10 @@ mod tests {
     #[test]
     fn a_signature_never_stands_alone_on_a_page() {
         for lines in 44..56 {
-            let text = "Line\n".repeat(lines) + "\nLast\n\nYours,\n\n\n____________\nZoë\n";
-            assert!(read(&text).contains("Last\nYours,\nZoë\n"), "{lines}");
+            for ending in ["\nLast\n\nYours,\n\n\n", "Last\nYours,\n\n"] {
+                let text = "Line\n".repeat(lines) + ending + "____________\nZoë\n";
+                assert!(read(&text).contains("Last\nYours,\nZoë\n"), "{lines}");
+            }
         }
     }
 }
