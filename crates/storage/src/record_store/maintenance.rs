@@ -87,7 +87,8 @@ impl RecordStore {
     ///
     /// The time that this takes grows with the number of deleted rows, and with the size of the
     /// redb file, which is written anew. Compacting that file would not do, since it leaves copies
-    /// of deleted rows in unused pages. Writes continue meanwhile.
+    /// of deleted rows in unused pages. Large tables that are still in it are converted first. Writes
+    /// continue meanwhile.
     ///
     /// # Errors
     /// Returns a [`StoreError`] if the disk fails or is nearly full. No row is lost.
@@ -108,8 +109,12 @@ impl RecordStore {
             let _ = inner.tidy();
         }
         let _maintaining = turn(&inner.maintaining);
-        let tidied = inner.tidy().map(drop);
-        result.and(tidied).and(inner.rewrite_redb())
+        let result = result.and(inner.tidy().map(drop));
+        // Checkpoints wait for the copy of the redb file, so it must not have large tables.
+        if result.is_err() && !inner.unconverted(&inner.base())?.is_empty() {
+            return result;
+        }
+        result.and(inner.rewrite_redb())
     }
 }
 
@@ -184,23 +189,28 @@ impl Inner {
     fn unconverted(&self, base: &Base) -> Result<Vec<Table>, StoreError> {
         let mut tables = Vec::new();
         for table in base.redb.tables() {
-            if self.target(&base.catalogue, table).is_some() && base.redb.has_rows(table)? {
+            if self.is_unconverted(base, table)? {
                 tables.push(table);
             }
         }
         Ok(tables)
     }
 
-    /// Removes the deleted rows of a large table, and returns whether it had any.
+    fn is_unconverted(&self, base: &Base, table: Table) -> Result<bool, StoreError> {
+        Ok(self.target(&base.catalogue, table).is_some() && base.redb.has_rows(table)?)
+    }
+
+    /// Converts a large table and removes its deleted rows. Returns whether there was anything to do.
     fn purge(&self, table: Table) -> Result<bool, StoreError> {
-        if !runs::has_deletions(self.catalogue().runs(table)) {
-            return Ok(false);
-        }
-        if self.base().redb.has_rows(table)? {
+        let has_old_rows = self.is_unconverted(&self.base(), table)?;
+        if has_old_rows {
             self.run(table, Job::Convert)?;
         }
-        self.run(table, Job::Purge)?;
-        Ok(true)
+        let has_deletions = runs::has_deletions(self.catalogue().runs(table));
+        if has_deletions {
+            self.run(table, Job::Purge)?;
+        }
+        Ok(has_old_rows || has_deletions)
     }
 
     fn run(&self, table: Table, job: Job) -> Result<(), StoreError> {
@@ -261,8 +271,7 @@ impl Inner {
         let mut pairs = job.old.iter().zip(current);
         let is_current = current.len() >= job.old.len()
             && pairs.all(|(old, current)| Arc::ptr_eq(old, current))
-            && self.target(&base.catalogue, table).is_some()
-            && (!job.is_conversion || base.redb.has_rows(table)?);
+            && (!job.is_conversion || self.is_unconverted(&base, table)?);
         if !is_current {
             return Ok(());
         }

@@ -233,6 +233,19 @@ fn an_old_store_is_converted_and_gives_its_space_back() {
     }
 }
 
+/// Checkpoints wait while the redb file is copied, which would take long with the records in it.
+#[test]
+fn a_rewrite_converts_before_it_copies() {
+    let disk = SimulatedDisk::new(0);
+    add(&open(&disk), 0..100);
+    let store = with_files(&disk, 8192);
+    store.rewrite().expect("rewritten");
+    let pinned = store.pin().expect("pinned");
+    assert_eq!(pinned.rows().last(RECORDS).expect("last"), None);
+    let rows = store.read().scan(RECORDS, ALL_KEYS, usize::MAX);
+    assert_eq!(rows.expect("rows").len(), 100);
+}
+
 #[test]
 fn background_work_leaves_half_of_the_free_space() {
     let disk = SimulatedDisk::new(0);
