@@ -1,7 +1,7 @@
 //! Finds the records that match a request's scope. The resulting selection is fixed, so records
 //! that are stored later need a new request.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::ops::Bound;
 
 use bailiwick_envelope::block::{BlockPlace, SealedRecord};
@@ -9,7 +9,7 @@ use bailiwick_envelope::request::{DisclosureRequest, Purpose, ScopeLine};
 use bailiwick_envelope::selection::{RecordPosition, Selection};
 use bailiwick_tlog::MerkleTree;
 use bailiwick_types::limits::SELECTION_RECORDS;
-use bailiwick_types::store::{ReadStore, StoreError};
+use bailiwick_types::store::{ReadStore, Row, StoreError};
 use bailiwick_types::{Category, Digest, RequestId, ShardId};
 
 use super::searches;
@@ -25,6 +25,8 @@ use crate::state::tables::{
 
 /// The number of rows read at a time.
 const PAGE: usize = 1024;
+/// The number of records that a [`RecordReader`] reads at once when it is asked for consecutive ones.
+const READ_AHEAD: usize = 64;
 
 /// The records that a request's scope selects.
 pub(crate) struct Found {
@@ -266,11 +268,16 @@ impl<'a> Search<'a> {
 }
 
 /// Reads records together with the data of their blocks. It caches the last block, because a
-/// selection is ordered by block.
+/// selection is ordered by block. It also reads ahead, because each single read fetches a whole page
+/// from the store.
 pub(crate) struct RecordReader<'a> {
     store: &'a dyn ReadStore,
     shard: ShardId,
     last: Option<(u32, u32, ManifestRow, BlockPlace)>,
+    /// The key period and position that follow the last record that was asked for.
+    next: Option<(u32, Position)>,
+    /// The first rows from `next` on, or none.
+    ahead: VecDeque<Row>,
 }
 
 impl<'a> RecordReader<'a> {
@@ -279,7 +286,26 @@ impl<'a> RecordReader<'a> {
             store,
             shard,
             last: None,
+            next: None,
+            ahead: VecDeque::new(),
         }
+    }
+
+    /// Returns the stored row of a record, if it has one.
+    fn row(&mut self, period: u32, position: Position) -> Result<Option<Vec<u8>>, StoreError> {
+        let key = position.key();
+        let index = position.index.checked_add(1);
+        let next = index.map(|index| (period, Position { index, ..position }));
+        if std::mem::replace(&mut self.next, next) != Some((period, position)) {
+            self.ahead.clear();
+            return self.store.get(records(period), &key);
+        }
+        if self.ahead.is_empty() {
+            let keys = (Bound::Included(&key[..]), Bound::Unbounded);
+            self.ahead = self.store.scan(records(period), keys, READ_AHEAD)?.into();
+        }
+        let row = self.ahead.pop_front_if(|(found, _)| found[..] == key[..]);
+        Ok(row.map(|(_, row)| row))
     }
 
     /// Reads the record at a position, with the label fields that all records of its block share.
@@ -300,7 +326,7 @@ impl<'a> RecordReader<'a> {
         position: Position,
     ) -> Result<Option<(SealedRecord, &BlockPlace)>, StoreError> {
         let table = records(period);
-        let row = self.store.get(table, &position.key())?;
+        let row = self.row(period, position)?;
         if row.is_none() && is_dropped(self.store, period)? {
             return Ok(None);
         }
@@ -329,13 +355,23 @@ impl<'a> RecordReader<'a> {
         if !self.last.as_ref().is_some_and(same) {
             let key = block_key(position.session, position.block);
             let row: ManifestRow = demand(self.store, manifests(period), &key)?;
-            let key = position.session.to_be_bytes();
-            let session: SessionRow = demand(self.store, sessions(period), &key)?;
+            let (sid, edge) = match self.last.take() {
+                Some((known, session, _, place))
+                    if (known, session) == (period, position.session) =>
+                {
+                    (place.sid, place.edge)
+                }
+                _ => {
+                    let key = position.session.to_be_bytes();
+                    let session: SessionRow = demand(self.store, sessions(period), &key)?;
+                    (session.sid, session.edge)
+                }
+            };
             let place = BlockPlace {
-                sid: session.sid,
+                sid,
                 block: position.block,
                 jurisdiction: self.shard.jurisdiction,
-                edge: session.edge,
+                edge,
                 pseudonym_version: row.pseudonym_version,
             };
             self.last = Some((period, position.session, row, place));
@@ -360,4 +396,38 @@ pub(crate) fn entries(
         .iter()
         .map(|(_, row)| SelectionEntry::from_row(row))
         .collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_types::store::{MemoryStore, WriteStore};
+
+    use super::*;
+
+    /// Erased records leave gaps, which a row that was read ahead must not fill.
+    #[test]
+    fn reading_ahead_returns_the_rows_that_single_reads_do() {
+        let at = |block, index| Position {
+            session: 1,
+            block,
+            index,
+        };
+        let mut store = MemoryStore::default();
+        for (block, index) in (0..200).flat_map(|index| [(0, index), (1, index)]) {
+            if index % 7 != 3 {
+                let key = at(block, index).key();
+                store.put(records(1), &key, &key).expect("in memory");
+            }
+        }
+        let shard = ShardId::home("FR".parse().expect("a state"));
+        let mut reader = RecordReader::new(&store, shard);
+        let asked = [(1, 0, 0..210), (1, 1, 5..9), (2, 1, 9..12), (1, 1, 2..150)];
+        for (period, block, indexes) in asked {
+            for position in indexes.map(|index| at(block, index)) {
+                let single = store.get(records(period), &position.key());
+                let row = reader.row(period, position).expect("in memory");
+                assert_eq!(row, single.expect("in memory"), "{position:?}");
+            }
+        }
+    }
 }
