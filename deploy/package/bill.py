@@ -9,7 +9,13 @@ import tomllib
 from pathlib import Path
 
 LICENCE_FILES = ("license", "licence", "copying", "notice", "copyright", "unlicense")
-FONT_LICENCE = Path("crates/answer/fonts/LICENSE")
+FONT_FOLDER = Path("crates/answer/fonts")
+# The name and the licence of each font family, by the name of its licence file.
+FONTS = {
+    "LICENSE": ("DejaVu Sans", "Bitstream-Vera"),
+    "LICENSE-Noto": ("Noto", "OFL-1.1"),
+    "LICENSE-WenQuanYi": ("WenQuanYi Micro Hei", "Apache-2.0"),
+}
 
 
 def cargo(*arguments):
@@ -42,7 +48,7 @@ def bill(libraries):
         }
         for it in libraries
     ]
-    font = {"type": "file", "name": "DejaVu Sans", "licenses": [{"license": {"id": "Bitstream-Vera"}}]}
+    fonts = [{"type": "file", "name": name, "licenses": [{"expression": licence}]} for name, licence in FONTS.values()]
     program = {
         "type": "application",
         "name": "bailiwick",
@@ -54,13 +60,13 @@ def bill(libraries):
         "specVersion": "1.5",
         "version": 1,
         "metadata": {"component": program},
-        "components": [*components, font],
+        "components": components + fonts,
     }
 
 
 def licence_texts(libraries):
     """Returns each distinct licence text once, under the names of the libraries that use it."""
-    users = {FONT_LICENCE.read_text(): ["DejaVu Sans"]}
+    users = {file.read_text(): [FONTS[file.name][0]] for file in sorted(FONT_FOLDER.glob("LICENSE*"))}
     for it in libraries:
         files = sorted(Path(it["manifest_path"]).parent.iterdir())
         texts = [file.read_text(errors="replace") for file in files if file.is_file() and file.name.lower().startswith(LICENCE_FILES)]
