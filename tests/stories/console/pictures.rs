@@ -65,13 +65,16 @@ pub(crate) async fn stale(browser: &Browser, name: &str) -> anyhow::Result<Optio
     }
 }
 
-/// Saves screenshots of the whole current page, if `ALL` names a folder for them.
+/// Saves the text and screenshots of the whole current page, if `ALL` names a folder for them.
 pub(crate) async fn save(browser: &Browser, name: &str) -> anyhow::Result<()> {
     let Some(folder) = std::env::var_os(ALL).map(PathBuf::from) else {
         return Ok(());
     };
     std::fs::create_dir_all(&folder)?;
     let name = name.replace(|letter: char| !letter.is_alphanumeric(), "-");
+    let seen = browser.script(SEEN, json!([])).await?;
+    let text = masked(seen[0].as_str().context("a text")?);
+    std::fs::write(folder.join(format!("{name}.txt")), text)?;
     for width in [WINDOW.0, PHONE] {
         browser.resize(width, WINDOW.1).await?;
         let seen = browser.script(SEEN, json!([])).await?;

@@ -145,7 +145,11 @@ fn request_line(view: &RequestView) -> RequestLine {
         authority: title(view.request.authority.as_str()),
         reference: view.request.reference.clone(),
         records: view.selection.count,
-        state: view.state.as_str().replace('-', " "),
+        state: match view.state {
+            RequestState::Disclosed => "ready to open".to_owned(),
+            RequestState::Delivered => "opened".to_owned(),
+            state => state.as_str().replace('-', " "),
+        },
         next: next_step(view).map(|step| match view.state {
             RequestState::Escalated => {
                 format!("{} ({})", step.awaited, awaited_panel(view).join(", "))
