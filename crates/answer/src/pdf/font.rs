@@ -103,12 +103,13 @@ pub(super) fn break_lines(text: &str, weight: Weight, room: f32) -> Vec<Line> {
     lines
 }
 
-/// Splits a text after each space, except before the signs that French sets off with a space.
+/// Splits a text after each space, except after a section sign, and before the signs that French
+/// sets off with a space.
 fn words(text: &str) -> Vec<&str> {
     let mut words = Vec::new();
     let mut start = 0;
     for (at, _) in text.match_indices(' ') {
-        if !text[at + 1..].starts_with([':', ';', '?', '!', '»']) {
+        if !text[at + 1..].starts_with([':', ';', '?', '!', '»']) && !text[..at].ends_with('§') {
             words.push(&text[start..=at]);
             start = at + 1;
         }

@@ -26,6 +26,8 @@ const EMPTY_LINE: f32 = 9.0;
 const SIGNATURE: f32 = 80.0;
 /// A paragraph starts on the next page unless it fits, or at least this many of its lines do.
 const FIRST_LINES: usize = 4;
+/// The most lines of a paragraph that move to the next page to stay with the signature.
+const LAST_LINES: usize = 12;
 /// The minimum length of a line to sign on. A blank that is filled in by hand is shorter.
 const SIGNATURE_LINE: usize = 10;
 
@@ -75,7 +77,7 @@ fn is_rule(line: &str, sign: char, length: usize) -> bool {
 }
 
 /// Returns the lines that stay on one page with the signature, so that it does not stand alone:
-/// the last two that have text, and the empty ones after them.
+/// the last two that have text, with the start of their paragraph unless it is very long.
 fn ending(lines: &[&str]) -> Range<usize> {
     let signature = lines
         .iter()
@@ -85,7 +87,13 @@ fn ending(lines: &[&str]) -> Range<usize> {
         .rev()
         .filter(|at| !lines[*at].is_empty())
         .nth(1);
-    start.unwrap_or(0)..signature
+    let start = start.unwrap_or(0);
+    let before = lines[..start]
+        .iter()
+        .rev()
+        .take(LAST_LINES)
+        .position(|line| line.is_empty());
+    start - before.unwrap_or(0)..signature
 }
 
 impl Document {
