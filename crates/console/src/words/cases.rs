@@ -81,6 +81,11 @@ texts! {
         "Cette demande sert seulement à savoir à qui appartient ce numéro ou cette adresse.",
         "Dieses Ersuchen klärt nur, wem diese Nummer oder Adresse gehört.",
     ],
+    expires_first: [
+        "The order expires before that, and no records open after",
+        "L'injonction expire avant cette date, et aucune donnée ne s'ouvre après le",
+        "Die Anordnung läuft vorher ab. Datensätze lassen sich nur öffnen bis",
+    ],
     summary: ["The order in brief", "L'injonction en bref", "Die Anordnung in Kürze"],
     requires: ["The rule requires:", "La règle exige :", "Die Regel verlangt:"],
 
@@ -279,7 +284,7 @@ pub(crate) fn demand(
         ],
     });
     match language {
-        Language::English => format!("{authority} asks for {data} of {subjects}."),
+        Language::English => format!("{authority} asks for {data} linked to {subjects}."),
         Language::French => format!("{authority} demande {data} concernant {subjects}."),
         Language::German => format!("{authority} verlangt {data} zu {subjects}."),
     }

@@ -101,7 +101,7 @@ pub(super) static ENGLISH: Words = Words {
         secret: "Secret until",
         secret_hint: "Until then, nobody may tell the person.",
 
-        which: "Which records would be disclosed",
+        which: "Which records it covers",
         found: "Records",
         records_of,
         recipient: "Who receives them",

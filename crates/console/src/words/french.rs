@@ -105,7 +105,7 @@ pub(super) static FRENCH: Words = Words {
         secret: "Secret jusqu'au",
         secret_hint: "Avant cette date, il est interdit d'informer la personne concernée.",
 
-        which: "Quelles données seraient communiquées",
+        which: "Données concernées",
         found: "Nombre",
         records_of,
         recipient: "Destinataire",

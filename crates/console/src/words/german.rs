@@ -97,7 +97,7 @@ pub(super) static GERMAN: Words = Words {
         secret: "Geheim zu halten bis",
         secret_hint: "Vorher darf niemand die betroffene Person unterrichten.",
 
-        which: "Welche Datensätze herausgegeben würden",
+        which: "Betroffene Datensätze",
         found: "Anzahl",
         records_of,
         recipient: "Empfänger",

@@ -194,7 +194,7 @@ mod tests {
             ("who asks", "<dd>amtsgericht-berlin (DE)</dd>"),
             (
                 "in words",
-                "amtsgericht-berlin asks for the IP addresses of account-4711. The period runs from 20 Nov 2026, 18:00 UTC",
+                "amtsgericht-berlin asks for the IP addresses linked to account-4711. The period runs from 20 Nov 2026, 18:00 UTC",
             ),
             ("by which law", "<dd>Regulation (EU) 2023/1543</dd>"),
             ("by which order", "<dd>European Production Order</dd>"),

@@ -47,6 +47,8 @@ struct OrderPage {
     would_fail: bool,
     /// The time of arrival, the deadline for the answer, and the time left.
     deadline: Option<(Value, Value, String)>,
+    /// The end of the order's validity, if that is before the deadline.
+    expires: Option<Value>,
     is_emergency: bool,
     is_preservation: bool,
     has_original: bool,
@@ -190,7 +192,7 @@ pub(crate) async fn show(
         }
         None => (None, None),
     };
-    let facts = said::facts(visit.language, &draft, &stand);
+    let facts = said::facts(&visit, &draft, &stand);
     let would_fail = rules
         .iter()
         .flat_map(|tried| &tried.objections)
@@ -214,13 +216,19 @@ pub(crate) async fn show(
                 left,
             )
         }),
+        expires: order
+            .zip(draft.arrival.as_ref())
+            .filter(|(order, arrival)| order.valid_until < arrival.due.0)
+            .map(|(order, _)| instant(visit.language, order.valid_until)),
         is_emergency: stand.is_emergency(),
         is_preservation: draft.is_preservation(),
         has_original: !draft.files.is_empty(),
         problems,
         facts,
         rules,
-        places: if people.is_empty() {
+        places: if people.is_empty() && !search.is_empty() {
+            Vec::new()
+        } else if people.is_empty() {
             place_lines(w, places.as_ref())
         } else {
             found::lines(visit.language, &people)

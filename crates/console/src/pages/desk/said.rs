@@ -4,10 +4,11 @@
 use bailiwick_answer::Language;
 use bailiwick_intake::{Identifier, Part, Received};
 use bailiwick_policy::Order;
-use bailiwick_types::Timestamp;
+use bailiwick_types::{Name, Timestamp};
 
 use super::draft::{DraftStatus, OrderDraft, Source};
 use crate::pages::case::facts::{Fact, Value, fact, instant, named, officer, period};
+use crate::visit::Visit;
 use crate::words::desk::tables;
 use crate::words::{codes, words};
 
@@ -16,12 +17,33 @@ use crate::words::{codes, words};
 const MAX_UNREAD_VALUES: usize = 20;
 
 /// Returns the facts of an order as far as they are known.
-pub(super) fn facts(language: Language, draft: &OrderDraft, stand: &DraftStatus) -> Vec<Fact> {
+pub(super) fn facts(visit: &Visit, draft: &OrderDraft, stand: &DraftStatus) -> Vec<Fact> {
     match (&stand.order, &*draft.source) {
-        (Some(Ok((order, _))), _) => of_order(language, order),
-        (_, Source::Received(received)) => of_received(language, received),
+        (Some(Ok((order, _))), _) => of_order(visit, order),
+        (_, Source::Received(received)) => of_received(visit.language, received),
+        _ if draft.is_preservation() => of_preservation(visit, stand),
         _ => Vec::new(),
     }
+}
+
+/// Lists the fields that a clerk has typed in from a request to preserve records.
+fn of_preservation(visit: &Visit, stand: &DraftStatus) -> Vec<Fact> {
+    let w = &words(visit.language).case;
+    let typed = |name, key: &str| texts(name, stand.filled.texts(key).to_vec());
+    let authority = stand
+        .filled
+        .value("authority")
+        .and_then(|id| id.parse::<Name>().ok())
+        .map(|id| visit.console.authority(&id));
+    [
+        texts(w.authority, authority),
+        typed(w.reference, "reference"),
+        typed(w.legal_basis, "legal_basis"),
+        typed(w.accounts, "scope.subjects"),
+    ]
+    .into_iter()
+    .filter(|fact| !fact.values.is_empty())
+    .collect()
 }
 
 fn texts(name: &'static str, texts: impl IntoIterator<Item = String>) -> Fact {
@@ -29,14 +51,19 @@ fn texts(name: &'static str, texts: impl IntoIterator<Item = String>) -> Fact {
     Fact { name, values }
 }
 
-fn of_order(language: Language, order: &Order) -> Vec<Fact> {
+fn of_order(visit: &Visit, order: &Order) -> Vec<Fact> {
+    let language = visit.language;
     let all = words(language);
     let scope = &order.scope;
     let w = &all.case;
     let mut facts = vec![
         fact(
             w.authority,
-            format!("{} ({})", order.authority, order.forum),
+            format!(
+                "{} ({})",
+                visit.console.authority(&order.authority),
+                order.forum
+            ),
         ),
         fact(w.reference, order.reference.as_str()),
         fact(w.legal_basis, order.legal_basis.as_str()),

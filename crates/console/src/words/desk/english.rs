@@ -75,7 +75,7 @@ pub(in crate::words) const ENGLISH: DeskWords = DeskWords {
     enter: "Enter the order",
     enter_hint: "You cannot decide on a request that you have entered.",
     search: "Search for the person first",
-    search_hint: "The order names somebody by a phone number or an IP address. Both committees decide whether you may find out whose it is. After that, drop the order again, with the file that the search has written.",
+    search_hint: "The order names somebody by a phone number or an IP address. Both committees decide whether you may find out whose it is. After that, the page of the request leads you on to the order.",
     people_found: |subject, code, count| match count {
         0 => format!("{subject} ({code}): nobody was found."),
         1 => format!("{subject} ({code}): 1 account was found."),

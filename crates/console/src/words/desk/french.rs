@@ -79,7 +79,7 @@ pub(in crate::words) const FRENCH: DeskWords = DeskWords {
     enter: "Saisir l'injonction",
     enter_hint: "Vous ne pourrez pas décider d'une demande que vous avez saisie.",
     search: "Chercher d'abord la personne",
-    search_hint: "L'injonction désigne quelqu'un par un numéro de téléphone ou une adresse IP. Les deux comités décident si vous pouvez rechercher de qui il s'agit. Ensuite, déposez à nouveau l'injonction, avec le fichier issu de la recherche.",
+    search_hint: "L'injonction désigne quelqu'un par un numéro de téléphone ou une adresse IP. Les deux comités décident si vous pouvez rechercher de qui il s'agit. La page de la demande vous ramène ensuite à l'injonction.",
     people_found: |subject, code, count| match count {
         0 => format!("{subject} ({code}) : personne n'a été trouvé."),
         1 => format!("{subject} ({code}) : 1 compte a été trouvé."),

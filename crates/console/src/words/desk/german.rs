@@ -75,7 +75,7 @@ pub(in crate::words) const GERMAN: DeskWords = DeskWords {
     enter: "Anordnung eintragen",
     enter_hint: "Über ein Ersuchen, das Sie selbst eingetragen haben, können Sie nicht entscheiden.",
     search: "Zuerst die Person suchen",
-    search_hint: "Die Anordnung nennt jemanden mit einer Telefonnummer oder IP-Adresse. Beide Ausschüsse entscheiden, ob Sie feststellen dürfen, wem sie gehört. Legen Sie danach die Anordnung noch einmal ab, zusammen mit der Datei, die bei der Suche entsteht.",
+    search_hint: "Die Anordnung nennt jemanden mit einer Telefonnummer oder IP-Adresse. Beide Ausschüsse entscheiden, ob Sie feststellen dürfen, wem sie gehört. Danach führt Sie die Seite des Ersuchens weiter zur Anordnung.",
     people_found: |subject, code, count| match count {
         0 => format!("{subject} ({code}): Niemand wurde gefunden."),
         1 => format!("{subject} ({code}): 1 Konto wurde gefunden."),
