@@ -141,7 +141,7 @@ fn awaited(language: Language, entry: &QueueEntry) -> Vec<String> {
     let of = |role: Role| {
         let needed = entry.needed.iter().find(|needed| needed.role == role)?;
         let committee = codes::committee(language, role);
-        Some(format!("{committee}: {}", needed.approvals))
+        Some(format!("{committee}:\u{a0}{}", needed.approvals))
     };
     Role::ALL.into_iter().filter_map(of).collect()
 }

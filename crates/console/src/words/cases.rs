@@ -57,7 +57,11 @@ texts! {
         "Die Datensätze wurden geöffnet und an die Behörde gesandt.",
     ],
 
-    your_step: ["Your next step", "Votre prochaine étape", "Ihr nächster Schritt"],
+    no_objection: [
+        "No rule stands against the request.",
+        "Aucune règle ne s'oppose à la demande.",
+        "Keine Regel steht dem Ersuchen entgegen.",
+    ],
     waiting: ["Waiting for others", "En attente d'autres personnes", "Andere sind am Zug"],
     missed_task: [
         "Settle the expired request",

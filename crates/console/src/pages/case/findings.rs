@@ -8,6 +8,7 @@ use bailiwick_policy::Reason;
 use bailiwick_types::RequestState;
 
 use crate::Console;
+use crate::words::cases::case_words;
 use crate::words::{codes, limits, reasons, rules, words};
 
 /// The results of checking an order against one policy.
@@ -58,6 +59,11 @@ fn policy(language: Language, state: RequestState, sheet: &PolicySheet) -> Polic
             (RequestState::Escalated, "review") => {
                 rules::disposition(language, "escalate", None, None)
             }
+            (_, "review") if state != RequestState::InReview => {
+                case_words(language).no_objection.to_owned()
+            }
+            // The request has moved on, so the rules no longer say what comes next.
+            (_, follows) if !state.is_pending() && !follows.starts_with("refuse") => String::new(),
             (_, follows) => rules::follows(language, follows),
         },
         met: (w.met)(passed.len()),

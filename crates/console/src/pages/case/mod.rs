@@ -223,6 +223,10 @@ mod tests {
         let world = World::new();
         for (state, follows) in [
             (RequestState::InReview, "The committees can decide."),
+            (
+                RequestState::Refused,
+                "<p>No rule stands against the request.</p>\n<details>",
+            ),
             (RequestState::Escalated, "The rights panel decides first."),
         ] {
             {

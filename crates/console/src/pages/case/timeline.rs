@@ -80,12 +80,10 @@ fn entry(language: Language, purpose: Purpose, event: &CaseEvent, times: usize) 
         "arrived" => (w.arrived.to_owned(), ""),
         "entered" => (w.entered.to_owned(), ""),
         "assessed" => {
-            note = Some(rules::disposition(
-                language,
-                outcome,
-                event.rule.as_deref(),
-                None,
-            ));
+            note = Some(match outcome {
+                "review" => w.no_objection.to_owned(),
+                _ => rules::disposition(language, outcome, event.rule.as_deref(), None),
+            });
             let colour = match outcome {
                 "review" => "",
                 "refuse" => "no",
@@ -163,7 +161,7 @@ mod tests {
             [
                 "mila (intake-1)|stopped the request|entered twice",
                 "ben (Workflow committee, seat 2)|refused: it asks for too much|",
-                "|2 committee members checked the order automatically|The committees can decide.",
+                "|2 committee members checked the order automatically|No rule stands against the request.",
                 "clerk-1|entered the request|",
             ]
         );

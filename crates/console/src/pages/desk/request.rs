@@ -169,7 +169,10 @@ async fn request_page(
             .map(|next| step(visit, detail, signer, (next, panel.is_some(), can_search)))
             .collect()
     };
-    let steps = vec![(w.your_step, steps(true)), (w.waiting, steps(false))];
+    let steps = vec![
+        (words(visit.language).desk.next, steps(true)),
+        (w.waiting, steps(false)),
+    ];
     let needs_no_reply = |next: &&NextStep| match next.duty {
         Duty::EnterAgain | Duty::Missed => true,
         Duty::Find => state != RequestState::Disclosed,
