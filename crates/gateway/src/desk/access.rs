@@ -10,6 +10,7 @@ use bailiwick_client::intake::read_request;
 use bailiwick_client::register::read_register;
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::ticket::OrderTicket;
+use bailiwick_policy::vocabulary::AuthorityStatus;
 use bailiwick_policy::{AuthorityEntry, Register};
 use bailiwick_service::access::{AccessLog, AccessRole, Post, Service, Table, forbidden, table};
 use bailiwick_service::http::{Problem, canonical};
@@ -140,9 +141,6 @@ impl Desk {
     /// Returns whether the vaults' register of one of the desk's jurisdictions has the key that
     /// signed a ticket. A desk needs no register of its own for this check.
     async fn is_by_enrolled_officer(&self, ticket: &OrderTicket) -> Result<bool, Problem> {
-        let Some(signed) = &ticket.signature else {
-            return Ok(false);
-        };
         let mut failure = None;
         for code in self.custodies.keys() {
             let authorities = match read_register(&self.cluster, *code).await {
@@ -156,11 +154,7 @@ impl Desk {
                 .iter()
                 .filter_map(|known| AuthorityEntry::from_bytes(&known.entry).ok())
                 .filter(|entry| entry.name == ticket.authority)
-                .any(|entry| {
-                    entry
-                        .officer(&ticket.officer)
-                        .is_some_and(|it| it.key == signed.key)
-                });
+                .any(|entry| has_signer(&entry, ticket));
             if is_enrolled {
                 return Ok(true);
             }
@@ -179,9 +173,21 @@ pub(super) fn is_before_panel(view: &RequestView) -> bool {
 
 fn is_by_officer(ticket: &OrderTicket, register: &Register) -> bool {
     register
-        .officer(&ticket.authority, &ticket.officer)
+        .authority(&ticket.authority)
+        .is_some_and(|entry| has_signer(entry, ticket))
+}
+
+/// Returns whether a ticket was signed with the key of its officer, and neither that officer nor
+/// the authority has been suspended. A key is suspended when it may have been stolen.
+fn has_signer(entry: &AuthorityEntry, ticket: &OrderTicket) -> bool {
+    entry
+        .officer(&ticket.officer)
         .zip(ticket.signature.as_ref())
-        .is_some_and(|(officer, signed)| officer.key == signed.key)
+        .is_some_and(|(officer, signed)| {
+            officer.key == signed.key
+                && officer.status == AuthorityStatus::Active
+                && entry.status == AuthorityStatus::Active
+        })
 }
 
 /// Adds the caller's name to a text for the audit log, which otherwise names only the desk. The
@@ -203,6 +209,44 @@ mod tests {
             .map(|route| route.action());
         let differences = table::DESK.differences(routed);
         assert!(differences.is_empty(), "{differences:#?}");
+    }
+
+    #[test]
+    fn a_suspended_key_does_not_pass_for_its_officer() {
+        use bailiwick_envelope::SigningKey;
+        use bailiwick_envelope::ticket::TicketPriority;
+        use bailiwick_types::{Digest, Timestamp};
+
+        let sample = include_str!("../../../../config/register.toml");
+        let register = Register::parse(sample).expect("the sample");
+        let has_officers = |entry: &&AuthorityEntry| !entry.officers.is_empty();
+        let mut entry = register
+            .authorities()
+            .find(has_officers)
+            .expect("an entry")
+            .clone();
+        let unsigned = OrderTicket {
+            forum: entry.forum,
+            instrument: "order".parse().expect("a name"),
+            authority: entry.name.clone(),
+            officer: entry.officers[0].name.clone(),
+            order: Digest([1; 32]),
+            priority: TicketPriority::Routine,
+            signature: None,
+        };
+        let ticket = unsigned.sign(&SigningKey::from_bytes(&[9; 32]), Timestamp(1));
+        assert!(!has_signer(&entry, &ticket), "another key");
+        entry.officers[0].key = ticket.signature.as_ref().expect("signed").key;
+        let [active, suspended] = [AuthorityStatus::Active, AuthorityStatus::Suspended];
+        for (authority, officer, passes) in [
+            (active, active, true),
+            (active, suspended, false),
+            (suspended, active, false),
+        ] {
+            entry.status = authority;
+            entry.officers[0].status = officer;
+            assert_eq!(has_signer(&entry, &ticket), passes);
+        }
     }
 
     #[test]
