@@ -64,6 +64,8 @@ impl ActingEdge {
             .certificates
             .iter()
             .rev()
+            // Lasting keys take only phone numbers.
+            .filter(|certificate| !certificate.body().is_lasting())
             .find_map(|certificate| Some((certificate, certificate.period_at(now)?)))
             .context("no keys are certified for then")?;
         let shard = ShardId::home(home());
