@@ -377,10 +377,10 @@ mod tests {
     use tower::ServiceExt as _;
 
     use super::*;
-    use crate::access::{AccessRole, Table, table};
+    use crate::access::{AccessLog, AccessRole, Table, table};
 
     /// A test service that admits only the caller `ada`.
-    struct Guarded;
+    struct Guarded(AccessLog);
 
     impl Service for Guarded {
         const ACCESS: &'static Table = &table::DESK;
@@ -392,6 +392,10 @@ mod tests {
         ) -> Result<Vec<AccessRole>, Problem> {
             let is_ada = caller.id.as_str() == "ada";
             Ok(Vec::from_iter(is_ada.then_some(AccessRole::Program)))
+        }
+
+        fn access_log(&self) -> Option<&AccessLog> {
+            Some(&self.0)
         }
     }
 
@@ -415,7 +419,9 @@ mod tests {
             get(path, "readThing", "Read a thing.", read),
             post(path, "changeThing", "Change a thing.", change),
         ];
-        let router = router(routes, 8, Arc::new(Guarded));
+        let folder = tempfile::tempdir().expect("a folder");
+        let log = AccessLog::new(folder.path().join("log"));
+        let router = router(routes, 8, Arc::new(Guarded(log)));
         for (method, path, body, of_ada, of_ben) in [
             ("GET", "/v1/changes/FR", "", 200, 403),
             ("POST", "/v1/changes/FR", "{}", 200, 403),
