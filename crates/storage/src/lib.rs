@@ -37,7 +37,7 @@ pub use disk::{Disk, DiskFile, OsDisk};
 pub use record_store::{
     FileEntry, FileList, PinnedStore, RecordStore, RecordStoreOptions, StoreView, UNFINISHED,
 };
-pub use runs::{Access, Layout, is_segment_of, segment_owner};
+pub use runs::{Access, Layout, is_damage, is_segment_of, segment_owner};
 pub use simulated_disk::SimulatedDisk;
 pub use snapshot::{
     SnapshotError, SnapshotInfo, SnapshotReader, SnapshotReceiver, write_snapshot,

@@ -11,7 +11,7 @@ use std::io;
 use std::ops::Bound;
 
 use aws_lc_rs::digest::{Context, SHA256};
-use bailiwick_storage::StoreView;
+use bailiwick_storage::{StoreView, is_damage};
 use bailiwick_types::Digest;
 use bailiwick_types::store::{ReadStore, StoreError, Table};
 
@@ -89,6 +89,9 @@ fn put_row(page: &mut Vec<u8>, table: Table, key: &[u8], value: &[u8]) {
 
 /// Computes the content digest of `view`. `writes` counts the writes of the whole node. While that
 /// number grows, the work pauses so that clients are not slowed down.
+///
+/// A damaged file gives a random digest. The replica then differs from all others, so that it stops
+/// serving and can be rebuilt.
 pub(crate) async fn digest_contents(
     view: StoreView,
     writes: impl Fn() -> u64,
@@ -98,13 +101,19 @@ pub(crate) async fn digest_contents(
         let begun = Instant::now();
         let writes_before = writes();
         let (returned, is_more) = blocking(move || {
-            let is_more = reading.page().map_err(io::Error::other)?;
+            let is_more = reading.page();
             Ok((reading, is_more))
         })
         .await?;
         reading = returned;
-        if !is_more {
-            break;
+        match is_more {
+            Ok(true) => {}
+            Ok(false) => break,
+            Err(error) if is_damage(&error) => {
+                tracing::error!(%error, "a replica's content is damaged");
+                return Ok(Digest(rand::random()));
+            }
+            Err(error) => return Err(io::Error::other(error)),
         }
         if writes() != writes_before {
             tokio::time::sleep(begun.elapsed() * PAUSE).await;
@@ -117,7 +126,7 @@ pub(crate) async fn digest_contents(
 
 #[cfg(test)]
 mod tests {
-    use bailiwick_storage::{RecordStore, RecordStoreOptions, SimulatedDisk};
+    use bailiwick_storage::{Access, Layout, RecordStore, RecordStoreOptions, SimulatedDisk};
 
     use super::*;
 
@@ -143,5 +152,24 @@ mod tests {
             .expect("written");
         let digest = digest_contents(store.read(), || 0).await.expect("read");
         assert_eq!(digest.0, expected.finish().as_ref());
+    }
+
+    #[tokio::test]
+    async fn a_damaged_file_gives_a_digest_that_matches_no_other() {
+        let disk = SimulatedDisk::new(1);
+        let options = RecordStoreOptions::default();
+        let store = RecordStore::open(&disk.shared(), "records.redb", &options).expect("a store");
+        let layout = Layout::new(1, &[(1, Access::Ranges)]);
+        store.use_files(&layout).expect("committed");
+        store
+            .write_durably(|rows| rows.put(Table::new(1), b"key", &[7; 1000]))
+            .expect("written");
+        let digest = async || digest_contents(store.read(), || 0).await.expect("a digest");
+        let intact = digest().await;
+        assert_eq!(digest().await, intact);
+        assert!(disk.flip_bit("records.redb.00000001.rows", 500, 0));
+        let damaged = digest().await;
+        assert_ne!(damaged, intact);
+        assert_ne!(digest().await, damaged);
     }
 }

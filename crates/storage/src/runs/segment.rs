@@ -30,6 +30,8 @@ const MAGIC: &[u8; 8] = b"BWKROWS\n";
 /// The format version, which is that of the record store as a whole.
 const VERSION: u32 = 3;
 const HEADER_BYTES: usize = 16;
+/// The words of the error for a part of a file with a wrong checksum.
+const DAMAGED: &str = "is damaged at offset";
 /// A filter is loaded after one lookup for this many of its bytes. Until then, reading pages is
 /// cheaper.
 const FILTER_BYTES_PER_LOOKUP: u32 = 8192;
@@ -368,7 +370,13 @@ fn read(file: &dyn DiskFile, path: &str, extent: Extent) -> Result<Vec<u8>, Stor
 }
 
 pub(super) fn damaged(path: &str, extent: Extent) -> StoreError {
-    StoreError(format!("{path} is damaged at offset {}", extent.offset))
+    StoreError(format!("{path} {DAMAGED} {}", extent.offset))
+}
+
+/// Returns whether an error says that a segment file has other bytes than were written, as opposed
+/// to a failure to read it.
+pub fn is_damage(error: &StoreError) -> bool {
+    error.0.contains(DAMAGED)
 }
 
 pub(super) fn io_error(
