@@ -387,7 +387,9 @@ impl Host {
             if let Some(group) = group {
                 // Ignore the error: a task that panicked has stopped too.
                 let _ = group.raft.shutdown().await;
-                // A checkpoint or a merge could otherwise create files after the others are gone.
+                // A transfer, a checkpoint or a merge could otherwise create files after the others
+                // are gone.
+                drop(group.machine.incoming().begin().await);
                 let store = group.machine.store().clone();
                 let abandoned = blocking(move || {
                     store.abandon();

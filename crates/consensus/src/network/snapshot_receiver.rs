@@ -46,6 +46,8 @@ impl Host {
             ));
         }
         let mut turn = machine.incoming().begin().await;
+        // The group may have been removed during the wait.
+        self.addressed_to(from, to)?;
         let number = turn.number;
         let rows = machine.path(&format!("{ROWS_PREFIX}{from}.snapshot"));
         let receive = async {

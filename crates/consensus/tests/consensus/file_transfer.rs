@@ -101,3 +101,14 @@ async fn the_files_of_an_abandoned_transfer_are_removed() {
     })
     .await;
 }
+
+/// Nothing would ever remove files that arrive after their group is gone.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn removing_a_group_ends_its_transfer() {
+    let (cluster, leader) = stalled(quick().keep_for_absent).await;
+    cluster.host(RECEIVER).remove_group(GROUP).await.unwrap();
+    let link = &cluster.links[&(leader, RECEIVER)];
+    link.room.store(2 * STORE_BYTES, Ordering::SeqCst);
+    tokio::time::sleep(Duration::from_millis(500)).await;
+    assert_eq!(bytes_in(&cluster, RECEIVER, |_| true), 0);
+}
