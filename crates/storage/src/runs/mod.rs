@@ -36,6 +36,9 @@ pub(crate) use segment::{Description, Segment, check_file};
 pub use segment::{is_damage, segment_owner};
 pub(crate) use writer::{RunWriter, Target};
 
+/// The number of runs whose filters a lookup asks at once.
+const PROBED_TOGETHER: usize = 8;
+
 /// One or more segments whose keys ascend without overlapping. Lists of runs are ordered oldest
 /// first.
 pub(crate) type Run = Arc<[Arc<Segment>]>;
@@ -47,16 +50,24 @@ pub(crate) fn get(runs: &[Run], key: &[u8]) -> Result<Option<Option<Vec<u8>>>, S
         return Ok(None);
     }
     let hash = KeyHash::of(key);
-    for run in runs.iter().rev() {
-        let at = run.partition_point(|segment| compare(segment.last(), key).is_lt());
-        if let Some(segment) = run.get(at)
-            && compare(segment.first(), key).is_le()
-            && let Some(found) = segment.get(key, hash)?
-        {
-            return Ok(Some(found));
+    for runs in runs.rchunks(PROBED_TOGETHER) {
+        let mut candidates: [Option<&Segment>; PROBED_TOGETHER] =
+            std::array::from_fn(|at| segment_for(runs.get(at)?, key));
+        Segment::rule_out(&mut candidates, hash);
+        for segment in candidates.into_iter().rev().flatten() {
+            if let Some(found) = segment.get(key, hash)? {
+                return Ok(Some(found));
+            }
         }
     }
     Ok(None)
+}
+
+/// Returns the run's only segment that can have a key.
+fn segment_for<'run>(run: &'run [Arc<Segment>], key: &[u8]) -> Option<&'run Segment> {
+    let at = run.partition_point(|segment| compare(segment.last(), key).is_lt());
+    let segment: &Segment = run.get(at)?;
+    compare(segment.first(), key).is_le().then_some(segment)
 }
 
 /// Returns each run's rows from the start of a key range, newest run first. The rows may go on

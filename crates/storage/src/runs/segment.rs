@@ -180,6 +180,23 @@ impl Segment {
         Ok(found.map(|(_, value)| value.map(<[u8]>::to_vec)))
     }
 
+    /// Removes those segments whose filters are in memory and lack a hash. Each filter costs a miss
+    /// of the processor's cache. All locks are taken first, so that these misses overlap.
+    pub(super) fn rule_out<const N: usize>(segments: &mut [Option<&Self>; N], hash: KeyHash) {
+        let listed = *segments;
+        let filters = listed.map(|segment| {
+            let segment = segment.filter(|segment| segment.description.filter.is_some())?;
+            segment.idle.store(0, Ordering::Relaxed);
+            segment.filter.try_read().ok()
+        });
+        for (segment, guard) in segments.iter_mut().zip(&filters) {
+            let filter = guard.as_deref().and_then(Option::as_ref);
+            if filter.is_some_and(|filter| !filter.may_have(hash)) {
+                *segment = None;
+            }
+        }
+    }
+
     /// Returns whether the segment may have a key with this hash.
     pub(super) fn may_have(&self, hash: KeyHash) -> Result<bool, StoreError> {
         let Some(extent) = self.description.filter else {
