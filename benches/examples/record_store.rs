@@ -19,9 +19,6 @@ use bailiwick_types::GroupId;
 use bailiwick_types::store::{ReadStore, StoreError, Table, WriteStore};
 use rustix::time::{ClockId, clock_gettime};
 
-#[global_allocator]
-static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
-
 const RECORDS: Table = Table::of_period(24, 1);
 const SUBJECTS: Table = Table::of_period(25, 1);
 const IDS: Table = Table::of_period(26, 1);

@@ -31,9 +31,6 @@ use crate::jobs::{Comparison, Job};
 use crate::postgres::Postgres;
 use crate::system::System;
 
-#[global_allocator]
-static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
-
 /// Compares how fast Bailiwick, PostgreSQL and etcd store records on this machine.
 #[derive(Parser)]
 struct Options {
