@@ -11,12 +11,13 @@ use std::path::Path;
 use std::process::ExitCode;
 
 use bailiwick_cli::commands::service::check_exit;
-use bailiwick_cli::dev::layout::JURISDICTIONS;
 use bailiwick_cli::failure::Failure;
 use bailiwick_cli::runtime::{block_on, shutdown_token};
 use bailiwick_node::approver::ApproverOptions;
 use bailiwick_node::config::{ApproverConfig, EdgeConfig, VaultConfig};
 use bailiwick_node::vault::VaultOptions;
+
+use crate::cluster::jurisdiction;
 
 /// The number of vaults that take part. They are the first in the layout, and share one region.
 pub const NODES: usize = 3;
@@ -63,7 +64,7 @@ fn serve(verb: &str, path: &Path) -> Result<(), Failure> {
         "approver" => {
             let mut config = ApproverConfig::load(path).map_err(|error| unfit(&error))?;
             config.seeds.truncate(NODES);
-            config.jurisdictions.truncate(1);
+            config.jurisdictions = vec![jurisdiction()];
             let options = ApproverOptions::default();
             block_on(async {
                 let served = bailiwick_node::approver::run(config, options, shutdown_token(true));
@@ -75,7 +76,8 @@ fn serve(verb: &str, path: &Path) -> Result<(), Failure> {
             config.seeds.truncate(NODES);
             config
                 .pseudonym_keys
-                .retain(|code, _| code.as_str() == JURISDICTIONS[0].0);
+                .retain(|code, _| *code == jurisdiction());
+            config.unknown = jurisdiction();
             block_on(async {
                 check_exit(
                     "edge",
