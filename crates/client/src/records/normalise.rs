@@ -333,13 +333,11 @@ pub fn parse_record_id(text: &str) -> Result<RecordId, FieldError> {
 /// Formats a record id as the UUID text that [`parse_record_id`] accepts.
 pub fn format_record_id(id: &RecordId) -> String {
     const DIGITS: &[u8; 16] = b"0123456789abcdef";
-    let mut text = String::with_capacity(36);
-    for (at, byte) in id.0.into_iter().enumerate() {
-        if matches!(at, 4 | 6 | 8 | 10) {
-            text.push('-');
-        }
-        text.push(char::from(DIGITS[usize::from(byte >> 4)]));
-        text.push(char::from(DIGITS[usize::from(byte & 0xf)]));
+    const PLACES: [usize; 16] = [0, 2, 4, 6, 9, 11, 14, 16, 19, 21, 24, 26, 28, 30, 32, 34];
+    let mut text = vec![b'-'; 36];
+    for (at, byte) in PLACES.into_iter().zip(id.0) {
+        text[at] = DIGITS[usize::from(byte >> 4)];
+        text[at + 1] = DIGITS[usize::from(byte & 0xf)];
     }
-    text
+    String::from_utf8(text).expect("digits and hyphens are ASCII")
 }

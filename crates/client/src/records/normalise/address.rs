@@ -171,12 +171,11 @@ fn embedded_ipv4(address: Ipv6Addr) -> Option<Ipv4Addr> {
 /// Only a text with `::` and without brackets can be ambiguous in this way.
 fn may_end_in_port(text: &str) -> Option<u16> {
     let (address, last) = text.rsplit_once(':')?;
+    let port = port_of(last).filter(|_| last.len() == 4)?;
     let is_subscribers =
         |address| matches!(special_v6(address), None | Some((Code::Documentation, _)));
     let is_both = address.parse().is_ok_and(is_subscribers) && text.parse::<Ipv6Addr>().is_ok();
-    (is_both && last.len() == 4)
-        .then(|| port_of(last))
-        .flatten()
+    is_both.then_some(port)
 }
 
 fn ambiguous(field: &str) -> FieldError {
