@@ -109,6 +109,7 @@ async fn removing_a_group_ends_its_transfer() {
     cluster.host(RECEIVER).remove_group(GROUP).await.unwrap();
     let link = &cluster.links[&(leader, RECEIVER)];
     link.room.store(2 * STORE_BYTES, Ordering::SeqCst);
+    cluster.block(RECEIVER, false);
     tokio::time::sleep(Duration::from_millis(500)).await;
     assert_eq!(bytes_in(&cluster, RECEIVER, |_| true), 0);
 }
