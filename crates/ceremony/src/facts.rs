@@ -1,8 +1,8 @@
 //! The facts on which both organisations must agree. One list gives both the changes that an
 //! organisation is shown and the digest that it compares, so the digest covers no hidden change.
 //!
-//! Versions, revocation lists, renewed certificates, backends and auditors are left out. They change
-//! no trust file, so they need no acceptance.
+//! Versions, the content of revocation lists, renewed certificates, backends and auditors are left out.
+//! They change no trust file, so they need no acceptance.
 
 use std::collections::BTreeSet;
 
@@ -47,6 +47,11 @@ impl Roster {
                 &(needed, size),
             ),
         ];
+        // A roster gets its first list when it is first signed.
+        if self.version > 0 && self.revocations.is_none() {
+            let text = "no revocation list, so neither organisation can revoke a certificate";
+            facts.push(fact("no list", text.to_owned(), &()));
+        }
         facts.extend(self.jurisdictions.iter().map(|served| {
             let regions: Vec<&str> = served.regions.iter().map(|one| one.as_str()).collect();
             let text = format!(
@@ -122,7 +127,13 @@ impl Roster {
         };
         let before = earlier.map(Self::facts).unwrap_or_default();
         let after = self.facts();
-        [only_in('-', &before, &after), only_in('+', &after, &before)].concat()
+        let changes = [only_in('-', &before, &after), only_in('+', &after, &before)].concat();
+        // The order matters too. For example, objections are sealed to the first desk.
+        let is_same = (before.iter().map(|one| one.digest)).eq(after.iter().map(|one| one.digest));
+        if changes.is_empty() && !is_same {
+            return vec!["+ a new order of the same entries".to_owned()];
+        }
+        changes
     }
 }
 

@@ -380,6 +380,26 @@ fn a_roster_cannot_claim_the_other_organisations_roles_or_names() {
 }
 
 #[test]
+fn dropping_the_list_or_changing_the_order_needs_an_acceptance() {
+    let (provider, counsel) = both();
+    let digest = provider.organisation.rosters().unwrap().digest();
+    for (roster, change) in [
+        (
+            counsel.forge(|it| it.revocations = None),
+            "+ no revocation list, so neither organisation can revoke a certificate",
+        ),
+        (
+            counsel.forge(|it| it.members.swap(0, 1)),
+            "+ a new order of the same entries",
+        ),
+    ] {
+        let proposal = provider.organisation.examine(&roster).unwrap();
+        assert_eq!(proposal.changes, [change]);
+        assert_ne!(proposal.digest, digest);
+    }
+}
+
+#[test]
 fn removal_revokes_every_certificate_and_keeps_old_records_readable() {
     let (mut provider, _) = both();
     provider.admit(vec![
