@@ -19,6 +19,12 @@ use zeroize::Zeroizing;
 
 use crate::error::{CeremonyError, require};
 
+/// The maximum size of an organisation's certificate authorities as PEM, in bytes.
+const AUTHORITIES_BYTES: usize = 64 << 10;
+/// The maximum size of its revocation lists as PEM, in bytes. Services must be able to load the lists
+/// of both organisations from one file.
+const LISTS_BYTES: usize = 1 << 20;
+
 /// A certificate authority with its private key.
 pub struct Authority {
     issuer: Issuer<'static, KeyPair>,
@@ -170,7 +176,7 @@ pub(crate) fn check_request(request: &str) -> Result<(), CeremonyError> {
 /// # Errors
 /// Fails if the text has no certificate, or has anything else, such as a private key.
 pub(crate) fn subjects(authorities: &str) -> Result<Vec<Vec<u8>>, CeremonyError> {
-    blocks(authorities, "CERTIFICATE")?
+    blocks(authorities, "CERTIFICATE", AUTHORITIES_BYTES)?
         .iter()
         .map(|block| {
             let certificate = block.parse_x509().map_err(unreadable)?;
@@ -182,8 +188,8 @@ pub(crate) fn subjects(authorities: &str) -> Result<Vec<Vec<u8>>, CeremonyError>
 /// Checks that each revocation list is signed by one of the authorities. A list under the other
 /// organisation's name could otherwise lock that organisation out.
 pub(crate) fn check_lists(lists: &str, authorities: &str) -> Result<(), CeremonyError> {
-    let authorities = blocks(authorities, "CERTIFICATE")?;
-    for block in blocks(lists, "X509 CRL")? {
+    let authorities = blocks(authorities, "CERTIFICATE", AUTHORITIES_BYTES)?;
+    for block in blocks(lists, "X509 CRL", LISTS_BYTES)? {
         let (_, list) = CertificateRevocationList::from_der(&block.contents).map_err(unreadable)?;
         let is_own = authorities.iter().any(|block| {
             block.parse_x509().is_ok_and(|authority| {
@@ -200,16 +206,30 @@ pub(crate) fn check_lists(lists: &str, authorities: &str) -> Result<(), Ceremony
 }
 
 /// Parses a PEM text whose blocks must all have the given label.
-fn blocks(text: &str, label: &str) -> Result<Vec<Pem>, CeremonyError> {
+///
+/// # Security
+/// Services read the same text with another parser, which also ends a line at a lone carriage return.
+/// The text must be plain enough that both parsers find the same blocks.
+fn blocks(text: &str, label: &str, most_bytes: usize) -> Result<Vec<Pem>, CeremonyError> {
     /// The most certificates or lists that one organisation needs, with room for a changeover.
     const MOST: usize = 16;
+    require!(
+        text.len() <= most_bytes,
+        "the PEM blocks of the type {label} have more than {most_bytes} bytes"
+    );
     let blocks: Vec<Pem> = Pem::iter_from_buffer(text.as_bytes())
         .take(MOST + 1)
         .collect::<Result<_, _>>()
         .map_err(unreadable)?;
-    let expected = format!("-----BEGIN {label}-----");
+    let begin = format!("-----BEGIN {label}-----");
+    let end = format!("-----END {label}-----");
+    let is_plain = (text.lines().map(str::trim_end)).all(|line| {
+        !line.contains('\r') && (line == begin || line == end || !line.contains("-----"))
+    });
     require!(
-        (1..=MOST).contains(&blocks.len()) && text.matches(&expected).count() == blocks.len(),
+        is_plain
+            && (1..=MOST).contains(&blocks.len())
+            && text.matches(&begin).count() == blocks.len(),
         "expected 1 to {MOST} PEM blocks of the type {label}, and no others"
     );
     Ok(blocks)

@@ -400,6 +400,36 @@ fn dropping_the_list_or_changing_the_order_needs_an_acceptance() {
 }
 
 #[test]
+fn a_roster_cannot_hide_a_list_or_an_authority_from_its_checks() {
+    let (mut provider, counsel) = both();
+    let ours = provider.bundle().own;
+    // The checks would see only the second block, and services would read only the first.
+    let hide = |hidden: &str, shown: &str, label: &str| {
+        let hidden = hidden.replace('\n', "\r");
+        format!("#\r{hidden}\n{}", shown.replace(label, "OTHER"))
+    };
+    let theirs = counsel.organisation.roster();
+    let own_list = theirs.revocations.as_deref().unwrap();
+    let list = hide(ours.revocations.as_deref().unwrap(), own_list, "X509 CRL");
+    let authority = hide(&ours.authority, &theirs.authority, "CERTIFICATE");
+    let padded = "#\n".repeat(1 << 19) + own_list;
+    for (roster, reason) in [
+        (counsel.forge(|it| it.revocations = Some(list)), "no others"),
+        (counsel.forge(|it| it.authority = authority), "no others"),
+        (
+            counsel.forge(|it| it.revocations = Some(padded)),
+            "more than 1048576 bytes",
+        ),
+    ] {
+        let refused = provider.refusal(&roster);
+        assert!(refused.contains(reason), "{refused}");
+    }
+    let commented = format!("# Our list\n{own_list}").replace('\n', "\r\n");
+    let roster = counsel.forge(|it| it.revocations = Some(commented));
+    assert!(provider.organisation.examine(&roster).is_ok());
+}
+
+#[test]
 fn removal_revokes_every_certificate_and_keeps_old_records_readable() {
     let (mut provider, _) = both();
     provider.admit(vec![
