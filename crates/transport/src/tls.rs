@@ -39,6 +39,7 @@ use crate::revocations::{Authority, List, RevocationList, newest_first, newest_o
 use crate::verifier::{ByRole, PeerVerifier, ServerChain, ServerVerifier};
 
 pub(crate) use lists::Editions;
+pub use lists::check_loadable;
 
 /// The ALPN protocol name of this crate's framed protocol.
 pub const ALPN_FRAMES: &[u8] = b"bailiwick/1";

@@ -15,6 +15,7 @@ use rustls::pki_types::CertificateDer;
 use rustls::pki_types::pem::PemObject;
 
 use super::*;
+use crate::org::folder::OrgFolder;
 use crate::org::{self, OrgOptions};
 
 #[derive(Parser)]
@@ -201,4 +202,44 @@ fn a_host_changes_its_tls_key_without_a_restart() {
     run("node join @p/p.bundle --dir @v1");
     assert_eq!(old_key + &read("v1/tls/key.pem"), both_keys);
     tls.reload().unwrap();
+}
+
+#[test]
+fn a_list_that_services_cannot_load_reaches_no_bundle() {
+    let folder = tempfile::tempdir().unwrap();
+    let root = folder.path();
+    set_up(root);
+    let read = |file: &str| std::fs::read_to_string(root.join(file)).unwrap();
+    let write = |file: &str, text: &str| std::fs::write(root.join(file), text).unwrap();
+
+    // Counsel uses its authority as an issuer of its own, and gives a list too long a number.
+    let key = rcgen::KeyPair::from_pem(&read("c/private/authority.key")).unwrap();
+    let issuer = rcgen::Issuer::from_ca_cert_pem(&read("c/authority.pem"), key).unwrap();
+    let list = rcgen::CertificateRevocationListParams {
+        this_update: rcgen::date_time_ymd(2020, 1, 1),
+        next_update: rcgen::date_time_ymd(2040, 1, 1),
+        crl_number: rcgen::SerialNumber::from_slice(&[1; 21]),
+        issuing_distribution_point: None,
+        revoked_certs: Vec::new(),
+        key_identifier_method: rcgen::KeyIdMethod::Sha256,
+    };
+    let list = list.signed_by(&issuer).unwrap().pem().unwrap();
+    write("c/revocations.pem", &list);
+    let state = read("c/state.toml").replace("has_own_issuer = false", "has_own_issuer = true");
+    write("c/state.toml", &state);
+    std::fs::remove_file(root.join("c/private/authority.key")).unwrap();
+
+    // Its own command would refuse the list, so the roster is signed without that command.
+    let mut counsel = OrgFolder::open(&root.join("c")).unwrap();
+    let now = bailiwick_client::now();
+    let published = (counsel.organisation).publish(&counsel.own, now, &mut rand::rng());
+    write("c/c.roster", &published.unwrap().roster);
+    drop(counsel);
+
+    let bundle = read("p/p.bundle");
+    for line in ["org renew --dir @c", "org trust @c/c.roster --yes --dir @p"] {
+        let why = command(root, line).unwrap_err().why;
+        assert!(why.contains("services cannot load"), "{why}");
+    }
+    assert_eq!(read("p/p.bundle"), bundle);
 }

@@ -26,6 +26,7 @@ use bailiwick_service::failure::{Failure, FailureKind, ForFile, WithRemedy};
 use bailiwick_service::files::{self, read_secret, read_signing_key, write_secret};
 use bailiwick_service::signed_trust;
 use bailiwick_threshold::DecapsulationKey;
+use bailiwick_transport::tls::check_loadable;
 
 use crate::output::Output;
 
@@ -143,7 +144,8 @@ impl OrgFolder {
             .for_file(&path)
     }
 
-    /// Signs the next roster and bundle, and checks that approvers would accept the trust file.
+    /// Signs the next roster and bundle, and checks that services would accept the trust file, the
+    /// certificate authorities and the revocation lists.
     ///
     /// # Errors
     /// Fails if the roster or the organisation's own files break a rule.
@@ -156,6 +158,16 @@ impl OrgFolder {
             .organisation
             .publish(&self.own, bailiwick_client::now(), &mut rand::rng())
             .map_err(refusal(what))?;
+        for roster in std::iter::once(self.organisation.roster()).chain(self.organisation.peer()) {
+            check_loadable(&roster.authority, roster.revocations.as_deref()).map_err(|reason| {
+                let name = &roster.organisation;
+                Failure::refused(
+                    what,
+                    format!("services cannot load the authority or the list of {name}: {reason}"),
+                    "that organisation must correct the files of its issuer",
+                )
+            })?;
+        }
         let key = &self.organisation.keys().signing;
         let mut signed = Signed {
             roster: published.roster,

@@ -11,6 +11,10 @@ use std::path::Path;
 use std::sync::Arc;
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
+use rustls::RootCertStore;
+use rustls::pki_types::pem::PemObject;
+use rustls::pki_types::{CertificateDer, CertificateRevocationListDer};
+use rustls::server::WebPkiClientVerifier;
 
 use super::{Loaded, Material, TlsIdentity, now, provider};
 use crate::duplex::lock;
@@ -110,6 +114,31 @@ impl TlsIdentity {
         tracing::info!(%issuer, %ends, "received a newer revocation list");
         Ok(())
     }
+}
+
+/// Checks that a process could load these certificate authorities and revocation lists, both as PEM.
+///
+/// # Errors
+/// Returns the reason why it could not.
+pub fn check_loadable(authorities: &str, lists: Option<&str>) -> Result<(), String> {
+    let mut roots = RootCertStore::empty();
+    for authority in CertificateDer::pem_slice_iter(authorities.as_bytes()) {
+        let authority = authority.map_err(|error| error.to_string())?;
+        roots.add(authority).map_err(|error| error.to_string())?;
+    }
+    let mut parsed = Vec::new();
+    for list in CertificateRevocationListDer::pem_slice_iter(lists.unwrap_or_default().as_bytes()) {
+        let list = list.ok().and_then(List::parse);
+        parsed.push(
+            list.ok_or("a list is malformed, or has no expiry time")?
+                .encoded,
+        );
+    }
+    WebPkiClientVerifier::builder_with_provider(Arc::new(roots), Arc::new(provider()))
+        .with_crls(parsed)
+        .build()
+        .map(drop)
+        .map_err(|error| error.to_string())
 }
 
 /// Reads the lists that were kept before a restart. If the file is damaged, peers send them again.
