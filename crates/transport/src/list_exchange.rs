@@ -38,9 +38,11 @@ use crate::tls::{Editions, TlsIdentity, no_server_name};
 
 /// The ALPN protocol name of the exchange.
 pub(crate) const ALPN_LISTS: &[u8] = b"bailiwick-lists/1";
-/// The maximum size of a message. At about 40 bytes for each entry, the lists in one message can
-/// revoke 25,000 certificates.
+/// The maximum size of a message.
 const MESSAGE_BYTES: usize = 1 << 20;
+/// The maximum size of the lists in a message, which leaves room for the editions. At about 40 bytes
+/// for each entry, they can revoke 20,000 certificates.
+const LISTS_BYTES: usize = MESSAGE_BYTES - (128 << 10);
 /// The maximum number of lists that are taken from one message, which bounds the number of
 /// signatures that a peer can have checked.
 const MESSAGE_LISTS: usize = 64;
@@ -157,15 +159,28 @@ async fn answer(stream: &mut TlsStream<TcpStream>, tls: &Arc<TlsIdentity>) -> io
 
 /// Returns the kept lists that are newer than the peer's, for the authorities that it trusts.
 fn newer(tls: &TlsIdentity, theirs: &Editions) -> Lists {
-    tls.kept_lists()
+    let lists = tls
+        .kept_lists()
         .into_iter()
         .filter(|list| {
             theirs
                 .get(&list.issuer)
                 .is_some_and(|edition| *edition < list.edition)
         })
-        .map(|list| list.encoded.to_vec())
-        .collect()
+        .map(|list| list.encoded.to_vec());
+    fitting(lists.collect())
+}
+
+/// Returns as many lists as fit into a message, the smallest first. One authority's oversized list
+/// therefore cannot hold up the lists of the others.
+fn fitting(mut lists: Lists) -> Lists {
+    lists.sort_by_key(Vec::len);
+    let mut bytes = 0;
+    lists.retain(|list| {
+        bytes += list.len();
+        bytes <= LISTS_BYTES
+    });
+    lists
 }
 
 async fn adopt(tls: &Arc<TlsIdentity>, lists: Lists, peer: &Identity) -> io::Result<()> {
@@ -206,4 +221,19 @@ fn check_length(length: usize) -> io::Result<usize> {
         return Err(io::Error::other(reason));
     }
     Ok(length)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_oversized_list_does_not_hold_up_the_others() {
+        let small = vec![1; 500];
+        for size in [LISTS_BYTES, MESSAGE_BYTES] {
+            let sent = fitting(vec![vec![0; size], small.clone()]);
+            assert_eq!(sent, std::slice::from_ref(&small));
+        }
+        assert_eq!(fitting(vec![vec![0; LISTS_BYTES]]).len(), 1);
+    }
 }
