@@ -297,7 +297,13 @@ pub fn read_document(path: &Path) -> anyhow::Result<String> {
     Ok(text)
 }
 
+/// Creates a folder of the unpacked bundle. A link is refused, because the service could use it to
+/// make root's commands write and delete files elsewhere.
 fn create_folder(path: &Path) -> std::io::Result<()> {
+    if path.is_symlink() {
+        let reason = format!("{} is a symbolic link", path.display());
+        return Err(std::io::Error::other(reason));
+    }
     let mut builder = std::fs::DirBuilder::new();
     builder.recursive(true).mode(0o700).create(path)?;
     files::give_to_folder_owner(path)

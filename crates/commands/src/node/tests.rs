@@ -243,3 +243,14 @@ fn a_list_that_services_cannot_load_reaches_no_bundle() {
     }
     assert_eq!(read("p/p.bundle"), bundle);
 }
+
+#[test]
+fn a_bundle_is_not_unpacked_through_a_link() {
+    let folder = tempfile::tempdir().unwrap();
+    let root = folder.path();
+    set_up(root);
+    std::fs::create_dir(root.join("v1/bundle")).unwrap();
+    std::os::unix::fs::symlink(root.join("c"), root.join("v1/bundle/keys")).unwrap();
+    assert!(command(root, "node join @p/p.bundle --yes --dir @v1").is_err());
+    assert!(root.join("c/state.toml").exists());
+}

@@ -3,8 +3,10 @@
 
 use std::fs::{File, OpenOptions};
 use std::io::{self, Write};
-use std::os::unix::fs::{DirBuilderExt, MetadataExt, OpenOptionsExt, chown};
+use std::os::unix::fs::{DirBuilderExt, MetadataExt, OpenOptionsExt, lchown};
 use std::path::{Path, PathBuf};
+
+use rustix::fs::OFlags;
 
 pub use super::key_files::{
     CardError, KeyFileError, PSEUDONYM_VERSION, read_pseudonym_key, read_recipient, read_secret,
@@ -24,7 +26,8 @@ pub fn create_private_folder(path: &Path) -> io::Result<()> {
 }
 
 /// Gives a file or folder that root has created to the owner of the folder that contains it, so
-/// that the service whose folder it is can still use it. Does nothing for other users.
+/// that the service whose folder it is can still use it. Does nothing for other users. A symbolic
+/// link is not followed, because the service may have made it.
 ///
 /// # Errors
 /// Returns the operating system's error.
@@ -34,10 +37,10 @@ pub fn give_to_folder_owner(path: &Path) -> io::Result<()> {
     }
     let parent = path.parent().filter(|path| !path.as_os_str().is_empty());
     let folder = std::fs::metadata(parent.unwrap_or(Path::new(".")))?;
-    if folder.uid() == std::fs::metadata(path)?.uid() {
+    if folder.uid() == std::fs::symlink_metadata(path)?.uid() {
         return Ok(());
     }
-    chown(path, Some(folder.uid()), Some(folder.gid()))
+    lchown(path, Some(folder.uid()), Some(folder.gid()))
 }
 
 /// Converts a "not found" error into `None`, for a file or folder that need not exist.
@@ -85,6 +88,8 @@ pub fn place(path: &Path, content: &[u8]) -> io::Result<()> {
         .create(true)
         .truncate(true)
         .mode(0o600)
+        // Root also writes into folders in which a service could have left a link.
+        .custom_flags(OFlags::NOFOLLOW.bits().cast_signed())
         .open(&beside)?;
     file.write_all(content)?;
     file.sync_all()?;
@@ -121,5 +126,15 @@ mod tests {
         replace(&path, b"one").expect("written");
         replace(&path, b"two").expect("written");
         assert_eq!(std::fs::read(&path).expect("read"), b"two");
+    }
+
+    #[test]
+    fn a_link_in_place_of_the_temporary_file_is_not_followed() {
+        let folder = tempfile::tempdir().expect("a folder");
+        let other = folder.path().join("other");
+        std::fs::write(&other, b"kept").expect("written");
+        std::os::unix::fs::symlink(&other, folder.path().join("mark.new")).expect("linked");
+        assert!(replace(&folder.path().join("mark"), b"one").is_err());
+        assert_eq!(std::fs::read(&other).expect("read"), b"kept");
     }
 }
