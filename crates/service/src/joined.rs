@@ -280,21 +280,21 @@ pub fn complete(text: &str, base: &Path) -> anyhow::Result<String> {
 /// Reads a card, a roster, a bundle or another text of the set-up.
 ///
 /// # Errors
-/// Fails if the file cannot be read, is too large, or is not UTF-8.
+/// Fails if the file cannot be read, is too large, or is neither UTF-8 nor UTF-16.
 pub fn read_document(path: &Path) -> anyhow::Result<String> {
-    let mut text = String::new();
+    let mut bytes = Vec::new();
     File::open(path)
-        .and_then(|file| {
-            file.take(DOCUMENT_BYTES as u64 + 1)
-                .read_to_string(&mut text)
-        })
+        .and_then(|file| file.take(DOCUMENT_BYTES as u64 + 1).read_to_end(&mut bytes))
         .with_context(|| format!("cannot read {}", path.display()))?;
     anyhow::ensure!(
-        text.len() <= DOCUMENT_BYTES,
+        bytes.len() <= DOCUMENT_BYTES,
         "{} is larger than {DOCUMENT_BYTES} bytes",
         path.display()
     );
-    Ok(text)
+    // Windows saves text as UTF-16 with a byte order mark.
+    let (text, _, has_errors) = encoding_rs::UTF_8.decode(&bytes);
+    anyhow::ensure!(!has_errors, "{} is not a text file", path.display());
+    Ok(text.into_owned())
 }
 
 /// Creates a folder of the unpacked bundle. A link is refused, because the service could use it to
@@ -320,4 +320,20 @@ fn write(path: &Path, content: &str) -> std::io::Result<()> {
     files::give_to_folder_owner(&next)?;
     std::fs::rename(&next, path)?;
     files::sync_parent(path)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_document_that_windows_saved_as_utf_16_is_read() {
+        let file = tempfile::NamedTempFile::new().expect("a file");
+        let units = "\u{feff}# Zoë\r\n".encode_utf16();
+        std::fs::write(&file, units.flat_map(u16::to_le_bytes).collect::<Vec<_>>())
+            .expect("written");
+        assert_eq!(read_document(file.path()).expect("read"), "# Zoë\r\n");
+        std::fs::write(&file, b"\xff\x00").expect("written");
+        assert!(read_document(file.path()).is_err());
+    }
 }

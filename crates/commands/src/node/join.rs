@@ -60,7 +60,7 @@ pub(super) fn run(options: &JoinOptions, output: Output) -> Result<(), Failure> 
     let bundle = Bundle::verify(&text, joined.node.organisation).map_err(refusal(&what))?;
     let member = (bundle.member(&joined.node.name, joined.node.identity)).or_refused(
         &what,
-        "have your organisation admit your card, and send you its new bundle",
+        "use your own organisation's bundle; if it is, have your card admitted and ask for the new bundle",
     )?;
     if joined.node.organisation.is_none() || options.code.is_some() {
         compare(&bundle, options, &what)?;
