@@ -113,7 +113,7 @@ pub enum DisputeError {
     #[error("the member revealed a false key")]
     FalseKey,
     /// The member's own copy of the log does not have the other member's release.
-    #[error("the release of {} {} is not in this member's copy of the cosigned log", .0.role, .0.slot)]
+    #[error("the release of {} {} is not in this member's copy of the log", .0.role, .0.slot)]
     OtherNotLogged(Seat),
     /// The request was recalled, or the jurisdiction is frozen.
     #[error("the request was recalled, or the jurisdiction is frozen")]
@@ -281,8 +281,9 @@ impl VerifiedDispute<'_> {
         })
     }
 
-    /// Checks that the member's copy of the log has both members' releases under a cosigned
-    /// checkpoint, and has no freeze or recall that forbids handing out a key.
+    /// Checks that the member's copy of the log has its own release under a cosigned checkpoint,
+    /// has the other member's release, and has no freeze or recall. The other release may be later
+    /// than the last cosigned checkpoint that this member had to wait for.
     fn check_log(
         &self,
         follower: &LogFollower,
@@ -294,21 +295,22 @@ impl VerifiedDispute<'_> {
             .request(selection.request)
             .ok_or(DisputeError::NotLogged)?;
         let cosigned = follower.agreed().map_or(0, |(size, _)| size);
-        let has_released = |seat, member: &IdentityKey| {
+        let has_released = |seat, member: &IdentityKey, before: u64| {
             history.releases_of(seat).any(|release| {
-                release.place.index < cosigned
+                release.place.index < before
                     && release.intent.selection == selection.id()
                     && release.intent.verify(member).is_ok()
             })
         };
-        if !has_released(own, &identity) {
+        if !has_released(own, &identity, cosigned) {
             return Err(DisputeError::NotLogged);
         }
         for answer in &self.dispute.answers {
             let seat = seat_of(answer);
             let mut members = self.certificate.speakers(seat.role, seat.slot);
-            if !members.any(|member| answer.verify(&member).is_ok() && has_released(seat, &member))
-            {
+            if !members.any(|member| {
+                answer.verify(&member).is_ok() && has_released(seat, &member, u64::MAX)
+            }) {
                 return Err(DisputeError::OtherNotLogged(seat));
             }
         }
@@ -351,7 +353,7 @@ impl MemberKeys {
     ///
     /// # Errors
     /// Returns [`DisputeError`] unless the dispute is genuine, this member gave one of the two
-    /// answers and that answer is correct, its own log has both releases under a cosigned
+    /// answers and that answer is correct, its own log has both releases, its own under a cosigned
     /// checkpoint, and it has seen no recall or freeze.
     ///
     /// # Security
