@@ -71,9 +71,9 @@ pub(crate) const NOWHERE: Text = [
     "Es wurden keine Datensätze gefunden. Prüfen Sie die Konto-ID, bevor Sie unterschreiben.",
 ];
 pub(crate) const DONE: Text = [
-    "The erasure is complete",
-    "L'effacement est terminé",
-    "Die Löschung ist abgeschlossen",
+    "The request is processed",
+    "La demande est traitée",
+    "Der Antrag ist bearbeitet",
 ];
 pub(crate) const DONE_HINT: Text = [
     "Download the letter now, and print this page for your file. Neither is kept.",

@@ -75,3 +75,4 @@ pub(crate) const DOWNLOAD_HINT: Text = [
     "Le fichier ZIP contient la page web à publier, les tableaux et les preuves.",
     "Die ZIP-Datei enthält die Webseite zur Veröffentlichung, die Tabellen und die Nachweise.",
 ];
+pub(crate) const NOT_COUNTED: Text = ["Not counted yet", "Pas encore compté", "Noch nicht gezählt"];

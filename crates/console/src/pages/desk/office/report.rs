@@ -9,7 +9,7 @@ use bailiwick_types::Quarter;
 
 use super::erasure::listed;
 use super::sheet::{Form, Link, NO_HINT, Part, Row, Sheet, Typed, attachment, link};
-use crate::pages::case::facts::fact;
+use crate::pages::case::facts::{Value, fact};
 use crate::trouble::Trouble;
 use crate::visit::{InAddress, Visit};
 use crate::words::office::report as w;
@@ -82,10 +82,17 @@ fn add_report(visit: &Visit, quarter: Quarter, report: &QuarterReport, sheet: &m
             .then(|| fact(visit.say(w::LEFT_OUT), listed(&report.left_out))),
     );
     sheet.add(Part::Facts(facts));
-    let row = |line: &str| match line.split(',').collect::<Vec<_>>()[..] {
-        [country, _period, requests, users] => Some(Row {
-            first: Link::plain(country),
-            values: vec![requests.into(), users.into()],
+    let figure = |cell: &str| -> Value {
+        match cell {
+            "" => visit.say(w::NOT_COUNTED).into(),
+            cell => cell.into(),
+        }
+    };
+    // Only a country's name can contain a comma.
+    let row = |line: &str| match line.rsplitn(4, ',').collect::<Vec<_>>()[..] {
+        [users, requests, _period, country] => Some(Row {
+            first: Link::plain(country.trim_matches('"')),
+            values: vec![figure(requests), figure(users)],
         }),
         _ => None,
     };
