@@ -65,6 +65,7 @@ fn waiting() -> (World, HoldOrder) {
         place(&mut world, &order),
         stands(Phase::Received, order.expires_at)
     );
+    world.adopt();
     (world, order)
 }
 
@@ -169,6 +170,7 @@ fn with_panel() -> World {
         grant(Right::Panel, MEMBER),
     ];
     trust(&mut world, BTreeSet::from(grants));
+    world.adopt();
     world
 }
 
