@@ -225,7 +225,7 @@ mod tests {
             (RequestState::InReview, "The committees can decide."),
             (
                 RequestState::Refused,
-                "<p>No rule stands against the request.</p>\n<details>",
+                "<p>No rule stands against the request.</p>\n<ul",
             ),
             (RequestState::Escalated, "The rights panel decides first."),
         ] {
