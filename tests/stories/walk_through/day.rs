@@ -83,6 +83,7 @@ fn prepare(root: &Path) -> anyhow::Result<()> {
         if path.ends_with("policies/FR.toml") {
             std::fs::write(&path, &french)?;
         } else if path.ends_with("register.toml") {
+            rewrite(&path, remove_keyless_police)?;
             let register = std::fs::read_to_string(&path)?;
             std::fs::write(&path, register + &police)?;
         } else if path.ends_with("trust.toml") {
@@ -103,6 +104,13 @@ fn is_of_vault(path: &Path) -> bool {
 fn publish_often(vault: &mut Table) -> anyhow::Result<()> {
     let public = vault["public"].as_table_mut().context("[public]")?;
     public.insert("period_seconds".to_owned(), Value::Integer(3));
+    Ok(())
+}
+
+/// Removes the development cluster's entry for the police, which has no key to sign orders with.
+fn remove_keyless_police(register: &mut Table) -> anyhow::Result<()> {
+    let authorities = register["authorities"].as_array_mut().context("a list")?;
+    authorities.retain(|one| one["name"].as_str() != Some(POLICE));
     Ok(())
 }
 
