@@ -95,13 +95,6 @@ fn prepare(root: &Path) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Removes the development cluster's own entry for the police, which has no keys.
-fn remove_keyless_police(register: &mut Table) -> anyhow::Result<()> {
-    let authorities = register["authorities"].as_array_mut().context("a list")?;
-    authorities.retain(|entry| entry["name"].as_str() != Some(POLICE));
-    Ok(())
-}
-
 fn is_of_vault(path: &Path) -> bool {
     let name = path.file_name().and_then(OsStr::to_str);
     name.is_some_and(|name| name.starts_with("vault-") && name.ends_with(".toml"))
