@@ -163,10 +163,9 @@ impl Standing {
             .and_then(|case| case.due)
             .map_or(detail.lapses, |due| due.min(detail.lapses))
             .0;
-        let is_waiting = detail.state.is_open()
-            || detail.unsent == Some(true)
-            || (detail.state == RequestState::Disclosed && !is_missed(detail, reader.now));
-        let after_review = duty_after_review(reader, detail).map(|duty| (duty, None, ""));
+        let remaining = duty_after_review(reader, detail);
+        let is_waiting = detail.state.is_open() || remaining.is_some();
+        let after_review = remaining.map(|duty| (duty, None, ""));
         let awaited = detail.waits_for.iter().filter_map(|line| {
             let (duty, by) = awaited_duty(reader, detail, line)?;
             Some((duty, by, line.as_str()))
@@ -401,6 +400,8 @@ mod tests {
             detail.received_at
         };
         let standing = Standing::of(&clerk(&name("mila"), now.0), &detail);
+        let has_work = state.is_open() || !standing.steps.is_empty();
+        assert_eq!(standing.due.is_some(), has_work, "{state}: the deadline");
         let own = standing.steps.iter().filter(|step| step.is_yours);
         (standing.state.name, own.map(|step| step.duty).collect())
     }
