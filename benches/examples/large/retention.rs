@@ -1,6 +1,6 @@
 //! Measures how fast due records are deleted, while new ones keep arriving.
 //!
-//! The records are IP records that are almost a year old, so that the French policy makes all of
+//! The records are IP records that are almost 30 days old, so that the prepared policy makes all of
 //! them due shortly after the last one is stored.
 
 use std::time::{Duration, Instant};
@@ -8,12 +8,13 @@ use std::time::{Duration, Instant};
 use anyhow::{Context, ensure};
 use bailiwick_benches::processor::Reading;
 use bailiwick_client::now;
-use bailiwick_tests::cluster;
+use bailiwick_tests::prepared_cluster;
 use bailiwick_tests::sealing::ActingEdge;
 use bailiwick_types::SubjectPseudonym;
 
 use crate::filling::{fill, login, scattered};
 use crate::inflow::Inflow;
+use crate::orders::prepare;
 use crate::{DAY, known, own_binary, step};
 
 /// The lowest expected rate of storing, in records a second.
@@ -26,10 +27,11 @@ const POLL_PERIOD: Duration = Duration::from_millis(100);
 
 pub(crate) async fn measure(records: u64) -> anyhow::Result<()> {
     let binary = own_binary()?;
-    let cluster = step("start a cluster", PATIENCE, cluster(&binary, &[])).await?;
+    let start = prepared_cluster(&binary, &[], prepare);
+    let cluster = step("start a cluster", PATIENCE, start).await?;
     let ahead = Duration::from_secs(records / STORED_PER_SECOND + 60);
     let due = now().plus(ahead).minute().start();
-    let seen_at = due.minus(365 * DAY);
+    let seen_at = due.minus(30 * DAY);
     let subjects = records.div_ceil(SUBJECT_RECORDS);
     let record = move |number: u64| {
         let subject = SubjectPseudonym(scattered(number % subjects));
