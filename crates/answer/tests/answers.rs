@@ -145,6 +145,16 @@ fn form(code: RefusalCode) -> Impossibility {
 }
 
 #[test]
+fn the_box_about_traffic_data_is_ticked_only_for_the_offence_threshold() {
+    for (rule, ticked) in [(10, "[x] the European Production Order to obtain traffic"), (11, "[x] Other reason"), (13, "[x] Other reason")] {
+        let mut form = form(RefusalCode::OffenceNotCovered);
+        form.grounds.rules.insert(rule);
+        let text = form.write(&heading(), Language::English);
+        assert!(text.contains(ticked), "{text}");
+    }
+}
+
+#[test]
 fn the_european_form_has_every_section_and_a_reason_for_every_code() {
     for code in RefusalCode::ALL {
         let text = form(code).write(&heading(), Language::English);

@@ -122,7 +122,11 @@ impl Impossibility {
     fn reasons(&self, lines: Lines) -> Vec<String> {
         let Lines(language) = lines;
         let [listed, explained] = wording::POINTS.map(|text| lines.say(text));
-        let boxes = wording::REASONS.map(|(codes, text)| (codes.contains(&self.code), text));
+        // The form's box about the offence means only the threshold for traffic and content data,
+        // which is rule 10. Other rules refuse with the same code.
+        let rules = &self.grounds.rules;
+        let has_box = self.code != RefusalCode::OffenceNotCovered || rules.is_empty() || rules.contains(&10);
+        let boxes = wording::REASONS.map(|(codes, text)| (has_box && codes.contains(&self.code), text));
         let mut section = vec![listed];
         section.extend(boxes.map(|(is_so, text)| lines.choice(is_so, text)));
         section.extend([String::new(), explained]);
