@@ -146,7 +146,11 @@ fn form(code: RefusalCode) -> Impossibility {
 
 #[test]
 fn the_box_about_traffic_data_is_ticked_only_for_the_offence_threshold() {
-    for (rule, ticked) in [(10, "[x] the European Production Order to obtain traffic"), (11, "[x] Other reason"), (13, "[x] Other reason")] {
+    for (rule, ticked) in [
+        (10, "[x] the European Production Order to obtain traffic"),
+        (11, "[x] Other reason"),
+        (13, "[x] Other reason"),
+    ] {
         let mut form = form(RefusalCode::OffenceNotCovered);
         form.grounds.rules.insert(rule);
         let text = form.write(&heading(), Language::English);

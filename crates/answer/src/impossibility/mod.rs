@@ -125,8 +125,10 @@ impl Impossibility {
         // The form's box about the offence means only the threshold for traffic and content data,
         // which is rule 10. Other rules refuse with the same code.
         let rules = &self.grounds.rules;
-        let has_box = self.code != RefusalCode::OffenceNotCovered || rules.is_empty() || rules.contains(&10);
-        let boxes = wording::REASONS.map(|(codes, text)| (has_box && codes.contains(&self.code), text));
+        let has_box =
+            self.code != RefusalCode::OffenceNotCovered || rules.is_empty() || rules.contains(&10);
+        let boxes =
+            wording::REASONS.map(|(codes, text)| (has_box && codes.contains(&self.code), text));
         let mut section = vec![listed];
         section.extend(boxes.map(|(is_so, text)| lines.choice(is_so, text)));
         section.extend([String::new(), explained]);

@@ -28,8 +28,12 @@ impl Desk {
     pub(super) fn add_own_facts(&self, detail: &mut RequestDetail) {
         let code = detail.jurisdiction;
         let request = detail.id;
-        if let Some(due) = detail.case.as_mut().and_then(|case| case.due.as_mut()) {
-            *due = self.due_since_arrival(code, request, due.0).into();
+        if let Some(case) = &mut detail.case {
+            // Approvers set no deadline for an order that they refuse, but its reply is still due.
+            let due = self.due_since_arrival(code, request, case.due.unwrap_or(detail.lapses).0);
+            if case.due.is_some() || due < detail.lapses.0 {
+                case.due = Some(due.into());
+            }
         }
         detail.unsent = if self.letters.has(code, request) {
             Some(true)
