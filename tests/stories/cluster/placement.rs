@@ -11,7 +11,7 @@ use bailiwick_consensus::{GroupKind, command_of_record};
 use bailiwick_shard::ownership::{CommandOwner, owner_of_command};
 use bailiwick_storage::{Disk, LogRecord, OsDisk, Wal, WalOptions, inspect_entries};
 use bailiwick_tests::joiner::{copy_folder, operated, refused};
-use bailiwick_tests::{Running, cluster, failed, inside, ip, window};
+use bailiwick_tests::{PATIENCE, Running, cluster, eventually, failed, inside, ip, window};
 use bailiwick_transport::{
     CallError, ConnectOptions, Connection, ExpectedPeer, Operation, StreamError,
 };
@@ -155,6 +155,13 @@ async fn disallowed_placement_is_refused_and_planted_files_are_reported() -> any
     // The check also works on the files of stopped vaults.
     let data = |n: usize| cluster.root().join(format!("vault-{n}/data"));
     let folders: Vec<PathBuf> = (1..=6).map(data).collect();
+    // A new group writes segment files only after it has adopted the newest command version.
+    eventually("a segment file", PATIENCE * 3, || async {
+        let names = std::fs::read_dir(folders[0].join("groups/1"))?;
+        let mut paths = names.flatten().map(|entry| entry.path());
+        Ok(paths.find(|path| path.extension().is_some_and(|end| end == "rows")))
+    })
+    .await?;
     for n in 1..=6 {
         cluster.stage.stop(&format!("vault-{n}")).map_err(failed)?;
     }
