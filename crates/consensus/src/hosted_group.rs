@@ -9,10 +9,12 @@ use std::time::Duration;
 use bailiwick_storage::Wal;
 use bailiwick_types::{GroupId, NodeId};
 use openraft::async_runtime::WatchReceiver;
+use openraft::errors::Fatal;
 use openraft::raft::{TransferLeaderRequest, VoteRequest};
 use openraft::{Config, SnapshotPolicy};
 use tokio::sync::{Semaphore, watch};
 use tokio::task::JoinHandle;
+use tokio::time::timeout;
 
 use crate::clock::log_clock::LogClock;
 use crate::consistency::comparison::Comparison;
@@ -26,7 +28,7 @@ use crate::network::client::Network;
 use crate::network::links::Links;
 use crate::network::wire::{APPEND_ENTRIES, Target};
 use crate::options::{HostOptions, RaftTimings};
-use crate::raft::{Raft, Vote, index_of};
+use crate::raft::{Raft, Types, Vote, index_of};
 use crate::storage::group_machine::{GroupMachine, MachineOptions, blocking};
 use crate::storage::laggards::{Laggards, OwnProgress};
 use crate::storage::log_store::LogStore;
@@ -37,6 +39,8 @@ pub(crate) const PROPOSALS_UNDER_WAY: usize = 4096;
 /// A lagging follower is sent a snapshot when the number of Raft log entries that it lacks reaches
 /// this multiple of the number of entries between two snapshots.
 const LAG_FACTOR: u64 = 2;
+/// How long to wait for a requested snapshot before requesting it again.
+const SNAPSHOT_RETRY_PERIOD: Duration = Duration::from_millis(200);
 
 /// This node's running replica of one Raft group.
 pub(crate) struct HostedGroup {
@@ -283,6 +287,26 @@ impl HostedGroup {
         // A stopped group has no leadership to give up.
         if let Ok(request) = request.await {
             let _ = self.raft.vote(request).await;
+        }
+    }
+
+    /// Builds a snapshot that covers the applied entry `index`, and waits for it.
+    ///
+    /// openraft ignores a request while it is building another snapshot, and that one may end before
+    /// `index`. The request is therefore repeated until it has had its effect.
+    pub(crate) async fn snapshot_up_to(&self, index: u64) -> Result<(), Fatal<Types>> {
+        let mut metrics = self.raft.metrics();
+        loop {
+            self.raft.trigger().snapshot().await?;
+            let covered = async {
+                while index_of(metrics.borrow_watched().snapshot) < index {
+                    metrics.changed().await.map_err(|_| Fatal::Stopped)?;
+                }
+                Ok(())
+            };
+            if let Ok(result) = timeout(SNAPSHOT_RETRY_PERIOD, covered).await {
+                return result;
+            }
         }
     }
 

@@ -2,7 +2,6 @@
 //! snapshot on demand.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::future::Future;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -363,14 +362,10 @@ impl Host {
         Box::pin(async move {
             let group = self.administrable_group(id)?;
             let applied = group.machine.applied_index();
-            let stopped = |_| AdministerError::ShuttingDown;
-            group.raft.trigger().snapshot().await.map_err(stopped)?;
-            let done = wait_for_snapshot(&group, applied);
-            match timeout(SNAPSHOT_DEADLINE, done).await {
-                Ok(true) => Ok(()),
-                Ok(false) => Err(AdministerError::ShuttingDown),
-                Err(_) => Err(AdministerError::Unknown),
-            }
+            timeout(SNAPSHOT_DEADLINE, group.snapshot_up_to(applied))
+                .await
+                .map_err(|_| AdministerError::Unknown)?
+                .map_err(|_| AdministerError::ShuttingDown)
         })
     }
 }
@@ -393,19 +388,4 @@ pub(crate) fn member(seats: &BTreeMap<NodeId, Seat>, node: NodeId) -> MemberId {
 
 fn add(member: MemberId) -> ChangeMembers<u64, EmptyNode> {
     ChangeMembers::AddNodes(BTreeMap::from([(member.0, EmptyNode {})]))
-}
-
-fn wait_for_snapshot(group: &HostedGroup, index: u64) -> impl Future<Output = bool> {
-    let mut metrics = group.raft.metrics();
-    async move {
-        loop {
-            let snapshot = metrics.borrow_watched().snapshot;
-            if index == 0 || snapshot.is_some_and(|snapshot| snapshot.index >= index) {
-                return true;
-            }
-            if metrics.changed().await.is_err() {
-                return false;
-            }
-        }
-    }
 }

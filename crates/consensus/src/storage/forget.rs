@@ -7,10 +7,9 @@ use std::time::Duration;
 use bailiwick_types::{GroupId, NodeId};
 use futures::future::BoxFuture;
 use openraft::errors::Fatal;
-use tokio::time::{Instant, sleep};
+use tokio::time::{Instant, sleep, timeout};
 
 use crate::error::HostError;
-use crate::group::GroupStatus;
 use crate::host::Host;
 use crate::hosted_group::HostedGroup;
 use crate::network::snapshot_sender::max_load_time;
@@ -18,9 +17,9 @@ use crate::raft::Types;
 use crate::storage::group_machine::blocking;
 use crate::storage::log_store::written;
 
-/// The timeout for the snapshot, and separately for the purge of the log.
-const STEP_DEADLINE: Duration = Duration::from_secs(60);
-/// How often to check whether the snapshot or purge has finished, or members have caught up.
+/// The timeout for building the snapshot and purging the log.
+const PURGE_DEADLINE: Duration = Duration::from_secs(120);
+/// How often to check whether the purge has finished, or members have caught up.
 const CHECK_PERIOD: Duration = Duration::from_millis(50);
 
 impl Host {
@@ -41,12 +40,11 @@ impl Host {
             };
             let upto = group.machine.applied_index();
             self.wait_for_absent(&group, upto).await;
-            let stopped = |error: Fatal<Types>| HostError::Stopped(id, error.to_string());
-            let trigger = group.raft.trigger();
-            trigger.snapshot().await.map_err(stopped)?;
-            wait_for_index(&group, upto, |status| status.snapshot).await?;
-            trigger.purge_log(upto).await.map_err(stopped)?;
-            wait_for_index(&group, upto, |status| status.purged).await?;
+            let stopped = |cause: String| HostError::Stopped(id, cause);
+            timeout(PURGE_DEADLINE, purge_log(&group, upto))
+                .await
+                .map_err(|_| stopped(format!("timed out removing the log up to entry {upto}")))?
+                .map_err(|error| stopped(error.to_string()))?;
             written(|done| self.wal().forget_purged(done)).await?;
             // Rewrite one store at a time, and skip a group that was removed meanwhile, because
             // rewriting would recreate its files.
@@ -61,9 +59,7 @@ impl Host {
                 .map_err(HostError::storage)
         })
     }
-}
 
-impl Host {
     /// Waits until every other member has reported that it applied entry `upto`, or until its time
     /// to catch up has run out.
     async fn wait_for_absent(&self, group: &HostedGroup, upto: u64) {
@@ -94,22 +90,12 @@ impl Host {
     }
 }
 
-async fn wait_for_index(
-    group: &HostedGroup,
-    upto: u64,
-    read: fn(&GroupStatus) -> u64,
-) -> Result<(), HostError> {
-    let wait = async {
-        while read(&group.status()) < upto {
-            sleep(CHECK_PERIOD).await;
-        }
-    };
-    tokio::time::timeout(STEP_DEADLINE, wait)
-        .await
-        .map_err(|_| {
-            HostError::Stopped(
-                group.id,
-                format!("timed out removing the log up to entry {upto}"),
-            )
-        })
+/// Purges the group's Raft log up to the applied entry `upto`, and waits until that is done.
+async fn purge_log(group: &HostedGroup, upto: u64) -> Result<(), Fatal<Types>> {
+    group.snapshot_up_to(upto).await?;
+    group.raft.trigger().purge_log(upto).await?;
+    while group.status().purged < upto {
+        sleep(CHECK_PERIOD).await;
+    }
+    Ok(())
 }

@@ -52,3 +52,27 @@ async fn a_replica_that_was_away_for_a_moment_needs_no_snapshot() {
     assert_eq!(snapshot_after_absence(Duration::from_secs(60)).await, 0);
     assert_ne!(snapshot_after_absence(Duration::ZERO).await, 0);
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_log_is_erased_although_an_older_snapshot_is_being_built() {
+    let timings = RaftTimings {
+        keep_for_absent: Duration::ZERO,
+        ..quick()
+    };
+    let cluster = Cluster::of_three(timings).await;
+    for round in 0..6 {
+        // Making this command durable takes longer than committing the next one.
+        cluster.propose(&vec![7; 500 << 10]).await;
+        let host = cluster.host(cluster.leader().await);
+        let newer = async {
+            cluster.propose(b"meanwhile").await;
+            if round % 2 == 0 {
+                host.snapshot(GROUP).await.unwrap();
+            } else {
+                assert!(host.forget_applied(GROUP, u64::MAX).await.unwrap());
+            }
+        };
+        let (older, ()) = tokio::join!(host.snapshot(GROUP), newer);
+        older.unwrap();
+    }
+}
