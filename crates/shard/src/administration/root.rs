@@ -13,11 +13,11 @@ use bailiwick_types::{Role, Slot};
 use serde::{Deserialize, Serialize};
 
 use crate::keys::certificates::{first_period, member};
-use crate::keys::rosters::copies_of_slot;
+use crate::keys::rosters::{copies_of_slot, member_row};
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::rejection::SignerRejection;
-use crate::state::rows::{parse, read, write};
+use crate::state::rows::{MemberRow, parse, read, write};
 use crate::state::tables::{ROOT, SIGNER_ROSTERS, member_key};
 use crate::version::{SIGNED_COMMANDS, adopt};
 
@@ -101,21 +101,29 @@ fn is_for_here(machine: &Machine<'_>, roster: &SignerRoster) -> bool {
     is_same_log && roster.jurisdiction == state.shard.jurisdiction
 }
 
+/// Returns the approver that now has a slot of the newest certificate.
+fn current_member(
+    machine: &Machine<'_>,
+    role: Role,
+    slot: Slot,
+) -> Result<Option<MemberRow>, StoreError> {
+    let copied = copies_of_slot(machine, role, slot)?
+        .into_iter()
+        .rfind(|update| update.in_force_at() <= machine.stamp);
+    if let Some(last) = copied {
+        return Ok(last.signed.update.successor.map(member_row));
+    }
+    let newest = machine.state.certificates;
+    member(machine.reader(), newest, role, slot, machine.stamp)
+}
+
 /// Returns the identity of the approver that now has a slot of the newest certificate.
 pub(crate) fn occupant(
     machine: &Machine<'_>,
     role: Role,
     slot: Slot,
 ) -> Result<Option<IdentityKey>, StoreError> {
-    let copied = copies_of_slot(machine, role, slot)?
-        .into_iter()
-        .rfind(|update| update.in_force_at() <= machine.stamp);
-    if let Some(last) = copied {
-        return Ok(last.signed.update.successor.map(|member| member.identity));
-    }
-    let newest = machine.state.certificates;
-    let found = member(machine.reader(), newest, role, slot, machine.stamp)?;
-    Ok(found.map(|member| member.identity))
+    Ok(current_member(machine, role, slot)?.map(|member| member.identity))
 }
 
 /// Returns the keys of the reviewers who now decide for a slot of the newest certificate.
@@ -124,16 +132,7 @@ pub(crate) fn reviewers(
     role: Role,
     slot: Slot,
 ) -> Result<Vec<IdentityKey>, StoreError> {
-    let copied = copies_of_slot(machine, role, slot)?
-        .into_iter()
-        .rfind(|update| update.in_force_at() <= machine.stamp);
-    if let Some(last) = copied {
-        let successor = last.signed.update.successor;
-        return Ok(successor.map_or_else(Vec::new, |member| member.reviewers));
-    }
-    let newest = machine.state.certificates;
-    let found = member(machine.reader(), newest, role, slot, machine.stamp)?;
-    Ok(found.map_or_else(Vec::new, |member| member.reviewers))
+    Ok(current_member(machine, role, slot)?.map_or_else(Vec::new, |member| member.reviewers))
 }
 
 /// Returns the list of accepted signers that was sent for a slot, unless the approver that signed

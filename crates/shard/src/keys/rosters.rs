@@ -244,7 +244,8 @@ pub(crate) fn successors(
         .collect())
 }
 
-fn member_row(member: Member) -> MemberRow {
+/// Returns the fields of a member that a shard stores.
+pub(crate) fn member_row(member: Member) -> MemberRow {
     MemberRow {
         name: member.name,
         identity: member.identity,
