@@ -13,14 +13,13 @@
 
 use std::fs::File;
 use std::io::Read;
-use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
 use anyhow::Context;
 use bailiwick_ceremony::configuration::{Generator, Paths, overlay};
-use bailiwick_ceremony::{Bundle, DOCUMENT_BYTES, Kind};
+use bailiwick_ceremony::{Bundle, DOCUMENT_BYTES, Kind, UnpackedFile};
 use bailiwick_envelope::IdentityKey;
 use bailiwick_threshold::DecapsulationKey;
 use bailiwick_types::Name;
@@ -29,11 +28,16 @@ use serde::{Deserialize, Serialize};
 
 use crate::config::vault::NOTE_KEY;
 use crate::files;
+use crate::host::open_folder::OpenFolder;
 
 /// The name of the file that describes the member.
 pub const NODE_FILE: &str = "node.toml";
 /// The name under which a new bundle is copied into the folder.
 pub const BUNDLE_FILE: &str = "organisation.bundle";
+/// The name of the folder that has the files of the accepted bundle.
+const UNPACKED_FOLDER: &str = "bundle";
+/// The name of the accepted bundle in that folder.
+const ACCEPTED_FILE: &str = "accepted.bundle";
 /// The key of a configuration or profile that names the bundle.
 const BUNDLE_KEY: &str = "bundle";
 /// How often a running service looks for a new bundle.
@@ -124,7 +128,7 @@ impl Joined {
 
     /// Returns the path of the bundle that is in force.
     pub fn accepted_path(&self) -> PathBuf {
-        self.paths().unpacked.join("accepted.bundle")
+        self.paths().unpacked.join(ACCEPTED_FILE)
     }
 
     fn verify(&self, text: &str) -> anyhow::Result<Bundle> {
@@ -156,30 +160,16 @@ impl Joined {
             .transpose()?
             .map(|seed| DecapsulationKey::from_bytes(&seed));
         let unpacked = bundle.unpack(member, key.as_ref())?;
-        let root = &paths.unpacked;
-        let unwritable = || format!("cannot write to {}", root.display());
-        create_folder(root).with_context(unwritable)?;
+        let unwritable = || format!("cannot write to {}", paths.unpacked.display());
+        let root = OpenFolder::create(self.state())
+            .and_then(|state| state.subfolder(UNPACKED_FOLDER))
+            .with_context(unwritable)?;
         // The service and a command may both install a bundle at the same time.
-        let lock = File::open(root).with_context(unwritable)?;
-        lock.lock().with_context(unwritable)?;
+        root.lock().with_context(unwritable)?;
         if let Ok(accepted) = self.accepted() {
             bundle.check_follows(&accepted)?;
         }
-        let wanted: Vec<PathBuf> = unpacked.iter().map(|file| root.join(&file.path)).collect();
-        for folder in ["tls", "keys", "policies"] {
-            create_folder(&root.join(folder)).with_context(unwritable)?;
-        }
-        for (path, file) in wanted.iter().zip(&unpacked) {
-            write(path, &file.content).with_context(unwritable)?;
-        }
-        write(&self.accepted_path(), text).with_context(unwritable)?;
-        for folder in ["keys", "policies"] {
-            for path in files::entries(&root.join(folder))? {
-                if !wanted.contains(&path) {
-                    std::fs::remove_file(path).with_context(unwritable)?;
-                }
-            }
-        }
+        write_bundle(&root, &unpacked, text).with_context(unwritable)?;
         Ok(bundle)
     }
 
@@ -246,7 +236,7 @@ pub fn paths(folder: &Path, state: &Path, kind: Kind) -> Paths {
             folder.join("identity.key")
         },
         data,
-        unpacked: state.join("bundle"),
+        unpacked: state.join(UNPACKED_FOLDER),
         encryption_key: folder.join("encryption.key"),
         wrapping_key: folder.join("wrapping.key"),
         tls_key: folder.join("tls/key.pem"),
@@ -297,29 +287,28 @@ pub fn read_document(path: &Path) -> anyhow::Result<String> {
     Ok(text.into_owned())
 }
 
-/// Creates a folder of the unpacked bundle. A link is refused, because the service could use it to
-/// make root's commands write and delete files elsewhere.
-fn create_folder(path: &Path) -> std::io::Result<()> {
-    if path.is_symlink() {
-        let reason = format!("{} is a symbolic link", path.display());
-        return Err(std::io::Error::other(reason));
+/// Writes a bundle's files and then the bundle itself, and deletes the keys and policies that it no
+/// longer has.
+fn write_bundle(root: &OpenFolder, unpacked: &[UnpackedFile], text: &str) -> std::io::Result<()> {
+    root.subfolder("tls")?;
+    let keys = root.subfolder("keys")?;
+    let policies = root.subfolder("policies")?;
+    for file in unpacked {
+        let content = file.content.as_bytes();
+        match file.path.split_once('/') {
+            Some((folder, name)) => root.subfolder(folder)?.replace(name, content)?,
+            None => root.replace(&file.path, content)?,
+        }
     }
-    let mut builder = std::fs::DirBuilder::new();
-    builder.recursive(true).mode(0o700).create(path)?;
-    files::give_to_folder_owner(path)
-}
-
-/// Replaces a file unless it already has this content. A file that root writes must belong to the
-/// service before it takes the old one's place.
-fn write(path: &Path, content: &str) -> std::io::Result<()> {
-    if std::fs::read(path).is_ok_and(|present| present == content.as_bytes()) {
-        return Ok(());
+    root.replace(ACCEPTED_FILE, text.as_bytes())?;
+    for (prefix, folder) in [("keys/", keys), ("policies/", policies)] {
+        let wanted: Vec<&str> = unpacked
+            .iter()
+            .filter_map(|file| file.path.strip_prefix(prefix))
+            .collect();
+        folder.delete_all_except(&wanted)?;
     }
-    let next = path.with_added_extension("next");
-    files::place(&next, content.as_bytes())?;
-    files::give_to_folder_owner(&next)?;
-    std::fs::rename(&next, path)?;
-    files::sync_parent(path)
+    Ok(())
 }
 
 #[cfg(test)]

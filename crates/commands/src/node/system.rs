@@ -1,7 +1,7 @@
 //! The paths, users and units of a machine that runs Bailiwick under systemd, as in deploy/systemd.
 
 use std::fs::{DirBuilder, Permissions};
-use std::os::unix::fs::{DirBuilderExt, PermissionsExt, chown};
+use std::os::unix::fs::{DirBuilderExt, PermissionsExt, chown, lchown};
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
@@ -64,12 +64,22 @@ pub(super) fn create_folders() -> Result<(), Failure> {
 
 /// Makes the user `bailiwick` the owner of files, if the machine has that user.
 pub(super) fn give_to_service(paths: &[PathBuf]) -> Result<(), Failure> {
-    let Some((user, group)) = user("bailiwick") else {
+    let Some(owner) = user("bailiwick") else {
         return Ok(());
     };
     paths
         .iter()
-        .try_for_each(|path| chown(path, Some(user), Some(group)).for_file(path))
+        .try_for_each(|path| change_owner(path, Path::new(STATE), owner).for_file(path))
+}
+
+/// Changes a file's owner. A link inside `state` is not followed, because the service could have
+/// made it in order to get any file of the machine.
+fn change_owner(path: &Path, state: &Path, (user, group): (u32, u32)) -> std::io::Result<()> {
+    if path != state && path.starts_with(state) {
+        lchown(path, Some(user), Some(group))
+    } else {
+        chown(path, Some(user), Some(group))
+    }
 }
 
 /// Lets the unit of an approver or a desk answer a console, and returns the console's places.
@@ -126,4 +136,25 @@ pub(super) fn start(units: &[String]) -> Result<(), Failure> {
         why,
         "read the unit's journal with `journalctl -u`, and run this command again",
     ))
+}
+
+#[cfg(test)]
+mod tests {
+    use std::os::unix::fs::{MetadataExt, symlink};
+
+    use super::*;
+
+    #[test]
+    fn a_link_in_the_services_folder_gives_it_no_other_file() -> std::io::Result<()> {
+        let state = tempfile::tempdir()?;
+        let own = state.path().metadata()?;
+        let owner = (own.uid(), own.gid());
+        // The link's target does not exist, so an attempt to follow it fails.
+        let link = state.path().join("data");
+        symlink("missing", &link)?;
+        change_owner(&link, state.path(), owner)?;
+        // Only root can make a link in place of the service's folder itself, so that is followed.
+        assert!(change_owner(&link, &link, owner).is_err());
+        Ok(())
+    }
 }

@@ -8,4 +8,5 @@ pub mod files;
 pub mod hardening;
 mod key_files;
 pub(crate) mod login;
+pub(crate) mod open_folder;
 pub mod terminal;
