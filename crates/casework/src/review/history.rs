@@ -10,7 +10,6 @@ use bailiwick_envelope::IdentityKey;
 use bailiwick_envelope::certificate::TrustRoster;
 use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
 use bailiwick_envelope::people::PanelMember;
-use bailiwick_envelope::statement::Stated;
 use bailiwick_policy::RuleId;
 use bailiwick_transport::Operation;
 use bailiwick_types::{Name, Role, Slot, Timestamp};
@@ -57,7 +56,7 @@ pub async fn events(
 fn of_leaves(view: &RequestView, leaves: &[OpenedLeaf], signers: &Signers) -> Vec<CaseEvent> {
     let entered_by = Some(view.request.entered_by.clone());
     std::iter::once(CaseEvent::new(view.logged_at, "entered", entered_by))
-        .chain(leaves.iter().filter_map(|leaf| event(view, leaf, signers)))
+        .chain(leaves.iter().filter(|leaf| !repeats_statement(leaf, leaves)).filter_map(|leaf| event(view, leaf, signers)))
         .collect()
 }
 
@@ -116,7 +115,7 @@ fn event(view: &RequestView, leaf: &OpenedLeaf, signers: &Signers) -> Option<Cas
         LeafContent::Refusal { code, .. } => {
             with_outcome(CaseEvent::new(at, "refused", None), code.as_str())
         }
-        LeafContent::Recall { reason, by, .. } => return stop(view, at, reason, by),
+        LeafContent::Recall { reason, by, .. } => stop(view, at, reason, by),
         LeafContent::Delivery { .. } => {
             CaseEvent::new(at, "opened", Some(view.request.recipient.name.clone()))
         }
@@ -124,32 +123,66 @@ fn event(view: &RequestView, leaf: &OpenedLeaf, signers: &Signers) -> Option<Cas
     })
 }
 
-/// Describes the leaf that ended a request early. Returns `None` if a statement ended it, because
-/// the statement is an event of its own.
-fn stop(view: &RequestView, at: Timestamp, reason: &str, by: &Name) -> Option<CaseEvent> {
-    let is_stated = |what: &Stated| what.as_str() == reason;
-    let statements = view.case.iter().flat_map(|case| &case.statements);
-    if statements.map(|said| &said.what).any(is_stated) {
-        return None;
+/// Returns whether a leaf only records that a statement ended the request. One command logs both,
+/// and the statement is an event of its own.
+fn repeats_statement(leaf: &OpenedLeaf, leaves: &[OpenedLeaf]) -> bool {
+    let LeafContent::Recall { reason, .. } = &leaf.content else {
+        return false;
+    };
+    leaves.iter().any(|other| {
+        other.logged_at == leaf.logged_at
+            && matches!(&other.content, LeafContent::Statement(said) if said.what.as_str() == reason)
+    })
+}
+
+/// Describes the leaf that ended a request early. A person can type any reason, including those that
+/// vaults use, so the event names the sender unless the request's state shows that it lapsed.
+fn stop(view: &RequestView, at: Timestamp, reason: &str, by: &Name) -> CaseEvent {
+    if view.state == RequestState::Lapsed {
+        return CaseEvent::new(at, "lapsed", None);
     }
-    if view.state == RequestState::Lapsed || reason == "not validated in time" {
-        return Some(CaseEvent::new(at, "lapsed", None));
+    let by = Some(by.clone());
+    if reason == "not validated in time" {
+        return CaseEvent::new(at, "lapsed", by);
     }
-    if reason.starts_with("superseded by generation ") && !reason.ends_with(']') {
-        return Some(CaseEvent::new(at, "replaced", None));
+    let generation = reason.strip_prefix("superseded by generation ");
+    if generation.is_some_and(|number| number.parse::<u32>().is_ok()) {
+        return CaseEvent::new(at, "replaced", by);
     }
-    let mut event = CaseEvent::new(at, "stopped", Some(by.clone()));
+    let mut event = CaseEvent::new(at, "stopped", by);
     event.note = Some(reason.to_owned());
-    Some(event)
+    event
 }
 
 #[cfg(test)]
 mod tests {
+    use bailiwick_envelope::SigningKey;
     use bailiwick_envelope::approval::RefusalCode;
     use bailiwick_envelope::case::Awaited;
+    use bailiwick_envelope::statement::{CaseStatement, Stated};
     use bailiwick_testkit::requests::{in_review, request};
 
     use super::*;
+
+    #[test]
+    fn a_recall_cannot_hide_behind_an_earlier_statement() {
+        let view = in_review(request("DE"), Awaited::Recipient);
+        let by: Name = "mila".parse().expect("a name");
+        let key = SigningKey::from_bytes(&[1; 32]);
+        let said = CaseStatement::sign(view.id, Stated::Notified, by.clone(), Timestamp(9), &key);
+        let recall = LeafContent::Recall {
+            request: view.id,
+            reason: said.what.as_str().to_owned(),
+            by,
+        };
+        let stated = LeafContent::Statement(Box::new(said));
+        for (recalled_at, last) in [(9, "stated"), (10, "stopped")] {
+            let leaves = [(9, stated.clone()), (recalled_at, recall.clone())]
+                .map(|(at, content)| OpenedLeaf::new(Timestamp(at), content, &[0; 32], 0));
+            let events = of_leaves(&view, &leaves, &Signers::default());
+            assert_eq!(events.last().map(|event| event.what.as_str()), Some(last));
+        }
+    }
 
     #[test]
     fn a_history_says_how_a_request_ended() {
@@ -178,7 +211,19 @@ mod tests {
                 RequestState::Recalled,
                 recall("superseded by generation 2"),
                 "replaced",
-                None,
+                Some("intake-1"),
+            ),
+            (
+                RequestState::Recalled,
+                recall("superseded by generation 2, they say"),
+                "stopped",
+                Some("intake-1"),
+            ),
+            (
+                RequestState::Recalled,
+                recall("not validated in time"),
+                "lapsed",
+                Some("intake-1"),
             ),
             (
                 RequestState::Lapsed,

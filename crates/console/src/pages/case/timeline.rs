@@ -76,7 +76,7 @@ fn entry(language: Language, purpose: Purpose, event: &CaseEvent, times: usize) 
     let outcome = event.outcome.as_deref().unwrap_or_default();
     let refusal = || codes::refusal(language, outcome);
     let mut note = event.note.clone();
-    let (what, colour) = match event.what.as_str() {
+    let (mut what, colour) = match event.what.as_str() {
         "arrived" => (w.arrived.to_owned(), ""),
         "entered" => (w.entered.to_owned(), ""),
         "assessed" => {
@@ -112,6 +112,10 @@ fn entry(language: Language, purpose: Purpose, event: &CaseEvent, times: usize) 
         _ => return None,
     };
     let mut who = actor(language, event);
+    // These two sentences have their own subject, so the sender's name follows them.
+    if matches!(event.what.as_str(), "replaced" | "lapsed") && !who.is_empty() {
+        what = format!("{what} ({})", std::mem::take(&mut who));
+    }
     // A desk appends the name of its clerk to the reason for a withdrawal.
     if let Some((reason, clerk)) = attribution(event) {
         who = format!("{clerk} ({who})");
@@ -149,6 +153,13 @@ fn actor(language: Language, event: &CaseEvent) -> String {
 mod tests {
     use super::*;
     use crate::testing::history;
+
+    #[test]
+    fn a_replacement_names_its_sender() {
+        let event = CaseEvent::new(clock::now(), "replaced", "operator-1".parse().ok());
+        let shown = entry(Language::English, Purpose::History, &event, 1).expect("a known event");
+        assert!(shown.who.is_empty() && shown.what.ends_with(" (operator-1)"));
+    }
 
     #[test]
     fn a_timeline_says_who_did_what_with_the_newest_first() {
