@@ -56,7 +56,12 @@ pub async fn events(
 fn of_leaves(view: &RequestView, leaves: &[OpenedLeaf], signers: &Signers) -> Vec<CaseEvent> {
     let entered_by = Some(view.request.entered_by.clone());
     std::iter::once(CaseEvent::new(view.logged_at, "entered", entered_by))
-        .chain(leaves.iter().filter(|leaf| !repeats_statement(leaf, leaves)).filter_map(|leaf| event(view, leaf, signers)))
+        .chain(
+            leaves
+                .iter()
+                .filter(|leaf| !repeats_statement(leaf, leaves))
+                .filter_map(|leaf| event(view, leaf, signers)),
+        )
         .collect()
 }
 

@@ -285,7 +285,7 @@ async fn read_status(
     let what = "could not reach the cluster";
     let description = cluster.describe().await.or_fail(what)?;
     let operator = Operator::new(cluster.clone());
-    let (statuses, services) = tokio::join!(operator.status(), operator.services());
+    let (statuses, mut services) = tokio::join!(operator.status(), operator.services());
     let statuses = statuses.or_fail(what)?;
     let mut nodes = Vec::new();
     let mut down = Vec::new();
@@ -319,6 +319,9 @@ async fn read_status(
         }
     }
     may_not_lead.retain(|found| only.is_none_or(|code| found.shard.jurisdiction == code));
+    for needs in services.iter_mut().flat_map(|all| &mut all.jurisdictions) {
+        needs.frozen |= has_frozen_partition(&nodes, needs.jurisdiction);
+    }
     let faults = leaderless_groups(&description, &nodes, only);
     let mut document = Document {
         stopped: description
@@ -358,6 +361,17 @@ async fn read_status(
         .collect();
     document.without_root = without_root(cluster, working).await;
     Ok((document, nodes.len()))
+}
+
+/// Returns whether the leader of one of a jurisdiction's further partitions is frozen. Such a
+/// partition stays frozen after the home group until it has verified the operators' signatures.
+fn has_frozen_partition(nodes: &[NodeStatus], code: Jurisdiction) -> bool {
+    let is_further = |shard: ShardId| shard.jurisdiction == code && shard.partition > 0;
+    nodes.iter().any(|node| {
+        node.groups.iter().any(|group| {
+            group.frozen && group.leader == Some(node.node) && group.shard.is_some_and(is_further)
+        })
+    })
 }
 
 /// Returns those jurisdictions whose leader answers that they require no signatures on commands
@@ -550,6 +564,23 @@ mod tests {
         assert_eq!(refused, "down: vault-3: cannot reach 127.0.0.1:7413");
         let silent = stopped(true, "no answer in time; the outcome is unknown");
         assert_eq!(silent, "down: vault-3: no answer from 127.0.0.1:7413");
+    }
+
+    #[test]
+    fn a_partition_counts_as_frozen_only_if_its_leader_is() {
+        let [france, germany] = ["FR", "DE"].map(|code| code.parse().expect("a code"));
+        let frozen = |id| {
+            let mut node = node(id, 0);
+            node.groups[0].shard = Some(ShardId {
+                jurisdiction: france,
+                partition: 1,
+            });
+            node.groups[0].frozen = true;
+            [node]
+        };
+        assert!(has_frozen_partition(&frozen(1), france));
+        assert!(!has_frozen_partition(&frozen(1), germany));
+        assert!(!has_frozen_partition(&frozen(2), france));
     }
 
     #[test]

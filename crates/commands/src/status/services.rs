@@ -513,6 +513,13 @@ mod tests {
     }
 
     #[test]
+    fn a_frozen_jurisdiction_stores_and_answers_nothing() {
+        let overview = judge(|services| services.jurisdictions[0].frozen = true);
+        assert_eq!(overview.problems, ["FR is frozen"]);
+        assert_eq!(verdict(&overview), (false, false));
+    }
+
+    #[test]
     fn wrong_configuration_is_named() {
         let overview = judge(|services| {
             report(services, 6).jurisdictions[0].trust = Digest([2; 32]);
