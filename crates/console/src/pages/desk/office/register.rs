@@ -84,6 +84,12 @@ struct Proposal<'a> {
     call: Option<String>,
 }
 
+impl Proposal<'_> {
+    fn describe(&self, visit: &Visit, sheet: &mut Sheet) {
+        add_proposal(visit, sheet, (&self.entry, self.before), self.call.as_deref());
+    }
+}
+
 pub(super) fn status(status: AuthorityStatus) -> Text {
     match status {
         AuthorityStatus::Pending => w::PENDING,
@@ -309,17 +315,13 @@ pub(super) async fn show_change(
     Query(done): Query<Done>,
 ) -> Result<Response, Trouble> {
     let register = Register::read(&visit, of.jurisdiction).await?;
-    let Proposal {
-        detail,
-        entry,
-        before,
-        call,
-    } = register.proposal(&of)?;
+    let proposal = register.proposal(&of)?;
+    let detail = proposal.detail;
     let mut sheet = Sheet::below(&visit, w::A_CHANGE, "/authorities");
     sheet.heading = format!(
         "{}: {}",
         visit.say(w::A_CHANGE),
-        visit.console.authority(&entry.name)
+        visit.console.authority(&proposal.entry.name)
     );
     sheet.notice = done.notice(&visit);
     let is_confirmed = detail.confirmed_by.is_some();
@@ -345,7 +347,7 @@ pub(super) async fn show_change(
     };
     facts.push(fact(visit.say(due), instant(visit.language, detail.due.0)));
     sheet.add(Part::Facts(facts));
-    add_proposal(&visit, &mut sheet, (&entry, before), call.as_deref());
+    proposal.describe(&visit, &mut sheet);
     if is_confirmed {
         add_download(&visit, &mut sheet);
     } else if detail.proposed_by == visit.person {
@@ -367,13 +369,8 @@ pub(super) async fn review(
     InAddress(of): InAddress<OfChange>,
 ) -> Result<Response, Trouble> {
     let register = Register::read(&visit, of.jurisdiction).await?;
-    let Proposal {
-        detail,
-        entry,
-        before,
-        call,
-    } = register.proposal(&of)?;
-    if detail.proposed_by == visit.person {
+    let proposal = register.proposal(&of)?;
+    if proposal.detail.proposed_by == visit.person {
         return Ok(signing::done(
             &visit,
             &visit.path,
@@ -386,7 +383,7 @@ pub(super) async fn review(
         visit.say(forms::JURISDICTION),
         of.jurisdiction.as_str(),
     )]));
-    add_proposal(&visit, &mut sheet, (&entry, before), call.as_deref());
+    proposal.describe(&visit, &mut sheet);
     let consent = PasskeyConsent::unsigned(
         of.jurisdiction,
         of.change,
@@ -396,7 +393,7 @@ pub(super) async fn review(
     Ok(signing::ask(
         &visit,
         sheet,
-        Unsigned::Confirmation(consent, entry.name),
+        Unsigned::Confirmation(consent, proposal.entry.name),
     ))
 }
 
