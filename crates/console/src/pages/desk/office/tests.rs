@@ -12,11 +12,11 @@ use bailiwick_api::desk::{
 };
 use bailiwick_casework::erasure::signer;
 use bailiwick_casework::register::change;
-use bailiwick_envelope::Canonical;
 use bailiwick_envelope::consent::{ChangeStep, PasskeyConsent};
 use bailiwick_envelope::hold::{HoldAction, HoldStatement, SignedHoldDecision};
 use bailiwick_envelope::preservation::ErasureReceipt;
 use bailiwick_envelope::proposal::Change;
+use bailiwick_envelope::{Canonical, IdentityKey, SigningKey};
 use bailiwick_policy::AuthorityEntry;
 use bailiwick_policy::vocabulary::{AuthorityStatus, DataCategory, IssuerKind};
 use bailiwick_service::access::AccessRole;
@@ -152,6 +152,28 @@ async fn a_hold_is_on_the_to_do_list_in_its_last_week() {
     }
 }
 
+#[tokio::test]
+async fn a_clerk_is_offered_to_cancel_a_hold_only_before_it_starts() {
+    let world = World::at(&Arc::default());
+    let ada = world.cookie();
+    let path = serve_hold(&world, &hold("active", 60, &[]));
+    let cancel = format!("{path}/cancel");
+    assert!(!world.get(&path, &ada).await.text.contains(&cancel));
+    let waiting = hold("received", 60, &[]);
+    serve_hold(&world, &waiting);
+    assert!(world.get(&path, &ada).await.text.contains(&cancel));
+    // The desk does not know the hold yet, so the page must not claim that it was cancelled.
+    assert_eq!(world.post(&cancel, &[], &ada).await.status, 404);
+
+    let cancellation = format!("/v1/holds/DE/{ID}/cancellation");
+    let cancelled = hold("cancelled", 60, &[]);
+    world.office.answer(&cancellation, &cancelled.hold);
+    serve_hold(&world, &cancelled);
+    let done = world.post(&cancel, &[], &ada).await;
+    let page = world.get(done.location(), &ada).await;
+    assert!(says(&page, holds::CANCELLED) && !page.text.contains(&cancel));
+}
+
 fn police() -> AuthorityEntry {
     AuthorityEntry {
         name: name("polizei-berlin"),
@@ -257,6 +279,55 @@ async fn only_a_restriction_is_proposed_without_a_call() {
         (consent.change, consent.step),
         (proposed.id(), ChangeStep::Propose)
     );
+}
+
+#[tokio::test]
+async fn a_new_officer_needs_a_key_an_expiry_date_and_a_call() {
+    let world = World::at(&Arc::default());
+    let ada = world.cookie();
+    serve_register(&world, "gina");
+    let shown = police().digest().to_string();
+    let key = IdentityKey::of(&SigningKey::from_bytes(&[9; 32]));
+    let written = key.to_string();
+    let submit = async |key: &str, until: &str, call: &str| {
+        let fields = [
+            ("name", "polizei-berlin"),
+            ("replaces", shown.as_str()),
+            ("forum", "DE"),
+            ("kind", "police"),
+            ("competences", "subscriber"),
+            ("status", "active"),
+            ("contact", "+49 30 46640"),
+            ("officer", "officer-klein"),
+            ("officer_key", key),
+            ("officer_until", until),
+            ("call", call),
+        ];
+        world.post("/register/DE", &fields, &ada).await
+    };
+    let call = "The registry read out the key.";
+    for (key, until, call, error) in [
+        ("12", "2099-01-01", call, register::OFFICER_KEY_ERROR),
+        (written.as_str(), "2020-01-01", call, register::OFFICER_UNTIL_ERROR),
+        (written.as_str(), "2099-01-01", "", register::CALL_ERROR),
+    ] {
+        let page = submit(key, until, call).await;
+        assert!(page.status == 422 && says(&page, error), "{error:?}");
+    }
+
+    let asked = submit(written.as_str(), "2099-01-01", call).await;
+    assert!(asked.text.contains(&written), "the signer must see the key");
+    world.sign_here("/register/DE", &asked, &ada).await;
+    let sent: Vec<ProposedChange> = world.office.posted("/v1/changes/DE");
+    let Ok(Change::Authority(statement)) = decoded(&sent[0].change) else {
+        panic!("the change is not about an authority");
+    };
+    let mut entry = AuthorityEntry::from_bytes(&statement.entry).expect("an entry");
+    let officer = entry.officers.remove(0);
+    assert_eq!(entry, police());
+    assert_eq!((officer.name, officer.key), (name("officer-klein"), key));
+    assert_eq!(officer.status, AuthorityStatus::Active);
+    assert!(officer.valid_until.to_string().starts_with("2099-01-01"));
 }
 
 #[tokio::test]
