@@ -1,7 +1,7 @@
 //! Erases a user's records at their request, for the command line and the intake desk.
 //!
 //! ```text
-//! challenge = passkey challenge of ("command", "erasure request", account, minute of signing)
+//! challenge = passkey challenge of ("command", "erasure request", account, jurisdictions, minute of signing)
 //! ```
 //! In a console, the clerk signs the request with a passkey. The desk verifies that signature, and
 //! only then signs the vaults' command with its own key.
@@ -39,20 +39,23 @@ pub async fn erase(
 
 /// Computes the challenge that a clerk's passkey signs to erase an account.
 pub fn challenge(request: &SignedErasure) -> Digest {
+    let places: Vec<&str> = request.jurisdictions.iter().map(|code| code.as_str()).collect();
     passkey::challenge(SignatureTag::Command, |e| {
         e.text("erasure request")
             .text(&request.account)
+            .text(&places.join(" "))
             .u32(request.signed_at);
     })
 }
 
-/// Returns the identity of the passkey that signed a request, if the signature is valid in the log
-/// with origin line `log`, and is recent at `now`.
-pub fn signer(request: &SignedErasure, log: &str, now: Timestamp) -> Option<IdentityKey> {
+/// Returns the identity of the passkey that signed a request, if the request names the jurisdiction
+/// `code`, and the signature is valid in the log with origin line `log` and is recent at `now`.
+pub fn signer(request: &SignedErasure, (code, log): (Jurisdiction, &str), now: Timestamp) -> Option<IdentityKey> {
     let assertion = Assertion::from_bytes(&hex::decode(&request.assertion).ok()?).ok()?;
     // The time is that of the page that asked for the signature, which may have been open for a while.
     let at = Minute(request.signed_at).start();
-    let is_valid = at <= now.plus(VALID_FOR)
+    let is_valid = request.jurisdictions.contains(&code)
+        && at <= now.plus(VALID_FOR)
         && now <= at.plus(VALID_FOR * 2)
         && assertion.credential().counts_in(log)
         && assertion.verify(&challenge(request)).is_ok();

@@ -107,6 +107,8 @@ shapes! {
     pub struct SignedErasure {
         /// The account's id.
         pub account: String,
+        /// The jurisdictions in which its records are to be erased.
+        pub jurisdictions: Vec<Jurisdiction>,
         /// The time of signing, in minutes since 1970.
         pub signed_at: u32,
         /// The passkey's assertion: canonical bytes, hexadecimal.

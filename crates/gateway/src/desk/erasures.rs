@@ -20,7 +20,7 @@ pub(super) async fn erase(
     account::stored(&request.account)
         .map_err(|error| Problem::input("account", error.code(), &error.to_string()))?;
     let is_signed = desk.trust.jurisdiction(code).is_some_and(|trust| {
-        erasure::signer(&request, &trust.origin, clock::now()).is_some_and(|key| {
+        erasure::signer(&request, (code, &trust.origin), clock::now()).is_some_and(|key| {
             trust
                 .caseworkers
                 .iter()
@@ -28,7 +28,7 @@ pub(super) async fn erase(
         })
     });
     if !is_signed {
-        let reason = "the signature has expired, or the desk's trust file does not list this passkey for you among the caseworkers";
+        let reason = "the signature has expired or is for other jurisdictions, or the desk's trust file does not list this passkey for you among the caseworkers";
         return Err(Problem::input("signed.key", "other_key", reason));
     }
     let key = &desk.custody(code)?.pseudonyms;

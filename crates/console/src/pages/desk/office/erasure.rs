@@ -25,7 +25,6 @@ use crate::words::office::{erasure as w, forms};
 /// An erasure that a clerk is about to sign.
 pub(super) struct Erasure {
     pub(super) request: SignedErasure,
-    places: Vec<Jurisdiction>,
     /// The language of the letter to the user.
     language: Language,
 }
@@ -128,6 +127,7 @@ pub(super) async fn review(
     }
     let mut request = SignedErasure::default();
     request.account = id;
+    request.jurisdictions = places;
     request.signed_at = now.minute().0;
     let language = typed
         .text("letter_language")
@@ -138,7 +138,6 @@ pub(super) async fn review(
         sheet,
         Unsigned::Erasure(Erasure {
             request,
-            places,
             language,
         }),
     ))
@@ -154,7 +153,7 @@ pub(super) async fn erase(
     let mut done = Vec::new();
     let mut failed = Vec::new();
     let mut trouble = Trouble::Away;
-    for code in &erasure.places {
+    for code in &erasure.request.jurisdictions {
         match visit
             .post::<_, ErasureReceipts>(&format!("/v1/erasures/{code}"), &erasure.request)
             .await

@@ -440,18 +440,24 @@ async fn the_letter_about_an_erasure_does_not_reveal_a_hold() {
 }
 
 #[tokio::test]
-async fn the_desk_accepts_a_signed_erasure_only_for_its_account_and_for_a_short_time() {
+async fn the_desk_accepts_a_signed_erasure_only_as_signed_and_for_a_short_time() {
     let world = World::at(&Arc::default());
     let ada = world.cookie();
     serve_erasure(&world, 0);
     let asked = world.post("/erasure", &ERASE, &ada).await;
     world.sign_here("/erasure", &asked, &ada).await;
     let mut sent: SignedErasure = world.office.posted("/v1/erasures/DE").remove(0);
-    let is_accepted = |sent: &SignedErasure, at| signer(sent, "example.org/DE", at).is_some();
-    assert!(is_accepted(&sent, clock::now()));
-    assert!(!is_accepted(&sent, clock::now().plus(DAY)));
+    let is_accepted = |sent: &SignedErasure, code, at| signer(sent, (code, "example.org/log"), at).is_some();
+    let now = clock::now();
+    assert!(is_accepted(&sent, germany(), now));
+    assert!(!is_accepted(&sent, germany(), now.plus(DAY)));
+    let france = "FR".parse().expect("a state");
+    assert!(!is_accepted(&sent, france, now));
+    let mut widened = sent.clone();
+    widened.jurisdictions.push(france);
+    assert!(!is_accepted(&widened, france, now));
     sent.account.push('2');
-    assert!(!is_accepted(&sent, clock::now()));
+    assert!(!is_accepted(&sent, germany(), now));
 }
 
 /// A person who has lost the clerk's role cannot finish an erasure on a page of the rights panel.
