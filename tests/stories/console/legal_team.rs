@@ -358,6 +358,7 @@ impl Story<'_> {
         self.click(confirm).await?;
         self.sign_here().await?;
         self.is_in("main", "Confirmed by").await?;
+        self.is_in("main", "What the approvers need").await?;
         self.inspect("confirmed authority").await?;
 
         // Suspending an authority needs no call, and takes effect as soon as it is confirmed.

@@ -252,14 +252,41 @@ pub(crate) const PROPOSED_ENTRY: Text = [
     "Vorgeschlagener Eintrag",
 ];
 pub(crate) const FILES: Text = [
-    "Tell the operators",
-    "Prévenir les opérateurs",
-    "Die Betreiber informieren",
+    "What the approvers need",
+    "Ce qu'il faut aux approbateurs",
+    "Was die Genehmigungsstellen brauchen",
 ];
 pub(crate) const FILES_HINT: Text = [
-    "Each approver and each desk also keeps its own register, which this page cannot change. Send the entry to their operators, who check it and add it.",
-    "Chaque approbateur et chaque bureau tient aussi son propre registre, que cette page ne peut pas modifier. Envoyez l'inscription à leurs opérateurs, qui la vérifient et l'ajoutent.",
-    "Jede Genehmigungsstelle und jede Eingangsstelle führt außerdem ein eigenes Register, das diese Seite nicht ändern kann. Schicken Sie den Eintrag an deren Betreiber, die ihn prüfen und übernehmen.",
+    "Once this entry is in effect, an approver refuses the authority's orders until its own register has exactly the same entry. This page can neither see nor change those registers, so that the provider alone cannot add an authority.",
+    "Dès que cette inscription est en vigueur, un approbateur refuse les injonctions de l'autorité tant que son propre registre ne contient pas exactement la même inscription. Cette page ne peut ni voir ni modifier ces registres, afin que le fournisseur ne puisse pas ajouter seul une autorité.",
+    "Sobald dieser Eintrag wirksam ist, lehnt eine Genehmigungsstelle Anordnungen der Behörde ab, bis ihr eigenes Register genau denselben Eintrag enthält. Diese Seite kann jene Register weder sehen noch ändern, damit der Anbieter allein keine Behörde hinzufügen kann.",
+];
+/// The steps that remain after a change, each with the people who take it.
+pub(crate) const REMAINING: [[Text; 2]; 3] = [
+    [
+        ["You", "Vous", "Sie"],
+        [
+            "Download the entry, and send it to the administrators of both organisations that run approvers.",
+            "Téléchargez l'inscription et envoyez-la aux administrateurs des deux organisations qui exploitent des approbateurs.",
+            "Laden Sie den Eintrag herunter, und schicken Sie ihn an die Administratoren der beiden Organisationen, die Genehmigungsstellen betreiben.",
+        ],
+    ],
+    [
+        ["Each administrator", "Chaque administrateur", "Beide Administratoren"],
+        [
+            "Check the entry with the authority, and put it into the register of the organisation's approvers and desks. The file says how.",
+            "Vérifier l'inscription auprès de l'autorité et la reporter dans le registre des approbateurs et des bureaux de l'organisation. Le fichier explique comment.",
+            "Den Eintrag bei der Behörde prüfen und in das Register der eigenen Genehmigungs- und Eingangsstellen übernehmen. Die Datei erklärt, wie.",
+        ],
+    ],
+    [
+        ["Two operators", "Deux opérateurs", "Zwei Betreiber"],
+        [
+            "If the jurisdiction's policy does not list the authority yet, change the policy. Both administrators must then install it.",
+            "Si la politique de la juridiction ne mentionne pas encore l'autorité, modifier cette politique. Les deux administrateurs doivent ensuite l'installer.",
+            "Die Richtlinie des Rechtsraums ändern, falls sie die Behörde noch nicht nennt. Beide Administratoren müssen sie danach installieren.",
+        ],
+    ],
 ];
 pub(crate) const DOWNLOAD: Text = [
     "Download the entry",

@@ -24,6 +24,19 @@ use crate::visit::{InAddress, Visit};
 use crate::words::office::{Text, forms, register as w};
 use crate::words::{codes, words};
 
+/// The comment with which a downloaded entry begins.
+const INSTRUCTIONS: &str = "\
+# For the administrator of each organisation that runs approvers:
+# 1. Check the contact, keys and seals with the authority yourself. This file is not signed.
+# 2. Put the entry into your register.toml, in place of any entry of the same name. You may add a `title`.
+#    Change nothing else, or your approvers will treat the authority as suspended.
+# 3. When the change takes effect, run `bailiwick org admit --register register.toml`, and hand out the bundles.
+#    Without bundles, copy the register to your approvers and desks, and restart the desks.
+# 4. A new authority must also be in the policy's `reach.authorities`, and in the `authorities` of its
+#    recipient if the trust file has such a list.
+
+";
+
 /// One jurisdiction's register.
 pub(super) struct Register {
     entries: Vec<(AuthorityEntry, AuthorityRecord)>,
@@ -268,7 +281,9 @@ pub(super) struct OfAuthority {
 
 fn add_download(visit: &Visit, sheet: &mut Sheet) {
     sheet.subheading(visit.say(w::FILES));
-    sheet.text(visit.say(w::FILES_HINT));
+    sheet.note(visit.say(w::FILES_HINT));
+    let steps = w::REMAINING.map(|[who, step]| fact(visit.say(who), visit.say(step)));
+    sheet.add(Part::Facts(steps.into()));
     sheet.add(Part::Links(vec![link(
         visit,
         &format!("{}/entry.toml", visit.path),
@@ -401,7 +416,7 @@ fn section(entry: &AuthorityEntry) -> Response {
     attachment(
         &format!("{}.toml", entry.name),
         "application/toml",
-        file_section(entry).into_bytes(),
+        format!("{INSTRUCTIONS}{}", file_section(entry)).into_bytes(),
     )
 }
 

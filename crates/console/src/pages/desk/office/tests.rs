@@ -354,6 +354,20 @@ async fn only_a_second_person_is_asked_to_confirm_a_change() {
 }
 
 #[tokio::test]
+async fn an_entry_comes_with_the_steps_that_approvers_still_need() {
+    let world = World::at(&Arc::default());
+    let ada = world.cookie();
+    serve_register(&world, "gina");
+    let path = "/authorities/DE/polizei-berlin";
+    let page = world.get(path, &ada).await;
+    assert!(register::REMAINING.iter().all(|[_, step]| says(&page, *step)));
+    let file = world.get(&format!("{path}/entry.toml"), &ada).await.text;
+    assert!(file.contains("org admit --register"));
+    let read = bailiwick_policy::Register::parse(&file).expect("a register");
+    assert_eq!(read.authority(&police().name), Some(&police()));
+}
+
+#[tokio::test]
 async fn a_change_is_not_shown_under_the_id_of_another() {
     let world = World::at(&Arc::default());
     let ada = world.cookie();
