@@ -39,7 +39,11 @@ pub async fn erase(
 
 /// Computes the challenge that a clerk's passkey signs to erase an account.
 pub fn challenge(request: &SignedErasure) -> Digest {
-    let places: Vec<&str> = request.jurisdictions.iter().map(|code| code.as_str()).collect();
+    let places: Vec<&str> = request
+        .jurisdictions
+        .iter()
+        .map(|code| code.as_str())
+        .collect();
     passkey::challenge(SignatureTag::Command, |e| {
         e.text("erasure request")
             .text(&request.account)
@@ -50,7 +54,11 @@ pub fn challenge(request: &SignedErasure) -> Digest {
 
 /// Returns the identity of the passkey that signed a request, if the request names the jurisdiction
 /// `code`, and the signature is valid in the log with origin line `log` and is recent at `now`.
-pub fn signer(request: &SignedErasure, (code, log): (Jurisdiction, &str), now: Timestamp) -> Option<IdentityKey> {
+pub fn signer(
+    request: &SignedErasure,
+    (code, log): (Jurisdiction, &str),
+    now: Timestamp,
+) -> Option<IdentityKey> {
     let assertion = Assertion::from_bytes(&hex::decode(&request.assertion).ok()?).ok()?;
     // The time is that of the page that asked for the signature, which may have been open for a while.
     let at = Minute(request.signed_at).start();

@@ -5,16 +5,20 @@
 //! one account a line, or a table (CSV) with a column `account`
 //! ```
 //!
-//! The list is read once, line by line, until all subjects are found. It is not sent anywhere.
+//! The list is read once, line by line, until all subjects are found. It is not stored.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::io::{Cursor, Read};
 use std::path::Path;
+use std::sync::Arc;
 
 use bailiwick_service::failure::{Failure, ForFile};
 use bailiwick_threshold::{PseudonymKey, pseudonym};
 use bailiwick_types::SubjectPseudonym;
 use bailiwick_types::account::{plain, spellings};
 use csv::StringRecord;
+use encoding_rs::WINDOWS_1252;
+use flate2::bufread::MultiGzDecoder;
 
 use crate::cells::{CellForm, CellRows, SEPARATORS, first_row, line_ends};
 use crate::columns::{Column, Field, Mapping};
@@ -25,6 +29,8 @@ use crate::text::{self, Text};
 /// The separator for a list with one account per line. This byte never occurs in UTF-8, so no line
 /// is split.
 const NONE: u8 = 0xff;
+/// The maximum size of an uploaded list after unpacking. It allows for three million UUIDs.
+const UNPACKED_BYTES: u64 = 128 << 20;
 
 /// The result of searching a list of accounts.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -53,6 +59,41 @@ pub fn look(
             let what = format!("cannot use the accounts in {}", file.display());
             Failure::usage(what, fault.to_string(), fault.remedy)
         })
+}
+
+/// Searches an uploaded list, like [`look`]. A list that is not Unicode is read as Windows-1252. A
+/// wrong guess can miss an account, but cannot name a wrong one.
+///
+/// # Errors
+/// [`FileFault`] if `list` is not a list of accounts, or is larger than 128 MiB after unpacking.
+pub fn look_in(
+    list: Vec<u8>,
+    key: &PseudonymKey,
+    asked: BTreeSet<SubjectPseudonym>,
+) -> Result<Looked, FileFault> {
+    let list: Arc<[u8]> = unpacked(list, UNPACKED_BYTES)?.into();
+    let encoding = std::str::from_utf8(&list).is_err().then_some(WINDOWS_1252);
+    let open = || Text::new(Box::new(Cursor::new(list.clone())), encoding);
+    let fault = |error| FileFault::of_read(&error, 1);
+    let head = open().and_then(text::head_of).map_err(fault)?;
+    search(open().map_err(fault)?, ListForm::find(&head)?, key, asked)
+}
+
+/// Unpacks a list if it is compressed, and refuses it if it grows beyond `limit` bytes.
+fn unpacked(list: Vec<u8>, limit: u64) -> Result<Vec<u8>, FileFault> {
+    if !list.starts_with(&text::GZIP) {
+        return Ok(list);
+    }
+    let mut bytes = Vec::new();
+    MultiGzDecoder::new(list.as_slice())
+        .take(limit + 1)
+        .read_to_end(&mut bytes)
+        .map_err(|error| FileFault::of_read(&error, 1))?;
+    if bytes.len() as u64 > limit {
+        let cause = format!("the unpacked list is larger than {} MiB", limit >> 20);
+        return Err(FileFault::new(1, cause, "split it into several lists"));
+    }
+    Ok(bytes)
 }
 
 fn search(
@@ -183,6 +224,29 @@ mod tests {
             assert_eq!(looked(list), Ok(both.to_vec()), "{list:?}");
         }
         assert_eq!(looked("alice\nbob\n"), Ok(Vec::new()));
+    }
+
+    #[test]
+    fn an_uploaded_list_may_be_packed_or_in_a_code_page() {
+        use std::io::Write;
+
+        let key = PseudonymKey::new(1, [1; 32]);
+        let text = "account;name\r\nalice;Alice\r\njos\u{e9};Jos\u{e9}\r\n";
+        let mut packed = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::fast());
+        packed.write_all(text.as_bytes()).unwrap();
+        let packed = packed.finish().unwrap();
+        for list in [
+            text.as_bytes().to_vec(),
+            packed.clone(),
+            WINDOWS_1252.encode(text).0.into_owned(),
+            text::PlainEncoding::Utf16Le.encode(&format!("\u{feff}{text}")),
+        ] {
+            let looked = look_in(list, &key, [pseudonym(&key, "jos\u{e9}")].into()).unwrap();
+            assert!(looked.accounts.values().eq(["jos\u{e9}"]));
+        }
+        let length = text.len() as u64;
+        assert!(unpacked(packed.clone(), length).is_ok());
+        assert!(unpacked(packed, length - 1).is_err());
     }
 
     /// A file in the wrong format must cause an error, and not a report that the account is

@@ -20,6 +20,8 @@ const PIECE: usize = 1 << 16;
 const HEAD: u64 = 1 << 16;
 /// A byte order mark in UTF-8. Concatenated files can have one in the middle.
 const MARK: [u8; 3] = [0xef, 0xbb, 0xbf];
+/// The magic bytes of gzip.
+pub(crate) const GZIP: [u8; 2] = [0x1f, 0x8b];
 /// The magic bytes of binary formats: spreadsheets, ZIP, zstd, bzip2, xz, Parquet, Avro and SQLite.
 const NO_TEXT: [&[u8]; 8] = [
     b"\xd0\xcf\x11\xe0",
@@ -99,7 +101,7 @@ impl PlainEncoding {
 /// Returns an I/O error, which may wrap a [`FileFault`].
 pub fn open(path: &Path, named: Option<&'static Encoding>) -> std::io::Result<Text> {
     let mut file = BufReader::with_capacity(PIECE, File::open(path)?);
-    let is_gzipped = file.fill_buf()?.starts_with(&[0x1f, 0x8b]);
+    let is_gzipped = file.fill_buf()?.starts_with(&GZIP);
     let bytes: Box<dyn BufRead + Send> = if is_gzipped {
         Box::new(BufReader::with_capacity(PIECE, MultiGzDecoder::new(file)))
     } else {
@@ -114,8 +116,13 @@ pub fn open(path: &Path, named: Option<&'static Encoding>) -> std::io::Result<Te
 /// # Errors
 /// As [`open`].
 pub fn head(path: &Path, named: Option<&'static Encoding>) -> std::io::Result<String> {
+    head_of(open(path, named)?)
+}
+
+/// Reads the first lines of a text, like [`head`].
+pub(crate) fn head_of(text: Text) -> std::io::Result<String> {
     let mut bytes = Vec::new();
-    open(path, named)?.take(HEAD).read_to_end(&mut bytes)?;
+    text.take(HEAD).read_to_end(&mut bytes)?;
     if let Some(end) = bytes.iter().rposition(|byte| *byte == b'\n') {
         bytes.truncate(end + 1);
     }
@@ -140,7 +147,7 @@ pub struct Text {
 }
 
 impl Text {
-    fn new(
+    pub(crate) fn new(
         mut bytes: Box<dyn BufRead + Send>,
         named: Option<&'static Encoding>,
     ) -> std::io::Result<Self> {

@@ -193,7 +193,7 @@ impl Story<'_> {
     }
 
     /// An order names a phone number. The committees approve the search, and then the order about
-    /// the person that it finds.
+    /// the person that it finds. The clerk names the account from the provider's list.
     async fn phone_number(
         &mut self,
         cluster: &Development,
@@ -221,9 +221,30 @@ impl Story<'_> {
         let request = self.enter().await?;
         ensure!(request != search, "the search was entered again");
         self.all_approve(&request).await?;
-        let answer = self.answer(cluster, &request).await?;
-        ensure!(answer.contains(SEARCHED.1), "{answer}");
+
+        self.is_told(cluster, &request).await?;
+        browser.open(&request).await?;
+        self.click("a[href$='/accounts']").await?;
+        let root = cluster.layout.root();
+        std::fs::write(root.join("others.txt"), PRESERVED.0)?;
+        self.send_list(&root.join("others.txt")).await?;
+        self.is_in(ERRORS, "lacks an account").await?;
+        self.inspect("list without the account").await?;
+        self.send_list(&root.join("team.csv")).await?;
+        let answer = self.download_answer(cluster, &request).await?;
+        ensure!(
+            answer.contains(SEARCHED.1)
+                && answer.contains(SEARCHED.0)
+                && !answer.contains(PRESERVED.0),
+            "{answer}"
+        );
         Ok(())
+    }
+
+    async fn send_list(&self, file: &std::path::Path) -> anyhow::Result<()> {
+        let input = self.browser.find("#list").await?;
+        input.write(&file.display().to_string()).await?;
+        self.click(SUBMIT).await
     }
 
     /// An emergency is answered after a second clerk has called the court back.

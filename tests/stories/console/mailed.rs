@@ -187,6 +187,16 @@ impl Story<'_> {
         self.is_told(cluster, request).await?;
         browser.open(request).await?;
         self.use_by_keys(TAKE_ANSWER).await?;
+        self.download_answer(cluster, request).await
+    }
+
+    /// Waits for a request's answer in the list of answers, and returns the text of its PDF.
+    pub(crate) async fn download_answer(
+        &self,
+        cluster: &Development,
+        request: &str,
+    ) -> anyhow::Result<String> {
+        let browser = self.browser;
         let id = request.rsplit('/').next().unwrap_or_default();
         let link = format!("{PACKAGE}[href$='{id}']");
         browser.find(&link).await?;

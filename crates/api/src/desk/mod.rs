@@ -36,8 +36,8 @@ pub use office::{
     OfficeDetail, SignerDetail, Task, TaskKind, TaskList,
 };
 pub use other_work::{
-    AuthorityRecord, ErasureReceipts, HoldCase, HoldCases, HoldLink, OfQuarter, Pending,
-    PendingChange, QuarterReport, RegisterDetail, ReportFile, SignedErasure,
+    AccountList, AuthorityRecord, ErasureReceipts, HoldCase, HoldCases, HoldLink, NamedAccounts,
+    OfQuarter, Pending, PendingChange, QuarterReport, RegisterDetail, ReportFile, SignedErasure,
 };
 
 /// The maximum size of an HTTP body. It allows for an order of 128 KiB as a JSON string, and for

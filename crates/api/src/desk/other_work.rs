@@ -1,5 +1,5 @@
 //! The JSON types behind the consoles' pages for work other than requests: preservations, the
-//! register of authorities, erasures and the quarterly report.
+//! register of authorities, lists of accounts, erasures and the quarterly report.
 
 use bailiwick_types::{Jurisdiction, Name, RequestId};
 use serde::{Deserialize, Serialize};
@@ -129,6 +129,26 @@ shapes! {
         pub signatory: Vec<String>,
     }
 
+    /// The provider's own list of accounts, in which to look for the people of one request.
+    #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+    #[serde(deny_unknown_fields)]
+    #[non_exhaustive]
+    pub struct AccountList {
+        /// The file in base64: one account per line, or CSV with a column `account`. It may be
+        /// compressed with gzip.
+        pub list: String,
+    }
+
+    /// The accounts of a request that were found in a list.
+    #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+    #[non_exhaustive]
+    pub struct NamedAccounts {
+        /// The text of the accounts file, which only the request's recipient can decrypt.
+        pub sealed: String,
+        /// The number of people whose accounts are neither in the list nor in the order.
+        pub missing: u32,
+    }
+
     /// Identifies a quarter.
     #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
     #[serde(deny_unknown_fields)]
@@ -166,7 +186,7 @@ shapes! {
     }
 }
 
-redacted_debug!(SignedErasure, ErasureReceipts);
+redacted_debug!(AccountList, SignedErasure, ErasureReceipts);
 
 impl HoldCase {
     /// Creates the case of a hold, without further details.

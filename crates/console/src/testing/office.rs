@@ -45,6 +45,8 @@ impl Office {
             "/v1/preservations",
             "/v1/preservations/{*rest}",
             "/v1/holds/{jurisdiction}/{hold}/{step}",
+            "/v1/requests/{jurisdiction}/{request}/order",
+            "/v1/requests/{jurisdiction}/{request}/accounts",
             "/v1/register/{jurisdiction}",
             "/v1/changes/{*rest}",
             "/v1/erasures/{jurisdiction}",

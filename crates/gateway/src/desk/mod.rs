@@ -6,6 +6,7 @@
 //! The `routes` module has the table of all calls, and docs/api.md describes them.
 
 mod access;
+mod accounts;
 mod arrivals;
 mod authorities;
 mod cases;

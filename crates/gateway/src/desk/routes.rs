@@ -7,8 +7,8 @@ use bailiwick_service::http::{Route, get, post};
 
 use super::Desk;
 use super::{
-    arrivals, authorities, cases, erasures, holds, objections, office, orders, pending, reports,
-    requests, signers,
+    accounts, arrivals, authorities, cases, erasures, holds, objections, office, orders, pending,
+    reports, requests, signers,
 };
 
 /// Returns all of the desk's routes.
@@ -145,6 +145,12 @@ pub(super) fn routes() -> Vec<Route<Arc<Desk>>> {
             "readRequest",
             "Read a request; with `unless`, wait until it has left that state.",
             requests::read,
+        ),
+        post(
+            "/v1/requests/{jurisdiction}/{request}/accounts",
+            "nameAccounts",
+            "Find a released request's accounts in a list, and seal them to its recipient. The list is not kept.",
+            accounts::name,
         ),
         post(
             "/v1/requests/{jurisdiction}/{request}/withdrawal",

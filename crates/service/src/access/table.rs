@@ -77,6 +77,7 @@ table! {
     "GET /v1/requests/{jurisdiction}/{request}/order", Program | Clerk | Panel, BeforePanel, "read-order";
     "GET /v1/requests/{jurisdiction}/{request}/files/{file}", Program | Clerk | Panel, BeforePanel, "read-original";
     "GET /v1/requests/{jurisdiction}/{request}/objections", Panel, BeforePanel, "read-objections";
+    "POST /v1/requests/{jurisdiction}/{request}/accounts", Clerk, Jurisdiction, "name-accounts";
     "POST /v1/requests/{jurisdiction}/{request}/withdrawal", Program | Clerk, Jurisdiction, "withdraw";
     "POST /v1/requests/{jurisdiction}/{request}/statements", Program | Clerk, Jurisdiction, "state";
     "POST /v1/requests/{jurisdiction}/{request}/panel-decisions", Program | Panel, Jurisdiction, "decide";
@@ -198,6 +199,8 @@ table! {
     "POST /requests/{jurisdiction}/{request}/decide", Clerk | Panel, Jurisdiction;
     "POST /requests/{jurisdiction}/{request}/again", Clerk | Panel, Jurisdiction;
     "POST /requests/{jurisdiction}/{request}/answer", AnswerClerk, NotStopped;
+    "GET /requests/{jurisdiction}/{request}/accounts", AnswerClerk, Always;
+    "POST /requests/{jurisdiction}/{request}/accounts", AnswerClerk, NotStopped;
     "GET /packages", AnswerClerk, Jurisdiction;
     "GET /packages/{request}", AnswerClerk, NotStopped;
     "POST /requests/{jurisdiction}/{request}/search", AnswerClerk, NotStopped;

@@ -22,7 +22,7 @@ use crate::words::words;
 
 /// The prefix of the format name in a file that `bailiwick request accounts` writes. Other uploaded
 /// text files are treated as orders.
-const ACCOUNTS: &str = "bailiwick-accounts-";
+pub(super) const ACCOUNTS: &str = "bailiwick-accounts-";
 
 #[derive(Template)]
 #[template(path = "desk/packages.html")]
@@ -111,7 +111,6 @@ pub(crate) async fn open(
     OfCase(of): OfCase,
     form: Result<Multipart, MultipartRejection>,
 ) -> Result<Response, Trouble> {
-    let upstream = upstream(&visit.console)?;
     let (certificates, texts): (Vec<Vec<u8>>, Vec<Vec<u8>>) = receive(form)
         .await?
         .files
@@ -130,7 +129,13 @@ pub(crate) async fn open(
         accounts: accounts.into_iter().next(),
         certificate: certificates.first().map(hex::encode),
     };
-    let _: PackageList = upstream.post(&visit.person, "/v1/packages", &asked).await?;
+    have_opened(&visit, &asked).await
+}
+
+/// Has the recipient open a request's records, and redirects to the list of answers.
+pub(super) async fn have_opened(visit: &Visit, asked: &ToOpen) -> Result<Response, Trouble> {
+    let upstream = upstream(&visit.console)?;
+    let _: PackageList = upstream.post(&visit.person, "/v1/packages", asked).await?;
     let next = visit.console.address("/packages");
     Ok(Redirect::to(&next).into_response())
 }

@@ -14,6 +14,7 @@ use bailiwick_api::desk::{
 use bailiwick_envelope::order::attachments_digest;
 use bailiwick_policy::Order;
 use bailiwick_types::RequestState;
+use bailiwick_types::account::number_or_address;
 use serde::Deserialize;
 
 use super::objections::{self, Objection};
@@ -32,7 +33,7 @@ use crate::trouble::Trouble;
 use crate::visit::{Fields, OfCase, Visit};
 use crate::words::cases::{case_words, how_to_open};
 use crate::words::desk::tables;
-use crate::words::office::search;
+use crate::words::office::{accounts, search};
 use crate::words::words;
 
 #[derive(Template)]
@@ -57,6 +58,11 @@ struct RequestPage {
     /// The URL at which the order can be uploaded again, to replace the request.
     replace: String,
     has_answer: bool,
+    /// Whether the order names a phone number or an IP address, so that its answer needs a list of
+    /// accounts.
+    needs_list: bool,
+    /// The text of the link to the page that takes such a list, unless the order names only accounts.
+    name_accounts: Option<&'static str>,
     has_letter: bool,
     /// Whether a person can record that the authority has been answered.
     can_mark_sent: bool,
@@ -162,6 +168,11 @@ async fn request_page(
     let standing = &head.standing;
     let panel = panel_form(visit, detail, signer, open);
     let can_search = visit.console.packages.is_some() && file.order.is_some();
+    let needs_list = file
+        .order
+        .iter()
+        .flat_map(|order| &order.accounts)
+        .any(|subject| number_or_address(subject).is_some());
     let steps = |are_yours: bool| -> Vec<Step> {
         let chosen = standing.steps.iter();
         chosen
@@ -201,6 +212,8 @@ async fn request_page(
         signed_answers: signed_answers(visit, detail, signer),
         replace: visit.console.address(&replace),
         has_answer: standing.asks(Duty::Open),
+        needs_list,
+        name_accounts: (needs_list || file.order.is_none()).then(|| visit.say(accounts::LINK)),
         has_letter: match state {
             _ if !is_clerk => false,
             RequestState::Refused => detail.wrongly_entered != Some(true),

@@ -23,6 +23,8 @@ pub(super) struct Sent {
     /// The name of the first file.
     pub(super) name: Option<String>,
     pub(super) fields: BTreeMap<String, String>,
+    /// The files of the inputs other than `files`, by the input's name.
+    pub(super) other_files: BTreeMap<String, Vec<u8>>,
 }
 
 /// The `format` field with which a file written by Bailiwick identifies itself.
@@ -67,7 +69,10 @@ async fn parts(mut form: Multipart) -> Result<Sent, Trouble> {
                 bytes.extend_from_slice(&chunk);
             }
         }
-        if name != "files" {
+        if name != "files" && file_name.is_some() {
+            sent.other_files
+                .extend((!bytes.is_empty()).then_some((name, bytes)));
+        } else if name != "files" {
             let text = String::from_utf8(bytes).map_err(|_| Trouble::Malformed)?;
             sent.fields.insert(name, text);
         } else if !bytes.is_empty() {

@@ -160,7 +160,7 @@ pub(in crate::words) const ENGLISH: DeskWords = DeskWords {
     },
     answer: "Get the answer",
     answer_order: "Further files (rarely needed)",
-    answer_hint: "Records open only once. Add the authority's certificate if it sent one after the order. If the order names a phone number or an IP address, add the file that “bailiwick request accounts” writes, so that the answer can name the account.",
+    answer_hint: "Records open only once. Add the authority's certificate if it sent one after the order.",
     open_answer: "Open the records",
     find: "Find out whose it is",
     find_hint: "Whoever has the recipient's key runs this command, and gives you the file that it writes. Drop that file here, with the order: then you can enter the order about the person who was found.",

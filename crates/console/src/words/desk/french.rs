@@ -168,7 +168,7 @@ pub(in crate::words) const FRENCH: DeskWords = DeskWords {
     },
     answer: "Obtenir la réponse",
     answer_order: "Autres fichiers (rarement nécessaires)",
-    answer_hint: "Les données ne s'ouvrent qu'une fois. Ajoutez le certificat de l'autorité si elle l'a envoyé après l'injonction. Si l'injonction désigne un numéro de téléphone ou une adresse IP, ajoutez le fichier créé par « bailiwick request accounts », pour que la réponse puisse indiquer le compte.",
+    answer_hint: "Les données ne s'ouvrent qu'une fois. Ajoutez le certificat de l'autorité si elle l'a envoyé après l'injonction.",
     open_answer: "Ouvrir les données",
     find: "Rechercher de qui il s'agit",
     find_hint: "La personne qui a la clé du destinataire exécute cette commande, et vous remet le fichier obtenu. Déposez ici ce fichier avec l'injonction : vous pourrez alors la saisir au sujet de la personne trouvée.",

@@ -163,7 +163,7 @@ pub(in crate::words) const GERMAN: DeskWords = DeskWords {
     },
     answer: "Antwort holen",
     answer_order: "Weitere Dateien (selten nötig)",
-    answer_hint: "Die Datensätze lassen sich nur einmal öffnen. Fügen Sie das Zertifikat der Behörde hinzu, wenn sie es nach der Anordnung geschickt hat. Nennt die Anordnung eine Telefonnummer oder IP-Adresse, fügen Sie die Datei hinzu, die „bailiwick request accounts“ schreibt, damit die Antwort das Konto nennen kann.",
+    answer_hint: "Die Datensätze lassen sich nur einmal öffnen. Fügen Sie das Zertifikat der Behörde hinzu, wenn sie es nach der Anordnung geschickt hat.",
     open_answer: "Datensätze öffnen",
     find: "Feststellen, wem es gehört",
     find_hint: "Wer den Schlüssel des Empfängers hat, führt diesen Befehl aus und gibt Ihnen die Datei, die dabei entsteht. Legen Sie diese Datei hier zusammen mit der Anordnung ab: Dann können Sie die Anordnung zu der gefundenen Person eintragen.",

@@ -1,5 +1,6 @@
 //! The translated texts for a legal team's work other than requests.
 
+pub(crate) mod accounts;
 pub(crate) mod erasure;
 pub(crate) mod forms;
 pub(crate) mod holds;

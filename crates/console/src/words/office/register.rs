@@ -272,7 +272,11 @@ pub(crate) const REMAINING: [[Text; 2]; 3] = [
         ],
     ],
     [
-        ["Each administrator", "Chaque administrateur", "Beide Administratoren"],
+        [
+            "Each administrator",
+            "Chaque administrateur",
+            "Beide Administratoren",
+        ],
         [
             "Check the entry with the authority, and put it into the register of the organisation's approvers and desks. The file says how.",
             "Vérifier l'inscription auprès de l'autorité et la reporter dans le registre des approbateurs et des bureaux de l'organisation. Le fichier explique comment.",

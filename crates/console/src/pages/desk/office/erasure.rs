@@ -136,10 +136,7 @@ pub(super) async fn review(
     Ok(signing::ask(
         &visit,
         sheet,
-        Unsigned::Erasure(Erasure {
-            request,
-            language,
-        }),
+        Unsigned::Erasure(Erasure { request, language }),
     ))
 }
 

@@ -6,8 +6,10 @@
 //! /erasure                      a user's request for erasure, and the letter to the user
 //! /report                       the quarterly transparency report
 //! /requests/<state>/<id>/search the result of an approved search
+//! /requests/<state>/<id>/accounts   names the accounts of the people found, and opens their records
 //! ```
 
+mod accounts;
 mod authority_form;
 mod erasure;
 pub(super) mod holds;
@@ -25,10 +27,12 @@ mod tests;
 use std::sync::Arc;
 
 use axum::Router;
+use axum::extract::DefaultBodyLimit;
 use axum::routing::{get, post};
 
 pub(crate) use signing::OfficeTickets;
 
+use super::upload::DISCARDED;
 use crate::Console;
 
 const HOLD: &str = "/holds/{jurisdiction}/{hold}";
@@ -70,6 +74,12 @@ pub(super) fn routes() -> Router<Arc<Console>> {
         .route(
             "/requests/{jurisdiction}/{request}/search",
             post(search::run),
+        )
+        .route(
+            "/requests/{jurisdiction}/{request}/accounts",
+            get(accounts::show)
+                .post(accounts::open)
+                .layer(DefaultBodyLimit::max(DISCARDED)),
         )
 }
 

@@ -99,7 +99,12 @@ struct Proposal<'a> {
 
 impl Proposal<'_> {
     fn describe(&self, visit: &Visit, sheet: &mut Sheet) {
-        add_proposal(visit, sheet, (&self.entry, self.before), self.call.as_deref());
+        add_proposal(
+            visit,
+            sheet,
+            (&self.entry, self.before),
+            self.call.as_deref(),
+        );
     }
 }
 

@@ -1,4 +1,4 @@
-//! Tests of the pages for holds, authorities, erasures and the report, against mock services.
+//! Tests of the pages for holds, authorities, lists of accounts, erasures and the report, against mock services.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -7,8 +7,8 @@ use std::time::Duration;
 use bailiwick_answer::Language;
 use bailiwick_api::desk::{
     AuthorityRecord, ChangeDetail, ChangeTaken, ErasureReceipts, HoldCase, HoldCases, HoldDetail,
-    Pending, PendingChange, ProposedChange, QuarterReport, RegisterDetail, ReportFile,
-    SignedErasure, SignedObject,
+    KeptOrder, NamedAccounts, Pending, PendingChange, ProposedChange, QuarterReport,
+    RegisterDetail, ReportFile, SignedErasure, SignedObject,
 };
 use bailiwick_casework::erasure::signer;
 use bailiwick_casework::register::change;
@@ -21,11 +21,11 @@ use bailiwick_policy::AuthorityEntry;
 use bailiwick_policy::vocabulary::{AuthorityStatus, DataCategory, IssuerKind};
 use bailiwick_service::access::AccessRole;
 use bailiwick_service::clock;
-use bailiwick_types::{Digest, HoldId, Jurisdiction, Role, SubjectPseudonym};
+use bailiwick_types::{Digest, HoldId, Jurisdiction, RequestId, Role, SubjectPseudonym};
 
 use super::signing::decoded;
 use crate::testing::{Page, World, name};
-use crate::words::office::{Text, erasure, forms, holds, register, report};
+use crate::words::office::{Text, accounts, erasure, forms, holds, register, report};
 
 const ID: HoldId = HoldId([7; 32]);
 const DAY: Duration = Duration::from_secs(24 * 3600);
@@ -308,7 +308,12 @@ async fn a_new_officer_needs_a_key_an_expiry_date_and_a_call() {
     let call = "The registry read out the key.";
     for (key, until, call, error) in [
         ("12", "2099-01-01", call, register::OFFICER_KEY_ERROR),
-        (written.as_str(), "2020-01-01", call, register::OFFICER_UNTIL_ERROR),
+        (
+            written.as_str(),
+            "2020-01-01",
+            call,
+            register::OFFICER_UNTIL_ERROR,
+        ),
         (written.as_str(), "2099-01-01", "", register::CALL_ERROR),
     ] {
         let page = submit(key, until, call).await;
@@ -360,7 +365,11 @@ async fn an_entry_comes_with_the_steps_that_approvers_still_need() {
     serve_register(&world, "gina");
     let path = "/authorities/DE/polizei-berlin";
     let page = world.get(path, &ada).await;
-    assert!(register::REMAINING.iter().all(|[_, step]| says(&page, *step)));
+    assert!(
+        register::REMAINING
+            .iter()
+            .all(|[_, step]| says(&page, *step))
+    );
     let file = world.get(&format!("{path}/entry.toml"), &ada).await.text;
     assert!(file.contains("org admit --register"));
     let read = bailiwick_policy::Register::parse(&file).expect("a register");
@@ -461,7 +470,8 @@ async fn the_desk_accepts_a_signed_erasure_only_as_signed_and_for_a_short_time()
     let asked = world.post("/erasure", &ERASE, &ada).await;
     world.sign_here("/erasure", &asked, &ada).await;
     let mut sent: SignedErasure = world.office.posted("/v1/erasures/DE").remove(0);
-    let is_accepted = |sent: &SignedErasure, code, at| signer(sent, (code, "example.org/log"), at).is_some();
+    let is_accepted =
+        |sent: &SignedErasure, code, at| signer(sent, (code, "example.org/log"), at).is_some();
     let now = clock::now();
     assert!(is_accepted(&sent, germany(), now));
     assert!(!is_accepted(&sent, germany(), now.plus(DAY)));
@@ -516,4 +526,41 @@ async fn the_report_warns_before_it_is_published() {
             .starts_with(b"PK")
     );
     assert_eq!(world.get("/report?quarter=soon", &ada).await.status, 422);
+}
+
+#[tokio::test]
+async fn records_do_not_open_while_the_list_lacks_an_account() {
+    let desk = Arc::default();
+    let world = World::at(&desk);
+    let ada = world.cookie();
+    let request = format!("/requests/DE/{}", RequestId([2; 32]));
+    let path = format!("{request}/accounts");
+    let mut order: serde_json::Value =
+        serde_json::from_str(include_str!("../../../../../../config/order.json")).expect("JSON");
+    for (subject, needs_list) in [("account-4711", false), ("+4915112345678", true)] {
+        order["scope"]["subjects"] = serde_json::json!([subject]);
+        let kept = KeptOrder::new(order.to_string(), Digest([1; 32]));
+        world.office.answer(&format!("/v1{request}/order"), &kept);
+        let page = world.get(&request, &ada).await.text;
+        assert_eq!(page.contains(&path), needs_list);
+        assert_eq!(page.contains("/answer\""), !needs_list);
+    }
+
+    // The name of this field makes the form send it as a file.
+    let list = (r#"list"; filename="accounts.csv"#, "alice\nzoe\n");
+    let submit = async |fields: &[(&str, &str)], missing: u32| {
+        let mut named = NamedAccounts::default();
+        named.sealed = format!("sealed without {missing}");
+        named.missing = missing;
+        world.office.answer(&format!("/v1{path}"), &named);
+        world.upload(&path, fields, &[], &ada).await
+    };
+    assert!(says(&submit(&[(list.0, "")], 0).await, accounts::NO_LIST));
+    assert!(says(&submit(&[list], 1).await, accounts::MISSING));
+    assert!(desk.opened.lock().expect("unpoisoned").is_empty());
+    assert_eq!(submit(&[list], 0).await.status, 303);
+    assert_eq!(submit(&[list, ("anyway", "yes")], 1).await.status, 303);
+    let opened = desk.opened.lock().expect("unpoisoned");
+    let sealed: Vec<_> = opened.iter().map(|one| one.accounts.as_deref()).collect();
+    assert_eq!(sealed, [Some("sealed without 0"), Some("sealed without 1")]);
 }

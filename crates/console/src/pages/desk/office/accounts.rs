@@ -1,0 +1,100 @@
+//! The page that opens the records of a person who was found by a phone number or an IP address.
+//! The desk looks for their account in a list that the clerk uploads, and seals it to the recipient.
+//! The console only forwards the list and the sealed result.
+
+use axum::extract::multipart::{Multipart, MultipartRejection};
+use axum::response::Response;
+use bailiwick_api::desk::{AccountList, NamedAccounts};
+use bailiwick_api::packages::ToOpen;
+use base64::prelude::{BASE64_STANDARD, Engine};
+
+use super::sheet::{Form, NO_HINT, Part, Sheet, Typed};
+use crate::pages::case::facts::fact;
+use crate::pages::desk::fields::Field;
+use crate::pages::desk::packages::{ACCOUNTS, have_opened};
+use crate::pages::desk::upload::{is_form, receive};
+use crate::trouble::Trouble;
+use crate::visit::{OfCase, Visit};
+use crate::words::office::{Text, accounts as w};
+use crate::words::words;
+
+/// Builds the page. `line` is the line at which the last list could not be read.
+fn form(visit: &Visit, typed: &Typed, line: Option<&str>) -> Response {
+    let mut sheet = Sheet::below(visit, w::TITLE, &visit.path);
+    sheet.text(visit.say(w::INTRO));
+    if let Some(line) = line {
+        sheet.add(Part::Facts(vec![fact(visit.say(w::LINE), line)]));
+    }
+    let file = |name: &str, texts: [Text; 2]| Field {
+        kind: "file",
+        ..typed.field(visit, name, texts)
+    };
+    let anyway = [("yes", visit.say(w::ANYWAY))];
+    let fields = vec![
+        file("list", [w::LIST, w::LIST_HINT]),
+        file("certificate", [w::CERTIFICATE, w::CERTIFICATE_HINT]),
+        Field {
+            is_many: true,
+            ..typed.choice(visit, "anyway", [w::IF_MISSING, NO_HINT], anyway)
+        },
+    ];
+    let mut form = Form::new(visit, &format!("{}/accounts", visit.path), fields, NO_HINT);
+    form.buttons[0].text = words(visit.language).desk.open_answer;
+    sheet.add(Part::Form(form));
+    sheet.show()
+}
+
+/// `GET /requests/{jurisdiction}/{request}/accounts`: shows the form.
+pub(super) async fn show(visit: Visit, _: OfCase) -> Response {
+    form(&visit, &Typed::default(), None)
+}
+
+/// `POST /requests/{jurisdiction}/{request}/accounts`: finds the accounts, and opens the records.
+/// Records open only once, so a missing account stops this unless the clerk has allowed it.
+pub(super) async fn open(
+    visit: Visit,
+    OfCase(of): OfCase,
+    upload: Result<Multipart, MultipartRejection>,
+) -> Result<Response, Trouble> {
+    let mut sent = receive(upload).await?;
+    let mut typed = Typed::new(sent.fields.into_iter().collect());
+    let may_lack = typed.text("anyway") == "yes";
+    let mut refuse = |error: Text, line: Option<&str>| {
+        typed.reject("list", error);
+        Ok(form(&visit, &typed, line))
+    };
+    let accounts = match sent.other_files.remove("list") {
+        None if may_lack => None,
+        None => return refuse(w::NO_LIST, None),
+        // `bailiwick request accounts` has already searched a list that is too long to upload.
+        Some(file) if is_form(&file, ACCOUNTS) => {
+            Some(String::from_utf8(file).map_err(|_| Trouble::Malformed)?)
+        }
+        Some(file) => {
+            let mut list = AccountList::default();
+            list.list = BASE64_STANDARD.encode(file);
+            let path = format!("{}/accounts", visit.upstream_path(&of));
+            match visit.post::<_, NamedAccounts>(&path, &list).await {
+                Ok(named) if named.missing == 0 || may_lack => Some(named.sealed),
+                Ok(_) => return refuse(w::MISSING, None),
+                Err(Trouble::Refused { error, .. }) if error.field == "list" => {
+                    return refuse(w::UNREADABLE, line_of(&error.message));
+                }
+                Err(trouble) => return Err(trouble),
+            }
+        }
+    };
+    let asked = ToOpen {
+        jurisdiction: of.jurisdiction,
+        request: of.request,
+        order: None,
+        accounts,
+        certificate: sent.other_files.get("certificate").map(hex::encode),
+    };
+    have_opened(&visit, &asked).await
+}
+
+/// Returns the line number from a message of the form `line 3: cause`.
+fn line_of(message: &str) -> Option<&str> {
+    Some(message.strip_prefix("line ")?.split_once(':')?.0)
+}

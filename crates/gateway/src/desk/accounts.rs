@@ -1,0 +1,173 @@
+//! The desk's HTTP handler that finds the accounts of a request in the provider's own list. A
+//! search yields only pseudonyms, and an answer has to name accounts.
+//!
+//! # Security
+//! The list is never stored, because together with the pseudonym key it would be an index of all
+//! accounts. The desk looks only for the people of a released request, and seals the result to that
+//! request's recipient. The caller learns only how many people are missing from the list.
+
+use std::collections::BTreeMap;
+
+use axum::http::StatusCode;
+use bailiwick_api::desk::{AccountList, NamedAccounts, OfRequest};
+use bailiwick_api::request::RequestView;
+use bailiwick_casework::correspondence::accounts::{People, Person, seal, subjects};
+use bailiwick_client::intake::read_request;
+use bailiwick_envelope::request::{Purpose, Recipient};
+use bailiwick_import::account_list::look_in;
+use bailiwick_policy::Order;
+use bailiwick_service::clock;
+use bailiwick_service::http::{Call, Problem};
+use bailiwick_threshold::{PseudonymKey, named_pseudonym};
+use bailiwick_types::{Name, RequestId, Timestamp, account};
+use base64::prelude::{BASE64_STANDARD, Engine};
+
+use super::Desk;
+use super::others_requests::records_wait;
+
+pub(super) async fn name(
+    desk: Call<Desk>,
+    of: OfRequest,
+    sent: AccountList,
+) -> Result<NamedAccounts, Problem> {
+    desk.home_shard(of.jurisdiction).await?;
+    let view = read_request(&desk.cluster, of.jurisdiction, of.request).await?;
+    check(&view, of.request, &desk.recipients, clock::now())?;
+    let ordered = desk
+        .inbox
+        .of_request(of.jurisdiction, of.request)
+        .and_then(|(_, _, entry)| Order::parse(&entry.order).ok())
+        .map(|order| order.scope.subjects)
+        .unwrap_or_default();
+    let search = move || {
+        let list = BASE64_STANDARD
+            .decode(sent.list)
+            .map_err(|_| Problem::input("list", "malformed", "not base64"))?;
+        find(
+            &view,
+            &desk.custody(of.jurisdiction)?.pseudonyms,
+            &ordered,
+            list,
+        )
+    };
+    tokio::task::spawn_blocking(search).await.map_err(|_| {
+        let reason = "the search of the list was interrupted: try again";
+        Problem::new(StatusCode::SERVICE_UNAVAILABLE, "call", "stopping", reason)
+    })?
+}
+
+/// Refuses unless the request's records wait to be opened by one of the desk's own recipients. The
+/// view comes from a vault, which must not be able to choose the people or the key.
+fn check(
+    view: &RequestView,
+    request: RequestId,
+    recipients: &BTreeMap<Name, Recipient>,
+    now: Timestamp,
+) -> Result<(), Problem> {
+    let asked = &view.request;
+    let reason = if asked.id() != request || view.id != request {
+        "the vaults returned another request"
+    } else if !recipients
+        .values()
+        .any(|one| one.key == asked.recipient.key)
+    {
+        "its recipient is not among this desk's recipients"
+    } else if asked.purpose == Purpose::Search || !records_wait(view.state, asked.not_after, now) {
+        "it has no records that wait to be opened"
+    } else {
+        return Ok(());
+    };
+    Err(Problem::new(
+        StatusCode::CONFLICT,
+        "request",
+        "not_opened",
+        reason,
+    ))
+}
+
+/// Looks in `list` for the request's people, except for those whose accounts are in `ordered`. The
+/// cover note already names those.
+fn find(
+    view: &RequestView,
+    key: &PseudonymKey,
+    ordered: &[String],
+    list: Vec<u8>,
+) -> Result<NamedAccounts, Problem> {
+    let mut asked = subjects(view);
+    for one in ordered.iter().flat_map(|one| account::named(one)).flatten() {
+        asked.remove(&named_pseudonym(key, &one));
+    }
+    let wanted = asked.len();
+    let looked = look_in(list, key, asked)
+        .map_err(|fault| Problem::input("list", "malformed", &fault.to_string()))?;
+    // Without the mark, the recipient would take an id that looks like a phone number for the
+    // number in the order.
+    let person = |id: &str| Person {
+        account: Some(account::marked(id)),
+        found_by: None,
+    };
+    let people: People = looked
+        .accounts
+        .iter()
+        .map(|(subject, id)| (*subject, person(id)))
+        .collect();
+    let mut named = NamedAccounts::default();
+    named.missing = (wanted - people.len()) as u32;
+    named.sealed = seal(view, &people)
+        .map_err(|failure| Problem::input("request", "malformed", &failure.why))?;
+    Ok(named)
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
+    use bailiwick_api::request::RequestState;
+    use bailiwick_casework::correspondence::accounts::open;
+    use bailiwick_testkit::views::{recipient, view_about};
+    use bailiwick_threshold::pseudonym;
+
+    use super::*;
+
+    #[test]
+    fn only_the_recipient_learns_accounts_and_only_those_of_the_request() {
+        let key = PseudonymKey::new(1, [1; 32]);
+        let number = "+4915112345678";
+        let view = view_about(&["zoe", number, "ordered", "deleted"].map(|id| pseudonym(&key, id)));
+        let list = format!("alice\nzoe\n{number}\n").into_bytes();
+        let Ok(named) = find(&view, &key, &["ordered".to_owned()], list) else {
+            panic!("the list was refused");
+        };
+        assert_eq!(named.missing, 1);
+        assert!(!named.sealed.contains("zoe"));
+
+        let file = tempfile::NamedTempFile::new().unwrap();
+        std::fs::write(file.path(), named.sealed).unwrap();
+        let people = open(file.path(), view.id, &recipient()).unwrap();
+        assert_eq!(people.len(), 2);
+        for id in ["zoe", number] {
+            assert_eq!(people[&pseudonym(&key, id)].account.as_deref(), Some(id));
+        }
+    }
+
+    #[test]
+    fn accounts_are_named_only_for_a_released_request_of_a_known_recipient() {
+        let key = PseudonymKey::new(1, [1; 32]);
+        let mut view = view_about(&[pseudonym(&key, "zoe")]);
+        view.id = view.request.id();
+        let own = view.request.recipient.clone();
+        let known = BTreeMap::from([(own.name.clone(), own)]);
+        let is_allowed = |view: &RequestView| check(view, view.id, &known, Timestamp(0)).is_ok();
+        assert!(!is_allowed(&view), "it is not released");
+        view.state = RequestState::Disclosed;
+        assert!(is_allowed(&view));
+        assert!(check(&view, view.id, &BTreeMap::new(), Timestamp(0)).is_err());
+        assert!(check(&view, view.id, &known, view.request.not_after).is_err());
+
+        let mut swapped = view.clone();
+        swapped.request.scope[0].subject = pseudonym(&key, "alice");
+        assert!(!is_allowed(&swapped));
+        view.request.purpose = Purpose::Search;
+        view.id = view.request.id();
+        assert!(!is_allowed(&view));
+    }
+}
