@@ -7,6 +7,7 @@ pub(crate) mod duplicates;
 pub(crate) mod indexes;
 pub(crate) mod lookups;
 pub(crate) mod numbers;
+pub(crate) mod reader;
 pub(crate) mod sessions;
 pub(crate) mod stored_blocks;
 pub(crate) mod tokens;

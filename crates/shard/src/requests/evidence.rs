@@ -15,9 +15,10 @@ use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Digest, RequestId, SessionId, ShardId};
 
 use super::searches;
-use super::selection::{RecordReader, SelectionEntry, entries, positions_in_period};
+use super::selection::{SelectionEntry, entries, positions_in_period};
 use crate::keys::certificates::period;
 use crate::records::blocks::CHUNK;
+use crate::records::reader::RecordReader;
 use crate::records::sessions::header;
 use crate::state::rows::{ManifestRow, corrupt};
 use crate::state::tables::{Position, manifests, records};

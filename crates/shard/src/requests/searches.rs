@@ -31,10 +31,11 @@ use bytes::Bytes;
 
 use super::evidence::{PAGE_BYTES, Prover, RECORD_BYTES};
 use super::load;
-use super::selection::{Found, RecordReader, SelectionEntry, check_cap};
+use super::selection::{Found, SelectionEntry, check_cap};
 use crate::keys::certificates;
 use crate::machine::{Machine, Stop};
 use crate::period_end::is_dropped;
+use crate::records::reader::RecordReader;
 use crate::records::sessions::header;
 use crate::records::tokens;
 use crate::state::rows::{SessionRow, corrupt, demand, rows_between, statistics, tail_u32};

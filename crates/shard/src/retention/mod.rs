@@ -39,8 +39,8 @@ use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::period_end;
 use crate::records::numbers::{checks, endings};
+use crate::records::reader::RecordReader;
 use crate::records::{indexes, tokens};
-use crate::requests::selection::RecordReader;
 use crate::state::clock_jump::deletion_time;
 use crate::state::rows::{
     PeriodStatistics, array, corrupt, numbered, read, rows_after, statistics, write,
