@@ -1,30 +1,30 @@
 //! Reads stored records by their positions, with the data of their blocks.
 
-use std::collections::VecDeque;
-use std::ops::Bound;
-
 use bailiwick_envelope::block::{BlockPlace, SealedRecord};
 use bailiwick_types::ShardId;
 use bailiwick_types::store::{ReadStore, Row, StoreError};
 
+use super::blocks::CHUNK;
 use crate::period_end::is_dropped;
-use crate::state::rows::{ManifestRow, SessionRow, corrupt, demand};
+use crate::state::row_cache::{Ahead, RowCache};
+use crate::state::rows::{ManifestRow, SessionRow, corrupt, demand, parse};
 use crate::state::tables::{Position, block_key, manifests, records, sessions};
 
-/// The number of records that a [`RecordReader`] reads at once when it is asked for consecutive ones.
-const READ_AHEAD: usize = 64;
+/// The number of records that are read at once when consecutive ones are asked for.
+const RECORDS_AHEAD: usize = 8 * CHUNK as usize;
+/// The number of manifests that are read at once when consecutive small blocks are asked for.
+const MANIFESTS_AHEAD: usize = 32;
 
 /// Reads records together with the data of their blocks. It caches the last block, because a
-/// selection is ordered by block. It also reads ahead, because each single read fetches a whole page
-/// from the store.
+/// selection is ordered by block, and reads ahead while the records follow each other.
 pub(crate) struct RecordReader<'a> {
     store: &'a dyn ReadStore,
     shard: ShardId,
     last: Option<(u32, u32, ManifestRow, BlockPlace)>,
-    /// The key period and position that follow the last record that was asked for.
-    next: Option<(u32, Position)>,
-    /// The first rows from `next` on, or none.
-    ahead: VecDeque<Row>,
+    /// The key period and position of the last record that was asked for.
+    previous: Option<(u32, Position)>,
+    records: RowCache<'a, 8>,
+    manifests: RowCache<'a, 6>,
 }
 
 impl<'a> RecordReader<'a> {
@@ -33,26 +33,39 @@ impl<'a> RecordReader<'a> {
             store,
             shard,
             last: None,
-            next: None,
-            ahead: VecDeque::new(),
+            previous: None,
+            records: RowCache::new(store),
+            manifests: RowCache::new(store),
         }
     }
 
-    /// Returns the stored row of a record, if it has one.
-    fn row(&mut self, period: u32, position: Position) -> Result<Option<Vec<u8>>, StoreError> {
-        let key = position.key();
-        let index = position.index.checked_add(1);
-        let next = index.map(|index| (period, Position { index, ..position }));
-        if std::mem::replace(&mut self.next, next) != Some((period, position)) {
-            self.ahead.clear();
-            return self.store.get(records(period), &key);
-        }
-        if self.ahead.is_empty() {
-            let keys = (Bound::Included(&key[..]), Bound::Unbounded);
-            self.ahead = self.store.scan(records(period), keys, READ_AHEAD)?.into();
-        }
-        let row = self.ahead.pop_front_if(|(found, _)| found[..] == key[..]);
-        Ok(row.map(|(_, row)| row))
+    /// Returns the stored rows of a block from the position `first` to the index `last`, which
+    /// must be in the same chunk.
+    pub(crate) fn rows(
+        &mut self,
+        period: u32,
+        first: Position,
+        last: u16,
+    ) -> Result<&[Row], StoreError> {
+        let last = Position {
+            index: last,
+            ..first
+        };
+        let follows = self
+            .previous
+            .replace((period, last))
+            .is_some_and(|(known, previous)| known == period && may_follow(previous, first));
+        let session_end = Position {
+            session: first.session,
+            block: u16::MAX,
+            index: u16::MAX,
+        };
+        let ahead = follows.then(|| Ahead {
+            until: session_end.key(),
+            rows: RECORDS_AHEAD,
+        });
+        self.records
+            .rows(records(period), first.key()..=last.key(), ahead)
     }
 
     /// Reads the record at a position, with the label fields that all records of its block share.
@@ -73,12 +86,13 @@ impl<'a> RecordReader<'a> {
         position: Position,
     ) -> Result<Option<(SealedRecord, &BlockPlace)>, StoreError> {
         let table = records(period);
-        let row = self.row(period, position)?;
-        if row.is_none() && is_dropped(self.store, period)? {
+        let rows = self.rows(period, position, position.index)?;
+        let record = rows.first().map(|(_, row)| SealedRecord::from_row(row));
+        if record.is_none() && is_dropped(self.store, period)? {
             return Ok(None);
         }
         let (manifest, place) = self.block(period, position)?;
-        let Some(row) = row else {
+        let Some(record) = record else {
             let mut dropped = manifest.dropped.iter();
             return if dropped.any(|(index, _)| *index == position.index) {
                 Ok(None)
@@ -86,7 +100,7 @@ impl<'a> RecordReader<'a> {
                 Err(corrupt(table))
             };
         };
-        let record = SealedRecord::from_row(&row).map_err(|_| corrupt(table))?;
+        let record = record.map_err(|_| corrupt(table))?;
         Ok(Some((record, place)))
     }
 
@@ -100,8 +114,7 @@ impl<'a> RecordReader<'a> {
             (*p, *session, row.manifest.block) == (period, position.session, position.block)
         };
         if !self.last.as_ref().is_some_and(same) {
-            let key = block_key(position.session, position.block);
-            let row: ManifestRow = demand(self.store, manifests(period), &key)?;
+            let row = self.manifest(period, position)?;
             let (sid, edge) = match self.last.take() {
                 Some((known, session, _, place))
                     if (known, session) == (period, position.session) =>
@@ -126,38 +139,31 @@ impl<'a> RecordReader<'a> {
         let last = self.last.as_ref().expect("set above when it was not there");
         Ok((&last.2, &last.3))
     }
+
+    fn manifest(&mut self, period: u32, position: Position) -> Result<ManifestRow, StoreError> {
+        let follows_small = self.last.as_ref().is_some_and(|(known, session, row, _)| {
+            (*known, *session) == (period, position.session)
+                && row.manifest.block.checked_add(1) == Some(position.block)
+                && row.manifest.count <= CHUNK
+        });
+        let ahead = follows_small.then(|| Ahead {
+            until: block_key(position.session, u16::MAX),
+            rows: MANIFESTS_AHEAD,
+        });
+        let table = manifests(period);
+        let key = block_key(position.session, position.block);
+        let rows = self.manifests.rows(table, key..=key, ahead)?;
+        let (_, row) = rows.first().ok_or_else(|| corrupt(table))?;
+        parse(table, row)
+    }
 }
 
-#[cfg(test)]
-mod tests {
-    use bailiwick_types::store::{MemoryStore, WriteStore};
-
-    use super::*;
-
-    /// Erased records leave gaps, which a row that was read ahead must not fill.
-    #[test]
-    fn reading_ahead_returns_the_rows_that_single_reads_do() {
-        let at = |block, index| Position {
-            session: 1,
-            block,
-            index,
-        };
-        let mut store = MemoryStore::default();
-        for (block, index) in (0..200).flat_map(|index| [(0, index), (1, index)]) {
-            if index % 7 != 3 {
-                let key = at(block, index).key();
-                store.put(records(1), &key, &key).expect("in memory");
-            }
-        }
-        let shard = ShardId::home("FR".parse().expect("a state"));
-        let mut reader = RecordReader::new(&store, shard);
-        let asked = [(1, 0, 0..210), (1, 1, 5..9), (2, 1, 9..12), (1, 1, 2..150)];
-        for (period, block, indexes) in asked {
-            for position in indexes.map(|index| at(block, index)) {
-                let single = store.get(records(period), &position.key());
-                let row = reader.row(period, position).expect("in memory");
-                assert_eq!(row, single.expect("in memory"), "{position:?}");
-            }
-        }
-    }
+/// Returns whether `next` is the position after `previous` in its block, or starts the next block.
+fn may_follow(previous: Position, next: Position) -> bool {
+    let follows = if next.index == 0 {
+        previous.block.checked_add(1) == Some(next.block)
+    } else {
+        (previous.block, previous.index) == (next.block, next.index - 1)
+    };
+    previous.session == next.session && follows
 }

@@ -2,9 +2,8 @@
 //! recipient to open.
 
 use std::collections::BTreeMap;
-use std::ops::Bound;
 
-use bailiwick_envelope::block::{BlockPlace, SealedRecord};
+use bailiwick_envelope::block::{BorrowedRecord, LeafHasher};
 use bailiwick_envelope::evidence::{
     CiphertextRecord, Ciphertexts, Evidence, EvidenceBlock, EvidenceRecord,
 };
@@ -98,7 +97,7 @@ fn page(
             headers.push(header);
         }
         bytes += RECORD_BYTES;
-        let proof = prover.prove(store, period, at, manifest, place)?;
+        let proof = prover.prove(&mut reader, period, at)?;
         page.push(EvidenceRecord {
             index,
             label,
@@ -145,18 +144,17 @@ impl Prover {
     /// store.
     pub(super) fn prove(
         &mut self,
-        store: &dyn ReadStore,
+        reader: &mut RecordReader<'_>,
         period: u32,
         position: Position,
-        manifest: &ManifestRow,
-        place: &BlockPlace,
     ) -> Result<Vec<Digest>, StoreError> {
         let block = (period, position.session, position.block);
         let key = (block, position.index / CHUNK);
         let chunk = match self.chunk.take() {
             Some(chunk) if chunk.key == key => chunk,
             _ => {
-                let leaves = chunk_leaves(store, period, position, manifest, place)?;
+                let leaves = chunk_leaves(reader, period, position)?;
+                let (manifest, _) = reader.block(period, position)?;
                 ProvenChunk {
                     key,
                     tree: MerkleTree::from_leaves(leaves),
@@ -193,39 +191,37 @@ impl Prover {
 /// that include this position. For dropped duplicates and erased records, it uses the hashes stored
 /// with the manifest.
 fn chunk_leaves(
-    store: &dyn ReadStore,
+    reader: &mut RecordReader<'_>,
     period: u32,
     position: Position,
-    manifest: &ManifestRow,
-    place: &BlockPlace,
 ) -> Result<Vec<[u8; 32]>, StoreError> {
     let table = records(period);
-    let first = position.index - position.index % CHUNK;
-    let end = (first + CHUNK).min(manifest.manifest.count);
-    let at = |index| Position { index, ..position }.key();
-    let low = at(first);
-    let high = at(end - 1);
-    let keys = (Bound::Included(&low[..]), Bound::Included(&high[..]));
-    let mut leaves = BTreeMap::new();
-    for (key, row) in store.scan(table, keys, usize::from(CHUNK))? {
-        let record = SealedRecord::from_row(&row).map_err(|_| corrupt(table))?;
-        let index = Position::of_tail(&key).ok_or_else(|| corrupt(table))?.index;
-        let label = record.label(place, index);
-        leaves.insert(
-            index,
-            label.manifest_leaf_of(&record.alpha, &record.ciphertext),
-        );
+    let (manifest, place) = reader.block(period, position)?;
+    if position.index >= manifest.manifest.count {
+        return Err(corrupt(table));
     }
+    let first = position.index - position.index % CHUNK;
+    let last = (first + (CHUNK - 1)).min(manifest.manifest.count - 1);
+    let mut leaves = [None; CHUNK as usize];
     for (index, leaf) in &manifest.dropped {
-        if (first..end).contains(index) {
-            leaves.insert(*index, *leaf);
+        if (first..=last).contains(index) {
+            leaves[usize::from(index % CHUNK)] = Some(leaf.0);
         }
     }
-    if leaves.len() == usize::from(end - first) {
-        Ok(leaves.into_values().map(|leaf| leaf.0).collect())
-    } else {
-        Err(corrupt(table))
+    let mut hasher = LeafHasher::new(place);
+    let start = Position {
+        index: first,
+        ..position
+    };
+    for (key, row) in reader.rows(period, start, last)? {
+        let record = BorrowedRecord::from_row(row).map_err(|_| corrupt(table))?;
+        let index = Position::of_tail(key).ok_or_else(|| corrupt(table))?.index;
+        leaves[usize::from(index % CHUNK)].get_or_insert_with(|| hasher.leaf(index, &record));
     }
+    leaves[..=usize::from(last - first)]
+        .iter()
+        .map(|leaf| leaf.ok_or_else(|| corrupt(table)))
+        .collect()
 }
 
 /// Builds a page of a selection for the recipient, with the records' ciphertexts.

@@ -412,7 +412,8 @@ fn record_of(
 ) -> Result<RecordOfToken, StoreError> {
     let (record, place) = reader.read(period, at)?;
     let label = record.label(place, at.index);
-    let (manifest, place) = reader.block(period, at)?;
+    let proof = Prover::default().prove(reader, period, at)?;
+    let (manifest, _) = reader.block(period, at)?;
     Ok(RecordOfToken {
         index,
         header: header(store, period, at.session)?,
@@ -421,6 +422,6 @@ fn record_of(
         label,
         alpha: record.alpha,
         ciphertext: record.ciphertext.into(),
-        proof: Prover::default().prove(store, period, at, manifest, place)?,
+        proof,
     })
 }

@@ -3,5 +3,6 @@
 
 pub(crate) mod clock_jump;
 pub(crate) mod idempotency;
+pub(crate) mod row_cache;
 pub(crate) mod rows;
 pub(crate) mod tables;

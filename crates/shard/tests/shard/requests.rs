@@ -77,7 +77,30 @@ fn the_selection_is_exactly_the_scope_and_is_frozen() {
 
 #[test]
 fn evidence_proves_every_record_under_its_signed_manifest() {
-    let mut world = filled();
+    check_evidence(filled(), 80);
+}
+
+/// Records and manifests are read ahead while they follow each other. Here such runs are longer
+/// than one read, and are broken by another subject's blocks and by duplicates.
+#[test]
+fn evidence_is_whole_across_runs_of_small_and_large_blocks() {
+    let mut world = World::ready();
+    let mut session = world.open("edge-1", 1);
+    let runs = [(1, 1, 40), (2, 1, 1), (1, 3, 2), (1, 150, 1), (1, 16, 2)];
+    for (subject, count, blocks) in runs {
+        for _ in 0..blocks {
+            let mut records = world.records_of(subject, count);
+            if count == 3 {
+                records.insert(1, records[0].clone());
+            }
+            world.append(&mut session, records);
+        }
+    }
+    check_evidence(world, 228);
+}
+
+/// Checks that the evidence about the first subject proves exactly its `count` selected records.
+fn check_evidence(mut world: World, count: u32) {
     let id = world.submitted(1, 1);
     let mut inputs = Vec::new();
     let mut from = 0;
@@ -108,6 +131,7 @@ fn evidence_proves_every_record_under_its_signed_manifest() {
     }
     let selection = bailiwick_envelope::selection::Selection::of(id, inputs);
     assert_eq!(selection, world.view(id).selection);
+    assert_eq!(selection.count, count);
 }
 
 #[test]
