@@ -56,5 +56,5 @@ pub use signed::{
 pub use submission::{MAX_SUBMISSION_BYTES, NotAdded, Submission, SubmissionError};
 pub use tiles::{Tile, TileKind, TreeEdge};
 pub use tree::MerkleTree;
-pub use verify::{VerifyError, verify_consistency, verify_inclusion};
+pub use verify::{InclusionVerifier, VerifyError, verify_consistency, verify_inclusion};
 pub use witness::WitnessState;

@@ -61,7 +61,68 @@ pub fn verify_inclusion(
     root: &Hash,
     proof: &[Hash],
 ) -> Result<(), VerifyError> {
-    check_bounds(size, proof)?;
+    include(leaf, (index, size), root, proof.iter(), |_, left, right| {
+        node_hash(left, right)
+    })
+}
+
+/// Verifies many inclusion proofs, with the same results as [`verify_inclusion`].
+///
+/// The proofs of neighbouring leaves pass through mostly the same nodes. The verifier remembers the
+/// last node that it hashed at each step, so that consecutive leaves need about one hash each.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct InclusionVerifier {
+    /// For each step of a proof, the last two children that were hashed there, and their parent.
+    steps: Vec<([Hash; 2], Hash)>,
+}
+
+impl InclusionVerifier {
+    /// Checks that the leaf hash `leaf` is at `index` in the tree with the given `size` and `root`.
+    /// Calls may be about different trees, and in any order.
+    ///
+    /// # Errors
+    /// Returns a [`VerifyError`] if the proof does not show this.
+    pub fn verify<'proof>(
+        &mut self,
+        leaf: &Hash,
+        index: u64,
+        size: u64,
+        root: &Hash,
+        proof: impl ExactSizeIterator<Item = &'proof Hash>,
+    ) -> Result<(), VerifyError> {
+        include(leaf, (index, size), root, proof, |step, left, right| {
+            self.parent(step, [*left, *right])
+        })
+    }
+
+    /// Returns the [`node_hash`] of two children. A remembered hash is used only if both are equal
+    /// to those that it was computed from.
+    fn parent(&mut self, step: usize, children: [Hash; 2]) -> Hash {
+        if let Some((known, parent)) = self.steps.get(step)
+            && *known == children
+        {
+            return *parent;
+        }
+        let parent = node_hash(&children[0], &children[1]);
+        match self.steps.get_mut(step) {
+            Some(known) => *known = (children, parent),
+            None => self.steps.push((children, parent)),
+        }
+        parent
+    }
+}
+
+/// Verifies an inclusion proof. `parent` gets the number of the step, from 0, and two children. It
+/// must return their [`node_hash`].
+fn include<'proof>(
+    leaf: &Hash,
+    (index, size): (u64, u64),
+    root: &Hash,
+    proof: impl ExactSizeIterator<Item = &'proof Hash>,
+    mut parent: impl FnMut(usize, &Hash, &Hash) -> Hash,
+) -> Result<(), VerifyError> {
+    check_bounds(size, proof.len())?;
     if index >= size {
         return Err(VerifyError::IndexOutOfRange { index, size });
     }
@@ -73,10 +134,10 @@ pub fn verify_inclusion(
         hashes: proof.len(),
     };
     let mut hash = *leaf;
-    for sibling in proof {
+    for (step, sibling) in proof.enumerate() {
         hash = match position.climb().ok_or(wrong_length)? {
-            Side::Left => node_hash(sibling, &hash),
-            Side::Right => node_hash(&hash, sibling),
+            Side::Left => parent(step, sibling, &hash),
+            Side::Right => parent(step, &hash, sibling),
         };
     }
     if position.last != 0 {
@@ -102,7 +163,7 @@ pub fn verify_consistency(
     new_root: &Hash,
     proof: &[Hash],
 ) -> Result<(), VerifyError> {
-    check_bounds(new_size, proof)?;
+    check_bounds(new_size, proof.len())?;
     if old_size > new_size {
         return Err(VerifyError::OldLarger { old_size, new_size });
     }
@@ -172,14 +233,12 @@ fn verify_without_proof(
     Ok(())
 }
 
-fn check_bounds(size: u64, proof: &[Hash]) -> Result<(), VerifyError> {
+fn check_bounds(size: u64, hashes: usize) -> Result<(), VerifyError> {
     if size > MAX_TREE_SIZE {
         return Err(VerifyError::TooLarge { size });
     }
-    if proof.len() > MAX_PROOF_HASHES {
-        return Err(VerifyError::Length {
-            hashes: proof.len(),
-        });
+    if hashes > MAX_PROOF_HASHES {
+        return Err(VerifyError::Length { hashes });
     }
     Ok(())
 }

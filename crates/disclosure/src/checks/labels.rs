@@ -21,7 +21,7 @@ use bailiwick_envelope::partition::partition_of;
 use bailiwick_envelope::request::{Purpose, ScopeLine};
 use bailiwick_envelope::search::SearchEntry;
 use bailiwick_envelope::selection::{RecordPosition, Selection};
-use bailiwick_tlog::VerifyError;
+use bailiwick_tlog::{InclusionVerifier, VerifyError};
 use bailiwick_types::{
     Category, CertificateId, Digest, KeyId, Name, RecordId, RequestId, SelectionId, SessionId,
     Timestamp,
@@ -279,6 +279,7 @@ pub struct LabelVerifier<'a> {
     parts: Vec<Part>,
     sessions: BTreeMap<SessionId, SessionEvidence>,
     blocks: BTreeMap<(SessionId, u16), BatchManifest>,
+    proofs: InclusionVerifier,
     /// For a search, the cached entries of the most recent session.
     searched: Option<(SessionId, Vec<SearchEntry>)>,
     carried: CarriedNumbers,
@@ -315,6 +316,7 @@ impl<'a> LabelVerifier<'a> {
             parts: Vec::new(),
             sessions: BTreeMap::new(),
             blocks: BTreeMap::new(),
+            proofs: InclusionVerifier::default(),
             searched: None,
             carried: CarriedNumbers::default(),
             records: Vec::new(),
@@ -640,8 +642,11 @@ impl<'a> LabelVerifier<'a> {
         let position = label.position(partition);
         self.check_order(position, index)?;
         let leaf = label.manifest_leaf(&record.alpha, &record.ciphertext_hash);
-        manifest
-            .includes(label.index, &leaf, &record.proof)
+        let at = u64::from(label.index);
+        let count = u64::from(manifest.count);
+        let proof = record.proof.iter().map(Digest::as_bytes);
+        self.proofs
+            .verify(&leaf.0, at, count, &manifest.root.0, proof)
             .map_err(|source| LabelRefusal::NotWritten { index, source })?;
         Ok(VerifiedRecord {
             position,

@@ -1,8 +1,9 @@
 //! Tests every proof of every tree with up to 40 leaves, and that corrupted proofs fail.
 
 use bailiwick_tlog::{
-    Hash, MAX_PROOF_HASHES, MAX_TREE_SIZE, MerkleTree, NodeReader, ProofError, VerifyError, append,
-    empty_root, prove_consistency, prove_inclusion, root, verify_consistency, verify_inclusion,
+    Hash, InclusionVerifier, MAX_PROOF_HASHES, MAX_TREE_SIZE, MerkleTree, NodeReader, ProofError,
+    VerifyError, append, empty_root, prove_consistency, prove_inclusion, root, verify_consistency,
+    verify_inclusion,
 };
 
 use crate::naive;
@@ -287,4 +288,38 @@ fn store_failure_is_passed_on() {
     assert_eq!(append(&Broken, 3, [0; 32]), Err(expected.clone()));
     assert_eq!(prove_inclusion(&Broken, 1, 3), Err(expected.clone()));
     assert_eq!(prove_consistency(&Broken, 1, 3), Err(expected));
+}
+
+/// Each wrong claim comes straight after the right one, when the verifier remembers all its nodes.
+#[test]
+fn remembered_nodes_never_make_a_wrong_proof_pass() {
+    let mut verifier = InclusionVerifier::default();
+    for size in [13, 1, 16, 2] {
+        let all = leaves(size);
+        let tree = MerkleTree::from_leaves(all.clone());
+        let root = tree.root();
+        for (index, leaf) in (0..).zip(&all) {
+            let proof = tree.prove(index).unwrap();
+            let mut refuse = |claimed: &Hash, at, under: &Hash, shown: &[Hash]| {
+                let right = verifier.verify(leaf, index, size, &root, proof.iter());
+                assert_eq!(right, Ok(()));
+                let expected = verify_inclusion(claimed, at, size, under, shown);
+                assert!(expected.is_err());
+                // The second call finds the wrong proof's own nodes remembered.
+                for _ in 0..2 {
+                    let wrong = verifier.verify(claimed, at, size, under, shown.iter());
+                    assert_eq!(wrong, expected, "leaf {index} of {size}");
+                }
+            };
+            refuse(&[7; 32], index, &root, &proof);
+            refuse(leaf, index, &[7; 32], &proof);
+            refuse(leaf, index ^ 1, &root, &proof);
+            each_wrong_length(&proof, |shown| refuse(leaf, index, &root, shown));
+            for step in 0..proof.len() {
+                let mut shown = proof.clone();
+                shown[step][31] ^= 1;
+                refuse(leaf, index, &root, &shown);
+            }
+        }
+    }
 }
