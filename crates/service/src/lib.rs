@@ -15,6 +15,8 @@
 //! observability  health, metrics, log lines, and reports to the vaults
 //! failure        how a command fails: what happened, why, and what to do
 //! ```
+//!
+//! Vaults and approvers also share [`packed_evidence`], a faster encoding of a selection's records.
 
 pub mod access;
 pub mod config;
@@ -25,6 +27,7 @@ pub mod http;
 pub mod joined;
 pub mod lifecycle;
 mod observability;
+pub mod packed_evidence;
 pub mod revocations;
 pub mod service;
 pub mod signed_trust;

@@ -18,12 +18,11 @@ use bailiwick_envelope::approval::RosterReference;
 use bailiwick_envelope::certificate::VerifiedCertificate;
 use bailiwick_service::clock;
 use bailiwick_tlog::SignedCheckpoint;
-use bailiwick_transport::Operation;
 use bailiwick_types::RequestId;
 
 use super::basis::ReleaseBasis;
 use super::evidence::{evidence_page, partition_page};
-use super::inputs::first_page;
+use super::inputs::{first_page, read_evidence};
 use super::releases::{Due, Release};
 use crate::follow::connections::{Link, LinkError};
 use crate::follow::jurisdiction_follower::{FollowerError, JurisdictionFollower, in_place};
@@ -316,7 +315,7 @@ impl JurisdictionFollower {
                     from => {
                         let first = first_page(self.shard, request.id());
                         let read = ReadEvidence { from, ..first };
-                        link.call(Operation::ReadEvidence, &read).await?
+                        read_evidence(link, &read).await?
                     }
                 };
                 verifier.page(&evidence_page(page)).map_err(refused)?;

@@ -17,6 +17,7 @@ use bailiwick_disclosure::LogFollower;
 use bailiwick_disclosure::checks::VoterAnswer;
 use bailiwick_envelope::approval::{Decision, RosterReference};
 use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
+use bailiwick_service::packed_evidence::PackedEvidence;
 use bailiwick_transport::Operation;
 use bailiwick_types::{Name, RequestId, Role, SelectionId, ShardId};
 use tokio::task::JoinError;
@@ -95,6 +96,12 @@ pub(crate) fn first_page(shard: ShardId, request: RequestId) -> ReadEvidence {
     }
 }
 
+/// Fetches a page of the home group's part of a selection from the leader.
+pub(super) async fn read_evidence(link: &Link, read: &ReadEvidence) -> Result<Evidence, LinkError> {
+    let page: PackedEvidence = link.call(Operation::ReadEvidence, read).await?;
+    Ok(page.into())
+}
+
 impl JurisdictionFollower {
     /// Starts fetching the data needed to check each pending release, without waiting for it.
     pub(crate) fn request_due_inputs(&mut self, link: &Link) {
@@ -169,7 +176,7 @@ impl JurisdictionFollower {
             let replicas = voters.ask_replicas((&approver, &trust), link.node(), &compared);
             tokio::try_join!(
                 link.call(Operation::ReadOrder, &order),
-                link.call(Operation::ReadEvidence, &page),
+                read_evidence(&link, &page),
                 async { Ok(replicas.await) },
             )
         }))

@@ -2,7 +2,8 @@
 //! and the entries for its subjects in the log's indexes.
 
 use bailiwick_api::Refusal;
-use bailiwick_api::evidence::{Evidence, IndexPage, PAGE_RECORDS, ReadEvidence, ReadPeriodIndex};
+use bailiwick_api::evidence::{IndexPage, PAGE_RECORDS, ReadEvidence, ReadPeriodIndex};
+use bailiwick_service::packed_evidence::PackedEvidence;
 use bailiwick_shard::query;
 use bailiwick_types::{Identity, RejectionCode};
 
@@ -14,7 +15,7 @@ impl Vault {
         &self,
         peer: &Identity,
         read: ReadEvidence,
-    ) -> Result<Evidence, Refusal> {
+    ) -> Result<PackedEvidence, Refusal> {
         self.check_enrolled(peer, read.shard).await?;
         let limit = read.limit.min(PAGE_RECORDS);
         let missing = Refusal::NotFound(format!("request {}", read.request));
@@ -23,7 +24,8 @@ impl Vault {
             return Err(missing);
         };
         read_records(count.min(limit), move || {
-            query::evidence(&store, read.request, read.from, limit)
+            let page = query::evidence(&store, read.request, read.from, limit)?;
+            Ok(page.map(PackedEvidence::from))
         })
         .await?
         .ok_or(missing)
