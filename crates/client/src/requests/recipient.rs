@@ -235,7 +235,12 @@ impl Recipient {
                 if everybody {
                     view = read_request(&self.cluster, jurisdiction, request).await?;
                 }
-                if enough(&collected.members(), &view, &certificates, everybody) {
+                let is_late = Instant::now() >= until;
+                // Each attempt opens all records again, so none is made while it cannot succeed.
+                let is_worth_trying =
+                    is_late || may_cover(&collected.partials, &view, &certificates);
+                if is_worth_trying && enough(&collected.members(), &view, &certificates, everybody)
+                {
                     if collected.records.is_none() {
                         collected.records = Some(self.ciphertexts(jurisdiction, &view).await?);
                     }
@@ -249,7 +254,7 @@ impl Recipient {
                         Ok(_) | Err(_) => {}
                     }
                 }
-                if Instant::now() >= until {
+                if is_late {
                     let view = read_request(&self.cluster, jurisdiction, request).await?;
                     return Err(collected.not_released(&view));
                 }
@@ -632,6 +637,28 @@ fn enough(
         .iter()
         .all(|(role, slot, _)| members.contains(&(*role, *slot)));
     any && (!everybody || all)
+}
+
+/// Returns whether the partials have enough shares in total for every record to open. A large
+/// selection's shares arrive in many partials from each approver.
+fn may_cover(
+    partials: &[VerifiedPartial],
+    view: &RequestView,
+    certificates: &[VerifiedCertificate],
+) -> bool {
+    Role::ALL.into_iter().all(|role| {
+        let smallest_quorum = certificates
+            .iter()
+            .map(|certificate| certificate.body().committee(role).threshold.needed())
+            .min()
+            .unwrap_or(0);
+        let answers: u64 = partials
+            .iter()
+            .filter(|partial| partial.place().role == role)
+            .map(|partial| partial.body().records.len() as u64)
+            .sum();
+        answers >= u64::from(smallest_quorum) * u64::from(view.selection.count)
+    })
 }
 
 fn of_role(members: &BTreeSet<(Role, Slot)>, role: Role) -> usize {
