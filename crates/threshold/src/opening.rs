@@ -180,7 +180,7 @@ pub fn open_records(
     records: &[SelectedRecord],
     partials: &[VerifiedPartial],
 ) -> Result<Opening, OpeningError> {
-    check_selection(request, selection, records)?;
+    let inputs = check_selection(request, selection, records)?;
     let mut opening = Opening {
         records: Vec::with_capacity(records.len()),
         unopened: Vec::new(),
@@ -190,8 +190,15 @@ pub fn open_records(
     };
     let answers = collect_answers(certificates, selection, partials, &mut opening.unfit);
     let mut last_good = BTreeMap::new();
-    for record in records {
-        let outcome = open_one(certificates, &answers, &mut last_good, record, &mut opening);
+    for (record, x) in records.iter().zip(inputs) {
+        let search = Search { x, record };
+        let outcome = open_one(
+            certificates,
+            &answers,
+            &mut last_good,
+            &search,
+            &mut opening,
+        );
         match outcome {
             Ok(opened) => opening.records.push(opened),
             Err(error) => opening.unopened.push(UnopenedRecord {
@@ -207,19 +214,21 @@ pub fn open_records(
 }
 
 /// Checks the received records against the logged selection, by recomputing each record's hash and
-/// the selection's Merkle root, count and kinds.
+/// the selection's Merkle root, count and kinds. Returns each record's hash `x`.
 fn check_selection(
     request: RequestId,
     selection: &Selection,
     records: &[SelectedRecord],
-) -> Result<(), OpeningError> {
+) -> Result<Vec<Digest>, OpeningError> {
     let numbered = (0..).zip(records).all(|(at, record)| record.index == at);
-    let inputs = records.iter().map(|record| {
-        let x = record.label.record_input(&record.alpha);
-        (x, record.label.category)
-    });
-    if numbered && selection.request == request && Selection::of(request, inputs) == *selection {
-        Ok(())
+    let inputs: Vec<Digest> = records
+        .iter()
+        .map(|record| record.label.record_input(&record.alpha))
+        .collect();
+    let kinds = records.iter().map(|record| record.label.category);
+    let received = Selection::of(request, inputs.iter().copied().zip(kinds));
+    if numbered && received == *selection {
+        Ok(inputs)
     } else {
         Err(OpeningError::NotTheSelection)
     }
@@ -229,7 +238,27 @@ fn check_selection(
 pub(crate) type Answer<'a> = (&'a RecordValues, &'a Arc<SignedPartial>);
 /// The approvers' shares, indexed by key period, committee and slot, and then by the record's index
 /// in the selection.
-pub(crate) type Answers<'a> = BTreeMap<(KeyId, Role, Slot), BTreeMap<u32, Answer<'a>>>;
+pub(crate) type Answers<'a> = BTreeMap<(KeyId, Role, Slot), MemberAnswers<'a>>;
+
+/// One approver's answers in one key period, each with its record's index, in ascending order.
+#[derive(Default)]
+pub(crate) struct MemberAnswers<'a>(Vec<(u32, Answer<'a>)>);
+
+impl<'a> MemberAnswers<'a> {
+    /// Returns the answer for the record at `index` in the selection.
+    pub(crate) fn get(&self, index: u32) -> Option<Answer<'a>> {
+        // The indexes usually have no gaps, and then no search is needed.
+        let offset = index.checked_sub(self.0.first()?.0)?;
+        let at = match self.0.get(offset as usize) {
+            Some((found, _)) if *found == index => offset as usize,
+            _ => self
+                .0
+                .binary_search_by_key(&index, |(found, _)| *found)
+                .ok()?,
+        };
+        Some(self.0[at].1)
+    }
+}
 
 /// Indexes the usable partials. If an approver sent several for the same key period and batch of
 /// records, the first is kept. Unusable and conflicting partials are added to `unfit`.
@@ -266,11 +295,15 @@ pub(crate) fn collect_answers<'a>(
     let mut answers = Answers::new();
     for ((kid, role, slot, _), partial) in bodies {
         let member = answers.entry((kid, role, slot)).or_default();
-        for values in &partial.body().records {
-            member
-                .entry(values.index)
-                .or_insert((values, partial.signed()));
-        }
+        let given = partial.body().records.iter();
+        member
+            .0
+            .extend(given.map(|values| (values.index, (values, partial.signed()))));
+    }
+    // The sort is stable, so an answer in a lower chunk wins over another for the same record.
+    for member in answers.values_mut() {
+        member.0.sort_by_key(|(index, _)| *index);
+        member.0.dedup_by_key(|(index, _)| *index);
     }
     answers
 }
@@ -311,9 +344,10 @@ fn open_one(
     certificates: &BTreeMap<KeyId, &VerifiedCertificate>,
     answers: &Answers<'_>,
     last_good: &mut LastGood,
-    record: &SelectedRecord,
+    search: &Search<'_>,
     opening: &mut Opening,
 ) -> Result<OpenedRecord, OpeningError> {
+    let record = search.record;
     let index = record.index;
     let certificate = certificates
         .get(&record.kid)
@@ -331,10 +365,6 @@ fn open_one(
     for (role, side) in Role::ALL.into_iter().zip(&sides) {
         side.check_enough(index, role)?;
     }
-    let search = Search {
-        x: record.label.record_input(&record.alpha),
-        record,
-    };
     let first = last_good.get(&record.kid).copied();
     let (found, tried) = search.run(&sides[0], &sides[1], first);
     opening.tried += tried;
@@ -366,7 +396,7 @@ fn responders<'a>(
         let slots = certificate.body().committee(role).threshold.slots();
         let answer = |slot| {
             let member = answers.get(&(record.kid, role, slot))?;
-            Some((slot, *member.get(&record.index)?))
+            Some((slot, member.get(record.index)?))
         };
         slots.filter_map(answer).collect()
     })
@@ -391,6 +421,46 @@ fn note_contradictions(
                     signed: Arc::clone(signed),
                 });
             }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_envelope::Signature;
+    use bailiwick_envelope::release::{PartialBody, PartialPlace};
+
+    use super::*;
+
+    /// A key period's records are interleaved with those of others, so its indexes have gaps.
+    #[test]
+    fn an_answer_is_found_only_for_its_own_record() {
+        let indexes = [3, 4, 5, 8, 9, 20];
+        let answer = |index| RecordValues {
+            index,
+            values: Vec::new(),
+        };
+        let signed = Arc::new(SignedPartial {
+            body: PartialBody {
+                place: PartialPlace {
+                    request: RequestId([1; 32]),
+                    leaf_index: 1,
+                    kid: KeyId([1; 32]),
+                    role: Role::Workflow,
+                    slot: Slot::new(1).expect("a slot"),
+                    chunk: 0,
+                },
+                selection: SelectionId([1; 32]),
+                roster: 0,
+                records: indexes.map(answer).to_vec(),
+            },
+            signature: Signature::MISSING,
+        });
+        let given = signed.body.records.iter();
+        let member = MemberAnswers(given.map(|one| (one.index, (one, &signed))).collect());
+        for index in 0..25 {
+            let found = member.get(index).map(|(values, _)| values.index);
+            assert_eq!(found, indexes.contains(&index).then_some(index));
         }
     }
 }

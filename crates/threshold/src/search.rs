@@ -111,7 +111,7 @@ pub fn find_tokens(
             let threshold = certificate.body().committee(role).threshold;
             let given = threshold.slots().filter_map(|slot| {
                 let member = answers.get(&(entry.kid, role, slot))?;
-                Some((slot, member.get(&index)?.0))
+                Some((slot, member.get(index)?.0))
             });
             Side::new(threshold, given)
         });
