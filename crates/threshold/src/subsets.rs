@@ -153,14 +153,15 @@ impl Search<'_> {
         first: Option<[SlotMask; 2]>,
     ) -> (Option<Found>, u64) {
         let kdf = RecordKdf::new(&self.record.label.sid.0);
-        let lefts = workflow.candidates(first.map(|pair| pair[0]));
-        let rights = legal_review.candidates(first.map(|pair| pair[1]));
+        let mut lefts = workflow.candidates(first.map(|pair| pair[0]));
+        let mut rights = legal_review.candidates(first.map(|pair| pair[1]));
         let mut tried = 0;
         // Reserve room for both roles' values and SHA-256's padding. Reallocating would leave a
         // copy in memory.
-        let mut values = Zeroizing::new(Vec::with_capacity(2 * 35 * 32 + 2 * 64));
-        for (left_subset, left) in &lefts {
-            for (right_subset, right) in &rights {
+        let sets = workflow.sets.len() + legal_review.sets.len();
+        let mut values = Zeroizing::new(Vec::with_capacity(32 * sets + 2 * 64));
+        for (left_subset, left) in &mut lefts {
+            for (right_subset, right) in &mut rights {
                 tried += 1;
                 values.clear();
                 values.extend_from_slice(left);
@@ -169,7 +170,7 @@ impl Search<'_> {
                 if let Some(opened) = self.open_with(&key) {
                     let found = Found {
                         subsets: [*left_subset, *right_subset],
-                        values: [left.clone(), right.clone()],
+                        values: [std::mem::take(left), std::mem::take(right)],
                         opened,
                     };
                     return (Some(found), tried);
