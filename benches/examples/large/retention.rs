@@ -1,11 +1,13 @@
 //! Measures how fast due records are deleted, while new ones keep arriving.
 //!
 //! The records are IP records that are almost 30 days old, so that the prepared policy makes all of
-//! them due shortly after the last one is stored.
+//! them due shortly after the last one is stored. The time counts from just before the first deletion
+//! until the leader has none of them left. The vaults remove the deleted rows from their files in
+//! rounds that are five minutes apart, so the last round is not included.
 
 use std::time::{Duration, Instant};
 
-use anyhow::{Context, ensure};
+use anyhow::ensure;
 use bailiwick_benches::processor::Reading;
 use bailiwick_client::now;
 use bailiwick_tests::prepared_cluster;
@@ -22,6 +24,8 @@ const STORED_PER_SECOND: u64 = 30_000;
 /// The number of records per subject.
 const SUBJECT_RECORDS: u64 = 10;
 const PATIENCE: Duration = Duration::from_secs(3600);
+/// The leader looks for due records every ten seconds.
+const START_WITHIN: Duration = Duration::from_secs(30);
 /// How often to read the number of records.
 const POLL_PERIOD: Duration = Duration::from_millis(100);
 
@@ -49,29 +53,42 @@ pub(crate) async fn measure(records: u64) -> anyhow::Result<()> {
         .map_err(bailiwick_tests::failed)?;
     let health = cluster.health_port(&leader)?;
     let mut inflow = Inflow::begin(&cluster)?;
+    let wait = async {
+        loop {
+            let start = (Instant::now(), Reading::take());
+            tokio::time::sleep(POLL_PERIOD).await;
+            if look(&mut inflow, health).await?.0 < records {
+                return Ok(start);
+            }
+        }
+    };
+    let (begun, before) = step("wait for the first deletion", START_WITHIN, wait).await?;
     let watch = async {
-        let mut first = None;
         let mut longest_pause = Duration::ZERO;
         loop {
-            let flow = inflow.look().await?;
-            let left = known(health).await?.saturating_sub(flow.acknowledged);
-            if first.is_some() {
-                longest_pause = longest_pause.max(flow.longest_pause);
-            } else if left < records {
-                first = Some((left, Instant::now(), Reading::take()));
-            }
+            let (left, pause) = look(&mut inflow, health).await?;
+            longest_pause = longest_pause.max(pause);
             if left == 0 {
-                return Ok((first.context("no records")?, longest_pause));
+                return Ok(longest_pause);
             }
             tokio::time::sleep(POLL_PERIOD).await;
         }
     };
-    let ((deleted, begun, before), longest_pause) = step("delete them", PATIENCE, watch).await?;
+    let longest_pause = step("delete them", PATIENCE, watch).await?;
     println!(
         "{:.0} records deleted a second; no new record waited longer than {:.2} s",
-        deleted as f64 / begun.elapsed().as_secs_f64(),
+        records as f64 / begun.elapsed().as_secs_f64(),
         longest_pause.as_secs_f64(),
     );
-    Reading::take().print_since(&before, "deletion", (deleted as usize, "record"));
+    Reading::take().print_since(&before, "deletion", (records as usize, "record"));
     Ok(())
+}
+
+/// Returns the number of old records in the vault that serves metrics on the port `health`, and the
+/// longest wait of a new record since the last call. New records that are stored but not yet
+/// acknowledged count as old ones, so the number is never too low.
+async fn look(inflow: &mut Inflow, health: u16) -> anyhow::Result<(u64, Duration)> {
+    let flow = inflow.look().await?;
+    let left = known(health).await?.saturating_sub(flow.acknowledged);
+    Ok((left, flow.longest_pause))
 }
