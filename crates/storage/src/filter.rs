@@ -20,6 +20,9 @@ const PREFIX_BYTES: usize = 16;
 const WORDS: usize = 8;
 /// The number of keys per block, which gives each key 16 bits.
 const BLOCK_KEYS: usize = 32;
+/// The number of a block's words that [`Filter::candidates`] tests first. They rule out 94 % of the
+/// absent keys.
+const FIRST_WORDS: usize = 3;
 /// The multiplier for Fibonacci hashing, 2^64 divided by the golden ratio. It is odd, and mixes the
 /// upper bits of a product well.
 const MIXER: u64 = 0x9e37_79b9_7f4a_7c15;
@@ -105,6 +108,7 @@ impl Filter {
     }
 
     /// Returns the block that a key belongs to, and the key's bit mask for each word of that block.
+    #[inline]
     fn place(&self, key: KeyHash) -> (usize, [u64; WORDS]) {
         // Scale the upper half of the hash to the number of blocks.
         let block = ((key.0 >> 32) * self.0.len() as u64) >> 32;
@@ -114,11 +118,30 @@ impl Filter {
         (block as usize, bits)
     }
 
+    /// Returns whether the first `words` words of a key's block have the key's bits.
+    #[inline]
+    fn has_bits(&self, key: KeyHash, words: usize) -> bool {
+        let (block, bits) = self.place(key);
+        let pairs = self.0[block].0.iter().zip(bits).take(words);
+        pairs.fold(0, |missing, (word, bit)| missing | (bit & !word)) == 0
+    }
+
     /// Returns whether the key may be in the segment. `false` means that it certainly is not.
     pub(crate) fn may_have(&self, key: KeyHash) -> bool {
-        let (block, bits) = self.place(key);
-        let words = self.0[block].0.iter().zip(bits);
-        words.fold(0, |missing, (word, bit)| missing | (bit & !word)) == 0
+        self.has_bits(key, WORDS)
+    }
+
+    /// Returns the indexes of the keys that may be in the segment.
+    pub(crate) fn candidates(&self, keys: &[KeyHash]) -> Vec<usize> {
+        // Each key's block is a miss of the processor's cache. This loop is short and does not
+        // branch on what it reads, so the processor waits for many blocks at the same time.
+        let passes: Vec<bool> = keys
+            .iter()
+            .map(|key| self.has_bits(*key, FIRST_WORDS))
+            .collect();
+        (0..keys.len())
+            .filter(|at| passes[*at] && self.may_have(keys[*at]))
+            .collect()
     }
 }
 
@@ -140,6 +163,7 @@ mod tests {
             let hashes: Vec<KeyHash> = keys.iter().map(|key| KeyHash::of(key)).collect();
             let filter = Filter::from_bytes(&Filter::of(&hashes).to_bytes()).expect("decodes");
             prop_assert!(hashes.iter().all(|key| filter.may_have(*key)));
+            prop_assert_eq!(filter.candidates(&hashes), Vec::from_iter(0..keys.len()));
         }
     }
 
@@ -167,5 +191,7 @@ mod tests {
             .filter(|key| filter.may_have(hash(*key)))
             .count() as u64;
         assert!(wrong < KEYS / 300, "{wrong} of {KEYS}");
+        let absent: Vec<KeyHash> = (KEYS..2 * KEYS).map(hash).collect();
+        assert_eq!(filter.candidates(&absent).len() as u64, wrong);
     }
 }

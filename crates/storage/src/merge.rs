@@ -8,6 +8,10 @@ use crate::key::head;
 /// A key with its value, or with `None` if the row was deleted.
 pub(crate) type Version<'row> = (&'row [u8], Option<&'row [u8]>);
 
+/// The result of a lookup so far. It is `None` until a version of the row has been found, and
+/// `Some(None)` if that version is a deletion.
+pub(crate) type Found = Option<Option<Vec<u8>>>;
+
 /// A position among rows with distinct, ascending keys.
 pub(crate) trait Source {
     /// Returns the current row, or `None` after the last one.

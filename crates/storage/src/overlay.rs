@@ -8,13 +8,13 @@
 
 use std::collections::{BTreeMap, HashMap};
 use std::hash::{BuildHasher, BuildHasherDefault, Hasher, RandomState};
-use std::sync::{LazyLock, Mutex};
+use std::sync::{LazyLock, Mutex, MutexGuard};
 
 use bailiwick_types::store::{KeyRange, Table};
 
 use crate::filter::KeyHash;
 use crate::key::{Key, head};
-use crate::merge::Version;
+use crate::merge::{Found, Version};
 use crate::record_store::turn;
 
 /// The estimated memory per write in bytes, apart from its key and value.
@@ -211,21 +211,40 @@ impl TableWrites {
             .filter(move |at| self.writes[*at as usize].sequence <= sequence)
     }
 
-    /// Returns the last write of a key that a view sees: its value, or `None` for a deletion.
-    pub(crate) fn get(&self, key: &[u8], view: (u64, Standing)) -> Option<Option<&[u8]>> {
+    /// Returns the last write of a key that a view sees.
+    pub(crate) fn get(&self, key: &[u8], view: (u64, Standing)) -> Found {
+        self.find(&self.hashed(), key, view)
+    }
+
+    /// Looks up those of `keys` whose entry in `found` is still `None`.
+    pub(crate) fn get_many(&self, keys: &[&[u8]], view: (u64, Standing), found: &mut [Found]) {
+        let indexes = self.hashed();
+        for (key, found) in keys.iter().zip(found) {
+            if found.is_none() {
+                *found = self.find(&indexes, key, view);
+            }
+        }
+    }
+
+    /// Adds the latest writes to the hash table, and returns the indexes.
+    fn hashed(&self) -> MutexGuard<'_, Indexes> {
         let seed = *SEED;
-        let mut guard = turn(&self.indexes);
-        let indexes = &mut *guard;
+        let mut indexes = turn(&self.indexes);
         for at in indexes.same_hash.len() as u32..self.writes.len() as u32 {
             let hash = KeyHash::seeded(seed, self.row(at).0);
             let earlier = indexes.hashed.insert(hash.0, at);
             indexes.same_hash.push(earlier.unwrap_or(NONE));
         }
-        let newest = *indexes.hashed.get(&KeyHash::seeded(seed, key).0)?;
+        indexes
+    }
+
+    #[inline]
+    fn find(&self, indexes: &Indexes, key: &[u8], view: (u64, Standing)) -> Found {
+        let newest = *indexes.hashed.get(&KeyHash::seeded(*SEED, key).0)?;
         let found = self
             .seen((newest, &indexes.same_hash), view)
             .find(|at| self.row(*at).0 == key)?;
-        Some(self.row(found).1)
+        Some(self.row(found).1.map(<[u8]>::to_vec))
     }
 
     /// Returns the first `limit` changes that a view sees in a key range, which must not be empty.

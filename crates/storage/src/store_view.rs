@@ -15,7 +15,7 @@ use bailiwick_types::store::{
 };
 
 use crate::key::is_after;
-use crate::merge::{Merge, Source, Sources, Version};
+use crate::merge::{Found, Merge, Source, Sources, Version};
 use crate::overlay::{Change, Layer};
 use crate::record_store::Inner;
 use crate::redb_tables::RedbSnapshot;
@@ -25,6 +25,8 @@ use crate::runs::{self, Catalogue};
 const FIRST_BATCH_ROWS: usize = 8;
 /// The maximum number of rows that a scan reads from an in-memory layer at a time.
 const MAX_BATCH_ROWS: usize = 1024;
+/// The least number of keys that are looked up together. Fewer are faster one by one.
+const MIN_KEYS_TOGETHER: usize = 8;
 /// The maximum size in bytes of a key and its value together, so that offsets in a segment fit in
 /// 32 bits. A row in a snapshot has at most 64 MiB.
 const MAX_ROW_BYTES: usize = 1 << 30;
@@ -143,7 +145,7 @@ impl ReadStore for StoreView {
                 continue;
             };
             match writes.get(key, (self.sequence, standing)) {
-                Some(value) => return Ok(value.map(<[u8]>::to_vec)),
+                Some(value) => return Ok(value),
                 None if standing.was_dropped => return Ok(None),
                 None => {}
             }
@@ -152,6 +154,32 @@ impl ReadStore for StoreView {
             Some(value) => Ok(value),
             None => self.base.redb.get(table, key),
         }
+    }
+
+    fn get_many(&self, table: Table, keys: &[&[u8]]) -> Result<Vec<Option<Vec<u8>>>, StoreError> {
+        if keys.len() < MIN_KEYS_TOGETHER {
+            return keys.iter().map(|key| self.get(table, key)).collect();
+        }
+        let values = |found: Vec<Found>| found.into_iter().map(Option::flatten).collect();
+        let mut found: Vec<Found> = keys.iter().map(|_| None).collect();
+        for layer in &self.layers {
+            let layer = locked(layer);
+            if let Some((writes, standing)) = layer.table(table, self.sequence) {
+                writes.get_many(keys, (self.sequence, standing), &mut found);
+                if standing.was_dropped {
+                    return Ok(values(found));
+                }
+            }
+        }
+        runs::get_many(self.base.catalogue.runs(table), keys, &mut found)?;
+        if self.base.redb.has_rows(table)? {
+            for (key, found) in keys.iter().zip(&mut found) {
+                if found.is_none() {
+                    *found = Some(self.base.redb.get(table, key)?);
+                }
+            }
+        }
+        Ok(values(found))
     }
 
     fn scan(&self, table: Table, keys: KeyRange<'_>, limit: usize) -> Result<Vec<Row>, StoreError> {
@@ -237,6 +265,10 @@ impl Drop for Transaction {
 impl ReadStore for Transaction {
     fn get(&self, table: Table, key: &[u8]) -> Result<Option<Vec<u8>>, StoreError> {
         self.view.get(table, key)
+    }
+
+    fn get_many(&self, table: Table, keys: &[&[u8]]) -> Result<Vec<Option<Vec<u8>>>, StoreError> {
+        self.view.get_many(table, keys)
     }
 
     fn scan(&self, table: Table, keys: KeyRange<'_>, limit: usize) -> Result<Vec<Row>, StoreError> {

@@ -84,6 +84,15 @@ pub trait ReadStore {
     /// [`StoreError`] when the disk fails.
     fn tables(&self) -> Result<Vec<Table>, StoreError>;
 
+    /// Returns the value stored under each of `keys`, in their order. A store on disk does this
+    /// faster than a [`ReadStore::get`] for each key.
+    ///
+    /// # Errors
+    /// [`StoreError`] when the disk fails.
+    fn get_many(&self, table: Table, keys: &[&[u8]]) -> Result<Vec<Option<Vec<u8>>>, StoreError> {
+        keys.iter().map(|key| self.get(table, key)).collect()
+    }
+
     /// Returns up to `limit` rows whose keys begin with `prefix`, in ascending order.
     ///
     /// # Errors

@@ -218,6 +218,10 @@ impl ReadStore for ChecksummedStore<'_> {
         self.store.get(table, key)
     }
 
+    fn get_many(&self, table: Table, keys: &[&[u8]]) -> Result<Vec<Option<Vec<u8>>>, StoreError> {
+        self.store.get_many(table, keys)
+    }
+
     fn scan(&self, table: Table, keys: KeyRange<'_>, limit: usize) -> Result<Vec<Row>, StoreError> {
         self.store.scan(table, keys, limit)
     }

@@ -376,7 +376,10 @@ fn apply(rows: &mut dyn WriteStore, changes: &[(u32, Option<Vec<u8>>)]) -> Resul
 /// Returns whether a view has the model's rows, and answers like it around the given ones.
 fn is_like(view: &StoreView, model: &MemoryStore, rows: &[u32]) -> Result<bool, StoreError> {
     let mut is_like = true;
+    let places: Vec<_> = rows.iter().map(|row| place(*row)).collect();
+    let keys: Vec<&[u8]> = places.iter().map(|(_, key)| &key[..]).collect();
     for table in TABLES {
+        is_like &= view.get_many(table, &keys)? == model.get_many(table, &keys)?;
         is_like &= view.scan(table, ALL_KEYS, usize::MAX)?
             == model.scan(table, ALL_KEYS, usize::MAX)?
             && view.last(table)? == model.last(table)?;

@@ -25,7 +25,7 @@ use bailiwick_types::store::{KeyRange, StoreError};
 
 use crate::filter::KeyHash;
 use crate::key::{compare, is_after, is_before};
-use crate::merge::Sources;
+use crate::merge::{Found, Sources};
 
 pub(crate) use catalogue::Catalogue;
 use cursor::RunCursor;
@@ -45,7 +45,7 @@ pub(crate) type Run = Arc<[Arc<Segment>]>;
 
 /// Returns the newest version of a row in the runs, if there is one: its value, or `None` if the
 /// row was deleted.
-pub(crate) fn get(runs: &[Run], key: &[u8]) -> Result<Option<Option<Vec<u8>>>, StoreError> {
+pub(crate) fn get(runs: &[Run], key: &[u8]) -> Result<Found, StoreError> {
     if runs.is_empty() {
         return Ok(None);
     }
@@ -55,12 +55,49 @@ pub(crate) fn get(runs: &[Run], key: &[u8]) -> Result<Option<Option<Vec<u8>>>, S
             std::array::from_fn(|at| segment_for(runs.get(at)?, key));
         Segment::rule_out(&mut candidates, hash);
         for segment in candidates.into_iter().rev().flatten() {
-            if let Some(found) = segment.get(key, hash)? {
+            if segment.may_have(hash)?
+                && let Some(found) = segment.get(key)?
+            {
                 return Ok(Some(found));
             }
         }
     }
     Ok(None)
+}
+
+/// Looks up those of `keys` whose entry in `found` is still `None`. The keys are sorted first, so
+/// that each segment's filter is asked once for all keys in its range.
+pub(crate) fn get_many(
+    runs: &[Run],
+    keys: &[&[u8]],
+    found: &mut [Found],
+) -> Result<(), StoreError> {
+    if runs.is_empty() {
+        return Ok(());
+    }
+    let mut wanted: Vec<(&[u8], usize)> = keys.iter().copied().zip(0..).collect();
+    wanted.retain(|(_, at)| found[*at].is_none());
+    wanted.sort_unstable_by(|one, other| compare(one.0, other.0));
+    let hashes: Vec<KeyHash> = wanted.iter().map(|(key, _)| KeyHash::of(key)).collect();
+    for run in runs.iter().rev() {
+        let mut start = 0;
+        while let Some((first, _)) = wanted.get(start) {
+            let Some(segment) = segment_for(run, first) else {
+                start += 1;
+                continue;
+            };
+            let count =
+                wanted[start..].partition_point(|(key, _)| compare(key, segment.last()).is_le());
+            for candidate in segment.candidates(&hashes[start..start + count])? {
+                let (key, at) = wanted[start + candidate];
+                if found[at].is_none() {
+                    found[at] = segment.get(key)?;
+                }
+            }
+            start += count;
+        }
+    }
+    Ok(())
 }
 
 /// Returns the run's only segment that can have a key.

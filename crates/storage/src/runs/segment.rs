@@ -23,7 +23,7 @@ use super::folder::{Claim, Folder, Slot};
 use super::index::{Extent, Index};
 use crate::disk::{Disk, DiskFile};
 use crate::filter::{Filter, KeyHash};
-use crate::merge::Source;
+use crate::merge::{Found, Source};
 use crate::record_store::turn;
 
 const MAGIC: &[u8; 8] = b"BWKROWS\n";
@@ -167,14 +167,8 @@ impl Segment {
     }
 
     /// Returns the segment's version of a row, if it has one: its value, or `None` for a deletion.
-    pub(super) fn get(
-        &self,
-        key: &[u8],
-        hash: KeyHash,
-    ) -> Result<Option<Option<Vec<u8>>>, StoreError> {
-        if !self.may_have(hash)? {
-            return Ok(None);
-        }
+    /// It reads a page, so ask the filter first.
+    pub(super) fn get(&self, key: &[u8]) -> Result<Found, StoreError> {
         let cursor = SegmentCursor::at(self, key)?;
         let found = cursor.row().filter(|(found, _)| *found == key);
         Ok(found.map(|(_, value)| value.map(<[u8]>::to_vec)))
@@ -199,20 +193,41 @@ impl Segment {
 
     /// Returns whether the segment may have a key with this hash.
     pub(super) fn may_have(&self, hash: KeyHash) -> Result<bool, StoreError> {
+        let answer = self.ask_filter(1, |filter| filter.may_have(hash))?;
+        Ok(answer.unwrap_or(true))
+    }
+
+    /// Returns the indexes of the hashes for which the segment may have a key.
+    pub(super) fn candidates(&self, hashes: &[KeyHash]) -> Result<Vec<usize>, StoreError> {
+        let lookups = u32::try_from(hashes.len()).unwrap_or(u32::MAX);
+        let answer = self.ask_filter(lookups, |filter| filter.candidates(hashes))?;
+        Ok(answer.unwrap_or_else(|| (0..hashes.len()).collect()))
+    }
+
+    /// Asks the filter on behalf of this many lookups. Returns `None` if the segment has no filter,
+    /// or if loading it is not yet worthwhile.
+    fn ask_filter<T>(
+        &self,
+        lookups: u32,
+        question: impl FnOnce(&Filter) -> T,
+    ) -> Result<Option<T>, StoreError> {
         let Some(extent) = self.description.filter else {
-            return Ok(true);
+            return Ok(None);
         };
         self.idle.store(0, Ordering::Relaxed);
         if let Some(filter) = &*self.filter.read().unwrap_or_else(PoisonError::into_inner) {
-            return Ok(filter.may_have(hash));
+            return Ok(Some(question(filter)));
         }
-        let lookups = self.unfiltered.fetch_add(1, Ordering::Relaxed);
-        if lookups >= extent.length / FILTER_BYTES_PER_LOOKUP {
-            let opened = self.open()?;
-            let filter = Filter::from_bytes(&read(&*opened.file, &opened.path, extent)?);
-            self.set_filter(Some(filter.ok_or_else(|| damaged(&opened.path, extent))?));
+        let earlier = self.unfiltered.fetch_add(lookups, Ordering::Relaxed);
+        if earlier.saturating_add(lookups) <= extent.length / FILTER_BYTES_PER_LOOKUP {
+            return Ok(None);
         }
-        Ok(true)
+        let opened = self.open()?;
+        let filter = Filter::from_bytes(&read(&*opened.file, &opened.path, extent)?)
+            .ok_or_else(|| damaged(&opened.path, extent))?;
+        let answer = question(&filter);
+        self.set_filter(Some(filter));
+        Ok(Some(answer))
     }
 
     fn set_filter(&self, filter: Option<Filter>) {

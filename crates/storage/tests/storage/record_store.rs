@@ -100,7 +100,17 @@ fn compare(real: &dyn ReadStore, model: &dyn ReadStore, probes: &[Probe]) {
         real.tables().expect("tables"),
         model.tables().expect("tables")
     );
+    let keys: Vec<&[u8]> = probes
+        .iter()
+        .flat_map(|(_, from, to)| [from, to])
+        .map(|bound| match bound {
+            Bound::Included(key) | Bound::Excluded(key) => &key[..],
+            Bound::Unbounded => &[],
+        })
+        .collect();
     for (table, from, to) in probes {
+        let get_many = |store: &dyn ReadStore| store.get_many(*table, &keys).expect("values");
+        assert_eq!(get_many(real), get_many(model), "{table}");
         let from = borrowed(from);
         let to = borrowed(to);
         let scan = |store: &dyn ReadStore| store.scan(*table, (from, to), 3).expect("scan");

@@ -141,6 +141,43 @@ fn a_record_takes_under_250_bytes_and_a_new_id_hardly_a_read() {
 }
 
 #[test]
+fn ids_that_are_looked_up_together_find_their_newest_rows() {
+    let disk = SimulatedDisk::new(0);
+    let store = with_files(&disk, 16 << 10);
+    add(&store, 0..2000);
+    add(&store, 2000..2100);
+    let change = |record, value: Option<&[u8]>| {
+        let id = scattered(record);
+        let written = store.write(|rows| match value {
+            Some(value) => rows.put(IDS, &id, value),
+            None => rows.delete(IDS, &id),
+        });
+        written.expect("written");
+    };
+    change(1, None);
+    change(2, Some(b"in a run"));
+    store.checkpoint().expect("durable");
+    change(3, None);
+    change(4, Some(b"in memory"));
+    let look_up = |records: std::ops::Range<u64>| {
+        let ids: Vec<[u8; 16]> = records.map(scattered).collect();
+        let keys: Vec<&[u8]> = ids.iter().map(|id| &id[..]).collect();
+        store.read().get_many(IDS, &keys).expect("values")
+    };
+    let expected = (0..2200).map(|record| match record {
+        1 | 3 | 2100.. => None,
+        2 => Some(b"in a run".to_vec()),
+        4 => Some(b"in memory".to_vec()),
+        _ => Some(rows_of(record)[2].2.clone()),
+    });
+    assert_eq!(look_up(0..2200), Vec::from_iter(expected));
+
+    let before = disk.reads();
+    assert_eq!(look_up(3000..7000), vec![None; 4000]);
+    assert!(disk.reads() - before < 100, "{}", disk.reads() - before);
+}
+
+#[test]
 fn merging_does_not_copy_the_records_of_long_sessions() {
     let disk = SimulatedDisk::new(0);
     let store = with_files(&disk, 256 << 10);
