@@ -243,13 +243,19 @@ impl Transaction {
         newest.write().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn push(&self, table: Table, (key, value): Version<'_>) -> Result<(), StoreError> {
-        if key.len() + value.map_or(0, <[u8]>::len) > MAX_ROW_BYTES {
-            return Err(StoreError(format!(
-                "table {table}: a row is longer than 1 GiB"
-            )));
+    fn push<'rows>(
+        &self,
+        rows: impl IntoIterator<Item = (Table, Version<'rows>)>,
+    ) -> Result<(), StoreError> {
+        let mut layer = self.layer();
+        for (table, (key, value)) in rows {
+            if key.len() + value.map_or(0, <[u8]>::len) > MAX_ROW_BYTES {
+                return Err(StoreError(format!(
+                    "table {table}: a row is longer than 1 GiB"
+                )));
+            }
+            layer.push(self.view.sequence, table, (key, value));
         }
-        self.layer().push(self.view.sequence, table, (key, value));
         Ok(())
     }
 }
@@ -286,12 +292,19 @@ impl ReadStore for Transaction {
 
 impl WriteStore for Transaction {
     fn put(&mut self, table: Table, key: &[u8], value: &[u8]) -> Result<(), StoreError> {
-        self.push(table, (key, Some(value)))
+        self.push([(table, (key, Some(value)))])
+    }
+
+    fn put_many(&mut self, rows: &[(Table, &[u8], &[u8])]) -> Result<(), StoreError> {
+        self.push(
+            rows.iter()
+                .map(|&(table, key, value)| (table, (key, Some(value)))),
+        )
     }
 
     fn delete(&mut self, table: Table, key: &[u8]) -> Result<(), StoreError> {
         if self.view.exists(table) {
-            self.push(table, (key, None))?;
+            self.push([(table, (key, None))])?;
         }
         Ok(())
     }

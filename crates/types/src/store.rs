@@ -117,6 +117,16 @@ pub trait WriteStore: ReadStore {
     /// [`StoreError`] when the disk fails.
     fn put(&mut self, table: Table, key: &[u8], value: &[u8]) -> Result<(), StoreError>;
 
+    /// Sets the values of several keys, as a [`WriteStore::put`] for each row in turn would. A
+    /// store on disk does this faster.
+    ///
+    /// # Errors
+    /// [`StoreError`] when the disk fails.
+    fn put_many(&mut self, rows: &[(Table, &[u8], &[u8])]) -> Result<(), StoreError> {
+        rows.iter()
+            .try_for_each(|(table, key, value)| self.put(*table, key, value))
+    }
+
     /// Removes a key, if it exists.
     ///
     /// # Errors

@@ -47,6 +47,8 @@ const RUNNING_KEY: &[u8] = b"digest";
 const ENDED_PREFIX: &[u8] = b"digest.";
 /// The format version of the digest rows. A row of another version is treated as missing.
 const VERSION: u8 = 1;
+/// The number of bytes that the checksum covers before a write's key.
+const WRITE_HEAD_BYTES: usize = 11;
 
 /// The digests of the Raft log entries applied from the last multiple of 64 up to some index.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -201,16 +203,16 @@ impl ChecksummedStore<'_> {
         let add = |sum, piece: &&[u8]| crc32c::crc32c_append(sum, piece);
         self.sum = pieces.iter().fold(self.sum, add);
     }
+}
 
-    /// Adds a write's operation code, table, key length and key to the checksum.
-    fn add_head(&mut self, what: u8, table: Table, key: &[u8]) {
-        let mut head = [what; 11];
-        head[1..3].copy_from_slice(&table.kind.to_le_bytes());
-        head[3..7].copy_from_slice(&table.period.to_le_bytes());
-        // The length fits in `u32`, because keys are shorter than a network message.
-        head[7..].copy_from_slice(&(key.len() as u32).to_le_bytes());
-        self.add(&[&head, key]);
-    }
+/// Encodes the operation code, table and key length with which a write begins in the checksum.
+fn write_head(operation: u8, table: Table, key: &[u8]) -> [u8; WRITE_HEAD_BYTES] {
+    let mut head = [operation; WRITE_HEAD_BYTES];
+    head[1..3].copy_from_slice(&table.kind.to_le_bytes());
+    head[3..7].copy_from_slice(&table.period.to_le_bytes());
+    // The length fits in `u32`, because keys are shorter than a network message.
+    head[7..].copy_from_slice(&(key.len() as u32).to_le_bytes());
+    head
 }
 
 impl ReadStore for ChecksummedStore<'_> {
@@ -237,18 +239,32 @@ impl ReadStore for ChecksummedStore<'_> {
 
 impl WriteStore for ChecksummedStore<'_> {
     fn put(&mut self, table: Table, key: &[u8], value: &[u8]) -> Result<(), StoreError> {
-        self.add_head(b'p', table, key);
-        self.add(&[value]);
+        self.add(&[&write_head(b'p', table, key), key, value]);
         self.store.put(table, key, value)
     }
 
+    fn put_many(&mut self, rows: &[(Table, &[u8], &[u8])]) -> Result<(), StoreError> {
+        // The checksum of one long piece is much faster than that of many short ones.
+        let lengths = rows
+            .iter()
+            .map(|(_, key, value)| WRITE_HEAD_BYTES + key.len() + value.len());
+        let mut bytes = Vec::with_capacity(lengths.sum());
+        for (table, key, value) in rows {
+            bytes.extend_from_slice(&write_head(b'p', *table, key));
+            bytes.extend_from_slice(key);
+            bytes.extend_from_slice(value);
+        }
+        self.add(&[&bytes]);
+        self.store.put_many(rows)
+    }
+
     fn delete(&mut self, table: Table, key: &[u8]) -> Result<(), StoreError> {
-        self.add_head(b'd', table, key);
+        self.add(&[&write_head(b'd', table, key), key]);
         self.store.delete(table, key)
     }
 
     fn drop_table(&mut self, table: Table) -> Result<(), StoreError> {
-        self.add_head(b't', table, &[]);
+        self.add(&[&write_head(b't', table, &[])]);
         self.store.drop_table(table)
     }
 }
@@ -312,6 +328,32 @@ mod tests {
         assert_eq!(point.index, 63);
         let expected = "7e8e64947f937005b481b823f00d1094b61ad2c50f92029691ac721d900bbcc8";
         assert_eq!(point.sums.entries.to_string(), expected);
+    }
+
+    /// Earlier releases put each row by itself, and their checksums must stay equal to ours.
+    #[test]
+    fn rows_that_are_put_together_have_the_checksum_of_single_puts() {
+        let rows: [(Table, &[u8], &[u8]); 2] = [
+            (ROWS, b"key", b"value"),
+            (Table::of_period(2, 3), b"k", b""),
+        ];
+        let mut store = MemoryStore::default();
+        let mut checksummed = ChecksummedStore {
+            store: &mut store,
+            sum: 0,
+        };
+        checksummed.put_many(&rows).expect("memory");
+        let together = std::mem::take(&mut checksummed.sum);
+        for (table, key, value) in rows {
+            assert_eq!(
+                checksummed.get(table, key).expect("memory").as_deref(),
+                Some(value)
+            );
+            checksummed.put(table, key, value).expect("memory");
+        }
+        let expected =
+            crc32c::crc32c(b"p\x01\0\0\0\0\0\x03\0\0\0keyvaluep\x02\0\x03\0\0\0\x01\0\0\0k");
+        assert_eq!((together, checksummed.sum), (expected, expected));
     }
 
     #[test]
