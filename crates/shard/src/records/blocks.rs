@@ -11,11 +11,11 @@ use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::numbers::NumberTag;
 use bailiwick_tlog::MerkleTree;
 use bailiwick_types::limits::{HEADER_CLOCK_SKEW, SESSION_GRACE};
-use bailiwick_types::store::StoreError;
+use bailiwick_types::store::{StoreError, Table};
 use bailiwick_types::{Category, Digest, Timestamp};
 use bytes::Bytes;
 
-use super::duplicates::{Known, KnownIds};
+use super::duplicates::{Known, KnownIds, Place};
 use super::sessions::{SessionPlace, place_of_blocks};
 use super::{numbers, stored_blocks, tokens};
 use crate::administration::enrolment::edge_key;
@@ -38,6 +38,17 @@ pub(crate) const CHUNK: u16 = 16;
 
 /// How far a record's minute may be ahead of the log time, because the backends' clocks differ.
 pub(crate) const MINUTE_LEAD: std::time::Duration = std::time::Duration::from_secs(10 * 60);
+
+/// The number of new records whose rows are written together. They fit into the processor's
+/// first-level cache.
+const PUT_TOGETHER: usize = 48;
+
+/// A record that is about to be stored, with its key in the table of subjects.
+struct NewRecord<'block> {
+    record: &'block BorrowedRecord<'block>,
+    place: Place,
+    subject_key: [u8; 29],
+}
 
 /// Checks and stores a block whose records have no search tokens (the keyed values by which a
 /// search finds them). `contents` has each record's content tag, if the edge sent them.
@@ -261,14 +272,19 @@ fn store_records(
     let phones_before = statistics.phones;
     let tombstones = Tombstones::read(machine.reader())?;
     let mut duplicates = Vec::new();
-    for (index, record) in block.records.iter().enumerate() {
+    let lookups = known.look_up(machine.reader(), &block.records)?;
+    let mut new = Vec::new();
+    for (index, (record, lookup)) in block.records.iter().zip(lookups).enumerate() {
         let index = index as u16;
+        if lookup.is_repeated || new.len() == PUT_TOGETHER {
+            put_records(machine, period, &mut new)?;
+        }
         // Check this first, because reporting a held record as a duplicate would reveal the hold.
         if tombstones.cover(machine.reader(), record)? {
             duplicates.push(index | ERASED);
             continue;
         }
-        if let Some(stored) = known.find(machine.reader(), index, record)? {
+        if let Some(stored) = known.find(machine.reader(), (index, record), lookup)? {
             duplicates.push(match stored {
                 Known::Same => index,
                 Known::Other => index | CONFLICT,
@@ -280,16 +296,17 @@ fn store_records(
             block: block.manifest.block,
             index,
         };
-        store_record(machine, period, position, record)?;
-        let place = known.place_of(index, position);
-        machine
-            .store
-            .put(record_ids(period), &record.record.0, &place)?;
+        new.push(NewRecord {
+            record,
+            place: known.place_of(position),
+            subject_key: subject_key(&record.subject, record.minute, record.category, position),
+        });
         statistics.records += 1;
         statistics.phones += u64::from(record.category == Category::Phone);
         statistics.first_minute = statistics.first_minute.min(record.minute);
         statistics.last_minute = statistics.last_minute.max(record.minute);
     }
+    put_records(machine, period, &mut new)?;
     machine.state.records += statistics.records - records_before;
     machine.state.phones += statistics.phones - phones_before;
     write(
@@ -301,14 +318,24 @@ fn store_records(
     Ok(duplicates)
 }
 
-fn store_record(
+/// Writes the rows of new records, and empties the list. The order of the rows must not change,
+/// because replicas of different releases compare a checksum of their writes.
+fn put_records(
     machine: &mut Machine<'_>,
     period: u32,
-    position: Position,
-    record: &BorrowedRecord<'_>,
+    new: &mut Vec<NewRecord<'_>>,
 ) -> Result<(), StoreError> {
-    let store = &mut *machine.store;
-    store.put(records(period), &position.key(), record.row)?;
-    let key = subject_key(&record.subject, record.minute, record.category, position);
-    store.put(subjects(period), &key, &[])
+    let mut rows: Vec<(Table, &[u8], &[u8])> = Vec::with_capacity(3 * new.len());
+    for one in new.iter() {
+        rows.push((records(period), one.place.position(), one.record.row));
+        rows.push((subjects(period), &one.subject_key, &[]));
+        rows.push((
+            record_ids(period),
+            &one.record.record.0,
+            one.place.as_bytes(),
+        ));
+    }
+    machine.store.put_many(&rows)?;
+    new.clear();
+    Ok(())
 }

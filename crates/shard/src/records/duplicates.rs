@@ -24,6 +24,7 @@ use crate::state::tables::{Position, record_ids, records};
 
 /// The length of a record's content tag in bytes. A tag of zeros means that there is none.
 pub const CONTENT_BYTES: usize = 4;
+const POSITION_BYTES: usize = 8;
 
 type Tag = [u8; CONTENT_BYTES];
 
@@ -34,6 +35,33 @@ pub(crate) enum Known {
     Same,
     /// The id belongs to a different record.
     Other,
+}
+
+/// The result of looking up a record's id before any record of its block is stored.
+#[derive(Default)]
+pub(crate) struct Lookup {
+    /// The first period that has the id, with the value that is stored under it.
+    stored: Option<(u32, Vec<u8>)>,
+    /// Whether another record of the block has the same id. The earlier records of the block must
+    /// then be stored before [`KnownIds::find`] is called.
+    pub(crate) is_repeated: bool,
+}
+
+/// The value stored under a record's id: its position, followed by its tag if it has one.
+pub(crate) struct Place {
+    bytes: [u8; POSITION_BYTES + CONTENT_BYTES],
+    length: usize,
+}
+
+impl Place {
+    /// Returns the record's key in the table of records.
+    pub(crate) fn position(&self) -> &[u8] {
+        &self.bytes[..POSITION_BYTES]
+    }
+
+    pub(crate) fn as_bytes(&self) -> &[u8] {
+        &self.bytes[..self.length]
+    }
 }
 
 /// The periods in which to look up the ids of one block.
@@ -94,35 +122,67 @@ impl<'a> KnownIds<'a> {
         self.period
     }
 
-    /// Looks up a record's id. Returns `None` if the id is new.
+    /// Looks up the ids of all records of a block together, and returns one result for each.
+    pub(crate) fn look_up(
+        &self,
+        store: &dyn ReadStore,
+        block: &[BorrowedRecord<'_>],
+    ) -> Result<Vec<Lookup>, StoreError> {
+        let mut lookups: Vec<Lookup> = block.iter().map(|_| Lookup::default()).collect();
+        let ids = block.iter().map(|one| u128::from_be_bytes(one.record.0));
+        let mut order: Vec<(u128, usize)> = ids.zip(0..).collect();
+        order.sort_unstable_by_key(|(id, _)| *id);
+        for same in order.chunk_by(|one, next| one.0 == next.0) {
+            for (_, at) in same {
+                lookups[*at].is_repeated = same.len() > 1;
+            }
+        }
+        let periods = [self.period]
+            .into_iter()
+            .chain(self.before)
+            .map(|period| (period, Minute(0), Minute(u32::MAX)))
+            .chain(self.others.iter().copied());
+        for (period, first, last) in periods {
+            let asked: Vec<usize> = order
+                .iter()
+                .map(|(_, at)| *at)
+                .filter(|at| (first..=last).contains(&block[*at].minute))
+                .filter(|at| lookups[*at].stored.is_none())
+                .collect();
+            let keys: Vec<&[u8]> = asked.iter().map(|at| &block[*at].record.0[..]).collect();
+            for (at, place) in asked.iter().zip(store.get_many(record_ids(period), &keys)?) {
+                lookups[*at].stored = place.map(|place| (period, place));
+            }
+        }
+        Ok(lookups)
+    }
+
+    /// Returns the meaning of a record's id, or `None` if the id is new.
     pub(crate) fn find(
         &self,
         store: &dyn ReadStore,
-        index: u16,
-        record: &BorrowedRecord<'_>,
+        (index, record): (u16, &BorrowedRecord<'_>),
+        lookup: Lookup,
     ) -> Result<Option<Known>, StoreError> {
-        let others = self
-            .others
-            .iter()
-            .filter(|(_, first, last)| (*first..=*last).contains(&record.minute))
-            .map(|(period, ..)| *period);
-        for period in [self.period].into_iter().chain(self.before).chain(others) {
-            if let Some(place) = store.get(record_ids(period), &record.record.0)? {
-                return self.compare(store, period, &place, index, record).map(Some);
-            }
+        let mut stored = lookup.stored;
+        if lookup.is_repeated
+            && let Some(place) = store.get(record_ids(self.period), &record.record.0)?
+        {
+            stored = Some((self.period, place));
         }
-        Ok(None)
+        stored
+            .map(|(period, place)| self.compare(store, period, &place, index, record))
+            .transpose()
     }
 
-    /// Builds the value stored under a new record's id: its position, followed by its tag if it has
-    /// one.
-    pub(crate) fn place_of(&self, index: u16, position: Position) -> Vec<u8> {
-        let tag = self.tag(index);
-        let key = position.key();
-        let mut place = Vec::with_capacity(key.len() + CONTENT_BYTES);
-        place.extend_from_slice(&key);
-        place.extend(tag.into_iter().flatten());
-        place
+    /// Builds the value stored under a new record's id.
+    pub(crate) fn place_of(&self, position: Position) -> Place {
+        let tag = self.tag(position.index);
+        let mut bytes = [0; POSITION_BYTES + CONTENT_BYTES];
+        bytes[..POSITION_BYTES].copy_from_slice(&position.key());
+        bytes[POSITION_BYTES..].copy_from_slice(&tag.unwrap_or_default());
+        let length = POSITION_BYTES + tag.map_or(0, |tag| tag.len());
+        Place { bytes, length }
     }
 
     fn tag(&self, index: u16) -> Option<Tag> {
@@ -148,7 +208,9 @@ impl<'a> KnownIds<'a> {
             return Ok(Known::Same);
         }
         let table = record_ids(period);
-        let (position, stored) = place.split_at_checked(8).ok_or_else(|| corrupt(table))?;
+        let (position, stored) = place
+            .split_at_checked(POSITION_BYTES)
+            .ok_or_else(|| corrupt(table))?;
         if let (Some(tag), Ok(stored)) = (self.tag(index), Tag::try_from(stored)) {
             return Ok(same(tag == stored));
         }
