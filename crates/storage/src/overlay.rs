@@ -1,7 +1,7 @@
 //! The in-memory layer of the record store, which holds the writes since the last checkpoint.
 //!
-//! A write only appends to its table's list, with the sequence number of its transaction. A view
-//! ignores writes with later numbers. The list is indexed on demand: by a hash table when the table
+//! A write only appends to its table's list, which also records where each transaction begins. A
+//! view ignores later transactions. The list is indexed on demand: by a hash table when the table
 //! is asked for a key, and by a B-tree when it is scanned. Most tables of records are neither, and
 //! are sorted just once, at the checkpoint. Nothing here is durable or touches a disk, since the
 //! write-ahead log has the commands.
@@ -18,7 +18,7 @@ use crate::merge::{Found, Version};
 use crate::record_store::turn;
 
 /// The estimated memory per write in bytes, apart from its key and value.
-const ROW_OVERHEAD: usize = size_of::<Write>() + 16;
+const ROW_OVERHEAD: usize = size_of::<Write>() + 8;
 /// The usual size in bytes of an allocation that several rows share. A table's first ones are
 /// smaller.
 const CHUNK_BYTES: usize = 256 << 10;
@@ -57,13 +57,14 @@ pub(crate) struct TableWrites {
     /// The keys and values.
     chunks: Vec<Vec<u8>>,
     writes: Vec<Write>,
+    /// The sequence number of each transaction that has writes, and the index of its first one.
+    starts: Vec<(u64, u32)>,
     /// The table's standing after each transaction that created or dropped it.
     history: Vec<(u64, Standing)>,
     indexes: Mutex<Indexes>,
 }
 
 struct Write {
-    sequence: u64,
     chunk: u32,
     offset: u32,
     key_bytes: u32,
@@ -146,10 +147,13 @@ impl Layer {
             };
             writes.chunks.push(Vec::with_capacity(capacity));
         }
+        if writes.starts.last().is_none_or(|(at, _)| *at != sequence) {
+            writes.starts.push((sequence, writes.writes.len() as u32));
+            self.bytes += size_of::<(u64, u32)>();
+        }
         let number = writes.chunks.len() - 1;
         let chunk = &mut writes.chunks[number];
         writes.writes.push(Write {
-            sequence,
             chunk: number as u32,
             offset: chunk.len() as u32,
             key_bytes: key.len() as u32,
@@ -174,11 +178,8 @@ impl Layer {
     pub(crate) fn roll_back(&mut self, sequence: u64) {
         self.tables.retain(|_, table| {
             table.history.retain(|(at, _)| *at < sequence);
-            let kept = table
-                .writes
-                .partition_point(|write| write.sequence < sequence);
-            if kept < table.writes.len() {
-                table.writes.truncate(kept);
+            if let Some((_, first)) = table.starts.pop_if(|(at, _)| *at == sequence) {
+                table.writes.truncate(first as usize);
                 table.indexes = Mutex::default();
             }
             !table.history.is_empty()
@@ -206,9 +207,11 @@ impl TableWrites {
         (newest, earlier): (u32, &'chain [u32]),
         (sequence, standing): (u64, Standing),
     ) -> impl Iterator<Item = u32> {
+        let later = self.starts.partition_point(|(at, _)| *at <= sequence);
+        let end = self.starts.get(later).map_or(NONE, |(_, first)| *first);
         std::iter::successors(Some(newest), move |at| earlier.get(*at as usize).copied())
             .take_while(move |at| *at != NONE && *at >= standing.first_write)
-            .filter(move |at| self.writes[*at as usize].sequence <= sequence)
+            .filter(move |at| *at < end)
     }
 
     /// Returns the last write of a key that a view sees.
