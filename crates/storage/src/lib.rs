@@ -17,6 +17,7 @@
 mod planted;
 
 pub mod backup;
+mod chunks;
 pub mod disk;
 mod filter;
 mod key;

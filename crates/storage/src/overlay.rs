@@ -12,6 +12,7 @@ use std::sync::{LazyLock, Mutex, MutexGuard};
 
 use bailiwick_types::store::{KeyRange, Table};
 
+use crate::chunks::Chunks;
 use crate::filter::KeyHash;
 use crate::key::{Key, head};
 use crate::merge::{Found, Version};
@@ -19,9 +20,6 @@ use crate::record_store::turn;
 
 /// The estimated memory per write in bytes, apart from its key and value.
 const ROW_OVERHEAD: usize = size_of::<Write>() + 8;
-/// The usual size in bytes of an allocation that several rows share. A table's first ones are
-/// smaller.
-const CHUNK_BYTES: usize = 256 << 10;
 /// The value length that marks a deletion.
 const DELETED: u32 = u32::MAX;
 /// The index that ends a chain of writes.
@@ -54,8 +52,7 @@ pub(crate) struct Layer {
 /// One table's writes in a layer, oldest first.
 #[derive(Default)]
 pub(crate) struct TableWrites {
-    /// The keys and values.
-    chunks: Vec<Vec<u8>>,
+    chunks: Chunks,
     writes: Vec<Write>,
     /// The sequence number of each transaction that has writes, and the index of its first one.
     starts: Vec<(u64, u32)>,
@@ -135,33 +132,19 @@ impl Layer {
             };
             writes.history.push((sequence, standing));
         }
-        let length = key.len() + value.map_or(0, <[u8]>::len);
-        let last = writes.chunks.last();
-        if last.is_none_or(|chunk| chunk.capacity() - chunk.len() < length) {
-            let doubled = last.map_or(256, |chunk| 2 * chunk.capacity());
-            // A long row gets its own allocation, so that little of a shared one stays unused.
-            let capacity = if length > CHUNK_BYTES / 8 {
-                length
-            } else {
-                doubled.min(CHUNK_BYTES).max(length)
-            };
-            writes.chunks.push(Vec::with_capacity(capacity));
-        }
         if writes.starts.last().is_none_or(|(at, _)| *at != sequence) {
             writes.starts.push((sequence, writes.writes.len() as u32));
             self.bytes += size_of::<(u64, u32)>();
         }
-        let number = writes.chunks.len() - 1;
-        let chunk = &mut writes.chunks[number];
+        let bytes = value.unwrap_or_default();
+        let (chunk, offset) = writes.chunks.push(key, bytes);
         writes.writes.push(Write {
-            chunk: number as u32,
-            offset: chunk.len() as u32,
+            chunk,
+            offset,
             key_bytes: key.len() as u32,
             value_bytes: value.map_or(DELETED, |value| value.len() as u32),
         });
-        chunk.extend_from_slice(key);
-        chunk.extend_from_slice(value.unwrap_or_default());
-        self.bytes += length + ROW_OVERHEAD;
+        self.bytes += key.len() + bytes.len() + ROW_OVERHEAD;
     }
 
     pub(crate) fn drop_table(&mut self, sequence: u64, table: Table) {
@@ -195,7 +178,7 @@ impl TableWrites {
 
     fn row(&self, index: u32) -> Version<'_> {
         let write = &self.writes[index as usize];
-        let bytes = &self.chunks[write.chunk as usize][write.offset as usize..];
+        let bytes = self.chunks.bytes_from(write.chunk, write.offset);
         let (key, rest) = bytes.split_at(write.key_bytes as usize);
         let value = (write.value_bytes != DELETED).then(|| &rest[..write.value_bytes as usize]);
         (key, value)
