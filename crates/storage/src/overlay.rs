@@ -20,6 +20,8 @@ use crate::record_store::turn;
 
 /// The estimated memory per write in bytes, apart from its key and value.
 const ROW_OVERHEAD: usize = size_of::<Write>() + 8;
+/// The number of rows that a checkpoint fetches from memory together.
+const FETCHED_TOGETHER: usize = 128;
 /// The value length that marks a deletion.
 const DELETED: u32 = u32::MAX;
 /// The index that ends a chain of writes.
@@ -176,6 +178,7 @@ impl TableWrites {
         seen.map(|(_, standing)| *standing)
     }
 
+    #[inline]
     fn row(&self, index: u32) -> Version<'_> {
         let write = &self.writes[index as usize];
         let bytes = self.chunks.bytes_from(write.chunk, write.offset);
@@ -270,6 +273,23 @@ impl TableWrites {
             });
         }
         order.dedup_by(|older, newer| older.0 == newer.0 && key(older.1) == key(newer.1));
-        order.into_iter().map(move |(_, at)| self.row(at))
+        (0..order.len())
+            .step_by(FETCHED_TOGETHER)
+            .flat_map(move |start| {
+                let batch = order[start..].iter().take(FETCHED_TOGETHER);
+                let rows: Vec<Version<'_>> = batch.map(|(_, at)| self.row(*at)).collect();
+                fetch(&rows);
+                rows
+            })
     }
+}
+
+/// Reads the first and last byte of each row, to bring the rows into the processor's cache. Sorted
+/// rows are scattered in memory, and in this short loop the processor waits for many at once.
+fn fetch(rows: &[Version<'_>]) {
+    let ends = rows.iter().map(|(key, value)| {
+        let last = value.and_then(<[u8]>::last).or(key.last());
+        key.first().unwrap_or(&0) ^ last.unwrap_or(&0)
+    });
+    std::hint::black_box(ends.fold(0, |all, byte| all ^ byte));
 }
