@@ -33,8 +33,13 @@ pub(crate) struct KeyHash(pub(crate) u64);
 
 impl KeyHash {
     /// Computes the hash that stored filters use.
+    #[inline]
     pub(crate) fn of(key: &[u8]) -> Self {
-        Self::seeded(MIXER, key.get(..PREFIX_BYTES).unwrap_or(key))
+        // With a fixed length, the compiler unrolls the hash.
+        match key.first_chunk::<PREFIX_BYTES>() {
+            Some(prefix) => Self::seeded(MIXER, prefix),
+            None => Self::seeded(MIXER, key),
+        }
     }
 
     /// Returns the hash that stored filters use for every key in a range, if they all have the same.
@@ -54,6 +59,7 @@ impl KeyHash {
     }
 
     /// Computes a hash whose collisions depend on `seed`.
+    #[inline]
     pub(crate) fn seeded(seed: u64, key: &[u8]) -> Self {
         let start = mix(seed ^ key.len() as u64);
         let state = key

@@ -11,6 +11,7 @@
 //! value code   0 for a deleted row, which has no value; otherwise the value's length plus 1
 //! ```
 
+use crate::key::shared_bytes;
 use crate::merge::Version;
 
 /// The first byte of a row that states its lengths.
@@ -33,11 +34,11 @@ impl Encoder {
         self.shape = None;
     }
 
+    #[inline]
     pub(super) fn push(&mut self, page: &mut Vec<u8>, (key, value): Version<'_>) {
         let shape = (key.len(), value.map_or(0, |value| value.len() + 1));
         let most = self.shape.map_or(0, |_| usize::from(WITH_LENGTHS) - 1);
-        let pairs = self.key.iter().zip(key).take(most);
-        let shared = pairs.take_while(|(one, other)| one == other).count();
+        let shared = shared_bytes(&self.key, key).min(most);
         if self.shape == Some(shape) {
             page.push(shared as u8);
         } else {
@@ -77,6 +78,7 @@ impl Decoder {
     }
 
     /// Moves to the next row. Returns `None` if it is malformed.
+    #[inline]
     pub(super) fn step(&mut self, buffer: &[u8]) -> Option<()> {
         let mut rest = buffer.get(self.at..self.end)?;
         let mut shared = *rest.split_off_first()?;
@@ -97,6 +99,7 @@ impl Decoder {
     }
 
     /// Returns the row to which the last successful [`Decoder::step`] moved.
+    #[inline]
     pub(super) fn row<'row>(&'row self, buffer: &'row [u8]) -> Version<'row> {
         let length = self.shape.1.checked_sub(1);
         let value = length.map(|length| &buffer[self.at - length..self.at]);
