@@ -57,9 +57,8 @@ pub struct RaftTimings {
     pub read_deadline: Duration,
     /// A record store is made durable at least this often while it changes.
     pub checkpoint_period: Duration,
-    /// A record store is also made durable after this many bytes of commands. The default of 16 MiB
-    /// is about 100,000 records, or 45 MiB of rows in memory, which is well below the level at
-    /// which writes must wait for the file.
+    /// A record store is also made durable after this many bytes of commands, which bounds the
+    /// replay after a crash. New records reach the store's limit on rows in memory earlier.
     pub checkpoint_bytes: u64,
     /// A snapshot is built after this many entries.
     pub snapshot_entries: u64,

@@ -158,6 +158,8 @@ struct Inner {
     /// Bytes of entries applied since the start.
     bytes: AtomicU64,
     checkpointing: Mutex<Instant>,
+    /// Whether [`GroupMachine::checkpoint_if_full`] has started a checkpoint that has not ended.
+    has_checkpoint_task: AtomicBool,
     /// Whether a snapshot has been built or installed, so that there is one to return to openraft.
     snapshotted: AtomicBool,
     /// Whether a snapshot is being loaded.
@@ -205,6 +207,7 @@ impl GroupMachine {
             bytes_since: AtomicU64::new(0),
             bytes: AtomicU64::new(0),
             checkpointing: Mutex::new(Instant::now()),
+            has_checkpoint_task: AtomicBool::new(false),
             snapshotted: AtomicBool::new(false),
             loading: AtomicBool::new(false),
             recorders: Recorders::default(),
@@ -328,6 +331,26 @@ impl GroupMachine {
         self.0.durable_before.fetch_max(before, Ordering::AcqRel);
         *last = Instant::now();
         Ok(())
+    }
+
+    /// Starts a checkpoint in the background if the store has enough rows in memory. By the host's
+    /// next periodic check, a busy group could have twice as many.
+    fn checkpoint_if_full(&self) {
+        let inner = &self.0;
+        if !inner.store.needs_checkpoint() || inner.has_checkpoint_task.swap(true, Ordering::AcqRel)
+        {
+            return;
+        }
+        let machine = self.clone();
+        tokio::spawn(blocking(move || {
+            // A failure has been reported to the fatal hook.
+            let result = machine.checkpoint();
+            machine
+                .0
+                .has_checkpoint_task
+                .store(false, Ordering::Release);
+            result
+        }));
     }
 
     /// Makes the store use segment files as soon as the state machine allows them.
@@ -483,6 +506,7 @@ impl GroupMachine {
                 responder.send(outcome);
             }
         }
+        self.checkpoint_if_full();
         Ok(())
     }
 

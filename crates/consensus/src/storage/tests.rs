@@ -390,7 +390,7 @@ fn open_machine(machine: impl StateMachine) -> GroupMachine {
         directory: "groups/7".to_owned(),
         store: RecordStoreOptions {
             cache_bytes: 1 << 20,
-            ..RecordStoreOptions::default()
+            overlay_bytes: 64 << 10,
         },
         machine: Arc::new(machine),
         fatal: Arc::new(|_| {}),
@@ -398,6 +398,22 @@ fn open_machine(machine: impl StateMachine) -> GroupMachine {
         checkpoint_bytes: u64::MAX,
     })
     .unwrap()
+}
+
+/// No host runs here, so only applying the entries can start the checkpoints.
+#[tokio::test]
+async fn a_store_with_enough_rows_in_memory_is_made_durable_at_once() {
+    let mut machine = open_machine(Keeper);
+    // Each round adds about 20 KiB, and a checkpoint is due at 32 KiB.
+    for round in 0..4 {
+        let entries = (1..=28).map(|index| proposal(1, 28 * round + index, 690));
+        apply(&mut machine, entries.collect()).await.unwrap();
+        while machine.is_shared() {
+            tokio::task::yield_now().await;
+        }
+        let has_changes = machine.checkpoint_due(Duration::ZERO);
+        assert_eq!(has_changes, round % 2 == 0, "round {round}");
+    }
 }
 
 /// Installing a snapshot does not read its files again, so damage must be found when they arrive.
