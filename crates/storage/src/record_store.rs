@@ -11,6 +11,7 @@
 //! disk, so do not call them on async workers.
 
 mod maintenance;
+mod rewriting;
 #[cfg(test)]
 pub(crate) mod simulation;
 mod transfer;
