@@ -33,6 +33,7 @@ use crate::runs::{Catalogue, Folder, Layout, RunWriter, Target};
 pub use crate::store_view::StoreView;
 use crate::store_view::{Base, SharedLayer, Transaction, locked};
 
+use rewriting::Changes;
 pub use transfer::{FileEntry, FileList, PinnedStore};
 
 /// The suffix of a redb file that is still being written. The file is renamed once it is complete,
@@ -91,6 +92,8 @@ pub(crate) struct Inner {
     /// Old redb files that a rewrite has replaced, but that views may still be reading. Closing a
     /// file blocks, so the next checkpoint does it rather than the thread that drops the last view.
     replaced: Mutex<Vec<Arc<Database>>>,
+    /// The changes that the copy of the redb file lacks, while one is being made.
+    changes: Mutex<Option<Changes>>,
     folder: Arc<Folder>,
     options: RecordStoreOptions,
 }
@@ -217,7 +220,12 @@ impl Inner {
         catalogue: &mut Catalogue,
     ) -> Result<(), StoreError> {
         catalogue.count_checkpoint();
+        let mut changes = turn(&self.changes);
         for (table, writes, standing) in layer.tables(u64::MAX) {
+            let mut noted = changes.as_mut().map(|all| all.entry(table).or_default());
+            if let Some(noted) = &mut noted {
+                noted.was_dropped |= standing.was_dropped;
+            }
             if standing.was_dropped {
                 redb.drop_table(table)?;
                 catalogue.set_runs(table, Vec::new());
@@ -228,7 +236,12 @@ impl Inner {
             let mut small = redb.open(table)?;
             let mut rows = writes.sorted(standing);
             let Some(target) = self.target(&before.catalogue, table) else {
-                rows.try_for_each(|row| small.apply(row))?;
+                for row in rows {
+                    if let Some(noted) = &mut noted {
+                        noted.keys.insert(row.0.to_vec());
+                    }
+                    small.apply(row)?;
+                }
                 continue;
             };
             let has_older_rows = !standing.was_dropped
@@ -303,6 +316,7 @@ impl RecordStore {
             has_work: AtomicBool::new(has_files),
             has_old_rows: AtomicBool::new(true),
             replaced: Mutex::default(),
+            changes: Mutex::default(),
             folder,
             options: options.clone(),
         };

@@ -87,7 +87,7 @@ impl RecordStore {
     /// The time that this takes grows with the number of deleted rows, and with the size of the
     /// redb file, which is written anew. Compacting that file would not do, since it leaves copies
     /// of deleted rows in unused pages. Large tables that are still in it are converted first. Writes
-    /// continue meanwhile.
+    /// and checkpoints continue meanwhile.
     ///
     /// # Errors
     /// Returns a [`StoreError`] if the disk fails or is nearly full. No row is lost.
@@ -109,7 +109,7 @@ impl RecordStore {
         }
         let _maintaining = turn(&inner.maintaining);
         let result = result.and(inner.tidy().map(drop));
-        // Checkpoints wait for the copy of the redb file, so it must not have large tables.
+        // Copying large tables along with the redb file would take too long, and too much space.
         if result.is_err() && !inner.unconverted(&inner.base())?.is_empty() {
             return result;
         }

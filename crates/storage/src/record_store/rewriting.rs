@@ -1,9 +1,15 @@
 //! Writes the redb file anew, because its unused pages have copies of deleted rows.
+//!
+//! The file grows with sessions and orders, so copying it can take seconds. Checkpoints go on
+//! meanwhile, and note the keys that they change. They wait only while these rows and the catalogue
+//! are added to the copy. A row that is deleted during the copying needs the next rewrite.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
-use bailiwick_types::store::{ALL_KEYS, StoreError};
+use bailiwick_types::store::{ALL_KEYS, StoreError, Table};
+use redb::Database;
 
 use super::{Inner, UNFINISHED, database, turn};
 use crate::merge::{Merge, Source};
@@ -11,58 +17,129 @@ use crate::redb_tables::{RedbSnapshot, RedbWriter, begin, failed};
 use crate::runs::{Allowance, Catalogue};
 use crate::store_view::Base;
 
-/// All of these methods need the `maintaining` lock.
+/// The tables that checkpoints may have created, changed or dropped since the copying began.
+pub(super) type Changes = BTreeMap<Table, TableChanges>;
+
+/// The changes to one table in the redb file.
+#[derive(Default)]
+pub(super) struct TableChanges {
+    pub(super) was_dropped: bool,
+    pub(super) keys: BTreeSet<Vec<u8>>,
+}
+
+/// All of these methods need the `maintaining` lock, so only checkpoints change the file's tables.
 impl Inner {
-    /// Replaces the redb file with a copy that has no unused pages. Checkpoints wait meanwhile.
+    /// Replaces the redb file with a copy that has no trace of the rows that were deleted so far.
     pub(super) fn rewrite_redb(&self) -> Result<(), StoreError> {
-        let _committing = turn(&self.committing);
         self.check_usable()?;
+        let copy = self.copy_redb();
+        self.switch_to(copy)
+    }
+
+    fn unfinished_path(&self) -> String {
+        format!("{}{UNFINISHED}", self.folder.store_path)
+    }
+
+    /// Copies all tables to a new file and syncs it. The result must be passed to
+    /// [`Inner::switch_to`], even if it is an error.
+    pub(super) fn copy_redb(&self) -> Result<Database, StoreError> {
+        let old = {
+            let _committing = turn(&self.committing);
+            *turn(&self.changes) = Some(Changes::new());
+            self.base().redb
+        };
+        let file = self.folder.disk.create(&self.unfinished_path());
+        let copy = database(file, &self.options)?;
+        let transaction = begin(&copy)?;
+        let mut writer = RedbWriter::new(&transaction)?;
+        let mut allowance = Allowance::new(&self.folder);
+        for table in old.tables() {
+            copy_table(&old, table, &mut writer, &mut allowance)?;
+        }
+        drop(writer);
+        transaction.commit().map_err(failed)?;
+        Ok(copy)
+    }
+
+    /// Brings a copy up to date, and makes it the store's redb file.
+    pub(super) fn switch_to(&self, copy: Result<Database, StoreError>) -> Result<(), StoreError> {
+        let committing = turn(&self.committing);
+        let changes = turn(&self.changes).take().unwrap_or_default();
         let old = self.base();
         let disk = &self.folder.disk;
-        let path = &self.folder.store_path;
-        let unfinished = format!("{path}{UNFINISHED}");
-        let base = self
-            .copy_redb(&old, &unfinished)
-            .and_then(|base| {
-                disk.rename(&unfinished, path)
-                    .map(|()| base)
-                    .map_err(failed)
+        let unfinished = self.unfinished_path();
+        let base = copy
+            .and_then(|copy| {
+                self.check_usable()?;
+                let base = self.catch_up(&Arc::new(copy), &old, &changes)?;
+                let renamed = disk.rename(&unfinished, &self.folder.store_path);
+                renamed.map(|()| base).map_err(failed)
             })
             .inspect_err(|_| {
                 // Report the original error. If the file remains, the next start removes it.
                 let _ = disk.remove(&unfinished);
             })?;
         self.state_mut().base = base;
-        turn(&self.replaced).push(Arc::clone(old.redb.database()));
-        drop(old);
-        self.close_replaced();
-        // A power cut could now bring the old file back, so no further commit would be durable.
+        // If this fails, a power cut could bring the old file back, so no further commit would be
+        // durable.
         let synced = self.folder.sync_names();
-        synced.inspect_err(|_| self.is_broken.store(true, Ordering::SeqCst))
+        self.is_broken.fetch_or(synced.is_err(), Ordering::SeqCst);
+        turn(&self.replaced).push(Arc::clone(old.redb.database()));
+        drop((old, committing));
+        self.close_replaced();
+        synced
     }
 
-    fn copy_redb(&self, old: &Base, path: &str) -> Result<Base, StoreError> {
-        let database = Arc::new(database(self.folder.disk.create(path), &self.options)?);
-        let transaction = begin(&database)?;
+    /// Durably gives the copy the current rows of the changed keys, and the current catalogue.
+    fn catch_up(
+        &self,
+        copy: &Arc<Database>,
+        current: &Base,
+        changes: &Changes,
+    ) -> Result<Base, StoreError> {
+        let transaction = begin(copy)?;
         let mut writer = RedbWriter::new(&transaction)?;
         let mut allowance = Allowance::new(&self.folder);
-        for table in old.redb.tables() {
-            let mut copy = writer.open(table)?;
-            let mut rows = Merge::new(old.redb.sources(table, ALL_KEYS)?);
-            while let Some((key, value)) = rows.row() {
-                allowance.spend(key.len() + value.map_or(0, <[u8]>::len))?;
-                copy.apply((key, value))?;
-                rows.advance()?;
+        for (&table, changes) in changes {
+            if changes.was_dropped {
+                writer.drop_table(table)?;
+            }
+            if !current.redb.has(table) {
+                continue;
+            }
+            if changes.was_dropped {
+                copy_table(&current.redb, table, &mut writer, &mut allowance)?;
+                continue;
+            }
+            let mut rows = writer.open(table)?;
+            for key in &changes.keys {
+                rows.apply((key, current.redb.get(table, key)?.as_deref()))?;
             }
         }
-        let mut catalogue = Catalogue::clone(&old.catalogue);
+        let mut catalogue = Catalogue::clone(&current.catalogue);
         catalogue.is_bloated = false;
         catalogue.save(&Catalogue::default(), &writer)?;
         drop(writer);
         transaction.commit().map_err(failed)?;
         Ok(Base {
-            redb: Arc::new(RedbSnapshot::of(&database)?),
+            redb: Arc::new(RedbSnapshot::of(copy)?),
             catalogue: Arc::new(catalogue),
         })
     }
+}
+
+fn copy_table(
+    from: &RedbSnapshot,
+    table: Table,
+    to: &mut RedbWriter<'_>,
+    allowance: &mut Allowance<'_>,
+) -> Result<(), StoreError> {
+    let mut copy = to.open(table)?;
+    let mut rows = Merge::new(from.sources(table, ALL_KEYS)?);
+    while let Some((key, value)) = rows.row() {
+        allowance.spend(key.len() + value.map_or(0, <[u8]>::len))?;
+        copy.apply((key, value))?;
+        rows.advance()?;
+    }
+    Ok(())
 }

@@ -64,6 +64,8 @@ enum Step {
     /// Runs a background job, with a checkpoint between its writing and its commit.
     Interleave,
     Rewrite,
+    /// Writes the redb file anew, with checkpoints between the copying and the switch.
+    InterleaveRewrite,
     /// Replaces the store's content with its own files and rows, as another replica would get them.
     Ship,
     OpenView,
@@ -164,7 +166,8 @@ impl World {
             48..64 => Step::Checkpoint,
             64..72 => Step::Maintain,
             72..77 => Step::Interleave,
-            77..88 => Step::Rewrite,
+            77..85 => Step::Rewrite,
+            85..88 => Step::InterleaveRewrite,
             88..91 => Step::Ship,
             91..97 => Step::OpenView,
             _ => Step::CloseViews,
@@ -241,6 +244,7 @@ impl World {
                 self.checkpoint()?;
                 self.store.rewrite()?;
             }
+            Step::InterleaveRewrite => self.interleave_rewrite()?,
             Step::Ship => self.ship()?,
             Step::OpenView => self.views.push((self.store.read(), self.model.clone())),
             Step::CloseViews => self.views.clear(),
@@ -260,6 +264,22 @@ impl World {
         self.change(30, 10)?;
         self.checkpoint()?;
         prepared.map_or(Ok(()), |job| store.inner.commit_job(job))
+    }
+
+    fn interleave_rewrite(&mut self) -> Result<(), StoreError> {
+        let store = self.store.clone();
+        let copy = store.inner.copy_redb();
+        for _ in 0..2 {
+            self.change(30, 30)?;
+            if self.random.random_range(0..3) == 0 {
+                self.act(Step::DropTable)?;
+            }
+            self.checkpoint()?;
+        }
+        let tables = store.read().tables()?;
+        store.inner.switch_to(copy)?;
+        assert_eq!(store.read().tables()?, tables);
+        Ok(())
     }
 
     fn ship(&mut self) -> Result<(), StoreError> {
@@ -451,12 +471,14 @@ fn scripted(seed: u64, (cut_step, cut): (usize, u64)) -> Result<bool, Violation>
     Ok(was_cut)
 }
 
-/// A conversion, a checkpoint, a merge, an erasure of single rows, and a transfer.
-const SCRIPT: [Step; 12] = [
+/// A conversion, a rewrite beside checkpoints, a checkpoint, a merge, an erasure of single rows, and
+/// a transfer.
+const SCRIPT: [Step; 13] = [
     Step::Put(100),
     Step::Checkpoint,
     Step::UseFiles,
     Step::Maintain,
+    Step::InterleaveRewrite,
     Step::Put(900),
     Step::Checkpoint,
     Step::Maintain,
