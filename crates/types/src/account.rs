@@ -205,8 +205,18 @@ pub fn spellings(text: &str) -> Vec<String> {
 
 /// Strips the characters that surround a value: all kinds of spaces, byte order and direction
 /// marks, and the marks with which a spreadsheet keeps digits as text (`="0123"` and `'0123`).
+#[inline]
 pub fn plain(text: &str) -> &str {
-    let mut text = text;
+    let is_bare = |end: Option<&u8>| end.is_some_and(u8::is_ascii_alphanumeric);
+    if is_bare(text.as_bytes().first()) && is_bare(text.as_bytes().last()) {
+        text
+    } else {
+        stripped(text)
+    }
+}
+
+/// Does the work of [`plain`] for a text that may have something to strip.
+fn stripped(mut text: &str) -> &str {
     loop {
         let within = text.trim_matches(|c: char| c.is_whitespace() || is_invisible(c));
         let within = digits_as_text(within).unwrap_or(within);
@@ -254,6 +264,13 @@ fn fault(account: &str) -> Option<AccountError> {
 
 /// Returns an error if an id looks like a pattern, a range, a phone number or an IP address.
 fn lookalike(account: &str) -> Option<AccountError> {
+    // Each of these forms has one of these characters, and most ids have none.
+    let is_sign = |byte| matches!(byte, b'*' | b'?' | b'.' | b':' | b'+');
+    account.bytes().any(is_sign).then(|| resemblance(account))?
+}
+
+/// Does the work of [`lookalike`] for an id with punctuation.
+fn resemblance(account: &str) -> Option<AccountError> {
     if account.contains(['*', '?']) {
         return Some(AccountError::Wildcard);
     }
@@ -400,6 +417,14 @@ mod tests {
     }
 
     proptest! {
+        #[test]
+        fn the_shortcuts_do_not_change_a_result(
+            text in "[a1 '=\"\u{200b}]{0,5}|[1a*?+./:-]{1,5}|(1\\.2\\.3\\.4|::1|a)(/8|:80)?",
+        ) {
+            prop_assert_eq!(plain(&text), stripped(&text));
+            prop_assert_eq!(lookalike(&text), resemblance(&text));
+        }
+
         #[test]
         fn canonical_spelling_is_idempotent(text in "\\PC{0,40}") {
             if let Ok(account) = canonical(&text) {
