@@ -41,8 +41,8 @@ fn is_assigned(first: u8, second: u8) -> bool {
 
 /// A state, identified by its ISO 3166-1 alpha-2 code. It names the jurisdiction that keeps a
 /// record, or the one that issues an order.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-#[serde(try_from = "String", into = "String")]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Deserialize)]
+#[serde(try_from = "String")]
 pub struct Jurisdiction([u8; 2]);
 
 impl Jurisdiction {
@@ -88,6 +88,12 @@ impl FromStr for Jurisdiction {
 }
 
 crate::as_text!(Jurisdiction);
+
+impl Serialize for Jurisdiction {
+    fn serialize<S: serde::Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.serialize_str(self.as_str())
+    }
+}
 
 impl fmt::Display for Jurisdiction {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {

@@ -167,7 +167,10 @@ impl Rules {
 /// Parses an ISO 3166-1 alpha-2 code, in upper or lower case.
 pub(super) fn parse_residence(text: &str) -> Result<Jurisdiction, FieldError> {
     use ParseJurisdictionError as Reason;
-    text.to_ascii_uppercase().parse().map_err(|reason: Reason| {
+    let parsed = text
+        .parse::<Jurisdiction>()
+        .or_else(|_| text.to_ascii_uppercase().parse());
+    parsed.map_err(|reason: Reason| {
         let code = match &reason {
             Reason::European => Code::EuropeanUnion,
             Reason::UnitedKingdom => Code::UnitedKingdom,
