@@ -44,6 +44,7 @@ impl Encoder {
     }
 
     /// Appends a field of UTF-8 text.
+    #[inline]
     pub fn text(&mut self, text: &str) -> &mut Self {
         self.bytes(text.as_bytes())
     }
@@ -60,26 +61,31 @@ impl Encoder {
     }
 
     /// Appends a digest as a 32-byte field.
+    #[inline]
     pub fn digest(&mut self, digest: &Digest) -> &mut Self {
         self.bytes(&digest.0)
     }
 
     /// Appends a 1-byte integer.
+    #[inline]
     pub fn u8(&mut self, value: u8) -> &mut Self {
         self.bytes(&[value])
     }
 
     /// Appends a 2-byte integer.
+    #[inline]
     pub fn u16(&mut self, value: u16) -> &mut Self {
         self.bytes(&value.to_be_bytes())
     }
 
     /// Appends a 4-byte integer.
+    #[inline]
     pub fn u32(&mut self, value: u32) -> &mut Self {
         self.bytes(&value.to_be_bytes())
     }
 
     /// Appends an 8-byte integer.
+    #[inline]
     pub fn u64(&mut self, value: u64) -> &mut Self {
         self.bytes(&value.to_be_bytes())
     }

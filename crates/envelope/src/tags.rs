@@ -20,6 +20,7 @@ macro_rules! tags {
             pub const ALL: &'static [Self] = &[$(Self::$variant,)+];
 
             /// Returns the tag's text.
+            #[inline]
             pub const fn as_str(self) -> &'static str {
                 match self {
                     $(Self::$variant => $text,)+
@@ -253,6 +254,7 @@ tags! {
 
 impl MacTag {
     /// Returns the padded 8-byte tag that precedes the MAC's input.
+    #[inline]
     pub const fn bytes(self) -> [u8; 8] {
         let text = self.as_str().as_bytes();
         let mut bytes = [0; 8];
