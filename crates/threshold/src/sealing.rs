@@ -1,4 +1,4 @@
-//! Seals one record under a block's keys (docs/cryptography.md section 6). This is the hot path of
+//! Seals records under a block's keys (docs/cryptography.md section 6). This is the hot path of
 //! writing.
 //!
 //! ```text
@@ -9,6 +9,8 @@
 //! `bailiwick-envelope` encodes the label once per block, and each record then patches the fields
 //! that differ. A test checks that every hash equals the one from
 //! [`bailiwick_envelope::label::Label`].
+
+use std::array;
 
 use aes_gcm::aead::consts::U12;
 use aes_gcm::aead::{AeadInOut, Nonce};
@@ -21,7 +23,7 @@ use bailiwick_envelope::{Canonical, HashTag, MacTag};
 use bailiwick_types::{Category, Digest, Minute, RecordId, SubjectPseudonym};
 use zeroize::Zeroizing;
 
-use crate::prf::{Prf, RecordKdf, sha256, sha256_padding};
+use crate::prf::{Block, Prf, RecordKdf, pad_in_place, sha256_each};
 
 /// AES-256-GCM. GCM only ever runs AES forwards, so this type skips the round keys for decryption,
 /// which matters when every record has its own key.
@@ -31,6 +33,8 @@ type Aes256Gcm = AesGcm<Aes256Enc, U12>;
 /// It is encrypted in front of the plaintext.
 pub(crate) const RHO: usize = 32;
 const INFO: usize = 4 + 3 + 4 + 32;
+/// The number of records that are sealed in step, so that the processor can overlap their hashes.
+const IN_STEP: usize = 4;
 
 /// Encodes `info = E("rec", x)` for deriving a record's key.
 pub(crate) fn record_info(x: &Digest) -> [u8; INFO] {
@@ -46,7 +50,7 @@ pub(crate) fn record_info(x: &Digest) -> [u8; INFO] {
 /// (`bailiwick/v1/alpha`, 22), an index (6) and the label's length (4).
 const HEAD: usize = 32;
 
-/// Computes the hashes over a block's labels. The label is encoded once and patched in place for
+/// Builds the inputs of the hashes over a block's labels. The label is encoded once and patched in place for
 /// each record. A hash's other fields are written around it, so it is never copied. The buffer
 /// holds plaintexts, and is zeroed on drop.
 pub(crate) struct LabelHashes {
@@ -85,8 +89,10 @@ impl LabelHashes {
         put(end - 55, &fields.record.0);
     }
 
-    /// Computes `H(tag, [index,] l, first, second)`.
-    fn hash(&mut self, tag: HashTag, index: Option<u16>, first: &[u8], second: &[u8]) -> [u8; 32] {
+    /// Returns the padded input of `H(tag, [index,] l, first, second)`. It is always inlined, so that
+    /// the fields are copied with known lengths.
+    #[inline(always)]
+    fn input(&mut self, tag: HashTag, index: Option<u16>, first: &[u8], second: &[u8]) -> &[Block] {
         const PREFIX: &[u8] = b"bailiwick/v1/";
         let text = tag.as_str().as_bytes();
         let mut start = HEAD;
@@ -110,7 +116,7 @@ impl LabelHashes {
                 self.buffer.extend_from_slice(field);
             }
         }
-        sha256_padding(&mut self.buffer, start)
+        pad_in_place(&mut self.buffer, start)
     }
 }
 
@@ -129,69 +135,138 @@ pub(crate) struct BlockKeys {
     pub(crate) rho: Prf,
 }
 
+/// A record that is ready to be sealed.
+pub(crate) struct UnsealedRecord<'a> {
+    /// The record's number within its block.
+    pub(crate) index: u16,
+    pub(crate) fields: RecordFields,
+    /// The padded plaintext.
+    pub(crate) padded: &'a [u8],
+    pub(crate) token: Option<SearchToken>,
+}
+
 /// Seals the records of one block. Its buffers hold plaintexts and values and are zeroed on drop.
 pub(crate) struct BlockSealer<'a> {
     keys: &'a BlockKeys,
     kdf: RecordKdf,
-    label: LabelHashes,
-    values: Zeroizing<Vec<u8>>,
+    labels: [LabelHashes; IN_STEP],
+    values: [Zeroizing<Vec<u8>>; IN_STEP],
 }
 
 impl<'a> BlockSealer<'a> {
     /// Creates a sealer for the block that `label` belongs to.
     pub(crate) fn new(keys: &'a BlockKeys, label: &Label) -> Self {
+        let value_bytes = 32 * keys.values.len() + 2 * 64;
         Self {
             keys,
             kdf: RecordKdf::new(&label.sid.0),
-            label: LabelHashes::new(label),
-            values: Zeroizing::new(Vec::with_capacity(32 * keys.values.len() + 2 * 64)),
+            labels: array::from_fn(|_| LabelHashes::new(label)),
+            values: array::from_fn(|_| Zeroizing::new(Vec::with_capacity(value_bytes))),
         }
     }
 
-    /// Seals a record, and returns it with its manifest leaf. The leaf also covers the search
+    /// Seals records, and returns them with their manifest leaves. A leaf also covers the search
     /// token.
     pub(crate) fn seal(
-        &mut self,
-        index: u16,
-        fields: &RecordFields,
-        padded: &[u8],
-        token: Option<SearchToken>,
-    ) -> (SealedRecord, [u8; 32]) {
-        self.label.set(index, fields);
-        let plaintext_hash = self.label.hash(HashTag::LabelPlaintext, None, padded, &[]);
-        let rho = Zeroizing::new(self.keys.rho.mac(MacTag::Rho, &plaintext_hash));
-        let alpha = self.label.hash(HashTag::Alpha, None, rho.as_ref(), padded);
-        let x = Digest(self.label.hash(HashTag::RecordInput, None, &alpha, &[]));
-        self.values.clear();
-        for key in &self.keys.values {
-            self.values.extend_from_slice(&key.mac(MacTag::Value, &x.0));
+        mut self,
+        records: &[UnsealedRecord<'_>],
+    ) -> (Vec<SealedRecord>, Vec<[u8; 32]>) {
+        let mut sealed = Vec::with_capacity(records.len());
+        let mut leaves = Vec::with_capacity(records.len());
+        let (groups, rest) = records.as_chunks::<IN_STEP>();
+        for group in groups {
+            leaves.extend(self.seal_each(group, &mut sealed));
         }
-        let key = self.kdf.key(&mut self.values, &record_info(&x));
-        let mut ciphertext = encrypt(&key, &x, rho.as_ref(), padded);
-        if let Some(token) = token {
-            ciphertext.extend_from_slice(&token.0);
+        for record in rest {
+            leaves.extend(self.seal_each(array::from_ref(record), &mut sealed));
         }
-        let ciphertext_hash = sha256(&ciphertext);
-        let leaf = self
-            .label
-            .hash(HashTag::Leaf, Some(index), &alpha, &ciphertext_hash);
-        let record = SealedRecord {
-            record: fields.record,
-            subject: fields.subject,
-            category: fields.category,
-            minute: fields.minute,
-            alpha: Digest(alpha),
-            ciphertext,
-        };
-        (record, leaf)
+        (sealed, leaves)
     }
+
+    /// Seals up to [`IN_STEP`] records, appends them to `sealed`, and returns their leaves.
+    fn seal_each<const N: usize>(
+        &mut self,
+        records: &[UnsealedRecord<'_>; N],
+        sealed: &mut Vec<SealedRecord>,
+    ) -> [[u8; 32]; N] {
+        let labels: &mut [LabelHashes; N] = self.labels.first_chunk_mut().expect("N <= IN_STEP");
+        let values: &mut [Zeroizing<Vec<u8>>; N] =
+            self.values.first_chunk_mut().expect("N <= IN_STEP");
+        for (label, record) in labels.iter_mut().zip(records) {
+            label.set(record.index, &record.fields);
+        }
+        let plaintext_hashes = hash_each(labels, |label, at| {
+            label.input(HashTag::LabelPlaintext, None, records[at].padded, &[])
+        });
+        let rhos = Zeroizing::new(self.keys.rho.mac_each(MacTag::Rho, &plaintext_hashes));
+        let alphas = hash_each(labels, |label, at| {
+            label.input(HashTag::Alpha, None, &rhos[at], records[at].padded)
+        });
+        let xs = hash_each(labels, |label, at| {
+            label.input(HashTag::RecordInput, None, &alphas[at], &[])
+        });
+
+        values.iter_mut().for_each(|list| list.clear());
+        for key in &self.keys.values {
+            for (list, value) in values.iter_mut().zip(&key.mac_each(MacTag::Value, &xs)) {
+                list.extend_from_slice(value);
+            }
+        }
+        let infos = xs.map(|x| record_info(&Digest(x)));
+        let keys = self.kdf.key_each(
+            values.each_mut().map(|list| &mut **list),
+            infos.each_ref().map(|info| &info[..]),
+        );
+
+        let mut ciphertexts: [Vec<u8>; N] = array::from_fn(|at| {
+            let mut ciphertext = encrypt(&keys[at], &Digest(xs[at]), &rhos[at], records[at].padded);
+            if let Some(token) = records[at].token {
+                ciphertext.extend_from_slice(&token.0);
+            }
+            ciphertext
+        });
+        let lengths = ciphertexts.each_ref().map(Vec::len);
+        let ciphertext_hashes = hash_each(&mut ciphertexts, |bytes, _| pad_in_place(bytes, 0));
+        for (at, mut ciphertext) in ciphertexts.into_iter().enumerate() {
+            ciphertext.truncate(lengths[at]);
+            let fields = &records[at].fields;
+            sealed.push(SealedRecord {
+                record: fields.record,
+                subject: fields.subject,
+                category: fields.category,
+                minute: fields.minute,
+                alpha: Digest(alphas[at]),
+                ciphertext,
+            });
+        }
+        hash_each(labels, |label, at| {
+            let index = Some(records[at].index);
+            label.input(HashTag::Leaf, index, &alphas[at], &ciphertext_hashes[at])
+        })
+    }
+}
+
+/// Computes one SHA-256 for each buffer. `input` gets a buffer and its position, and returns the
+/// padded message.
+#[inline]
+fn hash_each<T, const N: usize>(
+    buffers: &mut [T; N],
+    input: impl Fn(&mut T, usize) -> &[Block],
+) -> [[u8; 32]; N] {
+    let mut messages: [&[Block]; N] = [&[]; N];
+    for (at, buffer) in buffers.iter_mut().enumerate() {
+        messages[at] = input(buffer, at);
+    }
+    sha256_each(messages)
 }
 
 /// Computes `AES-256-GCM(k, nonce 0, aad = x, rho || pt')`. The fixed nonce is safe because each
 /// key seals only one record: the key is derived from `x`, which commits to the label and the
 /// plaintext.
 pub(crate) fn encrypt(key: &[u8; 32], x: &Digest, rho: &[u8], padded: &[u8]) -> Vec<u8> {
-    let mut sealed = Vec::with_capacity(padded.len() + SEAL_OVERHEAD + TOKEN_BYTES);
+    // Leave room for a search token, and for the padding with which the result is hashed.
+    let hashed = padded.len() + SEAL_OVERHEAD + TOKEN_BYTES + 9;
+    let mut sealed = Vec::with_capacity(hashed.next_multiple_of(64));
     sealed.extend_from_slice(rho);
     sealed.extend_from_slice(padded);
     let tag = Aes256Gcm::new(key.into())
@@ -239,28 +314,37 @@ mod tests {
     }
 
     proptest! {
-        /// For any record and block, the optimised path gives the same label, hashes, ciphertext
-        /// and leaf as the definitions in `bailiwick-envelope`.
+        /// For any records and block, the optimised path gives the same hashes, ciphertexts and
+        /// leaves as the definitions in `bailiwick-envelope`. The records fill up to two groups
+        /// that are sealed in step, with a rest, and differ in kind and in having a search token.
         #[test]
         fn the_fast_path_equals_the_definitions(
             seed in any::<u8>(),
-            index in any::<u16>(),
             block in any::<u16>(),
             edge in "[a-z][a-z0-9-]{0,63}",
-            ids in any::<([u8; 16], [u8; 16])>(),
-            minute in any::<u32>(),
             version in any::<u16>(),
-            padded in any::<[u8; 32]>(),
-            phone in any::<bool>(),
+            drawn in proptest::collection::vec(
+                any::<(u16, [u8; 16], [u8; 16], u32, [u8; 32], bool, Option<[u8; 16]>)>(),
+                1..3 * IN_STEP,
+            ),
         ) {
-            let category = if phone { Category::Phone } else { Category::Ip };
-            let padded = [&padded[..], &padded[..]].concat()[..category.padded_length()].to_vec();
-            let fields = RecordFields {
-                record: RecordId(ids.0),
-                subject: SubjectPseudonym(ids.1),
-                category,
-                minute: Minute(minute),
-            };
+            let plaintexts: Vec<Vec<u8>> = drawn.iter().map(|drawn| drawn.4.repeat(2)).collect();
+            let mut unsealed = Vec::new();
+            for (drawn, plaintext) in drawn.into_iter().zip(&plaintexts) {
+                let (index, record, subject, minute, _, is_phone, token) = drawn;
+                let category = if is_phone { Category::Phone } else { Category::Ip };
+                unsealed.push(UnsealedRecord {
+                    index,
+                    fields: RecordFields {
+                        record: RecordId(record),
+                        subject: SubjectPseudonym(subject),
+                        category,
+                        minute: Minute(minute),
+                    },
+                    padded: &plaintext[..category.padded_length()],
+                    token: token.map(SearchToken),
+                });
+            }
             let place = BlockPlace {
                 sid: SessionId([seed; 32]),
                 block,
@@ -277,20 +361,23 @@ mod tests {
                 alpha: Digest([0; 32]),
                 ciphertext: Vec::new(),
             };
-            let mut sealer = BlockSealer::new(&keys, &other.label(&place, 0));
-            let (record, leaf) = sealer.seal(index, &fields, &padded, None);
+            let (sealed, leaves) = BlockSealer::new(&keys, &other.label(&place, 0)).seal(&unsealed);
+            prop_assert_eq!([sealed.len(), leaves.len()], [unsealed.len(); 2]);
 
-            let label = record.label(&place, index);
-            prop_assert_eq!(&sealer.label.buffer[HEAD..sealer.label.end], &label.to_bytes()[..]);
-            let rho = keys.rho.mac(MacTag::Rho, &label.plaintext_hash(&padded).0);
-            prop_assert_eq!(record.alpha, label.alpha(&rho, &padded));
-            let x = label.record_input(&record.alpha);
-            let values: Vec<u8> =
-                keys.values.iter().flat_map(|key| key.mac(MacTag::Value, &x.0)).collect();
-            let key = by_hand::record_key(&place.sid, &values, &x);
-            let expected = by_hand::encrypt(&key, &x, &[&rho[..], &padded].concat());
-            prop_assert_eq!(&record.ciphertext, &expected);
-            prop_assert_eq!(leaf, label.manifest_leaf_of(&record.alpha, &record.ciphertext).0);
+            for ((given, record), leaf) in unsealed.iter().zip(&sealed).zip(leaves) {
+                let label = record.label(&place, given.index);
+                prop_assert_eq!(label.record, given.fields.record);
+                let rho = keys.rho.mac(MacTag::Rho, &label.plaintext_hash(given.padded).0);
+                prop_assert_eq!(record.alpha, label.alpha(&rho, given.padded));
+                let x = label.record_input(&record.alpha);
+                let values: Vec<u8> =
+                    keys.values.iter().flat_map(|key| key.mac(MacTag::Value, &x.0)).collect();
+                let key = by_hand::record_key(&place.sid, &values, &x);
+                let expected = by_hand::encrypt(&key, &x, &[&rho[..], given.padded].concat());
+                prop_assert_eq!(record.sealed(), &expected[..]);
+                prop_assert_eq!(record.search_token(), given.token);
+                prop_assert_eq!(leaf, label.manifest_leaf_of(&record.alpha, &record.ciphertext).0);
+            }
         }
     }
 

@@ -26,7 +26,7 @@ use zeroize::Zeroizing;
 use crate::hpke::{self, SealToError};
 use crate::keys::{Chain, SessionKey, context, encode_sets};
 use crate::merkle;
-use crate::sealing::{BlockKeys, BlockSealer, RecordFields};
+use crate::sealing::{BlockKeys, BlockSealer, RecordFields, UnsealedRecord};
 use crate::search::SearchKeys;
 
 /// The inputs with which an edge opens a session.
@@ -432,26 +432,29 @@ impl Sealer {
         }
         let padded = PaddedRecords::new(records)?;
         let keys = self.ratchet.keys.as_ref().ok_or(SealError::Exhausted)?;
-        let mut sealer = BlockSealer::new(keys, &self.any_label(&records[0], pseudonym_version));
-        let mut sealed = Vec::with_capacity(records.len());
-        let mut leaves = Vec::with_capacity(records.len());
-        let records_to_seal = records
+        let unsealed: Vec<UnsealedRecord<'_>> = records
             .iter()
             .zip(identifiers)
             .zip(padded.iter())
-            .enumerate();
-        for (index, ((record, identifier), padded)) in records_to_seal {
-            let fields = fields_of(record);
-            let token = self
-                .search
-                .as_ref()
-                .zip(identifier.as_ref())
-                .map(|(keys, q)| keys.token(&self.sid, fields.category, q));
-            // The cast is safe, because a block has at most 4,096 records.
-            let (record, leaf) = sealer.seal(index as u16, &fields, padded, token);
-            sealed.push(record);
-            leaves.push(leaf);
-        }
+            .enumerate()
+            .map(|(index, ((record, identifier), padded))| {
+                let fields = fields_of(record);
+                let token = self
+                    .search
+                    .as_ref()
+                    .zip(identifier.as_ref())
+                    .map(|(keys, q)| keys.token(&self.sid, fields.category, q));
+                UnsealedRecord {
+                    // The cast is safe, because a block has at most 4,096 records.
+                    index: index as u16,
+                    fields,
+                    padded,
+                    token,
+                }
+            })
+            .collect();
+        let label = self.any_label(&records[0], pseudonym_version);
+        let (sealed, leaves) = BlockSealer::new(keys, &label).seal(&unsealed);
         let manifest = BatchManifest {
             sid: self.sid,
             block: self.next_block,
@@ -460,7 +463,6 @@ impl Sealer {
             previous: self.previous,
             edge_time: now,
         };
-        drop(sealer);
         self.leave_block(&manifest);
         Ok(SealedBlock {
             signature: manifest.sign(&self.edge_key),
