@@ -8,7 +8,8 @@ use std::time::{Duration, Instant};
 
 use axum::body::Bytes;
 use axum::extract::State;
-use axum::http::{HeaderValue, StatusCode, header::RETRY_AFTER};
+use axum::http::header::{CONTENT_TYPE, RETRY_AFTER};
+use axum::http::{HeaderValue, StatusCode};
 use axum::response::{IntoResponse, Response};
 use axum::routing::post;
 use axum::{Json, Router};
@@ -47,6 +48,8 @@ const DESCRIBED_WITHIN: Duration = Duration::from_secs(2);
 const RECORDS_IN_PLACE: usize = 256;
 /// The usual size of a record's JSON, for estimating the number of records in a body.
 const USUAL_RECORD_BYTES: usize = 160;
+/// The size of a stored record's result in JSON, rounded up.
+const RESULT_BYTES: usize = 128;
 
 /// Returns all of the edge's routes.
 fn routes() -> Vec<Route<Arc<Edge>>> {
@@ -167,19 +170,33 @@ async fn put_one(State(edge): State<Arc<Edge>>, body: Bytes) -> Result<Response,
         let reason = "one record gave several results";
         return Err(refuse(status, "record", "internal", reason));
     };
-    Ok((status_of(result), Json(result)).into_response())
+    Ok(results_response(status_of(result), result, 1))
 }
 
-async fn put_batch(
-    State(edge): State<Arc<Edge>>,
-    body: Bytes,
-) -> Result<Json<PutRecordsReply>, Response> {
+async fn put_batch(State(edge): State<Arc<Edge>>, body: Bytes) -> Result<Response, Response> {
     let records = compute(body.len() / USUAL_RECORD_BYTES, move || parse_batch(&body))
         .await?
         .map_err(unreadable)?;
     let results = edge.put(records).await?;
     edge.metrics.refusals.report(&Tally::of(&results));
-    Ok(Json(PutRecordsReply { results }))
+    let count = results.len();
+    Ok(results_response(
+        StatusCode::OK,
+        &PutRecordsReply { results },
+        count,
+    ))
+}
+
+/// Builds the JSON response with the results of `count` records. Unlike [`Json`], it allocates its
+/// buffer once.
+fn results_response(status: StatusCode, reply: &impl serde::Serialize, count: usize) -> Response {
+    let mut body = Vec::with_capacity(count * RESULT_BYTES);
+    serde_json::to_writer(&mut body, reply).expect("results contain only strings and objects");
+    let mut response = Response::new(body.into());
+    *response.status_mut() = status;
+    let json = HeaderValue::from_static("application/json");
+    response.headers_mut().insert(CONTENT_TYPE, json);
+    response
 }
 
 async fn check_endings(

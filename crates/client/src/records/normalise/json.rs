@@ -17,6 +17,8 @@ use super::{Code, fault};
 /// The maximum size of one record's JSON in bytes. It allows for a 128-byte account id with every
 /// byte escaped as six characters, and for the other fields.
 pub const RECORD_BYTES: usize = 1024;
+/// The size of a short record's JSON, for estimating the number of records in a body.
+const SHORT_RECORD_BYTES: usize = 128;
 
 type Parsed = Result<RecordInput, FieldError>;
 
@@ -42,7 +44,7 @@ fn well_formed_batch(body: &[u8]) -> Option<Vec<Parsed>> {
     for token in ["{", "\"records\"", ":", "["] {
         rest = after(rest, token)?;
     }
-    let mut records = Vec::new();
+    let mut records = Vec::with_capacity((body.len() / SHORT_RECORD_BYTES).min(BATCH_RECORDS));
     while records.len() < BATCH_RECORDS {
         let mut values = serde_json::Deserializer::from_str(rest).into_iter::<RecordInput>();
         records.push(Ok(values.next()?.ok()?));

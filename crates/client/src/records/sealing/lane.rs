@@ -17,6 +17,7 @@ use tokio::task::{JoinError, JoinHandle};
 use super::opening::{FailedOpening, OpenError, Session};
 use super::{Appended, Job, Queue, Sealed, SealingError, Shared};
 use crate::lock;
+use crate::normalise::ContentTag;
 use crate::records::append::{Refused, append};
 use crate::records::unconfirmed::SentBlock;
 
@@ -160,11 +161,12 @@ impl Lane {
     }
 
     async fn store_jobs(&mut self, jobs: Vec<Job>) {
-        let mut records = Vec::new();
-        let mut identifiers = Vec::new();
-        let mut contents = Vec::new();
-        let mut replies = Vec::new();
-        let mut numbers = Vec::new();
+        let count: usize = jobs.iter().map(|job| job.records.len()).sum();
+        let mut records = Vec::with_capacity(count);
+        let mut identifiers = Vec::with_capacity(count);
+        let mut contents = Vec::with_capacity(count * ContentTag::NONE.0.len());
+        let mut replies = Vec::with_capacity(jobs.len());
+        let mut numbers = Vec::with_capacity(count);
         let pseudonym_version = jobs.first().map_or(0, |job| job.pseudonym_version);
         for job in jobs {
             replies.push((job.records.len(), job.reply));
