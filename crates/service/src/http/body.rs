@@ -10,7 +10,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use axum::body::{Body, Bytes};
-use axum::extract::{Request, State};
+use axum::extract::{DefaultBodyLimit, Request, State};
 use axum::http::header::{ACCEPT_ENCODING, CONTENT_ENCODING, CONTENT_LENGTH, EXPECT};
 use axum::http::{HeaderMap, HeaderValue, StatusCode};
 use axum::middleware::Next;
@@ -75,7 +75,10 @@ pub(super) async fn whole(
     // These headers described the body as it was received, and no longer apply.
     head.headers.remove(CONTENT_ENCODING);
     head.headers.remove(CONTENT_LENGTH);
-    next.run(Request::from_parts(head, Body::from(body))).await
+    let mut call = Request::from_parts(head, Body::from(body));
+    // The size has been checked, so axum's own limit must not apply.
+    DefaultBodyLimit::disable().apply(&mut call);
+    next.run(call).await
 }
 
 /// Reads and discards a body, so that the client receives the error response that follows.

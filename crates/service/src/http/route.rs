@@ -9,7 +9,7 @@ use std::ops::Deref;
 use std::sync::Arc;
 
 use axum::body::Bytes;
-use axum::extract::{DefaultBodyLimit, Extension, Query, RawPathParams, Request, State};
+use axum::extract::{Extension, Query, RawPathParams, Request, State};
 use axum::http::{StatusCode, Uri};
 use axum::middleware::from_fn_with_state;
 use axum::routing::{MethodRouter, on};
@@ -250,7 +250,6 @@ pub(super) fn with_limits<S: Clone + Send + Sync + 'static>(
             refuse(status, "method", "not_allowed", reason)
         })
         .fallback(|| async { refuse(StatusCode::NOT_FOUND, "path", "not_found", "no such path") })
-        .layer(DefaultBodyLimit::disable())
         .layer(from_fn_with_state(Arc::new(limits), whole))
 }
 
