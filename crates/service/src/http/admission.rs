@@ -13,6 +13,8 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::time::{Instant, sleep};
 use tokio_util::sync::CancellationToken;
 
+use super::woken::when_woken;
+
 /// A connection that has sent no request after this long is closed. It covers the TLS handshake too.
 const FIRST_REQUEST: Duration = Duration::from_secs(15);
 /// How long a new connection is safe from being closed to make room. It allows for a handshake and
@@ -73,10 +75,10 @@ pub async fn accept_connections<Source: Listener, Served>(
         places.push(Arc::downgrade(&place));
         let served = PLACE.scope(place.clone(), serve(stream));
         tokio::spawn(async move {
+            let dismissed = place.closed.run_until_cancelled(place.stays_silent());
             tokio::select! {
                 () = served => {}
-                () = place.closed.cancelled() => {}
-                () = place.stays_silent() => {}
+                _ = when_woken(dismissed) => {}
             }
         });
     }

@@ -15,6 +15,7 @@ mod route;
 mod server;
 mod signed_objects;
 mod switch;
+mod woken;
 
 pub use crate::access::Service;
 pub use admission::{Listener, accept_connections};

@@ -21,6 +21,7 @@ use tower::ServiceExt;
 
 use super::admission::{Place, accept_connections};
 use super::route::closed_to;
+use super::woken::when_woken;
 
 /// The maximum number of concurrent connections. `admission` describes what happens beyond it.
 const CONNECTIONS: usize = 512;
@@ -179,7 +180,7 @@ async fn serve_http<Stream, Service>(
     tokio::pin!(served);
     let ending = tokio::select! {
         _ = &mut served => return,
-        ending = ends => ending,
+        ending = when_woken(ends) => ending,
     };
     if matches!(ending, Closing::Graceful) {
         served.as_mut().graceful_shutdown();
