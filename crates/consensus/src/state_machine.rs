@@ -19,8 +19,8 @@ use crate::options::Machines;
 /// runtime. A reviewer's decision names at most 64 key certificates with their rosters, which fits.
 const BRIEF_STEP_BYTES: usize = 4 << 10;
 /// The maximum size in bytes of a block that may be applied directly on the async runtime. It has
-/// about 170 records, which take less than a millisecond.
-const BRIEF_BLOCK_BYTES: usize = 32 << 10;
+/// about 370 records, which take about a millisecond.
+const BRIEF_BLOCK_BYTES: usize = 64 << 10;
 
 /// The command version from which a record store keeps its large tables in segment files. Once a
 /// cluster has adopted it, no vault can be downgraded to a release that cannot read them.
