@@ -5,6 +5,7 @@
 //! The code that the processes run is in [`crate::service`].
 
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
@@ -21,14 +22,13 @@ use bailiwick_cli::dev::stage::home;
 use bailiwick_cli::dev::supervise::Fleet;
 use bailiwick_cli::profile::Profile;
 use bailiwick_client::certificates::live_certificate;
-use bailiwick_client::edge_http::EdgeClient;
 use bailiwick_client::operator::Operator;
 use bailiwick_client::sealing::{MemoryHighWater, SealingIdentity};
 use bailiwick_client::{Cluster, now};
 use bailiwick_envelope::IdentityKey;
 use bailiwick_node::files::read_signing_key;
 use bailiwick_threshold::{Sealer, SessionParameters, open_session};
-use bailiwick_transport::Operation;
+use bailiwick_transport::{Operation, TlsIdentity};
 use bailiwick_types::limits::{SESSION_BLOCKS, SESSION_LIFETIME};
 use bailiwick_types::{Jurisdiction, ShardId, Timestamp};
 use tempfile::TempDir;
@@ -209,18 +209,22 @@ impl BenchCluster {
             key: read_signing_key(&self.layout.key(EDGE))?,
             trust: self.profile(OPERATOR)?.trust_file()?,
             session_lifetime: SESSION_LIFETIME,
-            high_water: std::sync::Arc::new(MemoryHighWater::default()),
+            high_water: Arc::new(MemoryHighWater::default()),
         })
     }
 
-    /// Returns a client of the edge process that authenticates as a backend.
+    /// Returns the edge's `host:port`, and a backend's TLS identity.
     ///
     /// # Errors
     /// Fails if the backend's TLS certificate or key is unusable.
-    pub fn backend(&self) -> anyhow::Result<EdgeClient> {
-        Ok(connect::edge(&Profile::load(
-            &self.layout.profile(BACKEND),
-        )?)?)
+    pub fn backend(&self) -> anyhow::Result<(String, Arc<TlsIdentity>)> {
+        let profile = Profile::load(&self.layout.profile(BACKEND))?;
+        let url = profile
+            .edge
+            .as_deref()
+            .context("the profile names no edge")?;
+        let address = url.trim_start_matches("https://").trim_end_matches('/');
+        Ok((address.to_owned(), connect::identity(&profile)?))
     }
 }
 

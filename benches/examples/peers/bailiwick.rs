@@ -4,13 +4,10 @@
 use std::path::Path;
 
 use anyhow::Context;
-use bailiwick_api::edge::{RecordResult, RecordStatus};
 use bailiwick_benches::cluster::BenchCluster;
-use bailiwick_benches::records::to_hand_in;
-use bailiwick_client::edge_http::EdgeClient;
-use bailiwick_client::now;
 use futures::future::{LocalBoxFuture, try_join_all};
 
+use crate::backend::Backend;
 use crate::machine::disk_bytes;
 use crate::system::{Footprint, Load, Sample, System, timed};
 
@@ -48,11 +45,10 @@ impl System for Bailiwick {
 
     fn store(&mut self, load: Load) -> LocalBoxFuture<'_, anyhow::Result<Sample>> {
         Box::pin(async move {
-            let clients = vec![self.cluster.backend()?; load.clients];
-            // A dry run opens each connection.
-            let any = to_hand_in(1, now());
-            try_join_all(clients.iter().map(|client| client.check(&any))).await?;
-            let sample = timed(clients.iter().map(|client| send(client, load))).await?;
+            let (address, tls) = self.cluster.backend()?;
+            let connecting = (0..load.clients).map(|_| Backend::connect(&address, &tls));
+            let mut clients = try_join_all(connecting).await?;
+            let sample = timed(clients.iter_mut().map(|client| send(client, load))).await?;
             self.records += sample.stored;
             Ok(sample)
         })
@@ -71,20 +67,10 @@ impl System for Bailiwick {
 }
 
 /// Makes one client's calls, and returns how many records were answered `stored`.
-async fn send(client: &EdgeClient, load: Load) -> anyhow::Result<u64> {
+async fn send(client: &mut Backend, load: Load) -> anyhow::Result<u64> {
     let mut stored = 0;
     for _ in 0..load.calls {
-        let call = to_hand_in(load.batch, now());
-        let answer = match &call.records[..] {
-            [record] => client.put_one(record).await.map(|result| vec![result]),
-            _ => client.put(&call).await.map(|reply| reply.results),
-        };
-        let is_stored = |result: &&RecordResult| result.status == RecordStatus::Stored;
-        match answer {
-            Ok(results) => stored += results.iter().filter(is_stored).count() as u64,
-            Err(failure) if failure.is_transient() => {}
-            Err(failure) => return Err(failure.into()),
-        }
+        stored += client.store(load.batch).await?;
     }
     Ok(stored)
 }

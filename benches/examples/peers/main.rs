@@ -7,6 +7,7 @@
 //! the results as Markdown tables, and stops them again. It needs Linux, and the packages of
 //! PostgreSQL and etcd. docs/benchmarks.md describes the method.
 
+mod backend;
 mod bailiwick;
 mod credentials;
 mod etcd;
