@@ -6,14 +6,31 @@ use std::collections::BTreeSet;
 use bailiwick_envelope::approval::RefusalCode;
 use bailiwick_types::{Jurisdiction, Timestamp};
 
+use crate::failed_rule::FailedRule;
 use crate::impossibility::Certificate;
 use crate::language::Language;
+use crate::limits::Limits;
 use crate::reasons::reason;
 
 /// The states of the European Economic Area, in which Regulation (EU) 2016/679 applies.
 const EEA: [&str; 30] = [
     "AT", "BE", "BG", "CY", "CZ", "DE", "DK", "EE", "ES", "FI", "FR", "GR", "HR", "HU", "IE", "IS",
     "IT", "LI", "LT", "LU", "LV", "MT", "NL", "NO", "PL", "PT", "RO", "SE", "SI", "SK",
+];
+
+/// The number of the rule that sets a threshold for the offence.
+const THRESHOLD_RULE: u8 = 10;
+/// The remedy for an offence that is serious enough only for subscriber data.
+const SUBSCRIBER_DATA: [&str; 3] = [
+    "An order limited to subscriber data may be possible.",
+    "Une injonction limitée aux données relatives aux abonnés peut être possible.",
+    "Möglicherweise kommt eine Anordnung in Betracht, die auf Teilnehmerdaten beschränkt ist.",
+];
+/// The reason for a request that lapsed while its order may still have been valid.
+const UNFINISHED: [&str; 3] = [
+    "We could not obtain all the information and confirmations that we need in the time allowed.",
+    "Nous n'avons pas pu obtenir, dans le délai imparti, toutes les informations et confirmations nécessaires.",
+    "Wir konnten nicht alle erforderlichen Angaben und Bestätigungen fristgerecht einholen.",
 ];
 
 /// An article of a regulation, and optionally its paragraph.
@@ -32,6 +49,12 @@ pub struct Grounds {
     pub custody: Option<Jurisdiction>,
     /// The numbers of the rules under which approvers refused the order.
     pub rules: BTreeSet<u8>,
+    /// The limits of those rules.
+    pub limits: Limits,
+    /// Whether the order is known to ask for no more than subscriber data or a user's identity.
+    pub is_for_identity: bool,
+    /// Whether the request lapsed because it was not completed in time.
+    pub is_unfinished: bool,
 }
 
 impl Grounds {
@@ -60,21 +83,69 @@ impl Grounds {
         language.of(text).replace("{}", &dated)
     }
 
-    /// Returns the reason for a refusal, followed by what the failed rules add to it.
+    fn failed(&self, code: RefusalCode) -> impl Iterator<Item = FailedRule> {
+        self.rules
+            .iter()
+            .filter_map(move |rule| FailedRule::new(*rule, code))
+    }
+
+    /// Returns whether the code's general reason is true for this order.
+    fn is_general(&self, code: RefusalCode) -> bool {
+        self.rules.is_empty()
+            || self
+                .rules
+                .iter()
+                .any(|rule| FailedRule::new(*rule, code).is_none_or(|failed| failed.is_general))
+    }
+
+    /// Returns whether the code's box in Annex III, and its article of Regulation (EU) 2023/1543,
+    /// apply to this order. Those about the offence concern only traffic and content data.
+    pub(crate) fn is_listed(&self, code: RefusalCode) -> bool {
+        self.is_general(code) && !(code == RefusalCode::OffenceNotCovered && self.is_for_identity)
+    }
+
+    /// Returns the reason for a refusal, with each failed rule and its limit.
     pub(crate) fn reasons(&self, code: RefusalCode, language: Language) -> String {
-        let details = self.rules.iter().filter_map(|rule| detail(*rule, code));
-        let sentences: Vec<&str> = std::iter::once(reason(code).0)
+        let say = |texts: [&'static str; 3]| language.of(texts).to_owned();
+        if code == RefusalCode::Expired && self.is_unfinished {
+            return say(UNFINISHED);
+        }
+        let details = self.failed(code).flat_map(|failed| {
+            std::iter::once(say(failed.why)).chain(self.limits.of_rule(failed.rule, language))
+        });
+        let sentences: Vec<String> = self
+            .is_general(code)
+            .then(|| say(reason(code).0))
+            .into_iter()
             .chain(details)
-            .map(|texts| language.of(texts))
             .collect();
         sentences.join(" ")
+    }
+
+    /// Says what the authority can do about a refusal. The text is empty if it can do nothing.
+    pub(crate) fn remedy(&self, code: RefusalCode, language: Language) -> String {
+        let general = reason(code).1;
+        let mut remedies: Vec<&str> = self
+            .failed(code)
+            .map(|failed| match failed.rule {
+                THRESHOLD_RULE if self.limits.allows_subscriber_data => SUBSCRIBER_DATA,
+                _ => failed.remedy.unwrap_or(general),
+            })
+            .map(|texts| language.of(texts))
+            .collect();
+        if remedies.is_empty() {
+            remedies.push(language.of(general));
+        }
+        remedies.retain(|remedy| !remedy.is_empty());
+        remedies.dedup();
+        remedies.join(" ")
     }
 
     /// Returns the paragraph that names the provisions on which a refusal rests.
     pub(crate) fn legal_basis(&self, code: RefusalCode, language: Language) -> String {
         let label = language.of(["Legal basis:", "Base légale :", "Rechtsgrundlage:"]);
         let basis = match self.certificate {
-            Some(certificate) => european(certificate, code, language),
+            Some(certificate) => european(certificate, code, self.is_listed(code), language),
             None => self.national(language),
         };
         format!("{label} {basis}")
@@ -111,8 +182,13 @@ impl Grounds {
 }
 
 /// Cites the article of Regulation (EU) 2023/1543 under which an addressee reports this reason, and
-/// the article that the order does not meet.
-fn european(certificate: Certificate, code: RefusalCode, language: Language) -> String {
+/// the article that the order does not meet if `is_listed` says that there is one.
+fn european(
+    certificate: Certificate,
+    code: RefusalCode,
+    is_listed: bool,
+    language: Language,
+) -> String {
     use RefusalCode as Code;
 
     // Article 10(5) to (8) and Article 11(4) to (7) list the same cases in the same order.
@@ -138,7 +214,7 @@ fn european(certificate: Certificate, code: RefusalCode, language: Language) -> 
         _ => None,
     };
     let articles: Vec<String> = std::iter::once(reported)
-        .chain(unmet)
+        .chain(unmet.filter(|_| is_listed))
         .map(|article| cite(article, language))
         .collect();
     let regulation = language.of(["Regulation (EU)", "règlement (UE)", "Verordnung (EU)"]);
@@ -158,36 +234,4 @@ fn cite((number, paragraph): Article, language: Language) -> String {
         Language::German => format!(" Absatz {paragraph}"),
     });
     format!("{article} {number}{paragraph}")
-}
-
-/// Says what a failed rule adds to the general reason for its code.
-fn detail(rule: u8, code: RefusalCode) -> Option<[&'static str; 3]> {
-    Some(match (rule, code) {
-        (2, RefusalCode::Authenticity) => [
-            "It does not bear a valid signature of an officer who is registered with us.",
-            "Elle ne porte pas la signature valable d'une personne enregistrée auprès de nous.",
-            "Sie trägt keine gültige Unterschrift einer bei uns registrierten Person.",
-        ],
-        (10, RefusalCode::OffenceNotCovered) => [
-            "The offence does not reach the seriousness that the law requires.",
-            "L'infraction n'atteint pas le seuil de gravité exigé par la loi.",
-            "Die Straftat erreicht nicht die gesetzlich verlangte Schwere.",
-        ],
-        (11, RefusalCode::OffenceNotCovered) => [
-            "The conduct is not an offence where the data are kept or where we are established.",
-            "Les faits ne constituent pas une infraction au lieu de conservation des données ou à celui de notre établissement.",
-            "Das Verhalten ist am Ort der Speicherung oder an unserem Sitz nicht strafbar.",
-        ],
-        (15, RefusalCode::Overbroad) => [
-            "The period that it covers is too long, or has not ended yet.",
-            "La période qu'elle couvre est trop longue ou n'est pas encore écoulée.",
-            "Der erfasste Zeitraum ist zu lang oder noch nicht abgelaufen.",
-        ],
-        (16, RefusalCode::Overbroad) => [
-            "It concerns too many persons or records, or does not name the persons individually.",
-            "Elle vise trop de personnes ou de données, ou ne désigne pas les personnes individuellement.",
-            "Sie betrifft zu viele Personen oder Datensätze oder bezeichnet die Personen nicht einzeln.",
-        ],
-        _ => return None,
-    })
 }

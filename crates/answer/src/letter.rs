@@ -6,7 +6,6 @@ use bailiwick_envelope::search::SearchGap;
 use crate::grounds::Grounds;
 use crate::heading::Heading;
 use crate::language::Language;
-use crate::reasons::reason;
 use crate::unsearched;
 
 /// The type and contents of a letter to an authority.
@@ -22,6 +21,8 @@ pub enum Letter {
     NoData,
     /// No records matched part of the order.
     NoDataForPart,
+    /// A search for the order's phone numbers and IP addresses found no subject.
+    NobodyFound,
     /// A search found no subject, but could not examine some stored records. Each `SearchGap`
     /// describes such records.
     NotSearched(Vec<SearchGap>),
@@ -67,7 +68,7 @@ impl Letter {
                 "Questions concernant votre injonction",
                 "Rückfragen zu Ihrer Anordnung",
             ],
-            Self::NoData => [
+            Self::NoData | Self::NobodyFound => [
                 "Answer to your order: no data",
                 "Réponse à votre injonction : aucune donnée",
                 "Antwort auf Ihre Anordnung: keine Daten",
@@ -98,7 +99,7 @@ impl Letter {
             vec![
                 grounds.opening(is_part, language),
                 format!("{label} {}", grounds.reasons(code, language)),
-                say(reason(code).1),
+                grounds.remedy(code, language),
                 grounds.legal_basis(code, language),
                 last.to_owned(),
             ]
@@ -136,6 +137,11 @@ impl Letter {
                 "For part of your order, we hold no data of the requested kind. We answer the rest separately.",
                 "Pour une partie de votre injonction, nous ne détenons aucune donnée du type demandé. Nous répondons séparément pour le reste.",
                 "Zu einem Teil Ihrer Anordnung sind bei uns keine Daten der verlangten Art gespeichert. Den übrigen Teil beantworten wir gesondert.",
+            ])],
+            Self::NobodyFound => vec![say([
+                "We have carried out your order and searched our records. They link no account to the phone numbers or IP addresses that it names, for the period concerned.",
+                "Nous avons exécuté votre injonction et effectué une recherche dans nos données. Pour la période concernée, elles ne rattachent aucun compte aux numéros de téléphone ou aux adresses IP qu'elle désigne.",
+                "Wir haben Ihre Anordnung ausgeführt und unsere Daten durchsucht. Den darin genannten Telefonnummern oder IP-Adressen ist für den betreffenden Zeitraum kein Konto zugeordnet.",
             ])],
             Self::NotSearched(gaps) => unsearched::paragraphs(gaps, language),
             Self::Answer {

@@ -7,11 +7,13 @@
 
 pub mod archive;
 pub mod cover;
+mod failed_rule;
 pub mod grounds;
 pub mod heading;
 pub mod impossibility;
 pub mod language;
 pub mod letter;
+pub mod limits;
 pub mod package;
 pub mod pdf;
 pub mod questions;

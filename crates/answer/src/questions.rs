@@ -29,6 +29,11 @@ pub fn question(rule: u8, language: Language) -> Option<&'static str> {
             "Quel est votre numéro de dossier, sur quelle infraction enquêtez-vous et quels faits sont reprochés ?",
             "Wie lautet Ihr Aktenzeichen, wegen welcher Straftat ermitteln Sie, und welches Verhalten wird der Person vorgeworfen?",
         ],
+        13 => [
+            "What is the person's role in the case: suspect, accused, convicted person, victim or witness?",
+            "Quelle est la qualité de la personne dans l'affaire : suspecte, poursuivie, condamnée, victime ou témoin ?",
+            "Welche Stellung hat die Person im Verfahren: verdächtig, angeklagt, verurteilt, Opfer oder Zeuge?",
+        ],
         14 => [
             "Exactly which accounts does the order concern?",
             "Quels comptes l'injonction vise-t-elle exactement ?",

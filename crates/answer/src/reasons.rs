@@ -4,7 +4,8 @@
 use bailiwick_envelope::approval::RefusalCode;
 
 /// Returns the reason for a refusal code and the remedy, each in English, French and German. The
-/// remedy is empty if the authority can do nothing.
+/// remedy is empty if the authority can do nothing. A reviewer may choose any code, so these texts
+/// assume no particular rule; [`crate::failed_rule`] has the texts for each rule.
 #[allow(clippy::too_many_lines, reason = "a table of texts")]
 pub(crate) fn reason(code: RefusalCode) -> ([&'static str; 3], [&'static str; 3]) {
     match code {
@@ -27,9 +28,9 @@ pub(crate) fn reason(code: RefusalCode) -> ([&'static str; 3], [&'static str; 3]
                 "Für diese Daten verlangt das Gesetz, dass eine andere Behörde die Anordnung erlässt oder bestätigt.",
             ],
             [
-                "Please have your order validated by a competent judge, court or prosecutor.",
-                "Veuillez la faire valider par un juge, une juridiction ou un procureur compétent.",
-                "Bitte lassen Sie sie von einem zuständigen Gericht oder einer zuständigen Staatsanwaltschaft bestätigen.",
+                "Please have your order validated by an authority that is competent for this category of data.",
+                "Veuillez faire valider votre injonction par une autorité compétente pour cette catégorie de données.",
+                "Bitte lassen Sie Ihre Anordnung von einer Behörde bestätigen, die für Daten dieser Kategorie zuständig ist.",
             ],
         ),
         RefusalCode::Incomplete => (
@@ -63,9 +64,9 @@ pub(crate) fn reason(code: RefusalCode) -> ([&'static str; 3], [&'static str; 3]
                 "Die Angaben in der Anordnung reichen nicht aus, um die Daten zu finden.",
             ],
             [
-                "For an IP address we need the exact time with its time zone, and the source port.",
-                "Pour une adresse IP, il nous faut l'heure exacte avec son fuseau horaire, ainsi que le port source.",
-                "Zu einer IP-Adresse benötigen wir die genaue Uhrzeit mit Zeitzone und den Quellport.",
+                "Please identify each person as precisely as you can, if possible by their account. For an IP address we need the exact time with its time zone, and the source port.",
+                "Veuillez désigner chaque personne aussi précisément que possible, de préférence par son compte. Pour une adresse IP, il nous faut l'heure exacte avec son fuseau horaire, ainsi que le port source.",
+                "Bitte bezeichnen Sie jede Person so genau wie möglich, am besten durch ihr Konto. Zu einer IP-Adresse benötigen wir die genaue Uhrzeit mit Zeitzone und den Quellport.",
             ],
         ),
         RefusalCode::ServiceNotCovered => (
@@ -78,15 +79,11 @@ pub(crate) fn reason(code: RefusalCode) -> ([&'static str; 3], [&'static str; 3]
         ),
         RefusalCode::OffenceNotCovered => (
             [
-                "This category of data may not be ordered for this offence.",
-                "L'infraction ne permet pas d'ordonner la production de cette catégorie de données.",
-                "Wegen dieser Straftat dürfen Daten dieser Art nicht angeordnet werden.",
+                "The offence that the order names does not justify the disclosure of these data.",
+                "L'infraction visée par l'injonction ne justifie pas la communication de ces données.",
+                "Die in der Anordnung genannte Straftat rechtfertigt die Herausgabe dieser Daten nicht.",
             ],
-            [
-                "An order limited to subscriber data may be possible.",
-                "Une injonction limitée aux données relatives aux abonnés peut être possible.",
-                "Möglicherweise kommt eine Anordnung in Betracht, die auf Teilnehmerdaten beschränkt ist.",
-            ],
+            ["", "", ""],
         ),
         RefusalCode::Overbroad => (
             [

@@ -474,3 +474,65 @@ fn a_number_is_listed_once_with_its_start_and_end() {
                 +33199001215\n2026-05-02 11:30:00\nstill in use\n";
     assert!(text.contains(rows), "{text}");
 }
+
+/// Every rule that shares its code with another is explained in its own words.
+#[test]
+fn a_refusal_gives_the_reason_and_the_remedy_of_the_rule_that_failed() {
+    use RefusalCode::*;
+
+    let letter = |rule: u8, code: RefusalCode, language: Language| {
+        let grounds = Grounds {
+            certificate: Some(Certificate::Production),
+            rules: [rule].into(),
+            ..Grounds::default()
+        };
+        Letter::Refusal(code).write_with(&heading(), &grounds, language)
+    };
+    let mut seen = std::collections::BTreeSet::new();
+    for (rule, code, said, unsaid) in [
+        (1, InvalidIssuingAuthority, "not currently registered", "Article 4"),
+        (2, Authenticity, "electronic signature", "validating"),
+        (4, ServiceNotCovered, "type of order cannot", "Article 2"),
+        (5, InvalidIssuingAuthority, "order issued by", "order validated"),
+        (6, InvalidIssuingAuthority, "order validated by", "prosecutor"),
+        (6, Authenticity, "validating authority", "comes from"),
+        (7, Authenticity, "certificate", "comes from"),
+        (10, OffenceNotCovered, "seriousness", "terms of service"),
+        (11, OffenceNotCovered, "where we are established", "Article 5"),
+        (12, OffenceNotCovered, "do not disclose data for", "Article 5"),
+        (13, OffenceNotCovered, "terms of service", "Article 5"),
+        (13, NotSuspect, "a victim or a witness", "does not state"),
+        (15, Overbroad, "a shorter period", "persons"),
+        (16, Overbroad, "too many persons", "too long"),
+        (17, ServiceNotCovered, "search by phone number", "Article 2"),
+        (21, Authenticity, "emergency order", "registered channel"),
+        (22, InvalidIssuingAuthority, "within the time", "prosecutor"),
+    ] {
+        let text = letter(rule, code, Language::English);
+        assert!(text.contains(said), "R{rule}: {text}");
+        for claim in [unsaid, "subscriber data"] {
+            assert!(!text.contains(claim), "R{rule}: {text}");
+        }
+        assert_eq!(text.contains("serious"), rule == 10, "{text}");
+        for language in Language::ALL {
+            let text = letter(rule, code, language);
+            assert_ne!(text, letter(0, code, language));
+            assert!(seen.insert(text), "R{rule} {language}");
+        }
+    }
+}
+
+#[test]
+fn the_form_ticks_no_box_whose_words_are_untrue() {
+    let mut unregistered = form(RefusalCode::InvalidIssuingAuthority);
+    unregistered.grounds.rules.insert(1);
+    let mut search = form(RefusalCode::ServiceNotCovered);
+    search.grounds.rules.insert(17);
+    let mut by_a_reviewer = form(RefusalCode::OffenceNotCovered);
+    by_a_reviewer.grounds.is_for_identity = true;
+    for form in [unregistered, search, by_a_reviewer] {
+        let text = form.write(&heading(), Language::English);
+        let is_other = text.contains("[x] Other reason") && text.contains("Article 10(8).");
+        assert!(is_other, "{text}");
+    }
+}

@@ -15,10 +15,13 @@ use bailiwick_envelope::approval::RefusalCode;
 use bailiwick_envelope::assessment::AssessedDisposition;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_envelope::search::SearchGap;
+use bailiwick_policy::Policy;
+use bailiwick_policy::vocabulary::DataCategory;
 use bailiwick_service::failure::Failure;
 use bailiwick_types::{Name, Timestamp};
 
 use super::correspondence::OrderSaid;
+use crate::limits::Applied;
 use crate::profile::Profile;
 
 /// The clerk's options for a letter. Everything else is derived from the order and the request.
@@ -67,6 +70,8 @@ pub struct Draft<'a> {
     pub is_part: bool,
     /// The records that the request could not look at, if it is a search.
     pub gaps: &'a [SearchGap],
+    /// The writer's policies. A refusal states its limit if the request was entered under them.
+    pub policies: &'a [&'a Policy],
 }
 
 impl Draft<'_> {
@@ -94,6 +99,13 @@ impl Draft<'_> {
                 AssessedDisposition::Refuse { rule, code } if code == self.reply.code => Some(rule),
                 _ => None,
             });
+        let applied = self
+            .view
+            .and_then(|view| Some((Applied::find(&view.request, self.policies)?, view)));
+        let was_incomplete = case
+            .into_iter()
+            .flat_map(|case| &case.assessments)
+            .any(|said| matches!(said.disposition, AssessedDisposition::Incomplete { .. }));
         Grounds {
             issued_at: self.order.issued_at,
             cited: self.view.map(|view| view.request.legal_basis.clone()),
@@ -102,6 +114,18 @@ impl Draft<'_> {
                 .and_then(Certificate::of),
             custody: self.view.map(|view| view.request.jurisdiction),
             rules: rules.collect(),
+            limits: applied
+                .as_ref()
+                .map(|(applied, view)| applied.limits(view))
+                .unwrap_or_default(),
+            is_for_identity: applied.as_ref().is_some_and(|(applied, view)| {
+                view.request.purpose == Purpose::Identify
+                    && applied.category(&view.request) != DataCategory::Traffic
+            }),
+            is_unfinished: self.view.is_some_and(|view| {
+                view.state == RequestState::Lapsed
+                    && (was_incomplete || self.heading.written_at < view.request.not_after)
+            }),
         }
     }
 
@@ -113,11 +137,17 @@ impl Draft<'_> {
         let has_no_data = self
             .view
             .is_some_and(|view| view.state == RequestState::NoData);
+        let found_nobody = self
+            .view
+            .and_then(|view| Reply::nobody_found(view, self.language))
+            .is_some_and(|reply| reply == self.reply);
         let grounds = self.grounds();
         let letter = if self.is_incomplete_search() {
             letter::Letter::NotSearched(self.gaps.to_vec())
+        } else if found_nobody && !self.is_part {
+            letter::Letter::NobodyFound
         } else {
-            self.reply.letter(has_no_data, self.is_part)
+            self.reply.letter(has_no_data || found_nobody, self.is_part)
         };
         LetterText {
             subject: letter.subject(self.language).to_owned(),
@@ -182,6 +212,12 @@ pub fn write(
     if let Some(received) = request.received {
         heading.received_at = received;
     }
+    let policies: Vec<Policy> = view
+        .into_iter()
+        .flat_map(|view| [view.request.forum, view.request.jurisdiction])
+        .filter_map(|code| profile.policy(code, None).ok())
+        .collect();
+    let policies: Vec<&Policy> = policies.iter().collect();
     let draft = Draft {
         heading,
         language,
@@ -190,6 +226,7 @@ pub fn write(
         view,
         is_part,
         gaps: &request.gaps,
+        policies: &policies,
     };
     let entered = view
         .and_then(|view| view.case.as_ref())
@@ -689,6 +726,123 @@ mod tests {
             };
             let text = write(profile, &options, &order(), Some(&view)).unwrap();
             assert!(text.contains(expected), "{text}");
+        }
+    }
+
+    /// Writes the letter about a request, as a desk with the European policy does. With
+    /// `BAILIWICK_TESTS_LETTERS` set to a folder, this also saves it there as a PDF.
+    fn at_desk(view: &RequestView, reply: Option<Reply>, language: Language) -> String {
+        let order = order();
+        let policy = european();
+        let draft = Draft {
+            heading: order.heading(&profile(), Some(view)).unwrap(),
+            language,
+            reply: reply.or(Reply::about(view, language)).unwrap(),
+            order: &order,
+            view: Some(view),
+            is_part: false,
+            gaps: &[],
+            policies: &[&policy],
+        };
+        let text = draft.letter().text;
+        if let Some(folder) = std::env::var_os("BAILIWICK_TESTS_LETTERS") {
+            let digest = bailiwick_envelope::sha256(text.as_bytes());
+            let name = format!("{}-{language}-{}.pdf", view.state, digest.short());
+            let printed = bailiwick_answer::pdf::print_letter(&text);
+            std::fs::write(Path::new(&folder).join(name), printed.bytes).unwrap();
+        }
+        text
+    }
+
+    fn european() -> Policy {
+        Policy::parse(include_str!("../../../config/policies/EU.toml")).unwrap()
+    }
+
+    #[test]
+    fn a_refusal_states_the_limit_of_the_policy_that_applied() {
+        for (rule, code, said) in [
+            (
+                10,
+                RefusalCode::OffenceNotCovered,
+                [
+                    "at least 3 years.\n\nAn order limited to subscriber data",
+                    "d'au moins 3 ans.",
+                    "mindestens 3 Jahre betragen.",
+                ],
+            ),
+            (
+                15,
+                RefusalCode::Overbroad,
+                [
+                    "The limit is 182 days and 12 hours.",
+                    "La limite est de 182 jours et 12 heures.",
+                    "höchstens 182 Tagen und 12 Stunden.",
+                ],
+            ),
+            (
+                16,
+                RefusalCode::Overbroad,
+                [
+                    "is 5 persons and 10 records.",
+                    "de 5 personnes et 10 enregistrements.",
+                    "bei 5 Personen und 10 Datensätzen.",
+                ],
+            ),
+            (
+                13,
+                RefusalCode::OffenceNotCovered,
+                [
+                    "terms of service",
+                    "conditions d'utilisation",
+                    "Nutzungsbedingungen",
+                ],
+            ),
+        ] {
+            let refuses = AssessedDisposition::Refuse { rule, code };
+            let mut view = assessed(RequestState::Refused, &[refuses]);
+            view.refusal = Some(code);
+            let under_another_policy = at_desk(&view, None, Language::English);
+            assert_eq!(under_another_policy.contains(said[0]), rule == 13);
+            view.request.forum_policy = european().digest();
+            view.request.custody_policy = european().digest();
+            for language in Language::ALL {
+                let text = at_desk(&view, None, language);
+                assert!(text.contains(language.of(said)), "{text}");
+                assert!(rule == 10 || !text.contains("subscriber"), "{text}");
+            }
+        }
+    }
+
+    #[test]
+    fn a_search_that_found_nobody_is_answered_and_not_refused() {
+        let mut search = view(RequestState::Delivered);
+        assert_eq!(Reply::nobody_found(&search, Language::English), None);
+        search.request.purpose = Purpose::Search;
+        let said = [
+            "We have carried out your order and searched our records. They link no account",
+            "Nous avons exécuté votre injonction et effectué une recherche",
+            "Wir haben Ihre Anordnung ausgeführt und unsere Daten durchsucht",
+        ];
+        for language in Language::ALL {
+            let text = at_desk(&search, Reply::nobody_found(&search, language), language);
+            let subject = letter::Letter::NoData.subject(language);
+            let is_answer = text.contains(language.of(said)) && text.contains(subject);
+            assert!(is_answer, "{text}");
+        }
+        search.state = RequestState::InReview;
+        assert_eq!(Reply::nobody_found(&search, Language::English), None);
+    }
+
+    #[test]
+    fn a_request_that_lapsed_unfinished_does_not_call_its_order_expired() {
+        let sent_back = AssessedDisposition::Incomplete { rule: 8 };
+        for (assessment, said) in [
+            (sent_back, "in the time allowed"),
+            (AssessedDisposition::Review, "no longer valid"),
+        ] {
+            let view = assessed(RequestState::Lapsed, &[assessment]);
+            let text = at_desk(&view, None, Language::English);
+            assert!(text.contains(said), "{text}");
         }
     }
 }

@@ -32,6 +32,7 @@ pub mod found;
 pub mod holds;
 pub mod keys;
 pub mod letter;
+mod limits;
 pub mod order_file;
 pub mod profile;
 pub mod register;

@@ -13,7 +13,6 @@ use bailiwick_types::{Name, Timestamp};
 use crate::grounds::Grounds;
 use crate::heading::{BLANK, Heading, underlined};
 use crate::language::Language;
-use crate::reasons::reason;
 use wording::Text;
 
 /// The type of European order that a form responds to.
@@ -122,11 +121,7 @@ impl Impossibility {
     fn reasons(&self, lines: Lines) -> Vec<String> {
         let Lines(language) = lines;
         let [listed, explained] = wording::POINTS.map(|text| lines.say(text));
-        // The form's box about the offence means only the threshold for traffic and content data,
-        // which is rule 10. Other rules refuse with the same code.
-        let rules = &self.grounds.rules;
-        let has_box =
-            self.code != RefusalCode::OffenceNotCovered || rules.is_empty() || rules.contains(&10);
+        let has_box = self.grounds.is_listed(self.code);
         let boxes =
             wording::REASONS.map(|(codes, text)| (has_box && codes.contains(&self.code), text));
         let mut section = vec![listed];
@@ -173,8 +168,8 @@ impl Impossibility {
     /// Fills in Section F with the questions, or else with what the authority can do about the
     /// reason.
     fn further_information(&self, lines: Lines) -> Vec<String> {
-        let (why, remedy) = reason(self.code);
-        let remedy = lines.say(remedy);
+        let Lines(language) = lines;
+        let remedy = self.grounds.remedy(self.code, language);
         let answers: Vec<String> = if !self.questions.is_empty() {
             self.questions
                 .iter()
@@ -183,7 +178,8 @@ impl Impossibility {
         } else if remedy.is_empty() {
             vec![lines.say(wording::NOT_APPLICABLE)]
         } else {
-            vec![format!("{} {remedy}", lines.say(why))]
+            let why = self.grounds.reasons(self.code, language);
+            vec![format!("{why} {remedy}")]
         };
         std::iter::once(lines.say(wording::FURTHER))
             .chain(answers.iter().map(|line| format!("{INDENT}{line}")))

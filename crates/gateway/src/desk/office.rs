@@ -23,7 +23,7 @@ use bailiwick_client::office_queue::office_queue;
 use bailiwick_client::related::is_for_part;
 use bailiwick_client::search::search_gaps;
 use bailiwick_envelope::request::{Purpose, ScopeLine};
-use bailiwick_policy::Register;
+use bailiwick_policy::{Policy, Register};
 use bailiwick_service::access::Post;
 use bailiwick_service::clock;
 use bailiwick_service::http::{Call, Problem};
@@ -320,6 +320,7 @@ async fn write_letter(
     let places: Vec<Jurisdiction> = desk.custodies.keys().copied().collect();
     let is_part = is_for_part(&desk.cluster, &view, &places).await?;
     let gaps = search_gaps(&desk.cluster, &view).await?;
+    let policies: Vec<&Policy> = desk.policies.values().map(|file| &file.policy).collect();
     let draft = Draft {
         heading: desk.heading(&view),
         language,
@@ -328,6 +329,7 @@ async fn write_letter(
         view: Some(&view),
         is_part,
         gaps: &gaps,
+        policies: &policies,
     };
     Ok(match part.kind {
         LetterKind::Letter => draft.letter(),

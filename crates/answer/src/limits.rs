@@ -1,0 +1,94 @@
+//! States to an authority the limit that its order exceeds.
+
+use crate::language::Language;
+
+/// The limits that applied to a refused order. A limit that is not known is left out of the letter.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Limits {
+    /// The lowest maximum sentence, in years, for which the requested data may be ordered.
+    pub offence_years: Option<u32>,
+    /// Whether the same type of order could ask for subscriber data for this offence.
+    pub allows_subscriber_data: bool,
+    /// The longest period that the order may cover.
+    pub window_minutes: Option<u32>,
+    /// The maximum numbers of persons and of records for one order.
+    pub persons_and_records: Option<(u32, u32)>,
+}
+
+impl Limits {
+    /// Returns a sentence with the limit of the rule that has this number.
+    pub(crate) fn of_rule(&self, rule: u8, language: Language) -> Option<String> {
+        let (texts, value) = match rule {
+            10 => (
+                [
+                    "It must be punishable by a maximum sentence of at least {}.",
+                    "Elle doit être punie d'une peine maximale d'au moins {}.",
+                    "Das Höchstmaß der Freiheitsstrafe muss mindestens {} betragen.",
+                ],
+                counted(self.offence_years?, YEARS, language),
+            ),
+            15 => (
+                [
+                    "The limit is {}.",
+                    "La limite est de {}.",
+                    "Zulässig ist eine Dauer von höchstens {}.",
+                ],
+                length(self.window_minutes?, language),
+            ),
+            16 => {
+                let (persons, records) = self.persons_and_records?;
+                let both = [
+                    counted(persons, PERSONS, language),
+                    counted(records, RECORDS, language),
+                ];
+                (
+                    [
+                        "The limit for this order is {}.",
+                        "La limite pour cette injonction est de {}.",
+                        "Die Grenze für diese Anordnung liegt bei {}.",
+                    ],
+                    both.join(language.of([" and ", " et ", " und "])),
+                )
+            }
+            _ => return None,
+        };
+        Some(language.of(texts).replace("{}", &value))
+    }
+}
+
+/// A unit's singular and plural in each language. German has the case that its sentence needs.
+type Unit = [[&'static str; 3]; 2];
+
+const YEARS: Unit = [["year", "an", "Jahr"], ["years", "ans", "Jahre"]];
+const DAYS: Unit = [["day", "jour", "Tag"], ["days", "jours", "Tagen"]];
+const HOURS: Unit = [["hour", "heure", "Stunde"], ["hours", "heures", "Stunden"]];
+const MINUTES: Unit = [
+    ["minute", "minute", "Minute"],
+    ["minutes", "minutes", "Minuten"],
+];
+const PERSONS: Unit = [
+    ["person", "personne", "Person"],
+    ["persons", "personnes", "Personen"],
+];
+const RECORDS: Unit = [
+    ["record", "enregistrement", "Datensatz"],
+    ["records", "enregistrements", "Datensätzen"],
+];
+
+fn counted(count: u32, [one, many]: Unit, language: Language) -> String {
+    format!("{count} {}", language.of(if count == 1 { one } else { many }))
+}
+
+/// Writes a length of time exactly, in days, hours and minutes.
+fn length(minutes: u32, language: Language) -> String {
+    let parts: Vec<String> = [
+        (minutes / 1440, DAYS),
+        (minutes % 1440 / 60, HOURS),
+        (minutes % 60, MINUTES),
+    ]
+    .into_iter()
+    .filter(|(count, _)| *count > 0)
+    .map(|(count, unit)| counted(count, unit, language))
+    .collect();
+    parts.join(language.of([" and ", " et ", " und "]))
+}
