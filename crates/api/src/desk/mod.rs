@@ -330,6 +330,11 @@ shapes! {
         /// Present only when a desk that handles the reply reads the request.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub unsent: Option<bool>,
+        /// The time by which the authority must have its answer or refusal. Present only when a
+        /// desk reads or searches for the request. Unlike `case.due`, it also exists for an order
+        /// that is unsigned, or was refused at once.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub reply_due: Option<Moment>,
     }
 
     /// The jurisdictions in which an order's accounts have records on the UTC days that the order

@@ -161,6 +161,7 @@ pub fn detail(view: &RequestView) -> RequestDetail {
         contact: None,
         entered_before: None,
         unsent: None,
+        reply_due: None,
     }
 }
 

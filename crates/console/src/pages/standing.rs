@@ -159,8 +159,9 @@ impl Standing {
         let language = reader.language;
         let all = words(language);
         let case = detail.case.as_ref();
-        let deadline = case
-            .and_then(|case| case.due)
+        let deadline = detail
+            .reply_due
+            .or(case.and_then(|case| case.due))
             .map_or(detail.lapses, |due| due.min(detail.lapses))
             .0;
         let remaining = duty_after_review(reader, detail);
@@ -485,5 +486,22 @@ mod tests {
         assert_eq!(step.in_charge, "A colleague of clerk-1");
         let due = step.due.as_ref().map(|due| due.text.as_str());
         assert_eq!(due, Some("3 Dec 2026, 09:00 UTC"));
+    }
+
+    #[test]
+    fn a_refusal_without_agreed_terms_is_due_when_the_desk_says() {
+        let plain = request();
+        let detail = RequestDetail {
+            state: RequestState::Refused,
+            unsent: Some(true),
+            reply_due: plain.case.as_ref().and_then(|case| case.due),
+            case: None,
+            ..plain
+        };
+        let standing = Standing::of(&clerk(&name("mila"), detail.received_at.0), &detail);
+        for due in [&standing.due, &standing.steps[0].due] {
+            let due = due.as_ref().map(|due| due.text.as_str());
+            assert_eq!(due, Some("3 Dec 2026, 09:00 UTC"));
+        }
     }
 }

@@ -406,5 +406,6 @@ pub(crate) fn request() -> RequestDetail {
         contact: None,
         entered_before: None,
         unsent: None,
+        reply_due: None,
     }
 }

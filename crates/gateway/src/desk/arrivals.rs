@@ -9,13 +9,13 @@ use axum::http::StatusCode;
 use bailiwick_api::Refusal;
 use bailiwick_api::desk::{
     ArrivalDetail, ArrivalList, ArrivalNotes, AuthorityCard, AuthorityCards, KeptOrder, NewArrival,
-    Nothing, OfArrival, OfArrivalFile, OfOrderFile, OfRequest, OrderFile,
+    Nothing, OfArrival, OfArrivalFile, OfOrderFile, OfRequest, OrderFile, RequestDetail,
 };
 use bailiwick_api::request::RequestState;
 use bailiwick_client::CallFailure;
 use bailiwick_client::intake::read_request;
 use bailiwick_envelope::order::{ATTACHMENTS, ORIGINALS_BYTES};
-use bailiwick_envelope::ticket::DRILL;
+use bailiwick_envelope::ticket::{DRILL, TicketPriority};
 use bailiwick_policy::vocabulary::{AuthorityStatus, DataCategory};
 use bailiwick_policy::{Order, Policy};
 use bailiwick_service::clock;
@@ -82,6 +82,30 @@ fn time_allowed<'a>(policies: impl Iterator<Item = &'a Policy>, notes: &ArrivalN
     HOUR * hours.unwrap_or(otherwise)
 }
 
+/// Returns when the reply to a request is due, counted from its entry.
+///
+/// A request has a deadline of its own only once both committees' approvers have agreed on one.
+/// They never do for an unsigned order, for one that their policy has no terms for, or for one that
+/// is refused before all of them have read it. The desk's own policies then decide.
+fn due_since_entry<'a>(
+    policies: impl Iterator<Item = &'a Policy>,
+    detail: &RequestDetail,
+) -> Timestamp {
+    let case = detail.case.as_ref();
+    let due = case.and_then(|case| case.due).map_or_else(
+        || {
+            let mut notes = ArrivalNotes::default();
+            notes.forum = Some(detail.forum);
+            notes.instrument = case.map(|case| case.instrument.clone());
+            notes.emergency =
+                case.is_some_and(|case| case.priority == TicketPriority::Emergency.as_str());
+            detail.received_at.0.plus(time_allowed(policies, &notes))
+        },
+        |due| due.0,
+    );
+    due.min(detail.lapses.0)
+}
+
 fn unknown() -> Problem {
     Problem::missing("arrival", "the desk's inbox does not have it")
 }
@@ -110,6 +134,13 @@ impl Desk {
         arrival
             .received_at
             .plus(time_allowed(policies, &arrival.notes))
+    }
+
+    /// Returns the time by which a request's authority must have its answer or refusal.
+    pub(super) fn reply_due(&self, detail: &RequestDetail) -> Timestamp {
+        let policies = self.policies.values().map(|file| &file.policy);
+        let due = due_since_entry(policies, detail);
+        self.due_since_arrival(detail.jurisdiction, detail.id, due)
     }
 
     /// Returns the earlier of a request's deadline and its arrival's deadline. The two can differ
@@ -381,5 +412,45 @@ mod tests {
         assert_eq!(hours(&notes), 240);
         notes.preservation = true;
         assert_eq!(hours(&notes), 24);
+    }
+
+    /// An order without an end of its own is valid for a year, which is not a deadline.
+    #[test]
+    fn a_request_without_agreed_terms_is_due_within_the_policys_time() {
+        use bailiwick_api::desk::CaseDetail;
+        use bailiwick_casework::review::views;
+        use bailiwick_testkit::views::view_about;
+
+        let policy = Policy::parse(include_str!("../../../../config/policies/EU.toml"));
+        let policy = policy.expect("a policy");
+        let mut view = view_about(&[]);
+        view.state = RequestState::Refused;
+        view.request.not_after = view.logged_at.plus(HOUR * 24 * 365);
+        let mut detail = views::detail(&view);
+        let hours = |detail: &RequestDetail| {
+            let due = due_since_entry(std::iter::once(&policy), detail);
+            due.since(view.logged_at).as_secs() / 3600
+        };
+        assert_eq!(hours(&detail), 240, "an unsigned order");
+        let agreed = view.logged_at.plus(HOUR * 72);
+        for (instrument, priority, due, expected) in [
+            ("european-production-order", "routine", None, 240),
+            ("european-production-order", "emergency", None, 8),
+            ("subpoena", "routine", None, 240),
+            ("european-production-order", "routine", Some(agreed), 72),
+        ] {
+            detail.case = Some(CaseDetail {
+                order: Digest([5; 32]),
+                instrument: instrument.parse().expect("a name"),
+                officer: "officer-1".parse().expect("a name"),
+                priority: priority.to_owned(),
+                due: due.map(Into::into),
+                secret_until: None,
+                assessments: Vec::new(),
+                statements: Vec::new(),
+                panel: Vec::new(),
+            });
+            assert_eq!(hours(&detail), expected, "{instrument} {priority}");
+        }
     }
 }

@@ -28,12 +28,10 @@ impl Desk {
     pub(super) fn add_own_facts(&self, detail: &mut RequestDetail) {
         let code = detail.jurisdiction;
         let request = detail.id;
+        let due = self.reply_due(detail).into();
+        detail.reply_due = Some(due);
         if let Some(case) = &mut detail.case {
-            // Approvers set no deadline for an order that they refuse, but its reply is still due.
-            let due = self.due_since_arrival(code, request, case.due.unwrap_or(detail.lapses).0);
-            if case.due.is_some() || due < detail.lapses.0 {
-                case.due = Some(due.into());
-            }
+            case.due = case.due.map(|_| due);
         }
         detail.unsent = if self.letters.has(code, request) {
             Some(true)

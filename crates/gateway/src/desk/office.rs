@@ -100,10 +100,7 @@ impl Desk {
     fn letter_about(&self, view: &RequestView, now: Timestamp) -> Task {
         let request = &view.request;
         let case = view.case.as_ref();
-        let due = case
-            .and_then(|case| case.decide_by)
-            .unwrap_or(request.not_after);
-        let due = self.due_since_arrival(request.jurisdiction, view.id, due);
+        let due = self.reply_due(&views::unsignable(view));
         Task {
             kind: TaskKind::Letter,
             jurisdiction: request.jurisdiction,
