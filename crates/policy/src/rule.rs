@@ -65,7 +65,7 @@ rules! {
     R11 = 11,
     /// The offence is not on the speech or political list, else the rights panel decides.
     R12 = 12,
-    /// The subject is a suspect where the policy demands it.
+    /// The subject is a suspect, and the conduct breaches the terms of service, each where the policy demands it.
     R13 = 13,
     /// Identifiers are well-formed and unique.
     R14 = 14,

@@ -61,6 +61,8 @@ shapes! {
         pub changes: Vec<PendingChange>,
         /// The jurisdictions in which the caller works.
         pub jurisdictions: Vec<Jurisdiction>,
+        /// The jurisdictions whose holds or changes could not be read.
+        pub missing: Vec<Jurisdiction>,
     }
 
     /// A change that waits for a second person.

@@ -32,7 +32,9 @@ pub(super) async fn list(console: Call<Console>, _: Nothing) -> Result<HoldCases
 
 pub(super) async fn pending(console: Call<Console>, _: Nothing) -> Result<Pending, Problem> {
     let mut pending = Pending::default();
-    pending.holds = listed(&console, Listing::Urgent).await?.holds;
+    let urgent = listed(&console, Listing::Urgent).await?;
+    pending.holds = urgent.holds;
+    pending.missing = urgent.missing;
     pending.jurisdictions = console.places(&console.caller.id)?;
     Ok(pending)
 }

@@ -203,6 +203,20 @@ impl Item {
     }
 }
 
+/// Calls each file without a name `word`. If there are several, they are numbered in the order in
+/// which the page shows them.
+fn name_the_unnamed(items: &mut [Item], word: &str) {
+    let unnamed: Vec<&mut Item> = items.iter_mut().filter(|item| item.name.is_empty()).collect();
+    let is_alone = unnamed.len() == 1;
+    for (at, item) in unnamed.into_iter().enumerate() {
+        item.name = if is_alone {
+            word.to_owned()
+        } else {
+            format!("{word} {}", at + 1)
+        };
+    }
+}
+
 /// `GET ../original`: shows all of an order's files, one below the other.
 async fn show(visit: Visit, InAddress(place): InAddress<Place>) -> Result<Response, Trouble> {
     let w = arrival_words(visit.language);
@@ -212,7 +226,6 @@ async fn show(visit: Visit, InAddress(place): InAddress<Place>) -> Result<Respon
     let mut seen: BTreeMap<Digest, usize> = BTreeMap::new();
     for file in 0..ATTACHMENTS {
         let (count, contents) = fetch(&visit, &path, file).await?;
-        let numbered = format!("{} {}", w.file, file + 1);
         if let Some(contents) = contents {
             let unpacked = tokio::task::spawn_blocking(move || unpack(contents));
             let (mut mail, within) = unpacked.await.map_err(|_| Trouble::Malformed)?;
@@ -226,11 +239,7 @@ async fn show(visit: Visit, InAddress(place): InAddress<Place>) -> Result<Respon
                     }
                 } else {
                     items.push(Item {
-                        name: if one.name.is_empty() {
-                            numbered.clone()
-                        } else {
-                            one.name
-                        },
+                        name: one.name,
                         link: format!("{}/original/{file}/{at}", shell.here),
                         ..Item::of(&visit, &one.contents, mail.take())
                     });
@@ -238,7 +247,6 @@ async fn show(visit: Visit, InAddress(place): InAddress<Place>) -> Result<Respon
             }
         } else if file < count {
             items.push(Item {
-                name: numbered,
                 note: Some(w.not_kept),
                 ..Item::default()
             });
@@ -249,6 +257,7 @@ async fn show(visit: Visit, InAddress(place): InAddress<Place>) -> Result<Respon
     }
     // An e-mail comes before its attachments.
     items.sort_by_key(|item| item.facts.is_empty());
+    name_the_unnamed(&mut items, w.file);
     let mut shown = page(&OriginalPage { shell, items });
     shown
         .headers_mut()
@@ -299,4 +308,24 @@ fn download_ending(file: &Attachment) -> &'static str {
         .into_iter()
         .find(|ending| ending.eq_ignore_ascii_case(named))
         .unwrap_or(by_contents)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn files_are_numbered_only_if_several_have_no_name() {
+        for (names, expected) in [
+            (["order.pdf", "", "scan.png"], ["order.pdf", "File", "scan.png"]),
+            (["order.pdf", "", ""], ["order.pdf", "File 1", "File 2"]),
+        ] {
+            let mut items = names.map(|name| Item {
+                name: name.to_owned(),
+                ..Item::default()
+            });
+            name_the_unnamed(&mut items, "File");
+            assert_eq!(items.map(|item| item.name), expected);
+        }
+    }
 }

@@ -3,18 +3,17 @@
 use askama::Template;
 use axum::extract::Query;
 use axum::response::Response;
-use bailiwick_answer::Language;
 use bailiwick_api::console::SeatDetail;
 use bailiwick_api::desk::QueueReply;
-use bailiwick_api::queue::{QueueEntry, Seat, Urgency};
+use bailiwick_api::queue::{QueueEntry, Seat};
 use bailiwick_envelope::request::Purpose;
 use bailiwick_service::clock;
-use bailiwick_types::{Role, Timestamp};
+use bailiwick_types::Timestamp;
 use serde::Deserialize;
 
 use super::desk::office::reminders::{Reminder, reminders};
+use super::standing::{Due, Duty, Reader, Standing};
 use super::{Shell, of_places, page};
-use crate::moments;
 use crate::trouble::Trouble;
 use crate::visit::Visit;
 use crate::words::{codes, office, words};
@@ -36,8 +35,8 @@ pub(crate) struct Part {
 #[template(path = "queue.html")]
 struct QueuePage {
     shell: Shell,
-    /// A notice that names the jurisdictions that did not answer.
-    missing: Option<String>,
+    /// Notices that the list is incomplete.
+    notes: Vec<String>,
     next: Option<Row>,
     counts: String,
     empty: &'static str,
@@ -53,14 +52,12 @@ struct Row {
     link: String,
     authority: String,
     reference: String,
-    left: String,
-    due: String,
-    instant: String,
-    is_overdue: bool,
-    is_emergency: bool,
+    due: Due,
+    standing: Standing,
     wanted: &'static str,
     found: String,
-    awaited: Vec<String>,
+    /// The approvals that each committee still has to give.
+    approvals: Vec<String>,
 }
 
 /// `GET /`: shows the reviewer's queue.
@@ -85,14 +82,14 @@ pub(crate) async fn show(visit: Visit, Query(part): Query<Part>) -> Result<Respo
     let row = |entry: &QueueEntry| row(&visit, entry, now);
     let is_own = |entry: &&QueueEntry| entry.undecided.contains(&own);
     let show = if is_all { "show=all&" } else { "" };
-    let holds = reminders(&visit).await;
+    let (holds, incomplete) = reminders(&visit).await;
     Ok(page(&QueuePage {
         shell: if is_all {
             Shell::in_section(&visit, w.title_all, "/?show=all")
         } else {
             Shell::of(&visit, w.title)
         },
-        missing: of_places(&queue.missing, w.missing),
+        notes: of_places(&queue.missing, w.missing).into_iter().chain(incomplete).collect(),
         next: queue.requests.iter().find(is_own).map(row),
         counts: (w.counts)(queue.open, queue.overdue),
         empty: if is_all { w.none } else { w.none_own },
@@ -112,43 +109,44 @@ fn is_bookmark(text: &str) -> bool {
 
 fn row(visit: &Visit, entry: &QueueEntry, now: Timestamp) -> Row {
     let language = visit.language;
-    let due = entry.due.0;
-    let w = &words(language).queue;
+    let standing = Standing::of(&Reader::new(visit, None), entry);
     let (wanted, found) = match entry.purpose {
-        Purpose::Search => (codes::purpose(language, entry.purpose), 0),
-        _ => (codes::category(language, entry.category), entry.count),
+        // A search is run only after its approval.
+        Purpose::Search => (codes::purpose(language, entry.purpose), "–".to_owned()),
+        _ => (
+            codes::category(language, entry.category),
+            (words(language).queue.records)(entry.count),
+        ),
     };
     Row {
         link: visit.case_link(entry.jurisdiction, entry.id),
         authority: visit.console.authority(&entry.authority),
         reference: entry.reference.clone(),
-        left: moments::left(language, due, now),
-        due: moments::at(language, due),
-        instant: due.to_string(),
-        is_overdue: entry.overdue,
-        is_emergency: entry.priority == Some(Urgency::Emergency),
+        due: Due::new(language, entry.due.0, now),
         wanted,
-        found: (w.records)(found),
-        awaited: awaited(language, entry),
+        found,
+        approvals: standing
+            .steps
+            .iter()
+            .filter(|step| matches!(step.duty, Duty::Approve(..)))
+            .map(|step| step.in_charge.clone())
+            .collect(),
+        standing,
     }
-}
-
-/// Describes the approvals that a case still needs, or else its state.
-fn awaited(language: Language, entry: &QueueEntry) -> Vec<String> {
-    if entry.needed.is_empty() {
-        return vec![codes::state(language, entry.state).name.to_owned()];
-    }
-    let of = |role: Role| {
-        let needed = entry.needed.iter().find(|needed| needed.role == role)?;
-        let committee = codes::committee(language, role);
-        Some(format!("{committee}:\u{a0}{}", needed.approvals))
-    };
-    Role::ALL.into_iter().filter_map(of).collect()
 }
 
 #[cfg(test)]
 mod tests {
+    use std::sync::Arc;
+
+    use bailiwick_answer::Language;
+    use bailiwick_api::desk::Pending;
+    use bailiwick_api::queue::LegalCategory;
+    use bailiwick_types::RequestState;
+
     use crate::testing::World;
+    use crate::words::cases::case_words;
+    use crate::words::codes;
 
     #[tokio::test]
     async fn the_most_urgent_case_stands_out() {
@@ -163,7 +161,48 @@ mod tests {
         let first = list.find("2026/1").expect("it is in the list, too");
         assert!(list.find("2026/2").is_some_and(|second| first < second));
         assert_eq!(list.matches(emergency).count(), 1);
-        let overdue = list.matches(r#"class="tag open""#).count();
+        let overdue = list.matches(r#"UTC" class="tag open""#).count();
         assert_eq!(overdue, 1, "{page}");
+    }
+
+    #[tokio::test]
+    async fn a_case_has_the_same_label_and_approvals_as_on_its_own_page() {
+        let world = World::new();
+        {
+            let mut queue = world.approver.queue.lock().expect("unpoisoned");
+            queue.requests[0].category = LegalCategory::Identification;
+            queue.requests[2].state = RequestState::Escalated;
+            queue.requests[2].waits_for.clear();
+        }
+        let page = world.get("/?show=all", &world.cookie()).await.text;
+        let label = |state| codes::state(Language::English, state).name;
+        for (text, times) in [
+            (label(RequestState::InReview), 2),
+            (label(RequestState::Escalated), 1),
+            ("Workflow committee: 2 more approvals needed", 2),
+            ("Data to identify a user, including IP addresses", 1),
+        ] {
+            assert_eq!(page.matches(text).count(), times, "{text}: {page}");
+        }
+    }
+
+    #[tokio::test]
+    async fn a_list_says_when_its_holds_could_not_be_read() {
+        let unread = case_words(Language::English).no_reminders;
+        for world in [World::new(), World::at(&Arc::default())] {
+            let cookie = world.cookie();
+            let page = world.get("/", &cookie).await.text;
+            assert!(page.contains(unread), "{page}");
+
+            let mut pending = Pending::default();
+            world.office.answer("/v1/pending", &pending);
+            let page = world.get("/", &cookie).await.text;
+            assert!(!page.contains(unread), "{page}");
+
+            pending.missing = vec!["US".parse().expect("a state")];
+            world.office.answer("/v1/pending", &pending);
+            let page = world.get("/", &cookie).await.text;
+            assert!(page.contains(&format!("{unread} (US)")), "{page}");
+        }
     }
 }

@@ -1,9 +1,10 @@
 //! Works out where a request stands: its label, its deadline, and the next steps with the people
-//! who must take them. The to-do list, the list of cases and the case pages all show this one
-//! result, so they cannot contradict each other.
+//! who must take them. The to-do list, the reviewers' queue, the list of cases and the case pages
+//! all show this one result, so they cannot contradict each other.
 
 use bailiwick_answer::Language;
 use bailiwick_api::desk::{RequestDetail, TaskKind};
+use bailiwick_api::queue::QueueEntry;
 use bailiwick_envelope::case::Awaited;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_envelope::ticket::TicketPriority;
@@ -15,7 +16,7 @@ use crate::moments;
 use crate::visit::Visit;
 use crate::words::cases::{self, case_words};
 use crate::words::desk::tables;
-use crate::words::{codes, words};
+use crate::words::{codes, rules, words};
 
 /// The person who reads a page, and the time at which they read it.
 #[derive(Clone, Copy)]
@@ -39,6 +40,62 @@ impl<'a> Reader<'a> {
             has_answers: visit.console.packages.is_some(),
             seat,
             now: clock::now(),
+        }
+    }
+}
+
+/// The facts from which a request's standing follows.
+pub(crate) struct Known<'a> {
+    state: RequestState,
+    purpose: Purpose,
+    count: u32,
+    /// The legal deadline.
+    deadline: Timestamp,
+    lapses: Timestamp,
+    is_emergency: bool,
+    waits_for: &'a [String],
+    unsent: Option<bool>,
+    is_wrongly_entered: bool,
+    /// The whole request. An entry of the reviewers' queue lacks it.
+    whole: Option<&'a RequestDetail>,
+}
+
+impl<'a> From<&'a RequestDetail> for Known<'a> {
+    fn from(detail: &'a RequestDetail) -> Self {
+        let case = detail.case.as_ref();
+        Self {
+            state: detail.state,
+            purpose: detail.purpose,
+            count: detail.count,
+            deadline: detail
+                .reply_due
+                .or(case.and_then(|case| case.due))
+                .map_or(detail.lapses, |due| due.min(detail.lapses))
+                .0,
+            lapses: detail.lapses.0,
+            is_emergency: case
+                .is_some_and(|case| case.priority == TicketPriority::Emergency.as_str()),
+            waits_for: &detail.waits_for,
+            unsent: detail.unsent,
+            is_wrongly_entered: detail.wrongly_entered == Some(true),
+            whole: Some(detail),
+        }
+    }
+}
+
+impl<'a> From<&'a QueueEntry> for Known<'a> {
+    fn from(entry: &'a QueueEntry) -> Self {
+        Self {
+            state: entry.state,
+            purpose: entry.purpose,
+            count: entry.count,
+            deadline: entry.due.0,
+            lapses: entry.lapses.0,
+            is_emergency: entry.priority == Some(TicketPriority::Emergency),
+            waits_for: &entry.waits_for,
+            unsent: None,
+            is_wrongly_entered: false,
+            whole: None,
         }
     }
 }
@@ -155,15 +212,11 @@ pub(crate) struct Standing {
 }
 
 impl Standing {
-    pub(crate) fn of(reader: &Reader<'_>, detail: &RequestDetail) -> Self {
+    pub(crate) fn of<'a>(reader: &Reader<'_>, request: impl Into<Known<'a>>) -> Self {
+        let detail: &Known<'a> = &request.into();
         let language = reader.language;
         let all = words(language);
-        let case = detail.case.as_ref();
-        let deadline = detail
-            .reply_due
-            .or(case.and_then(|case| case.due))
-            .map_or(detail.lapses, |due| due.min(detail.lapses))
-            .0;
+        let deadline = detail.deadline;
         let remaining = duty_after_review(reader, detail);
         let is_waiting = detail.state.is_open() || remaining.is_some();
         let after_review = remaining.map(|duty| (duty, None, ""));
@@ -195,12 +248,11 @@ impl Standing {
         Self {
             state: label(reader, detail),
             reason: detail
-                .refusal
-                .as_deref()
+                .whole
                 .filter(|_| shown_state(detail) == RequestState::Refused)
-                .map(|code| cases::refusal_reason(language, codes::refusal(language, code))),
-            is_emergency: case
-                .is_some_and(|case| case.priority == TicketPriority::Emergency.as_str()),
+                .and_then(|whole| rules::refusal_of_request(language, whole))
+                .map(|reason| cases::refusal_reason(language, reason)),
+            is_emergency: detail.is_emergency,
             due: is_waiting.then(|| Due::new(language, deadline, reader.now)),
             due_label: if detail.state.is_pending() {
                 all.case.due
@@ -229,13 +281,13 @@ impl Standing {
 }
 
 /// Returns whether a request's records were released, but not opened before it expired.
-fn is_missed(detail: &RequestDetail, now: Timestamp) -> bool {
-    detail.state == RequestState::Disclosed && detail.lapses.0 <= now
+fn is_missed(detail: &Known<'_>, now: Timestamp) -> bool {
+    detail.state == RequestState::Disclosed && detail.lapses <= now
 }
 
 /// Returns the state whose name is displayed. The vaults refuse a search that can examine no
 /// records, but that is not a refusal of the order.
-fn shown_state(detail: &RequestDetail) -> RequestState {
+fn shown_state(detail: &Known<'_>) -> RequestState {
     match (detail.purpose, detail.state) {
         (Purpose::Search, RequestState::Refused) if detail.count == 0 => RequestState::NoData,
         // The case is not closed for the desk until its answer has been sent.
@@ -244,13 +296,13 @@ fn shown_state(detail: &RequestDetail) -> RequestState {
     }
 }
 
-fn label(reader: &Reader<'_>, detail: &RequestDetail) -> codes::State {
+fn label(reader: &Reader<'_>, detail: &Known<'_>) -> codes::State {
     let w = case_words(reader.language);
     let state = shown_state(detail);
     let is_sent = detail.unsent == Some(false) && detail.purpose != Purpose::Search;
     let (name, meaning, colour) = match state {
         _ if is_missed(detail, reader.now) => (w.missed, w.missed_meaning, "no"),
-        RequestState::Refused if detail.wrongly_entered == Some(true) => {
+        RequestState::Refused if detail.is_wrongly_entered => {
             (w.wrongly_entered, w.wrongly_entered_meaning, "no")
         }
         RequestState::Delivered if is_sent => (w.answer_sent, w.answer_sent_meaning, "yes"),
@@ -264,7 +316,7 @@ fn label(reader: &Reader<'_>, detail: &RequestDetail) -> codes::State {
 }
 
 /// Returns the work that remains on a request after it was released or has ended.
-fn duty_after_review(reader: &Reader<'_>, detail: &RequestDetail) -> Option<Duty> {
+fn duty_after_review(reader: &Reader<'_>, detail: &Known<'_>) -> Option<Duty> {
     let is_search = detail.purpose == Purpose::Search;
     let is_unsent = detail.unsent == Some(true);
     match detail.state {
@@ -275,7 +327,7 @@ fn duty_after_review(reader: &Reader<'_>, detail: &RequestDetail) -> Option<Duty
         _ if !is_unsent => None,
         RequestState::Delivered | RequestState::Closed if is_search => Some(Duty::Find),
         RequestState::Delivered | RequestState::Closed => Some(Duty::Send),
-        RequestState::Refused if detail.wrongly_entered == Some(true) => Some(Duty::EnterAgain),
+        RequestState::Refused if detail.is_wrongly_entered => Some(Duty::EnterAgain),
         RequestState::Refused | RequestState::NoData | RequestState::Lapsed => {
             Some(Duty::Task(TaskKind::Letter))
         }
@@ -286,19 +338,22 @@ fn duty_after_review(reader: &Reader<'_>, detail: &RequestDetail) -> Option<Duty
 /// Translates one line of a request's `waits_for` into a duty and its own deadline.
 fn awaited_duty(
     reader: &Reader<'_>,
-    detail: &RequestDetail,
+    detail: &Known<'_>,
     line: &str,
 ) -> Option<(Duty, Option<Timestamp>)> {
     if let Some((kind, by)) = TaskKind::awaited(line) {
-        let seat = reader.seat.filter(|_| detail.entered_by != *reader.person);
+        let whole = detail.whole;
+        let seat = reader
+            .seat
+            .filter(|_| whole.is_some_and(|whole| whole.entered_by != *reader.person));
         let duty = match (kind, seat) {
             (TaskKind::Correction, _)
-                if open_rules(detail).any(|rule| rule.finding().is_some()) =>
+                if whole.into_iter().flat_map(open_rules).any(|rule| rule.finding().is_some()) =>
             {
                 Duty::Findings
             }
             (TaskKind::Panel, Some(seat)) => {
-                let mut decided = detail.case.iter().flat_map(|case| &case.panel);
+                let mut decided = whole.iter().flat_map(|whole| &whole.case).flat_map(|case| &case.panel);
                 if decided.any(|one| one.seat == seat) {
                     Duty::Decided
                 } else {
@@ -350,20 +405,23 @@ fn is_yours(reader: &Reader<'_>, duty: Duty) -> bool {
     }
 }
 
-fn in_charge(reader: &Reader<'_>, detail: &RequestDetail, duty: Duty) -> String {
+fn in_charge(reader: &Reader<'_>, detail: &Known<'_>, duty: Duty) -> String {
     let language = reader.language;
     let w = case_words(language);
-    match duty {
-        Duty::Task(TaskKind::CallBack) => cases::colleague_of(language, &detail.entered_by),
-        Duty::Task(TaskKind::Panel) | Duty::Decided => words(language).desk.panel.to_owned(),
-        Duty::Decide => reader.person.to_string(),
-        Duty::Check | Duty::Release => w.servers.to_owned(),
-        Duty::Approve(role, more) => {
+    match (duty, detail.whole) {
+        (Duty::Task(TaskKind::Panel) | Duty::Decided, _) => words(language).desk.panel.to_owned(),
+        (Duty::Decide, _) => reader.person.to_string(),
+        (Duty::Check | Duty::Release, _) => w.servers.to_owned(),
+        (Duty::Approve(role, more), _) => {
             let needed = (words(language).case.needed)(codes::committee(language, role), more);
             needed.trim_end_matches('.').to_owned()
         }
-        Duty::Recipient => detail.recipient.to_string(),
-        _ => detail.entered_by.to_string(),
+        (_, None) => w.any_clerk.to_owned(),
+        (Duty::Task(TaskKind::CallBack), Some(whole)) => {
+            cases::colleague_of(language, &whole.entered_by)
+        }
+        (Duty::Recipient, Some(whole)) => whole.recipient.to_string(),
+        (_, Some(whole)) => whole.entered_by.to_string(),
     }
 }
 

@@ -23,6 +23,7 @@ use bailiwick_api::objection::WrittenObjection;
 use bailiwick_api::queue::{LegalCategory, Needed, QueueEntry, Seat, Urgency};
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::approval::{Approval, ApprovalStatement, Decision};
+use bailiwick_envelope::case::Awaited;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_envelope::second_look::{LookAction, SecondLook, SecondLookStatement};
 use bailiwick_policy::{Reason, RuleId};
@@ -268,15 +269,15 @@ pub(crate) fn queue(count: u8) -> QueueReply {
         ip_minutes: 60,
         count: 14,
         received_at: moment("2026-11-23T09:00:00Z"),
-        due: moment("2026-12-03T09:00:00Z"),
-        lapses: moment("2026-12-23T09:00:00Z"),
+        due: moment(if at == 2 { "2020-12-03T09:00:00Z" } else { "2099-12-03T09:00:00Z" }),
+        lapses: moment("2099-12-23T09:00:00Z"),
         overdue: at == 2,
         priority: Some(if at == 1 {
             Urgency::Emergency
         } else {
             Urgency::Routine
         }),
-        waits_for: Vec::new(),
+        waits_for: vec![Awaited::Approvals(Role::Workflow, 2).to_string()],
         needed: vec![Needed {
             role: Role::Workflow,
             approvals: 2,

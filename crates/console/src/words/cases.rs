@@ -143,6 +143,11 @@ texts! {
         "Certaines parties du fichier sont ambiguës. Comparez l'injonction à l'original. Les remarques du programme sont en anglais.",
         "Einige Teile der Datei waren unklar. Vergleichen Sie die Anordnung mit dem Original. Die Hinweise des Programms sind auf Englisch.",
     ],
+    no_reminders: [
+        "This list is incomplete: holds or changes to the register could not be read. Reload the page in a minute.",
+        "Cette liste est incomplète : des conservations ou des modifications du registre n'ont pas pu être lues. Rechargez la page dans une minute.",
+        "Diese Liste ist unvollständig: Sicherungen oder Änderungen des Registers konnten nicht gelesen werden. Laden Sie die Seite in einer Minute neu.",
+    ],
     incomplete_look: [
         "Something could not be read or sent, so this page may be incomplete. Reload it in a minute.",
         "Une lecture ou un envoi a échoué, et cette page est peut-être incomplète. Rechargez-la dans une minute.",

@@ -274,9 +274,9 @@ pub fn refusal_of(language: Language, code: RefusalCode) -> &'static str {
             "Daten vom Gesetz nicht erfasst",
         ],
         RefusalCode::OffenceNotCovered => [
-            "the offence is not serious enough",
-            "infraction insuffisamment grave",
-            "Straftat nicht schwer genug",
+            "the offence does not justify disclosure",
+            "l'infraction ne justifie pas la communication",
+            "Straftat rechtfertigt keine Herausgabe",
         ],
         RefusalCode::Overbroad => [
             "it asks for too much",
@@ -357,7 +357,8 @@ pub(crate) fn refusal(language: Language, word: &str) -> &str {
     RefusalCode::from_word(word).map_or(word, |code| refusal_of(language, code))
 }
 
-/// Returns the display text for a legal category of data.
+/// Returns the display text for a legal category of data. A request for IP addresses may also ask
+/// for phone numbers, and its category does not show that.
 pub(crate) fn category(language: Language, category: LegalCategory) -> &'static str {
     language.of(match category {
         LegalCategory::Subscriber => [
@@ -366,14 +367,14 @@ pub(crate) fn category(language: Language, category: LegalCategory) -> &'static 
             "Telefonnummer eines Kontos",
         ],
         LegalCategory::Identification => [
-            "IP address at one moment",
-            "Adresse IP à un instant donné",
-            "IP-Adresse zu einem Zeitpunkt",
+            "Data to identify a user, including IP addresses",
+            "Données d'identification, dont des adresses IP",
+            "Daten zur Identifizierung, darunter IP-Adressen",
         ],
         LegalCategory::Traffic => [
-            "IP addresses over a period",
-            "Adresses IP sur une période",
-            "IP-Adressen über einen Zeitraum",
+            "Traffic data, including IP addresses over a period",
+            "Données de trafic, dont des adresses IP sur une période",
+            "Verkehrsdaten, darunter IP-Adressen über einen Zeitraum",
         ],
     })
 }

@@ -42,7 +42,6 @@ pub(super) static ENGLISH: Words = Words {
         case: "Authority and case",
         wanted: "Data requested",
         found: "Found",
-        awaited: "Approvals needed",
         more: "More cases",
         none: "No cases are open.",
         none_own: "Nothing is waiting for you.",

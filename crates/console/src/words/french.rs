@@ -44,7 +44,6 @@ pub(super) static FRENCH: Words = Words {
         case: "Autorité et référence",
         wanted: "Données demandées",
         found: "Trouvées",
-        awaited: "Approbations requises",
         more: "Dossiers suivants",
         none: "Aucun dossier n'est ouvert.",
         none_own: "Aucun dossier n'attend votre décision.",

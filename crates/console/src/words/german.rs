@@ -38,7 +38,6 @@ pub(super) static GERMAN: Words = Words {
         case: "Behörde und Aktenzeichen",
         wanted: "Verlangte Daten",
         found: "Gefunden",
-        awaited: "Ausstehende Genehmigungen",
         more: "Weitere Vorgänge",
         none: "Es gibt keine offenen Vorgänge.",
         none_own: "Kein Vorgang wartet auf Sie.",

@@ -82,7 +82,6 @@ pub(crate) struct QueueWords {
     pub(crate) case: &'static str,
     pub(crate) wanted: &'static str,
     pub(crate) found: &'static str,
-    pub(crate) awaited: &'static str,
     pub(crate) more: &'static str,
     pub(crate) none: &'static str,
     pub(crate) none_own: &'static str,

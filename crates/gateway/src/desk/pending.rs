@@ -10,20 +10,23 @@ use futures::future::join_all;
 use super::Desk;
 use super::authorities::change;
 
-/// A jurisdiction that does not answer is left out, and the list of tasks already reports it.
+/// A jurisdiction that does not answer is listed in `missing`.
 pub(super) async fn read(desk: Call<Desk>, _: Nothing) -> Result<Pending, Problem> {
     let as_clerk = desk.places(&desk.caller, Post::Clerk)?;
     let on_panel = desk.places(&desk.caller, Post::Panel)?;
     let mut pending = Pending::default();
-    pending.holds = cases::list(&desk.cluster, &as_clerk, Listing::Urgent, cases::case)
-        .await
-        .holds;
+    let urgent = cases::list(&desk.cluster, &as_clerk, Listing::Urgent, cases::case).await;
+    pending.holds = urgent.holds;
+    pending.missing = urgent.missing;
     let reads: Vec<_> = on_panel
         .iter()
         .map(|code| read_register_page(&desk.cluster, *code, None))
         .collect();
     let pages = join_all(reads).await;
     for (code, page) in on_panel.iter().zip(pages) {
+        if page.is_err() && !pending.missing.contains(code) {
+            pending.missing.push(*code);
+        }
         pending.changes.extend(
             page.into_iter()
                 .flat_map(|page| page.changes)

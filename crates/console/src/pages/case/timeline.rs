@@ -34,7 +34,8 @@ pub(in crate::pages) async fn timeline(
     let purpose = file.request.purpose;
     let path = format!("{}/history", visit.upstream_path(of));
     if let Ok(history) = visit.get::<CaseHistory>(&path).await {
-        return entries(language, purpose, &history.events);
+        let reason = rules::refusal_of_request(language, &file.request);
+        return entries(language, (purpose, reason), &history.events);
     }
     let objections: Vec<CaseEvent> = file.objections.iter().map(objected).collect();
     let notice = Event {
@@ -45,7 +46,7 @@ pub(in crate::pages) async fn timeline(
         colour: "open",
     };
     std::iter::once(notice)
-        .chain(entries(language, purpose, &objections))
+        .chain(entries(language, (purpose, None), &objections))
         .collect()
 }
 
@@ -57,9 +58,12 @@ fn objected(objection: &ObjectionDetail) -> CaseEvent {
     event
 }
 
+/// A request's purpose, and the reason for its refusal if it has one.
+type About<'a> = (Purpose, Option<&'a str>);
+
 /// Describes the events. The approvers' servers act within moments of each other, so a run of their
 /// equal steps becomes one entry.
-fn entries(language: Language, purpose: Purpose, events: &[CaseEvent]) -> Vec<Event> {
+fn entries(language: Language, about: About<'_>, events: &[CaseEvent]) -> Vec<Event> {
     let is_repeated = |one: &CaseEvent, other: &CaseEvent| {
         matches!(one.what.as_str(), "assessed" | "released")
             && (&one.what, &one.outcome, &one.rule) == (&other.what, &other.outcome, &other.rule)
@@ -67,11 +71,12 @@ fn entries(language: Language, purpose: Purpose, events: &[CaseEvent]) -> Vec<Ev
     events
         .chunk_by(is_repeated)
         .rev()
-        .filter_map(|run| entry(language, purpose, run.last()?, run.len()))
+        .filter_map(|run| entry(language, about, run.last()?, run.len()))
         .collect()
 }
 
-fn entry(language: Language, purpose: Purpose, event: &CaseEvent, times: usize) -> Option<Event> {
+fn entry(language: Language, about: About<'_>, event: &CaseEvent, times: usize) -> Option<Event> {
+    let (purpose, reason) = about;
     let w = case_words(language);
     let outcome = event.outcome.as_deref().unwrap_or_default();
     let refusal = || codes::refusal(language, outcome);
@@ -100,7 +105,7 @@ fn entry(language: Language, purpose: Purpose, event: &CaseEvent, times: usize) 
         "released" => (cases::released(language, times), "yes"),
         "not-released" => (w.not_released.to_owned(), "no"),
         "refused" => {
-            note = Some(cases::refusal_reason(language, refusal()));
+            note = Some(cases::refusal_reason(language, reason.unwrap_or(refusal())));
             (w.was_refused.to_owned(), "no")
         }
         "replaced" => (w.replaced.to_owned(), "no"),
@@ -163,7 +168,7 @@ mod tests {
 
     #[test]
     fn a_timeline_says_who_did_what_with_the_newest_first() {
-        let lines: Vec<String> = entries(Language::English, Purpose::History, &history().events)
+        let lines: Vec<String> = entries(Language::English, (Purpose::History, None), &history().events)
             .into_iter()
             .map(|one| format!("{}|{}|{}", one.who, one.what, one.note.unwrap_or_default()))
             .collect();

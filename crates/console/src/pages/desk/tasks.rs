@@ -114,10 +114,12 @@ pub(crate) async fn show(visit: Visit, Query(part): Query<Part>) -> Result<Respo
         let arrivals = inbox.arrivals.iter();
         rows.extend(arrivals.map(|one| to_enter(&visit, one, clock::now())));
     }
-    if !is_panel {
-        let reminders = reminders(&visit).await.into_iter();
-        rows.extend(reminders.map(|one| reminder_row(&visit, one, clock::now())));
-    }
+    let (reminders, incomplete) = if is_panel {
+        (Vec::new(), None)
+    } else {
+        reminders(&visit).await
+    };
+    rows.extend(reminders.into_iter().map(|one| reminder_row(&visit, one, clock::now())));
     rows.sort_by_key(|row| (!row.is_emergency, row.instant));
 
     let overdue = rows.iter().filter(|row| row.is_overdue).count();
@@ -131,6 +133,7 @@ pub(crate) async fn show(visit: Visit, Query(part): Query<Part>) -> Result<Respo
         },
         notes: of_places(&missing(&list, &wanted, &read), all.queue.missing)
             .into_iter()
+            .chain(incomplete)
             .chain(is_cut.then(|| w.more.to_owned()))
             .collect(),
         hint: is_panel.then_some(w.panel_hint),

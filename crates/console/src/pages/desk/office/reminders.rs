@@ -57,10 +57,13 @@ fn task(serves: Serves, case: &HoldCase, now: Timestamp) -> Option<(Text, Timest
     }
 }
 
-/// Lists the user's reminders, most urgent first. A failure yields none, so that the page with the
-/// user's other work is still shown.
-pub(crate) async fn reminders(visit: &Visit) -> Vec<Reminder> {
-    let pending: Pending = visit.get("/v1/pending").await.unwrap_or_default();
+/// Lists the user's reminders, most urgent first. If some could not be read, also returns a notice
+/// that says so. The page with the user's other work is then still shown.
+pub(crate) async fn reminders(visit: &Visit) -> (Vec<Reminder>, Option<String>) {
+    let unread = case_words(visit.language).no_reminders;
+    let Ok(pending) = visit.get::<Pending>("/v1/pending").await else {
+        return (Vec::new(), Some(unread.to_owned()));
+    };
     let console = &visit.console;
     let holds = pending.holds.iter().filter_map(|case| {
         let (task, due) = task(console.config.serves, case, clock::now())?;
@@ -95,5 +98,7 @@ pub(crate) async fn reminders(visit: &Visit) -> Vec<Reminder> {
         });
     let mut reminders: Vec<Reminder> = holds.chain(changes).collect();
     reminders.sort_by_key(|one| one.due);
-    reminders
+    let missing: Vec<&str> = pending.missing.iter().map(|code| code.as_str()).collect();
+    let notice = (!missing.is_empty()).then(|| format!("{unread} ({})", missing.join(", ")));
+    (reminders, notice)
 }
