@@ -140,8 +140,8 @@ texts! {
     ],
     remarks: [
         "Some parts of the file were unclear. Compare the order with the original.",
-        "Certaines parties du fichier sont ambiguës. Comparez l'injonction à l'original. Les remarques du programme sont en anglais.",
-        "Einige Teile der Datei waren unklar. Vergleichen Sie die Anordnung mit dem Original. Die Hinweise des Programms sind auf Englisch.",
+        "Certaines parties du fichier sont ambiguës. Comparez l'injonction à l'original.",
+        "Einige Teile der Datei waren unklar. Vergleichen Sie die Anordnung mit dem Original.",
     ],
     no_reminders: [
         "This list is incomplete: holds or changes to the register could not be read. Reload the page in a minute.",

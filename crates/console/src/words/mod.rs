@@ -34,6 +34,7 @@ mod german;
 pub(crate) mod limits;
 pub(crate) mod office;
 pub(crate) mod reasons;
+pub(crate) mod remarks;
 pub(crate) mod rules;
 pub(crate) mod troubles;
 

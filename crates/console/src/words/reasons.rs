@@ -4,7 +4,7 @@
 use bailiwick_answer::Language;
 use bailiwick_policy::Reason;
 
-/// An approver's reason, formatted for display.
+/// An approver's reason or a parser's remark, formatted for display.
 pub(crate) struct LocalisedReason {
     pub(crate) text: String,
     /// The language code of `text`.

@@ -41,7 +41,7 @@ pub(crate) struct OrderDraft {
     /// authority's electronic signature on them.
     pub(super) small: Arc<Vec<Vec<u8>>>,
     /// The parse error, if a structured message was unreadable and must be typed in by hand.
-    pub(super) fault: Option<String>,
+    pub(super) fault: Option<ReadError>,
     /// The SHA-256 digests of the order's attachments, in the sequence in which the order lists
     /// them.
     pub(super) files: Vec<Digest>,
@@ -154,7 +154,7 @@ impl OrderDraft {
     /// Creates a draft to be typed in by hand, for a structured message that could not be parsed.
     pub(super) fn unreadable(files: &[Vec<u8>], error: &ReadError) -> Self {
         Self {
-            fault: Some(error.to_string()),
+            fault: Some(error.clone()),
             ..Self::of_paper(files)
         }
     }

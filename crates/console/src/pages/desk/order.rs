@@ -28,6 +28,7 @@ use crate::pages::case::facts::{Fact, Value, instant};
 use crate::pages::{Shell, of_places, page};
 use crate::trouble::Trouble;
 use crate::visit::{Fields, InAddress, Visit};
+use crate::words::reasons::LocalisedReason;
 use crate::words::arrival::arrival_words;
 use crate::words::desk::DeskWords;
 use crate::words::errors::{self, Explained};
@@ -57,7 +58,7 @@ struct OrderPage {
     facts: Vec<Fact>,
     rules: Option<Tried>,
     places: Vec<String>,
-    remarks: Vec<String>,
+    remarks: Vec<LocalisedReason>,
     fields: Vec<Field>,
     is_to_sign: bool,
     entry: Option<EntryForm>,
@@ -233,7 +234,7 @@ pub(crate) async fn show(
         } else {
             found::lines(visit.language, &people)
         },
-        remarks: said::remarks(&draft),
+        remarks: said::remarks(visit.language, &draft),
         fields,
         is_to_sign: matches!(&stand.order, Some(Ok(_))) && evidence == Evidence::Missing,
         entry,

@@ -2,7 +2,7 @@
 //! it is complete, and from the authority's file until then.
 
 use bailiwick_answer::Language;
-use bailiwick_intake::{Identifier, Part, Received};
+use bailiwick_intake::{Identifier, Part, ReadError, Received};
 use bailiwick_policy::Order;
 use bailiwick_types::{Name, Timestamp};
 
@@ -10,7 +10,8 @@ use super::draft::{DraftStatus, OrderDraft, Source};
 use crate::pages::case::facts::{Fact, Value, fact, instant, named, officer, period};
 use crate::visit::Visit;
 use crate::words::desk::tables;
-use crate::words::{codes, words};
+use crate::words::reasons::LocalisedReason;
+use crate::words::{codes, errors, remarks, words};
 
 /// The maximum number of unrecognised values from an authority's file that the order's page shows.
 /// The command line shows all of them.
@@ -125,15 +126,14 @@ fn of_part(language: Language, part: &Part) -> Vec<Fact> {
     let all = words(language);
     let w = &all.case;
     let at = |name, at: Option<Timestamp>| Some(fact(name, instant(language, at?)));
-    // The file parser describes identifiers and kinds of data in English only.
     let is_account = |one: &Identifier| matches!(one, Identifier::Account(_));
     let whom = if part.identifiers.iter().all(is_account) {
         w.accounts
     } else {
         w.whom
     };
-    let people = part.identifiers.iter().map(ToString::to_string);
-    let data = part.data.iter().map(ToString::to_string);
+    let people = part.identifiers.iter().map(|one| remarks::identifier(language, one));
+    let data = part.data.iter().map(|one| remarks::data(language, *one).to_owned());
     [
         Some(texts(whom, people)),
         Some(texts(all.desk.asked_data, data)),
@@ -146,27 +146,25 @@ fn of_part(language: Language, part: &Part) -> Vec<Fact> {
     .collect()
 }
 
-/// Returns remarks on parts of the file that the clerk should check. They come from the file
-/// parser, and are in English.
-pub(super) fn remarks(draft: &OrderDraft) -> Vec<String> {
+/// Returns remarks on parts of the file that the clerk should check.
+pub(super) fn remarks(language: Language, draft: &OrderDraft) -> Vec<LocalisedReason> {
     let Source::Received(received) = &*draft.source else {
-        return draft.fault.iter().cloned().collect();
+        let explain = |fault: &ReadError| {
+            let explained = LocalisedReason {
+                text: errors::of_file(language, fault).text,
+                language: language.as_str(),
+            };
+            [explained, remarks::in_english(&fault.to_string())]
+        };
+        return draft.fault.iter().flat_map(explain).collect();
     };
-    let further = received.parts.len().saturating_sub(1);
-    let parts = (further > 0).then(|| {
-        format!(
-            "the file has more parts ({further}), each of which is an order of its own: “bailiwick order convert --part 2” makes \
-             the next one"
-        )
-    });
-    let doubts = received
-        .doubts
-        .iter()
-        .map(|one| format!("{}: {}", one.field, one.reason));
+    let count = received.parts.len();
+    let parts = (count > 1).then(|| remarks::parts(language, count));
+    let doubts = received.doubts.iter().map(|one| remarks::doubt(language, one));
     let unread = received
         .unread
         .iter()
         .take(MAX_UNREAD_VALUES)
-        .map(|one| format!("not understood: {} = {}", one.field, one.value));
+        .map(|one| remarks::unread(language, one));
     parts.into_iter().chain(doubts).chain(unread).collect()
 }
