@@ -10,6 +10,9 @@ use crate::draw::{Bar, Share, escaped};
 /// The verification command printed on the earliest public reports. It works only for a user who
 /// has a profile.
 pub(crate) const COMMAND: &str = "<p><code>bailiwick report verify FOLDER</code></p>";
+/// The label that earlier reports have for `offence_not_covered`. It sorts among the other labels
+/// as the present one does, so their bars are in the same order.
+pub(crate) const OFFENCE: &str = "offence not serious enough";
 /// The style sheet of the report pages that the first versions of Bailiwick made. Such a page is
 /// recognised by it.
 pub(crate) const STYLE: &str = "\

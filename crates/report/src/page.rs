@@ -18,6 +18,8 @@ use crate::tables::Tables;
 /// The instructions for verifying the report.
 pub(crate) const COMMAND: &str = "<p><code>bailiwick report verify . --trust trust.toml</code> in the folder of this report. \
     The file trust.toml says whose signatures you believe: ask the committees for theirs.</p>";
+/// The label for `offence_not_covered`, which several rules give as their code.
+pub(crate) const OFFENCE: &str = "offence does not justify it";
 /// The number of countries that get their own bar in the report's chart of requests.
 const BARS: usize = 15;
 const MONTHS: [&str; 4] = [
@@ -357,6 +359,14 @@ fn reasons(html: &mut String, tables: &Tables, look: Look) {
     html.push_str(&look.bars("Refusals by reason", &shown));
 }
 
+/// Replaces the earlier wording on a published page with the present one, so that the page still
+/// verifies.
+pub(crate) fn reworded(published: &str) -> String {
+    published
+        .replacen(earlier::COMMAND, COMMAND, 1)
+        .replacen(earlier::OFFENCE, OFFENCE, 1)
+}
+
 /// Translates a refusal code into plain words.
 fn reason(code: &str) -> &str {
     match code {
@@ -365,7 +375,7 @@ fn reason(code: &str) -> &str {
         "incomplete" | "insufficient_information" => "incomplete or too vague",
         "manifest_errors" => "contradicts itself",
         "service_not_covered" => "not ours to give",
-        "offence_not_covered" => "offence not serious enough",
+        "offence_not_covered" => OFFENCE,
         "overbroad" => "asked for too much",
         "not_reachable_use_mla" => "must come through other courts",
         "conflict_of_law" => "another law forbids it",
@@ -452,4 +462,25 @@ fn check(html: &mut String, tables: &Tables) {
         );
     }
     html.push_str("</table>\n");
+}
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_envelope::approval::RefusalCode;
+
+    use super::*;
+
+    /// Bars of equal length are sorted by label, so both labels must have the same place.
+    #[test]
+    fn a_page_with_the_earlier_label_for_the_offence_still_verifies() {
+        let present = reason("offence_not_covered");
+        assert!(!present.contains("serious"), "{present}");
+        assert_eq!(
+            reworded("<th>offence not serious enough</th>"),
+            format!("<th>{present}</th>")
+        );
+        for other in RefusalCode::ALL.map(|code| reason(code.as_str())) {
+            assert!(other == present || (other < present) == (other < earlier::OFFENCE));
+        }
+    }
 }

@@ -14,8 +14,7 @@ use serde::Deserialize;
 use serde_json::{Map, Value};
 
 use crate::countries::name;
-use crate::earlier;
-use crate::page::{self, COMMAND, Look};
+use crate::page::{self, Look};
 use crate::table::{Cell, Table};
 use crate::tables::{KEYS, Part, Rules, Tables, WORDS};
 
@@ -123,7 +122,7 @@ pub fn check(files: &Files, parts: &[Part]) -> Result<Checked, Box<Difference>> 
     compare_table("short.csv", file("short.csv")?, &tables.short, 2)?;
     let made = tables.files();
     compare_lines("report.json", file("report.json")?, &made["report.json"])?;
-    let published = file("index.html")?.replacen(earlier::COMMAND, COMMAND, 1);
+    let published = page::reworded(file("index.html")?);
     let page = page::page(&tables, Look::of(&published));
     compare_lines("index.html", &published, &page)?;
     let checked =

@@ -39,7 +39,7 @@ pub(super) fn index(
     let logs = if rows.is_empty() {
         "<p>Nothing is published yet.</p>\n".to_owned()
     } else {
-        format!("<table>\n<tr><th>Log</th><th>Leaves</th></tr>\n{rows}</table>\n")
+        format!("<table>\n<tr><th>Log</th><th>Entries</th></tr>\n{rows}</table>\n")
     };
     let about = "<p>When an authority asks for data about users, each step of its request is recorded in a public log \
                  before it takes effect. There is one log for each jurisdiction. Anybody can copy a log, and prove it if \
@@ -84,15 +84,15 @@ pub(crate) fn log(
         None => "Ask one of those who have signed, or the service itself.".to_owned(),
     };
     let body = format!(
-        "<p>When an authority in {code} asks for data about users, each step of its request is \
-         recorded here before it takes effect: the request, each approval or refusal, each \
-         release. A record is sealed, so that it names nobody. It can be opened later, and then \
+        "<p>When an authority asks for user data that are kept in {code}, each step of its request \
+         is recorded here before it takes effect: the request, each approval or refusal, each \
+         release. Each entry is sealed, so that it names nobody. It can be opened later, and then \
          it shows what was recorded at the time.</p>\n\
-         <h2>How long the log is</h2>\n\
-         <p>The log <code>{origin}</code> has {leaves} leaves. Its fingerprint is \
+         <h2>Size of the log</h2>\n\
+         <p>The log <code>{origin}</code> has {leaves} entries. Its fingerprint is \
          <code>{root}</code>. Everybody must see the same fingerprint for the same number of \
-         leaves: compare yours with what others see.</p>\n\
-         <h2>Who has signed that</h2>\n\
+         entries: compare yours with what others see.</p>\n\
+         <h2>Who has signed this fingerprint</h2>\n\
          <table>\n\
          <tr><th>Name</th><th>When</th></tr>\n\
          {signers}</table>\n\
@@ -172,7 +172,8 @@ mod tests {
         };
         let html = log(code, &note(), &public, "\"><script>");
         for part in [
-            "has 1234 leaves",
+            "user data that are kept in FR",
+            "has 1234 entries",
             "<td>the log itself</td>",
             "<td>&lt;b&gt;w1</td><td>2027-01-15T08:00:00",
             "log mirror http://&quot;&gt;&lt;script&gt;/log/FR copy",
