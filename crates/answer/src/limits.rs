@@ -76,7 +76,10 @@ const RECORDS: Unit = [
 ];
 
 fn counted(count: u32, [one, many]: Unit, language: Language) -> String {
-    format!("{count} {}", language.of(if count == 1 { one } else { many }))
+    format!(
+        "{count} {}",
+        language.of(if count == 1 { one } else { many })
+    )
 }
 
 /// Writes a length of time exactly, in days, hours and minutes.

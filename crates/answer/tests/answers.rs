@@ -490,16 +490,41 @@ fn a_refusal_gives_the_reason_and_the_remedy_of_the_rule_that_failed() {
     };
     let mut seen = std::collections::BTreeSet::new();
     for (rule, code, said, unsaid) in [
-        (1, InvalidIssuingAuthority, "not currently registered", "Article 4"),
+        (
+            1,
+            InvalidIssuingAuthority,
+            "not currently registered",
+            "Article 4",
+        ),
         (2, Authenticity, "electronic signature", "validating"),
         (4, ServiceNotCovered, "type of order cannot", "Article 2"),
-        (5, InvalidIssuingAuthority, "order issued by", "order validated"),
-        (6, InvalidIssuingAuthority, "order validated by", "prosecutor"),
+        (
+            5,
+            InvalidIssuingAuthority,
+            "order issued by",
+            "order validated",
+        ),
+        (
+            6,
+            InvalidIssuingAuthority,
+            "order validated by",
+            "prosecutor",
+        ),
         (6, Authenticity, "validating authority", "comes from"),
         (7, Authenticity, "certificate", "comes from"),
         (10, OffenceNotCovered, "seriousness", "terms of service"),
-        (11, OffenceNotCovered, "where we are established", "Article 5"),
-        (12, OffenceNotCovered, "do not disclose data for", "Article 5"),
+        (
+            11,
+            OffenceNotCovered,
+            "where we are established",
+            "Article 5",
+        ),
+        (
+            12,
+            OffenceNotCovered,
+            "do not disclose data for",
+            "Article 5",
+        ),
         (13, OffenceNotCovered, "terms of service", "Article 5"),
         (13, NotSuspect, "a victim or a witness", "does not state"),
         (15, Overbroad, "a shorter period", "persons"),

@@ -206,7 +206,10 @@ impl Item {
 /// Calls each file without a name `word`. If there are several, they are numbered in the order in
 /// which the page shows them.
 fn name_the_unnamed(items: &mut [Item], word: &str) {
-    let unnamed: Vec<&mut Item> = items.iter_mut().filter(|item| item.name.is_empty()).collect();
+    let unnamed: Vec<&mut Item> = items
+        .iter_mut()
+        .filter(|item| item.name.is_empty())
+        .collect();
     let is_alone = unnamed.len() == 1;
     for (at, item) in unnamed.into_iter().enumerate() {
         item.name = if is_alone {
@@ -317,7 +320,10 @@ mod tests {
     #[test]
     fn files_are_numbered_only_if_several_have_no_name() {
         for (names, expected) in [
-            (["order.pdf", "", "scan.png"], ["order.pdf", "File", "scan.png"]),
+            (
+                ["order.pdf", "", "scan.png"],
+                ["order.pdf", "File", "scan.png"],
+            ),
             (["order.pdf", "", ""], ["order.pdf", "File 1", "File 2"]),
         ] {
             let mut items = names.map(|name| Item {

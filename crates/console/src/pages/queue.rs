@@ -89,7 +89,10 @@ pub(crate) async fn show(visit: Visit, Query(part): Query<Part>) -> Result<Respo
         } else {
             Shell::of(&visit, w.title)
         },
-        notes: of_places(&queue.missing, w.missing).into_iter().chain(incomplete).collect(),
+        notes: of_places(&queue.missing, w.missing)
+            .into_iter()
+            .chain(incomplete)
+            .collect(),
         next: queue.requests.iter().find(is_own).map(row),
         counts: (w.counts)(queue.open, queue.overdue),
         empty: if is_all { w.none } else { w.none_own },

@@ -348,12 +348,18 @@ fn awaited_duty(
             .filter(|_| whole.is_some_and(|whole| whole.entered_by != *reader.person));
         let duty = match (kind, seat) {
             (TaskKind::Correction, _)
-                if whole.into_iter().flat_map(open_rules).any(|rule| rule.finding().is_some()) =>
+                if whole
+                    .into_iter()
+                    .flat_map(open_rules)
+                    .any(|rule| rule.finding().is_some()) =>
             {
                 Duty::Findings
             }
             (TaskKind::Panel, Some(seat)) => {
-                let mut decided = whole.iter().flat_map(|whole| &whole.case).flat_map(|case| &case.panel);
+                let mut decided = whole
+                    .iter()
+                    .flat_map(|whole| &whole.case)
+                    .flat_map(|case| &case.panel);
                 if decided.any(|one| one.seat == seat) {
                     Duty::Decided
                 } else {

@@ -269,7 +269,11 @@ pub(crate) fn queue(count: u8) -> QueueReply {
         ip_minutes: 60,
         count: 14,
         received_at: moment("2026-11-23T09:00:00Z"),
-        due: moment(if at == 2 { "2020-12-03T09:00:00Z" } else { "2099-12-03T09:00:00Z" }),
+        due: moment(if at == 2 {
+            "2020-12-03T09:00:00Z"
+        } else {
+            "2099-12-03T09:00:00Z"
+        }),
         lapses: moment("2099-12-23T09:00:00Z"),
         overdue: at == 2,
         priority: Some(if at == 1 {

@@ -183,14 +183,26 @@ pub(crate) fn parts(language: Language, count: usize) -> LocalisedReason {
 /// Returns the name of a category of data.
 pub(crate) fn data(language: Language, data: Data) -> &'static str {
     language.of(match data {
-        Data::Subscriber => ["Subscriber data", "Données relatives aux abonnés", "Teilnehmerdaten"],
+        Data::Subscriber => [
+            "Subscriber data",
+            "Données relatives aux abonnés",
+            "Teilnehmerdaten",
+        ],
         Data::Identification => [
             "Data that identify a user",
             "Données d'identification d'un utilisateur",
             "Daten zur Identifizierung eines Nutzers",
         ],
-        Data::Traffic => ["Traffic data", "Données relatives au trafic", "Verkehrsdaten"],
-        Data::Content => ["Content data", "Données relatives au contenu", "Inhaltsdaten"],
+        Data::Traffic => [
+            "Traffic data",
+            "Données relatives au trafic",
+            "Verkehrsdaten",
+        ],
+        Data::Content => [
+            "Content data",
+            "Données relatives au contenu",
+            "Inhaltsdaten",
+        ],
         Data::Other => ["Other data", "Autres données", "Sonstige Daten"],
     })
 }
@@ -248,8 +260,16 @@ issuing = { kind = "prosecutor", date = 2026-12-21, before_validation = true }
                 "Dieser Teil nennt FR, die Nachricht aber DE: Fragen Sie nach, welcher Staat sie erlassen hat (task)",
                 "de",
             ),
-            ("the authority adds: {} x", "Die Behörde ergänzt: {} x (task)", "de"),
-            ("it is marked as a test, twice", "It is marked as a test, twice (task)", "en"),
+            (
+                "the authority adds: {} x",
+                "Die Behörde ergänzt: {} x (task)",
+                "de",
+            ),
+            (
+                "it is marked as a test, twice",
+                "It is marked as a test, twice (task)",
+                "en",
+            ),
         ] {
             let one = Doubt {
                 field: "task".to_owned(),

@@ -436,7 +436,11 @@ mod tests {
             ("R11", ["established", "établis", "Sitz"]),
             (
                 "R13",
-                ["terms of service", "conditions d'utilisation", "Nutzungsbedingungen"],
+                [
+                    "terms of service",
+                    "conditions d'utilisation",
+                    "Nutzungsbedingungen",
+                ],
             ),
             ("R16", ["records", "données", "Datensätze"]),
             ("R21", ["daily limit", "limite quotidienne", "Tagesgrenze"]),

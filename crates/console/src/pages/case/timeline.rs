@@ -168,10 +168,14 @@ mod tests {
 
     #[test]
     fn a_timeline_says_who_did_what_with_the_newest_first() {
-        let lines: Vec<String> = entries(Language::English, (Purpose::History, None), &history().events)
-            .into_iter()
-            .map(|one| format!("{}|{}|{}", one.who, one.what, one.note.unwrap_or_default()))
-            .collect();
+        let lines: Vec<String> = entries(
+            Language::English,
+            (Purpose::History, None),
+            &history().events,
+        )
+        .into_iter()
+        .map(|one| format!("{}|{}|{}", one.who, one.what, one.note.unwrap_or_default()))
+        .collect();
         assert_eq!(
             lines,
             [

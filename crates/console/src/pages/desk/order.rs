@@ -28,10 +28,10 @@ use crate::pages::case::facts::{Fact, Value, instant};
 use crate::pages::{Shell, of_places, page};
 use crate::trouble::Trouble;
 use crate::visit::{Fields, InAddress, Visit};
-use crate::words::reasons::LocalisedReason;
 use crate::words::arrival::arrival_words;
 use crate::words::desk::DeskWords;
 use crate::words::errors::{self, Explained};
+use crate::words::reasons::LocalisedReason;
 use crate::words::words;
 
 /// The HTTP status with which the desk rejects an invalid order.

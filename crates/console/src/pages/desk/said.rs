@@ -132,8 +132,14 @@ fn of_part(language: Language, part: &Part) -> Vec<Fact> {
     } else {
         w.whom
     };
-    let people = part.identifiers.iter().map(|one| remarks::identifier(language, one));
-    let data = part.data.iter().map(|one| remarks::data(language, *one).to_owned());
+    let people = part
+        .identifiers
+        .iter()
+        .map(|one| remarks::identifier(language, one));
+    let data = part
+        .data
+        .iter()
+        .map(|one| remarks::data(language, *one).to_owned());
     [
         Some(texts(whom, people)),
         Some(texts(all.desk.asked_data, data)),
@@ -160,7 +166,10 @@ pub(super) fn remarks(language: Language, draft: &OrderDraft) -> Vec<LocalisedRe
     };
     let count = received.parts.len();
     let parts = (count > 1).then(|| remarks::parts(language, count));
-    let doubts = received.doubts.iter().map(|one| remarks::doubt(language, one));
+    let doubts = received
+        .doubts
+        .iter()
+        .map(|one| remarks::doubt(language, one));
     let unread = received
         .unread
         .iter()

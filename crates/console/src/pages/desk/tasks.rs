@@ -119,7 +119,11 @@ pub(crate) async fn show(visit: Visit, Query(part): Query<Part>) -> Result<Respo
     } else {
         reminders(&visit).await
     };
-    rows.extend(reminders.into_iter().map(|one| reminder_row(&visit, one, clock::now())));
+    rows.extend(
+        reminders
+            .into_iter()
+            .map(|one| reminder_row(&visit, one, clock::now())),
+    );
     rows.sort_by_key(|row| (!row.is_emergency, row.instant));
 
     let overdue = rows.iter().filter(|row| row.is_overdue).count();

@@ -122,9 +122,9 @@ pub(crate) const SUBJECT: Text = [
     "Ihr Antrag auf Löschung",
 ];
 pub(crate) const LETTER_ERASED: Text = [
-    "We have acted on your request under Article 17 of the General Data Protection Regulation (GDPR). We have erased the phone numbers, IP addresses and other identifiers that we had logged for your account, except for any that we must keep.",
-    "Nous avons donné suite à votre demande fondée sur l'article 17 du règlement général sur la protection des données (RGPD). Nous avons effacé les numéros de téléphone, adresses IP et autres identifiants journalisés pour votre compte, à l'exception de ceux que nous serions tenus de conserver.",
-    "Wir haben Ihren Antrag nach Artikel 17 der Datenschutz-Grundverordnung (DSGVO) bearbeitet. Wir haben die Telefonnummern, IP-Adressen und sonstigen Kennungen gelöscht, die wir zu Ihrem Konto protokolliert hatten, soweit wir sie nicht aufbewahren müssen.",
+    "We have acted on your request under Article 17 of the General Data Protection Regulation (GDPR). We have erased the phone numbers and IP addresses that we had logged for your account, except for any that we must keep.",
+    "Nous avons donné suite à votre demande fondée sur l'article 17 du règlement général sur la protection des données (RGPD). Nous avons effacé les numéros de téléphone et les adresses IP journalisés pour votre compte, à l'exception de ceux que nous serions tenus de conserver.",
+    "Wir haben Ihren Antrag nach Artikel 17 der Datenschutz-Grundverordnung (DSGVO) bearbeitet. Wir haben die Telefonnummern und IP-Adressen gelöscht, die wir zu Ihrem Konto protokolliert hatten, soweit wir sie nicht aufbewahren müssen.",
 ];
 pub(crate) const LETTER_KEPT: Text = [
     "If the law requires us to keep a record, or it is needed for legal claims (Article 17(3) GDPR), it stays encrypted and is erased automatically as soon as that reason ends. We give this information to everyone who asks for erasure.",
