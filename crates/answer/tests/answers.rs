@@ -431,9 +431,13 @@ fn an_answer_restates_its_order_and_says_what_was_not_found() {
         assert!(text.contains(said), "{said}: {text}");
     }
     assert_eq!(text.matches("Zoë Example\nHead of Legal\n").count(), 2);
-    for language in [Language::French, Language::German] {
+    for language in Language::ALL {
         let other = make(language);
         assert_eq!(other.escaped, package.escaped, "our own texts need none");
+        if let Some(folder) = std::env::var_os("BAILIWICK_TESTS_LETTERS") {
+            let path = std::path::Path::new(&folder).join(format!("answer-{language}.pdf"));
+            std::fs::write(path, &other.files[2].bytes).unwrap();
+        }
     }
 }
 

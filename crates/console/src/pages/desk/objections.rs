@@ -12,7 +12,7 @@ use bailiwick_types::RequestState;
 
 use crate::trouble::Trouble;
 use crate::visit::Visit;
-use crate::words::{codes, words};
+use crate::words::{cases, codes, words};
 
 /// A reviewer's objection, formatted for display.
 pub(super) struct Objection {
@@ -87,7 +87,7 @@ fn objection(language: Language, opened: &OpenedObjection) -> Objection {
             Some(person) => format!("{person} ({seat})"),
             None => seat,
         },
-        what: (w.refused)(codes::refusal(language, &opened.code)),
+        what: cases::refused_by(language, codes::refusal(language, &opened.code)),
         reason: checklist::objection(text)
             .lines()
             .map(str::to_owned)

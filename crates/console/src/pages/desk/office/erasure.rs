@@ -234,3 +234,33 @@ fn letter(erasure: &Erasure, (sender, signatory): (&[String], &[String])) -> Edi
     .write(language);
     Editor::new(text, Some(language.to_string()))
 }
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_answer::pdf::print_letter;
+
+    use super::*;
+
+    /// With `BAILIWICK_TESTS_LETTERS` set to a folder, this test also saves the PDFs there.
+    #[test]
+    fn the_letter_names_only_the_kinds_of_records_that_were_erased() {
+        let sender = ["Example Messenger SAS", "1 rue Exemple, Paris"].map(str::to_owned);
+        let said = [
+            "the phone numbers and IP addresses that",
+            "les numéros de téléphone et les adresses IP journalisés",
+            "die Telefonnummern und IP-Adressen gelöscht",
+        ];
+        for language in Language::ALL {
+            let mut request = SignedErasure::default();
+            request.account = "zoë".to_owned();
+            let text = letter(&Erasure { request, language }, (&sender, &[])).text;
+            assert!(text.contains(language.of(said)), "{text}");
+            let printed = print_letter(&text);
+            assert!(printed.escaped.is_empty(), "{text}");
+            if let Some(folder) = std::env::var_os("BAILIWICK_TESTS_LETTERS") {
+                let path = std::path::Path::new(&folder).join(format!("erasure-{language}.pdf"));
+                std::fs::write(path, printed.bytes).expect("a writable folder");
+            }
+        }
+    }
+}
