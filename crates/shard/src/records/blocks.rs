@@ -24,7 +24,7 @@ use crate::machine::{Machine, Stop};
 use crate::outcome::{BlockStored, CONFLICT, ERASED, INDEX_BITS, Outcome};
 use crate::partitions::check_subjects;
 use crate::rejection::BlockRejection;
-use crate::retention::tombstones::Tombstones;
+use crate::retention::tombstones;
 use crate::state::rows::{ManifestRow, PeriodStatistics, SessionRow, demand, read, write};
 use crate::state::tables::{
     Position, STATISTICS, block_key, block_leaves as leaves_of_blocks, manifests, record_ids,
@@ -270,7 +270,7 @@ fn store_records(
         read(machine.reader(), STATISTICS, &period.to_be_bytes())?.unwrap_or_default();
     let records_before = statistics.records;
     let phones_before = statistics.phones;
-    let tombstones = Tombstones::read(machine.reader())?;
+    let erased = tombstones::cover(machine.reader(), &block.records)?;
     let mut duplicates = Vec::new();
     let lookups = known.look_up(machine.reader(), &block.records)?;
     let mut new = Vec::new();
@@ -280,7 +280,7 @@ fn store_records(
             put_records(machine, period, &mut new)?;
         }
         // Check this first, because reporting a held record as a duplicate would reveal the hold.
-        if tombstones.cover(machine.reader(), record)? {
+        if erased[usize::from(index)] {
             duplicates.push(index | ERASED);
             continue;
         }

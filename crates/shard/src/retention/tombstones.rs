@@ -15,7 +15,7 @@ use bailiwick_types::{Minute, SubjectPseudonym};
 
 use super::purge;
 use crate::machine::Machine;
-use crate::state::rows::{read, write};
+use crate::state::rows::{parse, read, write};
 use crate::state::tables::TOMBSTONES;
 
 fn key(subject: &SubjectPseudonym) -> [u8; 32] {
@@ -45,33 +45,35 @@ pub(super) fn place(
         return Ok(());
     }
     write(machine.store, TOMBSTONES, &key(subject), &last)?;
-    if Tombstones::read(machine.reader())?.latest < Some(last) {
+    if latest(machine.reader())? < Some(last) {
         write(machine.store, TOMBSTONES, &[], &last)?;
     }
     purge::schedule(machine, subject, delay)
 }
 
-/// Checks whether the records of one block are from before their subjects' erasure, and so must not
-/// be stored.
-pub(crate) struct Tombstones {
-    /// The latest minute up to which any subject's records were erased. Newer records need no
-    /// lookup.
-    latest: Option<Minute>,
+/// Returns the latest minute up to which any subject's records were erased.
+fn latest(store: &dyn ReadStore) -> Result<Option<Minute>, StoreError> {
+    read(store, TOMBSTONES, &[])
 }
 
-impl Tombstones {
-    pub(crate) fn read(store: &dyn ReadStore) -> Result<Self, StoreError> {
-        let latest = read(store, TOMBSTONES, &[])?;
-        Ok(Self { latest })
+/// Returns for each record of a block whether it is from before its subject's erasure, and so must
+/// not be stored. Records that are newer than every erasure need no lookup.
+pub(crate) fn cover(
+    store: &dyn ReadStore,
+    block: &[BorrowedRecord<'_>],
+) -> Result<Vec<bool>, StoreError> {
+    let latest = latest(store)?;
+    let asked: Vec<(usize, [u8; 32])> = (0..)
+        .zip(block)
+        .filter(|(_, record)| Some(record.minute) <= latest)
+        .map(|(at, record)| (at, key(&record.subject)))
+        .collect();
+    let keys: Vec<&[u8]> = asked.iter().map(|(_, key)| &key[..]).collect();
+    let mut covered = vec![false; block.len()];
+    for (&(at, _), row) in asked.iter().zip(store.get_many(TOMBSTONES, &keys)?) {
+        if let Some(row) = row {
+            covered[at] = block[at].minute <= parse::<Minute>(TOMBSTONES, &row)?;
+        }
     }
-
-    /// Returns whether a record is from before its subject's erasure.
-    pub(crate) fn cover(
-        &self,
-        store: &dyn ReadStore,
-        record: &BorrowedRecord<'_>,
-    ) -> Result<bool, StoreError> {
-        let minute = Some(record.minute);
-        Ok(minute <= self.latest && minute <= last_erased(store, &record.subject)?)
-    }
+    Ok(covered)
 }
