@@ -173,7 +173,7 @@ impl RecordKdf {
     ) -> Zeroizing<[[u8; 32]; N]> {
         let messages = values.map(|values| pad(values, 0, BLOCK));
         let extracted = Zeroizing::new(hmac_each([&self.0; N], messages));
-        let expand = Prf::new_each(&*extracted);
+        let expand = Prf::new_each(&extracted);
         let blocks = infos.map(|info| {
             let mut block = last_block(info.len() + 1);
             block[..info.len()].copy_from_slice(info);
