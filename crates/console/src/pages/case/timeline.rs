@@ -162,7 +162,8 @@ mod tests {
     #[test]
     fn a_replacement_names_its_sender() {
         let event = CaseEvent::new(clock::now(), "replaced", "operator-1".parse().ok());
-        let shown = entry(Language::English, Purpose::History, &event, 1).expect("a known event");
+        let shown =
+            entry(Language::English, (Purpose::History, None), &event, 1).expect("a known event");
         assert!(shown.who.is_empty() && shown.what.ends_with(" (operator-1)"));
     }
 
