@@ -111,9 +111,13 @@ impl PlainLetter<'_> {
             underlined(self.subject, '='),
             language.of(GREETING).to_owned(),
         ];
+        let mut body = self.body.to_vec();
+        if let Some(first) = body.first_mut().filter(|_| language == Language::German) {
+            *first = after_german_greeting(first);
+        }
         let parts: Vec<&str> = head
             .iter()
-            .chain(self.body)
+            .chain(&body)
             .map(String::as_str)
             .chain([language.of(CLOSING)])
             .filter(|part| !part.is_empty())
@@ -124,6 +128,17 @@ impl PlainLetter<'_> {
             BLANK.repeat(5),
             signed_by(self.signatory, language).join("\n")
         )
+    }
+}
+
+/// A German letter continues its salutation's sentence, so its first word is in lower case unless
+/// it is a noun or a polite pronoun.
+fn after_german_greeting(paragraph: &str) -> String {
+    match paragraph.split_once(' ') {
+        Some((word @ ("Wir" | "Bevor" | "Einen" | "Zu" | "In"), rest)) => {
+            format!("{} {rest}", word.to_lowercase())
+        }
+        _ => paragraph.to_owned(),
     }
 }
 

@@ -8,6 +8,13 @@ use crate::heading::Heading;
 use crate::language::Language;
 use crate::unsearched;
 
+/// The sentence that precedes the jurisdiction whose records an answer covers.
+pub(crate) const COVERED: [&str; 3] = [
+    "This answer covers the records that we keep in the following jurisdiction:",
+    "Cette réponse porte sur les données que nous conservons dans le ressort suivant :",
+    "Diese Antwort umfasst die Daten, die wir in folgendem Rechtsraum aufbewahren:",
+];
+
 /// The type and contents of a letter to an authority.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Letter {
@@ -138,11 +145,16 @@ impl Letter {
                 "Pour une partie de votre injonction, nous ne détenons aucune donnée du type demandé. Nous répondons séparément pour le reste.",
                 "Zu einem Teil Ihrer Anordnung sind bei uns keine Daten der verlangten Art gespeichert. Den übrigen Teil beantworten wir gesondert.",
             ])],
-            Self::NobodyFound => vec![say([
-                "We have carried out your order and searched our records. They link no account to the phone numbers or IP addresses that it names, for the period concerned.",
-                "Nous avons exécuté votre injonction et effectué une recherche dans nos données. Pour la période concernée, elles ne rattachent aucun compte aux numéros de téléphone ou aux adresses IP qu'elle désigne.",
-                "Wir haben Ihre Anordnung ausgeführt und unsere Daten durchsucht. Den darin genannten Telefonnummern oder IP-Adressen ist für den betreffenden Zeitraum kein Konto zugeordnet.",
-            ])],
+            Self::NobodyFound => {
+                let searched = say([
+                    "We have carried out your order and searched our records. They link no account to the phone numbers or IP addresses that it names, for the period concerned.",
+                    "Nous avons exécuté votre injonction et effectué une recherche dans nos données. Pour la période concernée, elles ne rattachent aucun compte aux numéros de téléphone ou aux adresses IP qu'elle désigne.",
+                    "Wir haben Ihre Anordnung ausgeführt und unsere Daten durchsucht. Den darin genannten Telefonnummern oder IP-Adressen ist für den betreffenden Zeitraum kein Konto zugeordnet.",
+                ]);
+                let covers = language.of(COVERED);
+                let place = grounds.custody.map(|code| format!("{covers} {code}."));
+                std::iter::once(searched).chain(place).collect()
+            }
             Self::NotSearched(gaps) => unsearched::paragraphs(gaps, language),
             Self::Answer {
                 records,

@@ -197,11 +197,7 @@ impl Readable<'_> {
             ]));
         }
         if let Some(custody) = self.cover.custody {
-            let covered = self.say([
-                "This answer covers the records that we keep in the following jurisdiction:",
-                "Cette réponse porte sur les données que nous conservons dans le ressort suivant :",
-                "Diese Antwort umfasst die Daten, die wir in folgendem Rechtsraum aufbewahren:",
-            ]);
+            let covered = self.say(crate::letter::COVERED);
             document.paragraph(&format!("{covered} {custody}."));
         }
         if !self.cover.left_out.is_empty() {

@@ -533,7 +533,7 @@ mod tests {
             };
             let letter = about(&LetterRequest::default());
             assert!(letter.contains("Teil Ihrer Anordnung"), "{letter}");
-            for claim in ["keine Daten herausgegeben", "Wir haben Ihre Anordnung"] {
+            for claim in ["keine Daten herausgegeben", "haben Ihre Anordnung"] {
                 assert!(!letter.contains(claim), "{letter}");
             }
             let mut form = LetterRequest {
@@ -821,13 +821,13 @@ mod tests {
         let said = [
             "We have carried out your order and searched our records. They link no account",
             "Nous avons exécuté votre injonction et effectué une recherche",
-            "Wir haben Ihre Anordnung ausgeführt und unsere Daten durchsucht",
+            "Herren,\n\nwir haben Ihre Anordnung ausgeführt und unsere Daten durchsucht",
         ];
         for language in Language::ALL {
             let text = at_desk(&search, Reply::nobody_found(&search, language), language);
             let subject = letter::Letter::NoData.subject(language);
             let is_answer = text.contains(language.of(said)) && text.contains(subject);
-            assert!(is_answer, "{text}");
+            assert!(is_answer && text.contains(": DE."), "{text}");
         }
         search.state = RequestState::InReview;
         assert_eq!(Reply::nobody_found(&search, Language::English), None);

@@ -145,7 +145,7 @@ texts! {
     ],
     no_reminders: [
         "This list is incomplete: holds or changes to the register could not be read. Reload the page in a minute.",
-        "Cette liste est incomplète : des conservations ou des modifications du registre n'ont pas pu être lues. Rechargez la page dans une minute.",
+        "Cette liste est incomplète : des conservations ou des modifications du registre n'ont pas pu être lues. Rechargez la page dans une minute.",
         "Diese Liste ist unvollständig: Sicherungen oder Änderungen des Registers konnten nicht gelesen werden. Laden Sie die Seite in einer Minute neu.",
     ],
     incomplete_look: [

@@ -11,12 +11,12 @@ use super::reasons::LocalisedReason;
 const DOUBTS: [[&str; 3]; 20] = [
     [
         "the order asks for content, which is not kept: tell the authority",
-        "l'injonction demande des données relatives au contenu, qui ne sont pas conservées : informez-en l'autorité",
+        "l'injonction demande des données relatives au contenu, qui ne sont pas conservées : informez-en l'autorité",
         "die Anordnung verlangt Inhaltsdaten, die nicht gespeichert werden: Teilen Sie das der Behörde mit",
     ],
     [
         "the order contradicts itself about whether the enforcing authority was notified: ask before anything is sent",
-        "l'injonction se contredit sur la notification de l'autorité chargée de l'exécution : renseignez-vous avant tout envoi",
+        "l'injonction se contredit sur la notification de l'autorité chargée de l'exécution : renseignez-vous avant tout envoi",
         "die Anordnung widerspricht sich darin, ob die Vollstreckungsbehörde unterrichtet wurde: Fragen Sie nach, bevor etwas versandt wird",
     ],
     [
@@ -41,12 +41,12 @@ const DOUBTS: [[&str; 3]; 20] = [
     ],
     [
         "this is an emergency, but the order does not say what is threatened: ask the authority at once",
-        "il s'agit d'une urgence, mais l'injonction n'indique pas ce qui est menacé : interrogez immédiatement l'autorité",
+        "il s'agit d'une urgence, mais l'injonction n'indique pas ce qui est menacé : interrogez immédiatement l'autorité",
         "es ist ein Notfall, aber die Anordnung nennt nicht, was bedroht ist: Fragen Sie sofort bei der Behörde nach",
     ],
     [
         "the answer must be encrypted, but the file has no X.509 certificate: ask the authority for one",
-        "la réponse doit être chiffrée, mais le fichier ne contient pas de certificat X.509 : demandez-en un à l'autorité",
+        "la réponse doit être chiffrée, mais le fichier ne contient pas de certificat X.509 : demandez-en un à l'autorité",
         "die Antwort muss verschlüsselt werden, aber die Datei enthält kein X.509-Zertifikat: Bitten Sie die Behörde darum",
     ],
     [
@@ -61,52 +61,52 @@ const DOUBTS: [[&str; 3]; 20] = [
     ],
     [
         "unknown object: {}",
-        "objet inconnu : {}",
+        "objet inconnu : {}",
         "unbekanntes Objekt: {}",
     ],
     [
         "it belongs to an object of another message: find that one first",
-        "cet élément se rattache à un autre message : retrouvez d'abord celui-ci",
+        "cet élément se rattache à un autre message : retrouvez d'abord celui-ci",
         "dieser Teil gehört zu einer anderen Nachricht: Suchen Sie zuerst diese",
     ],
     [
         "the message's authorisation has no identifier: ask whether this task belongs to it",
-        "l'autorisation du message n'a pas d'identifiant : demandez si cette tâche s'y rattache",
+        "l'autorisation du message n'a pas d'identifiant : demandez si cette tâche s'y rattache",
         "die Ermächtigung in der Nachricht hat keine Kennung: Fragen Sie nach, ob dieser Auftrag zu ihr gehört",
     ],
     [
         "it names {}, but the message names {}: ask which state issued it",
-        "cet élément désigne {}, mais le message désigne {} : demandez quel État l'a émis",
+        "cet élément désigne {}, mais le message désigne {} : demandez quel État l'a émis",
         "dieser Teil nennt {}, die Nachricht aber {}: Fragen Sie nach, welcher Staat sie erlassen hat",
     ],
     [
         "the authority adds: {}",
-        "l'autorité ajoute : {}",
+        "l'autorité ajoute : {}",
         "die Behörde ergänzt: {}",
     ],
     [
         "the authority sets a deadline: {}",
-        "l'autorité fixe un délai : {}",
+        "l'autorité fixe un délai : {}",
         "die Behörde setzt eine Frist: {}",
     ],
     [
         "if the checksum is a SHA-256, the checksum does not match: the contents were changed on the way",
-        "si la somme de contrôle est un SHA-256, elle ne correspond pas : le contenu a été modifié en chemin",
+        "si la somme de contrôle est un SHA-256, elle ne correspond pas : le contenu a été modifié en chemin",
         "falls die Prüfsumme ein SHA-256 ist, stimmt sie nicht: Der Inhalt wurde unterwegs verändert",
     ],
     [
         "it is {}, so the order may not be in force",
-        "le statut est « {} » : l'injonction n'est peut-être pas en vigueur",
+        "le statut est « {} » : l'injonction n'est peut-être pas en vigueur",
         "der Status ist „{}“, daher ist die Anordnung möglicherweise nicht in Kraft",
     ],
     [
         "there are several identifiers in one task: they may all mean the same person",
-        "une même tâche contient plusieurs identifiants : ils désignent peut-être tous la même personne",
+        "une même tâche contient plusieurs identifiants : ils désignent peut-être tous la même personne",
         "ein Auftrag enthält mehrere Kennungen: Möglicherweise bezeichnen alle dieselbe Person",
     ],
     [
         "an account of the type {} is meant: one of another type may have the same identifier, and be somebody else's",
-        "un compte du type {} est visé : un compte d'un autre type peut avoir le même identifiant et appartenir à une autre personne",
+        "un compte du type {} est visé : un compte d'un autre type peut avoir le même identifiant et appartenir à une autre personne",
         "gemeint ist ein Konto der Art {}: Ein Konto anderer Art kann dieselbe Kennung haben und einer anderen Person gehören",
     ],
 ];
@@ -164,7 +164,7 @@ pub(crate) fn in_english(text: &str) -> LocalisedReason {
 pub(crate) fn unread(language: Language, said: &Said) -> LocalisedReason {
     let texts = [
         "not understood: {} = {}",
-        "non compris : {} = {}",
+        "non compris : {} = {}",
         "nicht verstanden: {} = {}",
     ];
     remark(language, texts, &[said.field.as_str(), said.value.as_str()])
@@ -174,7 +174,7 @@ pub(crate) fn unread(language: Language, said: &Said) -> LocalisedReason {
 pub(crate) fn parts(language: Language, count: usize) -> LocalisedReason {
     let texts = [
         "the file has {} parts, and each is an order of its own. This page shows the first; “bailiwick order convert --part 2” makes the next",
-        "le fichier comporte {} parties, dont chacune est une injonction distincte. Cette page montre la première ; « bailiwick order convert --part 2 » produit la suivante",
+        "le fichier comporte {} parties, dont chacune est une injonction distincte. Cette page montre la première ; « bailiwick order convert --part 2 » produit la suivante",
         "die Datei hat {} Teile, und jeder ist eine eigene Anordnung. Diese Seite zeigt den ersten; „bailiwick order convert --part 2“ erzeugt den nächsten",
     ];
     remark(language, texts, &[count.to_string().as_str()])
