@@ -91,7 +91,11 @@ fn unpacked(list: Vec<u8>, limit: u64) -> Result<Vec<u8>, FileFault> {
         .map_err(|error| FileFault::of_read(&error, 1))?;
     if bytes.len() as u64 > limit {
         let cause = format!("the unpacked list is larger than {} MiB", limit >> 20);
-        return Err(FileFault::new(1, cause, "split it into several lists"));
+        return Err(FileFault::new(
+            1,
+            cause,
+            "use a shorter list that has all of the request's people, or `bailiwick request accounts`",
+        ));
     }
     Ok(bytes)
 }

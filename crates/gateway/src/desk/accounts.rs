@@ -3,23 +3,26 @@
 //!
 //! # Security
 //! The list is never stored, because together with the pseudonym key it would be an index of all
-//! accounts. The desk looks only for the people of a released request, and seals the result to that
-//! request's recipient. The caller learns only how many people are missing from the list.
+//! accounts. The desk looks only for the people of a request that both committees' reviewers have
+//! approved, and seals the result to its recipient. The caller learns how many people are missing
+//! from the list, which is enough to find their accounts by halving it.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use axum::http::StatusCode;
 use bailiwick_api::desk::{AccountList, NamedAccounts, OfRequest};
 use bailiwick_api::request::RequestView;
 use bailiwick_casework::correspondence::accounts::{People, Person, seal, subjects};
+use bailiwick_client::JurisdictionTrust;
 use bailiwick_client::intake::read_request;
+use bailiwick_envelope::approval::Decision;
 use bailiwick_envelope::request::{Purpose, Recipient};
 use bailiwick_import::account_list::look_in;
 use bailiwick_policy::Order;
 use bailiwick_service::clock;
 use bailiwick_service::http::{Call, Problem};
 use bailiwick_threshold::{PseudonymKey, named_pseudonym};
-use bailiwick_types::{Name, RequestId, Timestamp, account};
+use bailiwick_types::{Name, RequestId, Role, Timestamp, account};
 use base64::prelude::{BASE64_STANDARD, Engine};
 
 use super::Desk;
@@ -33,6 +36,12 @@ pub(super) async fn name(
     desk.home_shard(of.jurisdiction).await?;
     let view = read_request(&desk.cluster, of.jurisdiction, of.request).await?;
     check(&view, of.request, &desk.recipients, clock::now())?;
+    let trust = desk.trust.jurisdiction(of.jurisdiction);
+    if !trust.is_some_and(|trust| is_approved(&view, trust)) {
+        return Err(refusal(
+            "it lacks the approvals that the desk's trust file demands",
+        ));
+    }
     let ordered = desk
         .inbox
         .of_request(of.jurisdiction, of.request)
@@ -77,12 +86,33 @@ fn check(
     } else {
         return Ok(());
     };
-    Err(Problem::new(
-        StatusCode::CONFLICT,
-        "request",
-        "not_opened",
-        reason,
-    ))
+    Err(refusal(reason))
+}
+
+fn refusal(reason: &str) -> Problem {
+    Problem::new(StatusCode::CONFLICT, "request", "not_opened", reason)
+}
+
+/// Returns whether a quorum of each committee's reviewers has signed an approval of the request. A
+/// vault can invent a request about any pseudonym and call it released, but cannot sign for them.
+fn is_approved(view: &RequestView, trust: &JurisdictionTrust) -> bool {
+    let request = view.request.id();
+    Role::ALL.into_iter().all(|role| {
+        let slots: BTreeSet<_> = view
+            .decisions
+            .iter()
+            .filter(|one| {
+                let signed = &one.statement;
+                (signed.request, signed.role, signed.decision) == (request, role, Decision::Approve)
+                    && trust
+                        .reviewer_at(role, signed.slot, &one.reviewer)
+                        .is_some_and(|(_, counts)| counts)
+                    && one.verify_in(&trust.origin).is_ok()
+            })
+            .map(|one| one.statement.slot)
+            .collect();
+        slots.len() >= usize::from(trust.roster.committee(role).needed)
+    })
 }
 
 /// Looks in `list` for the request's people, except for those whose accounts are in `ordered`. The
@@ -123,8 +153,13 @@ mod tests {
     #![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
     use bailiwick_api::request::RequestState;
     use bailiwick_casework::correspondence::accounts::open;
+    use bailiwick_envelope::approval::{Approval, ApprovalStatement, RefusalCode};
+    use bailiwick_envelope::{IdentityKey, SigningKey};
+    use bailiwick_service::service::check_trust;
+    use bailiwick_testkit::parties::slot;
     use bailiwick_testkit::views::{recipient, view_about};
     use bailiwick_threshold::pseudonym;
+    use bailiwick_types::Digest;
 
     use super::*;
 
@@ -146,6 +181,72 @@ mod tests {
         assert_eq!(people.len(), 2);
         for id in ["zoe", number] {
             assert_eq!(people[&pseudonym(&key, id)].account.as_deref(), Some(id));
+        }
+    }
+
+    #[test]
+    fn a_vault_cannot_invent_a_request_to_have_its_accounts_named() {
+        let seats: Vec<(Role, u8)> = Role::ALL
+            .into_iter()
+            .flat_map(|role| [(role, 1), (role, 2)])
+            .collect();
+        let key = |seat: usize| SigningKey::from_bytes(&[seat as u8; 32]);
+        let mut text = include_str!("../../../../config/trust.toml").to_owned();
+        let sample = check_trust(&text, &[]).unwrap().jurisdictions.remove(0);
+        for (seat, (role, number)) in seats.iter().enumerate() {
+            let member = sample
+                .roster
+                .committee(*role)
+                .member(slot(*number))
+                .unwrap();
+            text = text.replace(
+                &member.reviewers[0].key.to_string(),
+                &IdentityKey::of(&key(seat)).to_string(),
+            );
+        }
+        let trust = check_trust(&text, &[]).unwrap().jurisdictions.remove(0);
+        let mut view = view_about(&[]);
+        let statements: Vec<ApprovalStatement> = seats
+            .iter()
+            .map(|(role, number)| ApprovalStatement {
+                request: view.request.id(),
+                selection: view.selection.id(),
+                role: *role,
+                slot: slot(*number),
+                rosters: Vec::new(),
+                decision: Decision::Approve,
+                checklist: Digest([0; 32]),
+                decided_at: Timestamp(0),
+            })
+            .collect();
+        let approval = |seat: usize| Approval::sign(statements[seat].clone(), &key(seat));
+        view.decisions = (0..4).map(approval).collect();
+        assert!(is_approved(&view, &trust));
+
+        let last = || statements[3].clone();
+        let refused = ApprovalStatement {
+            decision: Decision::Refuse(RefusalCode::PressOrExpression),
+            ..last()
+        };
+        let elsewhere = ApprovalStatement {
+            request: RequestId([9; 32]),
+            ..last()
+        };
+        for (fault, decision) in [
+            ("one slot twice", approval(2)),
+            ("a stranger", Approval::sign(last(), &key(9))),
+            ("a refusal", Approval::sign(refused.clone(), &key(3))),
+            ("another request", Approval::sign(elsewhere, &key(3))),
+            (
+                "a changed refusal",
+                Approval {
+                    statement: last(),
+                    ..Approval::sign(refused, &key(3))
+                },
+            ),
+        ] {
+            view.decisions[3] = decision;
+            assert!(!is_approved(&view, &trust), "{fault}");
         }
     }
 
