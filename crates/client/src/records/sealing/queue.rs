@@ -26,14 +26,6 @@ const LINGER: Duration = Duration::from_millis(10);
 /// How long after a block was answered its callers are expected to send again.
 const CALLERS_RETURN: Duration = Duration::from_millis(2);
 
-/// The limits for a busy and an idle lane, while their best values are being measured.
-static TRIED_LIMITS: std::sync::LazyLock<[usize; 2]> = std::sync::LazyLock::new(|| {
-    [("TRIED_ENOUGH", ENOUGH_RECORDS), ("TRIED_FEW", FEW_RECORDS)].map(|(name, usual)| {
-        let tried = std::env::var(name).ok();
-        tried.and_then(|text| text.parse().ok()).unwrap_or(usual)
-    })
-});
-
 /// The batches of records that wait for a lane to seal them. Each batch holds a semaphore permit
 /// for every record, so at most [`super::QUEUED_RECORDS`] records are queued.
 pub(super) struct Queue {
@@ -94,7 +86,7 @@ impl Queue {
                 continue;
             }
             let is_idle = self.in_flight.is_closed();
-            let enough = TRIED_LIMITS[usize::from(is_idle)];
+            let enough = if is_idle { FEW_RECORDS } else { ENOUGH_RECORDS };
             if self.records >= enough || (is_idle && self.awaited == 0) {
                 break;
             }
