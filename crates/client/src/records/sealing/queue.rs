@@ -2,7 +2,7 @@
 //!
 //! A block has a fixed cost: a signature, messages, and a sync on every replica. An idle edge sends
 //! records at once, but while a block is in flight, a second small block waits briefly for more
-//! records. A very small block also waits for the callers that have just got their answers, because
+//! records. A small block also waits for the callers that have just got their answers, because
 //! busy callers send again at once. They would otherwise stay in two groups that take turns, with
 //! twice as many blocks.
 
@@ -18,8 +18,6 @@ use crate::lock;
 
 /// A block with this many records does not wait for more.
 const ENOUGH_RECORDS: usize = 128;
-/// A block with this many records does not wait for the callers of the previous one.
-const FEW_RECORDS: usize = 32;
 /// How long a small block waits for the blocks in flight. Within one region they are stored sooner.
 /// Over a longer distance, or if a lane is stuck, the lanes work in parallel after this pause.
 const LINGER: Duration = Duration::from_millis(10);
@@ -86,8 +84,7 @@ impl Queue {
                 continue;
             }
             let is_idle = self.in_flight.is_closed();
-            let enough = if is_idle { FEW_RECORDS } else { ENOUGH_RECORDS };
-            if self.records >= enough || (is_idle && self.awaited == 0) {
+            if self.records >= ENOUGH_RECORDS || (is_idle && self.awaited == 0) {
                 break;
             }
             let returned_by = *lock(&self.answered_at) + CALLERS_RETURN;
@@ -208,7 +205,7 @@ mod tests {
 
     /// No timer fires between two `await`s of this test, so it does not depend on the machine's speed.
     #[tokio::test]
-    async fn a_very_small_block_waits_briefly_for_the_callers_that_were_answered() {
+    async fn a_small_block_waits_briefly_for_the_callers_that_were_answered() {
         let (sender, receiver) = mpsc::channel(16);
         let mut ends = (sender, Queue::new(receiver));
         let (_, first) = offer(&mut ends, &[1, 1]).expect("an idle edge does not wait");
@@ -219,8 +216,8 @@ mod tests {
         let (sizes, _) = offer(&mut ends, &[1]).expect("both callers have sent again");
         assert_eq!(sizes, [2, 1, 1]);
 
-        let (sizes, _) = offer(&mut ends, &[FEW_RECORDS, 1]).expect("enough for a block");
-        assert_eq!(sizes, [FEW_RECORDS, 1]);
+        let (sizes, _) = offer(&mut ends, &[ENOUGH_RECORDS, 1]).expect("enough for a block");
+        assert_eq!(sizes, [ENOUGH_RECORDS, 1]);
 
         // Only one of these two callers sends again, and its record does not wait for ever.
         assert!(offer(&mut ends, &[1]).is_none());
