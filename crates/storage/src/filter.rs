@@ -139,14 +139,12 @@ impl Filter {
 
     /// Returns the indexes of the keys that may be in the segment.
     pub(crate) fn candidates(&self, keys: &[KeyHash]) -> Vec<usize> {
-        // Each key's block is a miss of the processor's cache. This loop is short and does not
-        // branch on what it reads, so the processor waits for many blocks at the same time.
-        let passes: Vec<bool> = keys
-            .iter()
-            .map(|key| self.has_bits(*key, FIRST_WORDS))
-            .collect();
+        // Each key's block is a miss of the processor's cache. This loop only fetches the blocks,
+        // and is so short that the processor waits for many of them at the same time.
+        let words = keys.iter().map(|key| self.0[self.place(*key).0].0[0]);
+        std::hint::black_box(words.fold(0, |all, word| all ^ word));
         (0..keys.len())
-            .filter(|at| passes[*at] && self.may_have(keys[*at]))
+            .filter(|at| self.has_bits(keys[*at], FIRST_WORDS) && self.may_have(keys[*at]))
             .collect()
     }
 }
