@@ -2,7 +2,8 @@
 //! acknowledgement, in all processes together.
 //!
 //! One account's records fill whole blocks, as after an import. Another's have a block each, so that
-//! every approver checks a signature for each record.
+//! every approver checks a signature for each record. A third account has one record in each block
+//! among those of other people, as on a busy service, so that the vaults cannot read ahead.
 
 use std::time::Duration;
 
@@ -12,14 +13,16 @@ use bailiwick_benches::records::BATCH;
 use bailiwick_client::now;
 use bailiwick_tests::prepared_cluster;
 use bailiwick_tests::sealing::ActingEdge;
-use bailiwick_types::Minute;
+use bailiwick_types::{Minute, SubjectPseudonym};
 
 use crate::filling::{fill_in_blocks, login, scattered};
 use crate::orders::{Orders, prepare};
 use crate::{own_binary, step};
 
-/// The account with one record in each block has this many times fewer records.
+/// The accounts with one record in each block have this many times fewer records.
 const FEWER: u64 = 5;
+/// The size of the blocks in which an account has one record among those of other people.
+const SHARED_BLOCK: usize = 100;
 const PATIENCE: Duration = Duration::from_secs(10 * 60);
 /// The time in which the vaults write new records to their stores.
 const SETTLING: Duration = Duration::from_secs(7);
@@ -29,20 +32,31 @@ pub(crate) async fn measure(records: u64) -> anyhow::Result<()> {
     let start = prepared_cluster(&binary, &[], prepare);
     let cluster = step("start a cluster", PATIENCE, start).await?;
     let minute = Minute(now().minute().0 - 10);
+    // Each account has a number of records, a block size, and a distance between its records.
     let accounts = [
-        ("imported", 0, records, BATCH),
-        ("live", records, records / FEWER, 1),
+        ("imported", records, BATCH, 1),
+        ("alone", records / FEWER, 1, 1),
+        ("shared", records / FEWER, SHARED_BLOCK, SHARED_BLOCK as u64),
     ];
-    for (account, first, count, block) in accounts {
+    let mut first = 0;
+    for (account, count, block, distance) in accounts {
         let subject = cluster.subject(account)?;
         let edge = ActingEdge::of(&cluster, now()).await?;
-        let record =
-            move |number| login(number, scattered(first + number), subject, minute.start());
-        let what = format!("store {count} records in blocks of {block}");
-        step(&what, PATIENCE, fill_in_blocks(edge, count, block, record)).await?;
+        let record = move |number: u64| {
+            let owner = if number.is_multiple_of(distance) {
+                subject
+            } else {
+                SubjectPseudonym(scattered(!number))
+            };
+            login(number, scattered(first + number), owner, minute.start())
+        };
+        let stored = count * distance;
+        let what = format!("store {stored} records in blocks of {block}");
+        step(&what, PATIENCE, fill_in_blocks(edge, stored, block, record)).await?;
+        first += stored;
     }
     tokio::time::sleep(SETTLING).await;
-    for (account, _, count, block) in accounts {
+    for (account, count, block, _) in accounts {
         let orders = Orders {
             cluster: &cluster,
             account,
