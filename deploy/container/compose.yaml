@@ -30,6 +30,8 @@ x-service: &service
 x-vault: &vault
   <<: *service
   command: [vault, --config, /etc/bailiwick/vault.toml]
+  # Without this limit, glibc keeps 10 to 20 MB of freed memory for each thread of a busy vault.
+  environment: {MALLOC_ARENA_MAX: "2"}
   networks: [frames]
 
 x-workflow: &workflow

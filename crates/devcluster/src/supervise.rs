@@ -25,6 +25,9 @@ pub(super) const EXIT_WITH_PARENT: &str = "--exit-with-parent";
 
 /// The environment variable that sets the number of a process's Tokio worker threads.
 const WORKERS: &str = "TOKIO_WORKER_THREADS";
+/// The environment variable that limits the number of glibc's heaps, and its value for a vault. The
+/// files in `deploy/` set the same.
+const VAULT_ARENAS: (&str, &str) = ("MALLOC_ARENA_MAX", "2");
 /// The number of a cluster's processes that are typically busy at once: a leader, its two
 /// followers, and the caller.
 const BUSY_PROCESSES: usize = 4;
@@ -117,7 +120,10 @@ impl Fleet {
         );
         let log = self.log_of(name);
         let open = || OpenOptions::new().create(true).append(true).open(&log);
+        let is_vault = arguments.iter().any(|argument| argument == "vault");
+        let has_arena_limit = std::env::var_os(VAULT_ARENAS.0).is_some();
         let mut process = Command::new(&self.binary)
+            .envs((is_vault && !has_arena_limit).then_some(VAULT_ARENAS))
             .env(
                 WORKERS,
                 std::env::var(WORKERS).unwrap_or_else(|_| workers()),

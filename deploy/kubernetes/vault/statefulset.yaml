@@ -54,6 +54,9 @@ spec:
         - name: vault
           image: bailiwick
           args: [vault, --config, /etc/bailiwick/vault.toml]
+          # Without this limit, glibc keeps 10 to 20 MB of freed memory for each thread of a busy vault.
+          env:
+            - {name: MALLOC_ARENA_MAX, value: "2"}
           ports:
             - {name: frames, containerPort: 7411}
             - {name: health, containerPort: 7421}
