@@ -12,6 +12,9 @@ pub struct Cover {
     pub issued_at: Option<Timestamp>,
     /// The period that the order names. The answer may cover less.
     pub ordered: Option<Period>,
+    /// Whether the order names no period and asks for the current phone number. Each lookup then
+    /// concerns the instant at which its period starts.
+    pub is_current: bool,
     /// The jurisdiction whose records were searched.
     pub custody: Option<Jurisdiction>,
     /// The accounts, kinds and periods for which records were looked up.

@@ -6,8 +6,20 @@ use bailiwick_envelope::approval::RefusalCode as Code;
 /// A text in English, French and German.
 type Text = [&'static str; 3];
 
-/// The remedy for a refusal about which the authority can do nothing.
+/// The remedy for a refusal that no correction of the order would avoid.
 const NOTHING: Text = ["", "", ""];
+/// The remedy for an authority that the register does not confirm.
+const CONTACT_US: Text = [
+    "Please contact us, so that we can verify your authority's details.",
+    "Veuillez prendre contact avec nous, afin que nous puissions vérifier les coordonnées de votre autorité.",
+    "Bitte wenden Sie sich an uns, damit wir die Angaben zu Ihrer Behörde prüfen können.",
+];
+/// The reason for an offence that the policy excludes.
+const EXCLUDED: Text = [
+    "Under our disclosure policy, we do not disclose data for the offence that the order names, whatever sentence it carries.",
+    "En vertu de nos règles de communication des données, nous ne communiquons pas de données pour l'infraction visée par l'injonction, quelle que soit la peine encourue.",
+    "Nach unseren Richtlinien für Auskünfte geben wir wegen der in der Anordnung genannten Straftat keine Daten heraus, unabhängig von der angedrohten Strafe.",
+];
 
 /// The explanation of one failed rule.
 #[derive(Clone, Copy, Debug)]
@@ -46,11 +58,15 @@ impl FailedRule {
                     "Votre autorité n'est pas actuellement enregistrée auprès de nous pour ce type d'injonction.",
                     "Ihre Behörde ist bei uns derzeit nicht für Anordnungen dieser Art registriert.",
                 ],
+                CONTACT_US,
+            ),
+            (1, Code::Authenticity) => adds(
                 [
-                    "Please contact us, so that we can verify your authority's details.",
-                    "Veuillez prendre contact avec nous, afin que nous puissions vérifier les coordonnées de votre autorité.",
-                    "Bitte wenden Sie sich an uns, damit wir die Angaben zu Ihrer Behörde prüfen können.",
+                    "We accept orders only from a registered authority whose identity we can verify.",
+                    "Nous n'acceptons que les injonctions d'une autorité enregistrée dont nous pouvons vérifier l'identité.",
+                    "Wir nehmen Anordnungen nur von registrierten Behörden an, deren Identität wir prüfen können.",
                 ],
+                Some(CONTACT_US),
             ),
             (2, Code::Authenticity) => adds(
                 [
@@ -116,6 +132,14 @@ impl FailedRule {
                     "Bitte signieren Sie die Anordnung mit einem gültigen Zertifikat, und senden Sie sie erneut mit allen Dateien.",
                 ],
             ),
+            (7, Code::Expired) => adds(
+                [
+                    "We may carry out an order only within its period of validity.",
+                    "Nous ne pouvons exécuter une injonction que pendant sa période de validité.",
+                    "Wir dürfen eine Anordnung nur innerhalb ihrer Geltungsdauer ausführen.",
+                ],
+                None,
+            ),
             (10, Code::OffenceNotCovered) => adds(
                 [
                     "The offence does not reach the seriousness that the law requires for this category of data.",
@@ -140,15 +164,8 @@ impl FailedRule {
                 | Code::FundamentalRights
                 | Code::PressOrExpression
                 | Code::ConflictOfLaw,
-            ) => return None,
-            (12, _) => replaces(
-                [
-                    "We do not disclose data for the offence that the order names.",
-                    "Nous ne communiquons pas de données pour l'infraction visée par l'injonction.",
-                    "Wegen der in der Anordnung genannten Straftat geben wir keine Daten heraus.",
-                ],
-                NOTHING,
-            ),
+            ) => adds(EXCLUDED, None),
+            (12, _) => replaces(EXCLUDED, NOTHING),
             (13, Code::OffenceNotCovered) => replaces(
                 [
                     "We disclose data only if the conduct also breaches our terms of service. The order does not show such a breach.",

@@ -2,6 +2,7 @@
 //! the refusal rests. Like every text of this crate, this is a draft for a lawyer to check.
 
 use std::collections::BTreeSet;
+use std::ops::RangeInclusive;
 
 use bailiwick_envelope::approval::RefusalCode;
 use bailiwick_types::{Jurisdiction, Timestamp};
@@ -20,6 +21,16 @@ const EEA: [&str; 30] = [
 
 /// The number of the rule that sets a threshold for the offence.
 const THRESHOLD_RULE: u8 = 10;
+/// The numbers of the rules that judge the offence.
+const OFFENCE_RULES: RangeInclusive<u8> = 10..=12;
+/// The most characters of an offence's description that a refusal quotes.
+const QUOTED_CHARACTERS: usize = 300;
+/// What an authority can do if no correction of its order would help.
+const OBJECT: [&str; 3] = [
+    "If you disagree with this assessment, please send us your reasons in writing, quoting our reference.",
+    "Si vous contestez cette appréciation, veuillez nous en indiquer les raisons par écrit, en rappelant notre référence.",
+    "Wenn Sie diese Einschätzung nicht teilen, nennen Sie uns bitte schriftlich Ihre Gründe und geben Sie dabei unser Zeichen an.",
+];
 /// The remedy for an offence that is serious enough only for subscriber data.
 const SUBSCRIBER_DATA: [&str; 3] = [
     "An order limited to subscriber data may be possible.",
@@ -33,6 +44,9 @@ const UNFINISHED: [&str; 3] = [
     "Wir konnten nicht alle erforderlichen Angaben und Bestätigungen fristgerecht einholen.",
 ];
 
+const REGULATION: [&str; 3] = ["Regulation (EU)", "règlement (UE)", "Verordnung (EU)"];
+const ARTICLE: [&str; 3] = ["Article", "article", "Artikel"];
+
 /// An article of a regulation, and optionally its paragraph.
 type Article = (u8, Option<u8>);
 
@@ -43,6 +57,8 @@ pub struct Grounds {
     pub issued_at: Option<Timestamp>,
     /// The law that the order cites.
     pub cited: Option<String>,
+    /// The offence, in the order's words.
+    pub offence: Option<String>,
     /// The type of European order, if it is one.
     pub certificate: Option<Certificate>,
     /// The jurisdiction in which the records are kept.
@@ -118,11 +134,50 @@ impl Grounds {
             .then(|| say(reason(code).0))
             .into_iter()
             .chain(details)
+            .chain(self.quoted_offence(code, language))
             .collect();
         sentences.join(" ")
     }
 
-    /// Says what the authority can do about a refusal. The text is empty if it can do nothing.
+    /// Returns a sentence that quotes the offence, if the refusal is about it.
+    fn quoted_offence(&self, code: RefusalCode, language: Language) -> Option<String> {
+        let is_about_offence = if self.rules.is_empty() {
+            matches!(
+                code,
+                RefusalCode::OffenceNotCovered | RefusalCode::PoliticalOffence
+            )
+        } else {
+            self.rules.iter().any(|rule| OFFENCE_RULES.contains(rule))
+        };
+        // Line breaks are removed, because they could turn the order's text into headings or boxes.
+        let words: Vec<&str> = self.offence.as_deref()?.split_whitespace().collect();
+        let mut offence = words.join(" ").trim_end_matches('.').to_owned();
+        if let Some((end, _)) = offence.char_indices().nth(QUOTED_CHARACTERS) {
+            offence.replace_range(end.., "…");
+        }
+        let sentence = language.of([
+            "The order describes the offence as \"{}\".",
+            "L'injonction décrit l'infraction comme suit : « {} ».",
+            "Die Anordnung beschreibt die Tat als „{}“.",
+        ]);
+        (is_about_offence && !offence.is_empty()).then(|| sentence.replace("{}", &offence))
+    }
+
+    /// Invites the authority to object, if the refusal rests on an assessment and has no remedy.
+    /// Otherwise the text is empty.
+    pub(crate) fn recourse(&self, code: RefusalCode, language: Language) -> &'static str {
+        let is_fact = matches!(
+            code,
+            RefusalCode::DataNotHeld | RefusalCode::DeFactoImpossibility
+        );
+        if is_fact || !self.remedy(code, language).is_empty() {
+            ""
+        } else {
+            language.of(OBJECT)
+        }
+    }
+
+    /// Says how the authority can correct its order. The text is empty if no correction would help.
     pub(crate) fn remedy(&self, code: RefusalCode, language: Language) -> String {
         let general = reason(code).1;
         let mut remedies: Vec<&str> = self
@@ -177,7 +232,20 @@ impl Grounds {
             "Nous avons examiné votre injonction au regard des dispositions qu'elle invoque :",
             "Geprüft haben wir Ihre Anordnung anhand der darin genannten Vorschriften:",
         ]);
+        let cited = translated(cited, language);
         format!("{duty} {examined} {}.", cited.trim_end_matches('.'))
+    }
+}
+
+/// Translates the English citation of an EU regulation, which is how policies list it whatever the
+/// order's language. Other citations are returned unchanged.
+pub(crate) fn translated(citation: &str, language: Language) -> String {
+    match citation.strip_prefix(REGULATION[0]) {
+        Some(rest) => {
+            let rest = rest.replace(ARTICLE[0], language.of(ARTICLE));
+            format!("{}{rest}", language.of(REGULATION))
+        }
+        None => citation.to_owned(),
     }
 }
 
@@ -217,7 +285,7 @@ fn european(
         .chain(unmet.filter(|_| is_listed))
         .map(|article| cite(article, language))
         .collect();
-    let regulation = language.of(["Regulation (EU)", "règlement (UE)", "Verordnung (EU)"]);
+    let regulation = language.of(REGULATION);
     let with = language.of([
         " in conjunction with ",
         ", en liaison avec l'",
@@ -227,7 +295,7 @@ fn european(
 }
 
 fn cite((number, paragraph): Article, language: Language) -> String {
-    let article = language.of(["Article", "article", "Artikel"]);
+    let article = language.of(ARTICLE);
     let paragraph = paragraph.map_or_else(String::new, |paragraph| match language {
         Language::English => format!("({paragraph})"),
         Language::French => format!(", paragraphe {paragraph}"),

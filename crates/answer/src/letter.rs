@@ -107,6 +107,7 @@ impl Letter {
                 grounds.opening(is_part, language),
                 format!("{label} {}", grounds.reasons(code, language)),
                 grounds.remedy(code, language),
+                grounds.recourse(code, language).to_owned(),
                 grounds.legal_basis(code, language),
                 last.to_owned(),
             ]

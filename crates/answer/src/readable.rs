@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use bailiwick_types::{Category, Timestamp};
 
 use crate::cover::{Asked, Cover, Period};
-use crate::grounds::Grounds;
+use crate::grounds::{Grounds, translated};
 use crate::heading::{BLANK, CLOSING, GREETING, Heading};
 use crate::language::Language;
 use crate::letter::Letter;
@@ -84,6 +84,7 @@ impl Readable<'_> {
         document.paragraph(self.say(GREETING));
         let found = self.counts();
         self.results(document, &found);
+        self.identifiers(document);
         self.limits(document, &found);
         if !document.escaped().is_empty() {
             document.paragraph(self.say([
@@ -116,7 +117,10 @@ impl Readable<'_> {
             ),
             (
                 ["Legal basis:", "Base légale :", "Rechtsgrundlage:"],
-                cover.legal_basis.clone(),
+                cover
+                    .legal_basis
+                    .as_deref()
+                    .map(|cited| translated(cited, self.language)),
             ),
             (
                 [
@@ -160,19 +164,26 @@ impl Readable<'_> {
             "En exécution de votre injonction, nous avons recherché les données suivantes :",
             "auf Ihre Anordnung haben wir nach folgenden Daten gesucht:",
         ]));
-        let heads = [
-            ACCOUNT,
-            DATA,
+        let when = if self.cover.is_current {
+            ["As of (UTC)", "Situation au (UTC)", "Stand (UTC)"]
+        } else {
             [
                 "Period searched (UTC)",
                 "Période examinée (UTC)",
                 "Durchsuchter Zeitraum (UTC)",
-            ],
-            ["Records", "Résultats", "Datensätze"],
-        ];
+            ]
+        };
+        let write = |searched: Period| {
+            if self.cover.is_current {
+                short(searched.from)
+            } else {
+                period(searched)
+            }
+        };
+        let heads = [ACCOUNT, DATA, when, ["Records", "Résultats", "Datensätze"]];
         let none = self.say(["none", "aucun", "keine"]);
         let rows = periods.into_iter().map(|((account, kind), periods)| {
-            let periods: Vec<String> = periods.into_iter().map(period).collect();
+            let periods: Vec<String> = periods.into_iter().map(write).collect();
             let count = found.get(&(account, kind.as_str()));
             [
                 self.account(account),
@@ -183,6 +194,29 @@ impl Readable<'_> {
         });
         let heads = heads.map(|head| self.say(head));
         document.table([125.0, 110.0, 175.0, 65.0], heads, rows);
+    }
+
+    /// Adds a table of the order's phone numbers and IP addresses, each with the account that it
+    /// led to. An order that names accounts has no such table.
+    fn identifiers(&self, document: &mut Document) {
+        let found: BTreeSet<(&str, &str)> = self
+            .records
+            .iter()
+            .filter_map(|one| Some((one.found_by.as_deref()?, one.account.as_str())))
+            .collect();
+        if found.is_empty() {
+            return;
+        }
+        let named = [
+            "Phone number or IP address in your order",
+            "Numéro ou adresse IP indiqué dans votre injonction",
+            "Telefonnummer oder IP-Adresse in Ihrer Anordnung",
+        ];
+        let account = ["Account found", "Compte trouvé", "Gefundenes Konto"];
+        let rows = found
+            .into_iter()
+            .map(|(named, account)| [named.to_owned(), self.account(account)]);
+        document.table([300.0, 175.0], [self.say(named), self.say(account)], rows);
     }
 
     /// Adds paragraphs that explain empty results and the limits of the answer's coverage.
@@ -330,6 +364,9 @@ impl Readable<'_> {
     fn kind(&self, kind: Category) -> &'static str {
         self.say(match kind {
             Category::Ip => ["IP addresses", "Adresses IP", "IP-Adressen"],
+            Category::Phone if self.cover.is_current => {
+                ["Current number", "Numéro actuel", "Aktuelle Nummer"]
+            }
             Category::Phone => ["Phone numbers", "Numéros de téléphone", "Telefonnummern"],
         })
     }
@@ -343,10 +380,12 @@ fn instant(text: &str) -> String {
     text.trim_end_matches('Z').replacen('T', " ", 1)
 }
 
+/// Formats a time for people, without its seconds if they are zero.
+fn short(at: Timestamp) -> String {
+    let text = instant(&at.to_string());
+    text.strip_suffix(":00").unwrap_or(&text).to_owned()
+}
+
 fn period(period: Period) -> String {
-    let short = |at: Timestamp| {
-        let text = instant(&at.to_string());
-        text.strip_suffix(":00").unwrap_or(&text).to_owned()
-    };
     format!("{} – {}", short(period.from), short(period.to))
 }

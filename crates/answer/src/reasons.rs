@@ -4,7 +4,7 @@
 use bailiwick_envelope::approval::RefusalCode;
 
 /// Returns the reason for a refusal code and the remedy, each in English, French and German. The
-/// remedy is empty if the authority can do nothing. A reviewer may choose any code, so these texts
+/// remedy is empty if no correction would help. A reviewer may choose any code, so these texts
 /// assume no particular rule; [`crate::failed_rule`] has the texts for each rule.
 #[allow(clippy::too_many_lines, reason = "a table of texts")]
 pub(crate) fn reason(code: RefusalCode) -> ([&'static str; 3], [&'static str; 3]) {

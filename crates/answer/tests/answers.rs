@@ -140,7 +140,7 @@ fn form(code: RefusalCode) -> Impossibility {
         grounds: Grounds::default(),
         explanation: String::new(),
         questions: Vec::new(),
-        is_preserved: true,
+        is_preserved: Some(true),
     }
 }
 
@@ -384,6 +384,7 @@ fn an_answer_restates_its_order_and_says_what_was_not_found() {
         legal_basis: Some("§ 100j StPO".to_owned()),
         issued_at: Some(at("2026-12-19T09:00:00Z")),
         ordered: Some(period),
+        is_current: false,
         custody: "DE".parse().ok(),
         asked: ["Иван", "Петр", "محمد", "Łukasz", "王伟𓀀"]
             .map(asked)
@@ -500,6 +501,9 @@ fn a_refusal_gives_the_reason_and_the_remedy_of_the_rule_that_failed() {
             "not currently registered",
             "Article 4",
         ),
+        (1, Authenticity, "whose identity", "registered channel"),
+        (7, Expired, "period of validity", "disagree"),
+        (12, PoliticalOffence, "disclosure policy", "Article 5"),
         (2, Authenticity, "electronic signature", "validating"),
         (4, ServiceNotCovered, "type of order cannot", "Article 2"),
         (
@@ -547,6 +551,89 @@ fn a_refusal_gives_the_reason_and_the_remedy_of_the_rule_that_failed() {
             let text = letter(rule, code, language);
             assert_ne!(text, letter(0, code, language));
             assert!(seen.insert(text), "R{rule} {language}");
+        }
+    }
+}
+
+#[test]
+fn every_refusal_that_rests_on_an_assessment_says_what_the_authority_can_do() {
+    use RefusalCode::*;
+
+    for code in RefusalCode::ALL {
+        for rule in 0..=30 {
+            let grounds = Grounds {
+                rules: [rule].into(),
+                ..Grounds::default()
+            };
+            let text = Letter::Refusal(code).write_with(&heading(), &grounds, Language::English);
+            let is_fact = matches!(code, DataNotHeld | DeFactoImpossibility);
+            assert_eq!(text.to_lowercase().contains("please"), !is_fact, "{text}");
+        }
+    }
+}
+
+#[test]
+fn only_a_refusal_about_the_offence_quotes_it() {
+    use RefusalCode::*;
+
+    for (rule, code, is_quoted) in [
+        (Some(10), OffenceNotCovered, true),
+        (Some(11), OffenceNotCovered, true),
+        (Some(12), FundamentalRights, true),
+        (None, PoliticalOffence, true),
+        (Some(15), Overbroad, false),
+    ] {
+        let grounds = Grounds {
+            offence: Some("ü".repeat(301)),
+            cited: Some("Regulation (EU) 2016/679, Article 15".to_owned()),
+            rules: rule.into_iter().collect(),
+            ..Grounds::default()
+        };
+        let text = Letter::Refusal(code).write_with(&heading(), &grounds, Language::German);
+        let quoted = format!("„{}…“.", "ü".repeat(300));
+        assert_eq!(text.contains(&quoted), is_quoted, "{text}");
+        assert!(text.contains(": Verordnung (EU) 2016/679, Artikel 15."));
+    }
+}
+
+#[test]
+fn the_first_page_of_an_answer_names_the_number_and_the_time_that_were_asked_about() {
+    let at = |text| Timestamp::parse_rfc3339(text).unwrap();
+    let cover = Cover {
+        legal_basis: Some("Regulation (EU) 2023/1543".to_owned()),
+        is_current: true,
+        asked: vec![Asked {
+            account: "zoe".to_owned(),
+            kind: Category::Phone,
+            period: Period {
+                from: at("2026-12-21T20:43:00Z"),
+                to: at("2026-12-21T20:44:00Z"),
+            },
+        }],
+        ..Cover::default()
+    };
+    let found = AnswerRecord {
+        found_by: Some("+33199001214".to_owned()),
+        ..record("zoe", "+33199001214", None)
+    };
+    for language in Language::ALL {
+        let salt = Digest([1; 32]);
+        let records = vec![found.clone()];
+        let made = package(&heading(), &cover, language, "25388b61", &salt, records).unwrap();
+        let text = text_of(&made.files[2].bytes).unwrap();
+        let (letter, _) = text.split_once("Zoë Example").unwrap();
+        let kind = language.of(["Current number", "Numéro actuel", "Aktuelle Nummer"]);
+        let law = language.of(["Regulation (EU)", "règlement (UE)", "Verordnung (EU)"]);
+        for said in [
+            "\n+33199001214\nzoe\n",
+            &format!("\nzoe\n{kind}\n2026-12-21 20:43\n1\n"),
+            &format!("\n{law} 2023/1543\n"),
+        ] {
+            assert!(letter.contains(said), "{said}: {letter}");
+        }
+        if let Some(folder) = std::env::var_os("BAILIWICK_TESTS_LETTERS") {
+            let path = std::path::Path::new(&folder).join(format!("current-{language}.pdf"));
+            std::fs::write(path, &made.files[2].bytes).unwrap();
         }
     }
 }

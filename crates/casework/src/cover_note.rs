@@ -141,6 +141,17 @@ impl CoverNote {
         note
     }
 
+    /// Returns whether the order asks for the current phone number. The note then has the order's
+    /// date but no period, and the request covers only the minute in which it was entered.
+    pub(crate) fn is_for_current_number(&self, request: &DisclosureRequest) -> bool {
+        self.issued_at.is_some()
+            && self.period.is_none()
+            && request
+                .scope
+                .iter()
+                .all(|line| line.to.0.saturating_sub(line.from.0) == 1)
+    }
+
     /// Stores this cover note's hash in the request's salt, so that the request's id changes and
     /// now covers the note.
     pub fn bind(mut self, request: &mut DisclosureRequest) -> BoundNote {
@@ -310,6 +321,26 @@ mod tests {
         );
         assert!(open(&forged).is_err());
         assert!(!must_encrypt(&request));
+    }
+
+    #[test]
+    fn only_an_order_without_a_period_is_for_the_current_number() {
+        let mut request = view_about(&[bailiwick_types::SubjectPseudonym([1; 16])]).request;
+        let at = Timestamp(0);
+        for (issued_at, period, minutes, is_current) in [
+            (Some(at), None, 1, true),
+            (Some(at), None, 2, false),
+            (Some(at), Some((at, at)), 1, false),
+            (None, None, 1, false),
+        ] {
+            request.scope[0].to.0 = request.scope[0].from.0 + minutes;
+            let note = CoverNote {
+                issued_at,
+                period,
+                ..CoverNote::default()
+            };
+            assert_eq!(note.is_for_current_number(&request), is_current);
+        }
     }
 
     #[test]

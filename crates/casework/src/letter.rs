@@ -109,6 +109,7 @@ impl Draft<'_> {
         Grounds {
             issued_at: self.order.issued_at,
             cited: self.view.map(|view| view.request.legal_basis.clone()),
+            offence: self.order.offence.clone(),
             certificate: entered
                 .or(self.order.instrument.as_ref())
                 .and_then(Certificate::of),
@@ -155,7 +156,19 @@ impl Draft<'_> {
         }
     }
 
-    /// Writes the reply as the form of Annex III. The data of an open request always count as preserved.
+    /// Returns whether the data are being preserved, as far as the request shows. An open request
+    /// protects its records, and data that the provider does not have cannot be preserved. In other
+    /// cases a hold may protect them, which the request does not show.
+    fn is_preserved(&self) -> Option<bool> {
+        match self.view.map(|view| view.state) {
+            Some(state) if state.is_open() => Some(true),
+            // A refused request may have records, whichever code its reviewers chose.
+            Some(RequestState::Refused) => None,
+            _ => (self.reply.code == RefusalCode::DataNotHeld).then_some(false),
+        }
+    }
+
+    /// Writes the reply as the form of Annex III. `is_preserved` says that a hold is known to protect the data.
     pub fn form(
         mut self,
         certificate: Certificate,
@@ -183,8 +196,8 @@ impl Draft<'_> {
             code: self.reply.code,
             grounds: self.grounds(),
             explanation: explanation.join(" "),
+            is_preserved: is_preserved.then_some(true).or(self.is_preserved()),
             questions: self.reply.questions,
-            is_preserved: is_preserved || self.view.is_some_and(|view| view.state.is_open()),
         };
         let text = form.write(&self.heading, self.language);
         let subject = text.lines().next().unwrap_or_default().to_owned();
@@ -706,6 +719,61 @@ mod tests {
             search.selection.count = count;
             let text = write(&profile(), &options, &order(), Some(&search)).unwrap();
             assert_eq!(text.contains("- IP addresses seen"), count == 0, "{text}");
+        }
+    }
+
+    #[test]
+    fn section_g_is_ticked_only_if_the_answer_is_known() {
+        use RefusalCode::{DataNotHeld, PoliticalOffence};
+        use RequestState::{Lapsed, NoData, Refused};
+
+        for (state, refusal, preserved, ticked) in [
+            (Refused, Some(PoliticalOffence), false, [false, false]),
+            (Refused, Some(PoliticalOffence), true, [true, false]),
+            (Refused, Some(DataNotHeld), false, [false, false]),
+            (Lapsed, None, false, [false, false]),
+            (NoData, None, false, [false, true]),
+        ] {
+            let mut view = view(state);
+            view.refusal = refusal;
+            let options = LetterRequest {
+                annex_iii: true,
+                preserved,
+                ..LetterRequest::default()
+            };
+            let text = write(&profile(), &options, &order(), Some(&view)).unwrap();
+            let boxes = ["[x] werden gesichert", "[x] werden nicht gesichert"];
+            assert_eq!(boxes.map(|one| text.contains(one)), ticked, "{text}");
+            assert_eq!(text.contains("ankreuzen"), ticked == [false; 2], "{text}");
+        }
+    }
+
+    #[test]
+    fn a_refusal_for_an_excluded_offence_names_offence_rule_and_recourse() {
+        let code = RefusalCode::PoliticalOffence;
+        let refuses = AssessedDisposition::Refuse { rule: 12, code };
+        let mut view = assessed(RequestState::Refused, &[refuses]);
+        view.refusal = Some(code);
+        let order = OrderSaid {
+            offence: Some("Verunglimpfung\ndes Staates.".to_owned()),
+            ..order()
+        };
+        for language in Language::ALL {
+            for annex_iii in [false, true] {
+                let options = LetterRequest {
+                    language: Some(language),
+                    annex_iii,
+                    ..LetterRequest::default()
+                };
+                let text = write(&profile(), &options, &order, Some(&view)).unwrap();
+                for said in [
+                    "Verunglimpfung des Staates",
+                    language.of(["our disclosure policy", "nos règles", "unseren Richtlinien"]),
+                    language.of(["in writing", "par écrit", "schriftlich"]),
+                ] {
+                    assert_eq!(text.matches(said).count(), 1, "{said}: {text}");
+                }
+            }
         }
     }
 

@@ -59,8 +59,9 @@ pub struct Impossibility {
     pub explanation: String,
     /// Questions for the issuing authority.
     pub questions: Vec<String>,
-    /// Whether the data are being preserved in the meantime.
-    pub is_preserved: bool,
+    /// Whether the data are being preserved in the meantime. If that is not known, the signatory
+    /// ticks the box.
+    pub is_preserved: Option<bool>,
 }
 
 /// The indentation of the answers that stand below their question.
@@ -78,7 +79,7 @@ impl Impossibility {
         let sections = [
             lines.either(
                 wording::CERTIFICATES,
-                self.certificate == Certificate::Production,
+                Some(self.certificate == Certificate::Production),
             ),
             self.authorities(heading, lines),
             lines.fields(wording::ADDRESSEE, addressee),
@@ -135,14 +136,16 @@ impl Impossibility {
             ..self.grounds.clone()
         };
         let explanation = format!(
-            "{} {}\n{}",
+            "{} {}\n{}\n{}",
             grounds.reasons(self.code, language),
             self.explanation,
+            grounds.recourse(self.code, language),
             grounds.legal_basis(self.code, language)
         );
         section.extend(
             explanation
                 .lines()
+                .filter(|line| !line.is_empty())
                 .map(|line| format!("{INDENT}{}", line.trim())),
         );
         section
@@ -258,12 +261,20 @@ impl Lines {
         format!("[{}] {}", if is_so { 'x' } else { ' ' }, self.0.of(text))
     }
 
-    /// Formats an introduction with two boxes, of which exactly one is ticked.
-    fn either(self, [introduction, first, second]: [Text; 3], is_first: bool) -> Vec<String> {
+    /// Formats an introduction with two boxes. One is ticked if the answer is known.
+    fn either(
+        self,
+        [introduction, first, second]: [Text; 3],
+        is_first: Option<bool>,
+    ) -> Vec<String> {
+        let introduction = match is_first {
+            Some(_) => self.say(introduction),
+            None => format!("{} {}", self.say(introduction), self.say(wording::TICK_ONE)),
+        };
         vec![
-            self.say(introduction),
-            self.choice(is_first, first),
-            self.choice(!is_first, second),
+            introduction,
+            self.choice(is_first == Some(true), first),
+            self.choice(is_first == Some(false), second),
         ]
     }
 }

@@ -333,6 +333,13 @@ pub(super) const PRESERVATION: [Text; 3] = [
     ],
 ];
 
+/// The prompt above boxes that the signatory must choose between.
+pub(super) const TICK_ONE: Text = [
+    "(tick one box)",
+    "(cocher une case)",
+    "(bitte ein Kästchen ankreuzen)",
+];
+
 /// The fields of Section H, except the signature.
 pub(super) const CONTACT: [Text; 9] = [
     [

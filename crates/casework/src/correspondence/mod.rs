@@ -35,6 +35,8 @@ pub struct OrderSaid {
     pub instrument: Option<Name>,
     /// When the order was issued.
     pub issued_at: Option<Timestamp>,
+    /// The offence, in the order's words.
+    pub offence: Option<String>,
     /// The authority that validated the order.
     pub validated_by: Option<String>,
     /// The validating authority's file number.
@@ -96,6 +98,7 @@ impl OrderSaid {
         };
         Self {
             issued_at: entered.issued_at.or(said.issued_at),
+            offence: said.offence.clone().or(entered.offence),
             validated_by: said.validated_by.clone().or(entered.validated_by),
             ..said
         }
@@ -119,6 +122,7 @@ impl OrderSaid {
                 .or(order.forum.map(Language::of_state)),
             instrument: order.instrument.clone(),
             issued_at: order.issued_at,
+            offence: order.offence.clone(),
             validated_by: name(order.validating.as_ref()),
             validating_reference: reference(order.validating.as_ref()),
             enforcing_authority: name(order.enforcing.as_ref()),
@@ -147,6 +151,7 @@ impl OrderSaid {
                 .as_str()
                 .and_then(|name| name.parse().ok()),
             issued_at: issued_at.and_then(|at| Timestamp::parse_rfc3339(at).ok()),
+            offence: text(&order["offence"]["label"]),
             validated_by: text(&order["validator"]["authority"]),
             validating_reference: None,
             enforcing_authority: None,
@@ -322,6 +327,8 @@ issuing = { kind = "court", date = 2026-12-21, address = "Rue Exemple 1, Liège"
         let said = OrderSaid::of_kept(order, [b"%PDF-".to_vec(), CERTIFICATE.into()]);
         assert_eq!(said.address.as_deref(), Some("Rue Exemple 1, Liège"));
         assert_eq!(said.issued_at, issued_at);
+        let offence = Some("sold goods that never existed");
+        assert_eq!(said.offence.as_deref(), offence);
     }
 
     /// A court whose order describes the offence incorrectly must still get a letter that says so.

@@ -134,6 +134,7 @@ impl Answer {
             .transpose()?
             .unwrap_or_default();
         order.check_is_of(view)?;
+        let is_current = note.is_for_current_number(&view.request);
         order.authority = note.authority.or(order.authority);
         order.address = note.address.or(order.address);
         order.language = note
@@ -190,6 +191,7 @@ impl Answer {
                 issued_at: order.issued_at,
                 custody: Some(view.request.jurisdiction),
                 ordered: note.period.map(|(from, to)| Period { from, to }),
+                is_current,
                 asked: Vec::new(),
                 left_out: note.left_out,
                 delivery: options
