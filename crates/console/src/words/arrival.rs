@@ -130,6 +130,11 @@ texts! {
         "Une personne qui ne figure pas au registre",
         "Eine Person, die nicht im Register steht",
     ],
+    legal_basis_hint: [
+        "Type it as the order cites it. If the policy spells the same law differently, its spelling is added in brackets.",
+        "Saisissez-la telle que l'injonction la cite. Si les règles désignent le même texte autrement, leur libellé est ajouté entre crochets.",
+        "Geben Sie sie so ein, wie die Anordnung sie nennt. Schreibt das Regelwerk dasselbe Gesetz anders, wird seine Schreibweise in Klammern ergänzt.",
+    ],
     other_offence: [
         "Another offence",
         "Une autre infraction",

@@ -28,8 +28,8 @@ fn desk(accepts: &'static str) -> Arc<Desk> {
     Arc::new(desk)
 }
 
-/// Fills in an order for a current phone number, plus the fields in `more`, and returns the order's
-/// page.
+/// Fills in an order for a current phone number, and returns the order's page. The fields in
+/// `more` are added, or replace the usual ones.
 async fn type_in(world: &World, order: &str, more: &[(&str, &str)], cookie: &str) -> Page {
     let issued = clock::now().to_string();
     let fields = [
@@ -47,7 +47,12 @@ async fn type_in(world: &World, order: &str, more: &[(&str, &str)], cookie: &str
         ("subject_role", "suspect"),
         ("terms_violation", "true"),
     ];
-    let page = world.post(order, &[&fields, more].concat(), cookie).await;
+    let fields: Vec<_> = fields
+        .into_iter()
+        .filter(|(key, _)| more.iter().all(|(other, _)| other != key))
+        .chain(more.iter().copied())
+        .collect();
+    let page = world.post(order, &fields, cookie).await;
     assert_eq!(page.location(), order);
     world.get(order, cookie).await
 }
@@ -367,5 +372,23 @@ async fn a_sealed_original_is_entered_without_a_call() {
         let entered = desk.entered.lock().expect("unpoisoned").pop();
         let (_, ask) = entered.expect("entered");
         assert_eq!(ask.attachments[..2], [sha256(FORM), sha256(SEAL)]);
+    }
+}
+
+#[tokio::test]
+async fn a_court_may_cite_the_regulation_in_its_own_language() {
+    let world = World::at(&desk("accepts_call_backs = true"));
+    let mila = world.cookie();
+    let (order, _) = dropped(&world, &[SCAN], &mila).await;
+    for (cited, is_listed) in [
+        ("Verordnung (EU) 2023/1543", true),
+        ("règlement (UE) 2023/1543", true),
+        ("Verordnung (EU) 2016/679", false),
+    ] {
+        let page = type_in(&world, &order, &[("legal_basis", cited)], &mila).await;
+        let both = format!("{cited} [Regulation (EU) 2023/1543]");
+        assert_eq!(page.text.contains(&both), is_listed, "{}", page.text);
+        let is_refused = page.text.contains("The legal basis cited does not provide");
+        assert_eq!(is_refused, !is_listed, "{}", page.text);
     }
 }

@@ -308,6 +308,7 @@ impl OrderForm<'_> {
         };
         let hint = match key {
             "authority" => w.authority_hint,
+            "legal_basis" => w.legal_basis_hint,
             "offence.code" => w.offence_hint,
             "scope.from" | "scope.to" => w.period_hint,
             "validator.authority" | "valid_until" | GAG => w.optional,

@@ -10,6 +10,7 @@ use bailiwick_policy::{Law, Policy};
 use bailiwick_types::limits::REQUEST_LIFETIME;
 use bailiwick_types::{Jurisdiction, Name, Timestamp};
 
+use super::citation::with_listed_spelling;
 use super::draft::OrderDraft;
 use crate::trouble::Trouble;
 use crate::visit::Visit;
@@ -120,7 +121,14 @@ impl Lists {
                 usual = usual.without_period();
             }
         }
-        usual.with(&order).with(&known)
+        let order = usual.with(&order);
+        if let Some(instrument) = self.instrument(order.value("instrument"))
+            && let Some(cited) = order.value("legal_basis")
+            && let Some(both) = with_listed_spelling(cited, &instrument.legal_bases)
+        {
+            imply(&mut known, "legal_basis", both);
+        }
+        order.with(&known)
     }
 }
 

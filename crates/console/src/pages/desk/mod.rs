@@ -12,6 +12,7 @@
 //! intake desk stores them in its inbox.
 
 mod arrival;
+mod citation;
 mod draft;
 mod drop;
 mod entry;
