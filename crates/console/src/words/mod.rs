@@ -32,6 +32,7 @@ pub(crate) mod errors;
 mod french;
 mod german;
 pub(crate) mod limits;
+pub(crate) mod offences;
 pub(crate) mod office;
 pub(crate) mod reasons;
 pub(crate) mod remarks;

@@ -15,7 +15,7 @@ use bailiwick_types::{Name, Timestamp};
 use crate::moments;
 use crate::visit::Visit;
 use crate::words::arrival::arrival_words;
-use crate::words::{CaseWords, codes, words};
+use crate::words::{CaseWords, codes, offences, words};
 
 /// The value of `officer` for an order whose signatory is not in the register.
 pub(in crate::pages) const NOT_LISTED: &str = "not-listed";
@@ -169,6 +169,7 @@ fn what_for(
     if let Some(order) = order {
         if let Some(offence) = &order.offence {
             let code = offence.code.as_str();
+let code = offences::translated(language, code).unwrap_or(code);
             let years = offence.maximum_years;
             facts.push(fact(w.offence, (w.offence_of)(&offence.label, code, years)));
         }

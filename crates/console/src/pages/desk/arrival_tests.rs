@@ -392,3 +392,18 @@ async fn a_court_may_cite_the_regulation_in_its_own_language() {
         assert_eq!(is_refused, !is_listed, "{}", page.text);
     }
 }
+
+#[tokio::test]
+async fn offences_are_named_in_the_language_of_the_page() {
+    let world = World::at(&desk("accepts_call_backs = true"));
+    let german = format!("{}; language=de", world.cookie());
+    let (order, _) = dropped(&world, &[SCAN], &german).await;
+    let page = type_in(&world, &order, &[("offence.code", "insult")], &german).await;
+    assert_says(
+        &page,
+        &[
+            r#"<option value="insulting-the-state">Verunglimpfung des Staates<"#,
+            "(Beleidigung, bis zu 5 Jahre",
+        ],
+    );
+}

@@ -17,7 +17,7 @@ use crate::pages::case::facts::NOT_LISTED;
 use crate::words::arrival::arrival_words;
 use crate::words::cases::case_words;
 use crate::words::desk::tables;
-use crate::words::{codes, errors};
+use crate::words::{codes, errors, offences};
 
 /// The data for one form field, as `templates/desk/field.html` renders it.
 pub(super) struct Field {
@@ -292,7 +292,11 @@ impl OrderForm<'_> {
                     .chain(law.safeguards.refused_offences.keys())
                     .collect();
                 let other = (OTHER_OFFENCE.to_owned(), w.other_offence.to_owned());
-                special.into_iter().map(in_words).chain([other]).collect()
+                let offence = |code: &Name| match offences::translated(self.language, code.as_str()) {
+                    Some(name) => (code.to_string(), capitalised(name)),
+                    None => in_words(code),
+                };
+                special.into_iter().map(offence).chain([other]).collect()
             }
             _ => Vec::new(),
         }

@@ -11,7 +11,7 @@ use crate::pages::case::facts::{Fact, Value, fact, instant, named, officer, peri
 use crate::visit::Visit;
 use crate::words::desk::tables;
 use crate::words::reasons::LocalisedReason;
-use crate::words::{codes, errors, remarks, words};
+use crate::words::{codes, errors, offences, remarks, words};
 
 /// The maximum number of unrecognised values from an authority's file that the order's page shows.
 /// The command line shows all of them.
@@ -80,6 +80,7 @@ fn of_order(visit: &Visit, order: &Order) -> Vec<Fact> {
     ]);
     if let Some(offence) = &order.offence {
         let code = offence.code.as_str();
+let code = offences::translated(language, code).unwrap_or(code);
         let years = offence.maximum_years;
         facts.push(fact(w.offence, (w.offence_of)(&offence.label, code, years)));
     }
