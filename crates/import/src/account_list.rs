@@ -2,7 +2,7 @@
 //! be reversed, so this computes the pseudonym of each listed account with the key, and compares.
 //!
 //! ```text
-//! one account a line, or a table (CSV) with a column `account`
+//! one account a line, or a table (CSV) with a column `account`, `Konto`, `compte` or the like
 //! ```
 //!
 //! The list is read once, line by line, until all subjects are found. It is not stored.
@@ -21,7 +21,7 @@ use encoding_rs::WINDOWS_1252;
 use flate2::bufread::MultiGzDecoder;
 
 use crate::cells::{CellForm, CellRows, SEPARATORS, first_row, line_ends};
-use crate::columns::{Column, Field, Mapping};
+use crate::columns::{Column, Field, Mapping, folded};
 use crate::fault::FileFault;
 use crate::table::{check_value, first_lines, named_separator};
 use crate::text::{self, Text};
@@ -31,6 +31,34 @@ use crate::text::{self, Text};
 const NONE: u8 = 0xff;
 /// The maximum size of an uploaded list after unpacking. It allows for three million UUIDs.
 const UNPACKED_BYTES: u64 = 128 << 20;
+/// The headings that are accepted if a table has no column `account`, the most specific first. They
+/// are [`folded`]. A wrong column can miss an account, but cannot name a wrong one.
+const OTHER_HEADINGS: [&str; 20] = [
+    "accountid", "kontoid", "kontokennung", "idcompte", "idducompte", "identifiantducompte",
+    "accounts", "konto", "konten", "benutzerkonto", "nutzerkonto", "compte", "comptes",
+    "userid", "benutzerid", "nutzerid", "identifiant", "username", "benutzername", "nomdutilisateur",
+];
+
+/// A function that finds the column with the accounts in a row of headings.
+type FindColumn = fn(&StringRecord) -> Option<usize>;
+
+fn account_column(cells: &StringRecord) -> Option<usize> {
+    cells
+        .iter()
+        .position(|cell| Mapping::default().column(cell) == Column::Holds(Field::Account))
+}
+
+/// Finds a column with one of the [`OTHER_HEADINGS`]. A single cell is not taken for a heading,
+/// because it may be an account of that name.
+fn other_column(cells: &StringRecord) -> Option<usize> {
+    if cells.len() < 2 {
+        return None;
+    }
+    let headings: Vec<String> = cells.iter().map(folded).collect();
+    OTHER_HEADINGS
+        .iter()
+        .find_map(|known| headings.iter().position(|heading| heading == known))
+}
 
 /// The result of searching a list of accounts.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -154,15 +182,15 @@ impl ListForm {
             let remedy = "export the service's accounts again, one per line";
             return Err(FileFault::new(1, "the file is empty", remedy));
         };
-        let table = || {
+        let table = |column: FindColumn| {
             first_lines(head).find_map(|(line, text)| {
                 SEPARATORS
                     .into_iter()
                     .chain(named_separator(head))
-                    .find_map(|separator| Self::headed(line, text, separator))
+                    .find_map(|separator| Self::headed(line, text, separator, column))
             })
         };
-        if let Some(form) = Self::headed(line, text, NONE).or_else(table) {
+        if let Some(form) = Self::headed(line, text, NONE, account_column).or_else(|| table(account_column)).or_else(|| table(other_column)) {
             return Ok(form);
         }
         let first = text.lines().next().unwrap_or_default();
@@ -183,13 +211,11 @@ impl ListForm {
     }
 
     /// Returns the list's format if the first row of `text` is a heading with an account column.
-    fn headed(line: u64, text: &str, separator: u8) -> Option<Self> {
+    fn headed(line: u64, text: &str, separator: u8, column: FindColumn) -> Option<Self> {
         let (form, cells) = first_row(text, separator);
-        let is_account =
-            |cell: &str| Mapping::default().column(cell) == Column::Holds(Field::Account);
         Some(Self {
             cells: form,
-            column: cells.iter().position(is_account)?,
+            column: column(&cells)?,
             heading: line + line_ends(&cells),
         })
     }
@@ -224,6 +250,12 @@ mod tests {
             "name,account\n\"Berlin, Zoe\",zoe\n5\" pipe,jos\u{e9}\n",
             "Users\n\nname,account\n\"Zoe\nBerlin\", \"zoe\"\n,jos\u{e9}\n",
             "'account';'name'\n'jos\u{e9}';'O''Hara; Jos\u{e9}'\n'zoe';\n",
+            "Konto;Name\r\nzoe;Zoe\r\njos\u{e9};J\r\n",
+            "Export\nBenutzername;Konto-ID\nZ;zoe\nJ;jos\u{e9}\n",
+            "Nom,Identifiant du compte\nZ,zoe\nJ,jos\u{e9}\n",
+            "Konto,account\n1,zoe\n2,jos\u{e9}\n",
+            "Unsere Kundschaft\nzoe\njos\u{e9}\n",
+            "zoe\nkonto\njos\u{e9}\n",
         ] {
             assert_eq!(looked(list), Ok(both.to_vec()), "{list:?}");
         }

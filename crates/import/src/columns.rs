@@ -309,7 +309,7 @@ impl Mapping {
     }
 }
 
-fn folded(heading: &str) -> String {
+pub(crate) fn folded(heading: &str) -> String {
     heading
         .chars()
         .filter(|c| c.is_alphanumeric())

@@ -20,8 +20,8 @@ pub(crate) const INTRO: Text = [
 pub(crate) const LIST: Text = ["List of accounts", "Liste des comptes", "Liste der Konten"];
 pub(crate) const LIST_HINT: Text = [
     "One account on each line, or a CSV file with a column “account”. Up to 32 MB, or 128 MB before compression with gzip.",
-    "Un compte par ligne, ou un fichier CSV avec une colonne « account ». Jusqu'à 32 Mo, ou 128 Mo avant compression par gzip.",
-    "Ein Konto pro Zeile oder eine CSV-Datei mit einer Spalte „account“. Bis 32 MB, oder 128 MB vor dem Komprimieren mit gzip.",
+    "Un compte par ligne, ou un fichier CSV avec une colonne « compte » ou « account ». Jusqu'à 32 Mo, ou 128 Mo avant compression par gzip.",
+    "Ein Konto pro Zeile oder eine CSV-Datei mit einer Spalte „Konto“ oder „account“. Bis 32 MB, oder 128 MB vor dem Komprimieren mit gzip.",
 ];
 pub(crate) const NO_LIST: Text = [
     "Choose a list of accounts",
@@ -32,6 +32,11 @@ pub(crate) const UNREADABLE: Text = [
     "Choose a text or CSV file of accounts within the size limit. This file could not be read, and nothing was opened.",
     "Choisissez un fichier texte ou CSV de comptes qui respecte la taille maximale. Ce fichier est illisible et rien n'a été ouvert.",
     "Wählen Sie eine Text- oder CSV-Datei mit Konten innerhalb der Größengrenze. Diese Datei war nicht lesbar, und nichts wurde geöffnet.",
+];
+pub(crate) const NO_COLUMN: Text = [
+    "Give the column with the accounts the heading “account”. This table has no such column, so nothing was opened.",
+    "Donnez le titre « compte » ou « account » à la colonne des comptes. Ce tableau n'a pas de telle colonne, et rien n'a donc été ouvert.",
+    "Geben Sie der Spalte mit den Konten die Überschrift „Konto“ oder „account“. In dieser Tabelle fehlt eine solche Spalte, deshalb wurde nichts geöffnet.",
 ];
 pub(crate) const LINE: Text = [
     "First line with a problem",

@@ -78,7 +78,8 @@ pub(super) async fn open(
                 Ok(named) if named.missing == 0 || may_lack => Some(named.sealed),
                 Ok(_) => return refuse(w::MISSING, None),
                 Err(Trouble::Refused { error, .. }) if error.field == "list" => {
-                    return refuse(w::UNREADABLE, line_of(&error.message));
+                    let (text, line) = explain(&error.message);
+return refuse(text, line);
                 }
                 Err(trouble) => return Err(trouble),
             }
@@ -94,7 +95,29 @@ pub(super) async fn open(
     have_opened(&visit, &asked).await
 }
 
+/// Returns the text for the desk's message about a list, and the line to show with it.
+fn explain(message: &str) -> (Text, Option<&str>) {
+    if message.contains("there is no column `account`") {
+        (w::NO_COLUMN, None)
+    } else {
+        (w::UNREADABLE, line_of(message))
+    }
+}
+
 /// Returns the line number from a message of the form `line 3: cause`.
 fn line_of(message: &str) -> Option<&str> {
     Some(message.strip_prefix("line ")?.split_once(':')?.0)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_missing_column_is_told_apart_from_an_unreadable_line() {
+        let missing = explain("line 1: there is no column `account`");
+        assert_eq!(missing, (w::NO_COLUMN, None));
+        let broken = explain("line 2: a quoted value begins here and never ends");
+        assert_eq!(broken, (w::UNREADABLE, Some("2")));
+    }
 }
