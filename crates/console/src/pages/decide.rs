@@ -311,7 +311,7 @@ mod tests {
         );
         let approve = [("decision", "approve"), ("reason", "")];
         let page = review(&world, QUESTIONS.len(), approve, &ada).await;
-        let sentence = "You approve that desk-1 finds out whose the phone numbers";
+        let sentence = "You approve that desk-1 finds out who used the phone numbers";
         assert!(page.text.contains(sentence), "{}", page.text);
         assert!(!page.text.contains("You approve the disclosure"));
     }

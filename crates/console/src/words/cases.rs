@@ -272,12 +272,14 @@ pub(crate) fn some_of(language: Language, named: &[&str], total: usize) -> Strin
     }
 }
 
-/// Says which kinds of record an authority asks for, and about whom.
+/// Says which kinds of record an authority asks for, and about whom. `needs_search` means
+/// that the order names a phone number or an IP address in place of an account.
 pub(crate) fn demand(
     language: Language,
     authority: &str,
     kinds: &[Category],
     subjects: &str,
+    needs_search: bool,
 ) -> String {
     let data = language.of(match kinds {
         [Category::Phone] => [
@@ -293,6 +295,9 @@ pub(crate) fn demand(
         ],
     });
     match language {
+        Language::English if needs_search => format!("{authority} asks who is behind {subjects}, and for {data} of the accounts found."),
+        Language::French if needs_search => format!("{authority} demande qui se trouve derrière {subjects}, ainsi que {data} des comptes trouvés."),
+        Language::German if needs_search => format!("{authority} fragt, wer hinter {subjects} steht, und verlangt {data} der gefundenen Konten."),
         Language::English => format!("{authority} asks for {data} linked to {subjects}."),
         Language::French => format!("{authority} demande {data} concernant {subjects}."),
         Language::German => format!("{authority} verlangt {data} zu {subjects}."),

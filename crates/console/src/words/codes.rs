@@ -41,7 +41,7 @@ pub(crate) fn state_of(language: Language, purpose: Purpose, state: RequestState
         RequestState::Disclosed => (
             ["Ready to search", "Recherche possible", "Suche möglich"],
             [
-                "The recipient can find out whose the number or address is.",
+                "The recipient can find out who used the number or address.",
                 "Le destinataire peut rechercher à qui appartient le numéro ou l'adresse.",
                 "Der Empfänger kann feststellen, wem die Nummer oder Adresse gehört.",
             ],
@@ -403,7 +403,7 @@ pub(crate) fn purpose(language: Language, purpose: Purpose) -> &'static str {
 /// Returns the text that is shown for a search in place of a number of records.
 pub(crate) fn no_records(language: Language) -> &'static str {
     language.of([
-        "None: this only finds out whose a number or an address is",
+        "None: this only finds out who used a number or an address",
         "Aucune donnée : il s'agit seulement de rechercher à qui appartient un numéro ou une adresse",
         "Keine: Es wird nur festgestellt, wem eine Nummer oder Adresse gehört",
     ])

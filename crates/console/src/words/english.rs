@@ -185,7 +185,7 @@ pub(super) static ENGLISH: Words = Words {
         },
         approve_search: |asked| {
             format!(
-                "You approve that {} finds out whose the phone numbers and IP addresses in the order from {} ({}) are. No records are disclosed.",
+                "You approve that {} finds out who used the phone numbers and IP addresses in the order from {} ({}). No records are disclosed.",
                 asked.recipient, asked.authority, asked.reference
             )
         },
