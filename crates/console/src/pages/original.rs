@@ -5,6 +5,7 @@
 //! displayed by the browser. Text, HTML and SVG are shown as escaped text, and all other files are
 //! downloads. No response of this module may run a script or load from another origin.
 
+use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -20,6 +21,7 @@ use bailiwick_envelope::sha256;
 use bailiwick_intake::{Attachment, Mail};
 use bailiwick_types::{Digest, Jurisdiction, RequestId};
 use base64::prelude::{BASE64_STANDARD, Engine};
+use encoding_rs::WINDOWS_1252;
 use serde::Deserialize;
 
 use super::case::facts::{Fact, fact, instant};
@@ -144,6 +146,17 @@ fn shown_as(contents: &[u8]) -> Option<(&'static str, &'static str)> {
         .map(|(_, media_type, ending)| (*media_type, *ending))
 }
 
+/// Decodes a text file. One that is not UTF-8 and has no byte order mark is read as Windows-1252.
+/// Returns `None` for a binary file.
+fn as_text(contents: &[u8]) -> Option<Cow<'_, str>> {
+    if let Ok(text) = std::str::from_utf8(contents) {
+        return (!text.contains('\0')).then_some(Cow::Borrowed(text));
+    }
+    let (text, _, has_errors) = WINDOWS_1252.decode(contents);
+    let is_binary = has_errors || text.contains(|one: char| one.is_control() && !one.is_whitespace());
+    (!is_binary).then_some(text)
+}
+
 #[derive(Template)]
 #[template(path = "original.html")]
 struct OriginalPage {
@@ -180,18 +193,16 @@ impl Item {
                         .map(|at| fact(w.sent, instant(visit.language, at))),
                 );
                 item.note = (mail.left_out > 0).then_some(w.shortened);
-                Some(mail.text.as_str())
+                Some(Cow::Borrowed(mail.text.as_str()))
             }
             (None, Some((media_type, _))) => {
                 item.is_pdf = media_type == PDF;
                 item.is_picture = !item.is_pdf;
                 return item;
             }
-            (None, None) => std::str::from_utf8(contents)
-                .ok()
-                .filter(|text| !text.contains('\0')),
+            (None, None) => as_text(contents),
         };
-        match text {
+        match &text {
             None => item.note = Some(w.not_shown),
             Some(text) if text.chars().nth(MAX_TEXT_CHARS).is_some() => {
                 item.note = Some(w.shortened)

@@ -116,11 +116,24 @@ pub(super) fn draft_of(files: &[Vec<u8>]) -> Result<OrderDraft, ReadError> {
     }
     // A file that is not UTF-8 text is taken to be a scanned image.
     let is_paper = errors().any(|error| matches!(error, ReadError::Pdf | ReadError::Mail))
-        || files.iter().any(|file| std::str::from_utf8(file).is_err());
+        || files.iter().any(|file| std::str::from_utf8(file).is_err())
+        || files.iter().all(|file| is_plain_text(file));
     match errors().next() {
         Some(error) if !is_paper => Err(error.clone()),
         _ => Ok(paper),
     }
+}
+
+/// Returns whether a file is text for a person to read. XML, JSON and forms are not, even if they
+/// have a syntax error, because the clerk must be told of that error.
+fn is_plain_text(file: &[u8]) -> bool {
+    let text = String::from_utf8_lossy(file);
+    let text = text.trim_start_matches('\u{feff}').trim();
+    let names_form = |line: &str| line.split_once('=').is_some_and(|(key, _)| key.trim() == "form");
+    !text.is_empty()
+        && !text.starts_with(['<', '{'])
+        && !text.lines().any(names_form)
+        && serde_json::from_str::<serde::de::IgnoredAny>(text).is_err()
 }
 
 /// Parses a file. The parser reports all unknown JSON as an order in Bailiwick's own format, so
@@ -210,6 +223,20 @@ mod tests {
         // An order with a mistake is accepted here, so that the clerk is later told which field is
         // wrong.
         assert!(dropped(&[r#"{"forum": "Germany"}"#]).is_ok());
+    }
+
+    #[test]
+    fn plain_text_is_an_order_on_paper_but_a_broken_message_is_not() {
+        let letter = "Amtsgericht Berlin\nBeschluss vom 3. März";
+        for text in [letter, "\u{feff}[Entwurf] Réquisition"] {
+            let draft = dropped(&[text]).expect("a person reads it");
+            assert!(matches!(&*draft.source, Source::Paper));
+            assert_eq!(draft.files, [digest(text)]);
+        }
+        for broken in ["form = \"epoc\"\n[issuing", "<HI1Message", "{\"Header\":", "[1, 2]"] {
+            assert!(dropped(&[broken]).is_err(), "{broken}");
+            assert!(dropped(&[broken, letter]).is_err(), "{broken}");
+        }
     }
 
     #[test]
