@@ -181,6 +181,12 @@ fn cases_page(visit: &Visit, asked: &Asked, list: &CaseList) -> CasesPage {
         link: link(value, ("", "")),
         is_chosen: asked.state == value,
     };
+    // The cases in these states have several labels, and the filter's name must be true of all.
+    let state_name = |state: RequestState| match state {
+        RequestState::Disclosed => w.released,
+        RequestState::Delivered => w.used,
+        _ => codes::state(language, state).name,
+    };
     let page_link = |name: &str, cursor: &Option<String>| -> Option<String> {
         Some(link(&asked.state, (name, cursor.as_deref()?)))
     };
@@ -198,7 +204,7 @@ fn cases_page(visit: &Visit, asked: &Asked, list: &CaseList) -> CasesPage {
         states: RequestState::ALL
             .into_iter()
             .filter(|state| count(state.as_str()) > 0 || asked.state == state.as_str())
-            .map(|state| filter(state.as_str(), codes::state(language, state).name))
+            .map(|state| filter(state.as_str(), state_name(state)))
             .collect(),
         missing: of_places(&list.missing, words(language).queue.missing),
         counts: cases::shown(
@@ -263,6 +269,7 @@ mod tests {
                 format!("href=\"/{folder}/DE/0101").as_str(),
                 "01010101 · DE",
                 "Answer sent",
+                "Opened or searched (20,000)",
                 "clerk-1",
                 "Cases 51 to 51 of 20,000",
                 "q=412%20Js%203345%2F26%26x%3D&#38;state=granted&#38;after=7-ab",

@@ -20,6 +20,8 @@ texts! {
     granted: ["Granted", "Accordés", "Stattgegeben"],
     ended: ["Refused or ended", "Refusés ou terminés", "Abgelehnt oder beendet"],
     one_state: ["One state", "Un seul état", "Einzelner Stand"],
+    released: ["Released", "Accès autorisé", "Freigegeben"],
+    used: ["Opened or searched", "Ouvert ou recherché", "Geöffnet oder gesucht"],
     none_found: [
         "No request matches. Check the spelling, use fewer words, or choose another state.",
         "Aucune demande ne correspond. Vérifiez l'orthographe, utilisez moins de mots ou choisissez un autre état.",

@@ -137,7 +137,7 @@ pub(in crate::words) const ENGLISH: DeskWords = DeskWords {
     },
     ends: "After that, nothing more is disclosed for this request.",
     unread: "No committee member has read this order. Check in the order itself that it is no longer secret: once you have signed, anybody may learn of it.",
-    look_again: "No records are released in the first minutes after you sign. Use this time to check on another device: “bailiwick log tail” or a reviewer's page shows what was signed. If that is not what you meant to sign, withdraw the request.",
+    look_again: "No records are released in the first minutes after you sign. Use this time to ask a reviewer to check on another device: their page of this request shows what was signed. If that is not what you meant to sign, withdraw the request.",
     stated: "Your statement is logged",
     stated_hint: "This page shows what follows from it.",
     clear: "Let the request go on",

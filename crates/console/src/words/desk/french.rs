@@ -145,7 +145,7 @@ pub(in crate::words) const FRENCH: DeskWords = DeskWords {
     },
     ends: "Plus rien ne sera alors communiqué pour cette demande.",
     unread: "Aucun membre d'un comité n'a lu cette injonction. Vérifiez dans l'injonction elle-même qu'elle n'est plus secrète : après votre signature, tout le monde peut en prendre connaissance.",
-    look_again: "Aucune donnée n'est communiquée dans les premières minutes qui suivent votre signature. Profitez-en pour vérifier sur un autre appareil : « bailiwick log tail » ou la page d'un membre d'un comité montre ce qui a été signé. Si ce n'est pas ce que vous vouliez signer, retirez la demande.",
+    look_again: "Aucune donnée n'est communiquée dans les premières minutes qui suivent votre signature. Profitez-en pour demander à un membre d'un comité de vérifier sur un autre appareil : sa page de cette demande montre ce qui a été signé. Si ce n'est pas ce que vous vouliez signer, retirez la demande.",
     stated: "Votre déclaration est inscrite au journal",
     stated_hint: "Cette page en montre les conséquences.",
     clear: "Laisser la demande suivre son cours",

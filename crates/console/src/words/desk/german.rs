@@ -140,7 +140,7 @@ pub(in crate::words) const GERMAN: DeskWords = DeskWords {
     },
     ends: "Danach wird zu diesem Ersuchen nichts mehr herausgegeben.",
     unread: "Kein Ausschussmitglied hat diese Anordnung gelesen. Sehen Sie in der Anordnung selbst nach, ob sie nicht mehr geheim ist: Nach Ihrer Unterschrift kann jeder davon erfahren.",
-    look_again: "In den ersten Minuten nach Ihrer Unterschrift wird nichts herausgegeben. Prüfen Sie in dieser Zeit auf einem anderen Gerät, was unterschrieben wurde: mit „bailiwick log tail“ oder auf der Seite eines Ausschussmitglieds. Wollten Sie das nicht unterschreiben, ziehen Sie das Ersuchen zurück.",
+    look_again: "In den ersten Minuten nach Ihrer Unterschrift wird nichts herausgegeben. Bitten Sie in dieser Zeit ein Ausschussmitglied, auf einem anderen Gerät nachzusehen: Seine Seite zu diesem Ersuchen zeigt, was unterschrieben wurde. Wollten Sie das nicht unterschreiben, ziehen Sie das Ersuchen zurück.",
     stated: "Ihre Erklärung steht im Protokoll",
     stated_hint: "Diese Seite zeigt, was daraus folgt.",
     clear: "Weitere Bearbeitung zulassen",
