@@ -34,9 +34,26 @@ const UNPACKED_BYTES: u64 = 128 << 20;
 /// The headings that are accepted if a table has no column `account`, the most specific first. They
 /// are [`folded`]. A wrong column can miss an account, but cannot name a wrong one.
 const OTHER_HEADINGS: [&str; 20] = [
-    "accountid", "kontoid", "kontokennung", "idcompte", "idducompte", "identifiantducompte",
-    "accounts", "konto", "konten", "benutzerkonto", "nutzerkonto", "compte", "comptes",
-    "userid", "benutzerid", "nutzerid", "identifiant", "username", "benutzername", "nomdutilisateur",
+    "accountid",
+    "kontoid",
+    "kontokennung",
+    "idcompte",
+    "idducompte",
+    "identifiantducompte",
+    "accounts",
+    "konto",
+    "konten",
+    "benutzerkonto",
+    "nutzerkonto",
+    "compte",
+    "comptes",
+    "userid",
+    "benutzerid",
+    "nutzerid",
+    "identifiant",
+    "username",
+    "benutzername",
+    "nomdutilisateur",
 ];
 
 /// A function that finds the column with the accounts in a row of headings.
@@ -190,7 +207,10 @@ impl ListForm {
                     .find_map(|separator| Self::headed(line, text, separator, column))
             })
         };
-        if let Some(form) = Self::headed(line, text, NONE, account_column).or_else(|| table(account_column)).or_else(|| table(other_column)) {
+        if let Some(form) = Self::headed(line, text, NONE, account_column)
+            .or_else(|| table(account_column))
+            .or_else(|| table(other_column))
+        {
             return Ok(form);
         }
         let first = text.lines().next().unwrap_or_default();

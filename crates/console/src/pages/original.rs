@@ -153,7 +153,8 @@ fn as_text(contents: &[u8]) -> Option<Cow<'_, str>> {
         return (!text.contains('\0')).then_some(Cow::Borrowed(text));
     }
     let (text, _, has_errors) = WINDOWS_1252.decode(contents);
-    let is_binary = has_errors || text.contains(|one: char| one.is_control() && !one.is_whitespace());
+    let is_binary =
+        has_errors || text.contains(|one: char| one.is_control() && !one.is_whitespace());
     (!is_binary).then_some(text)
 }
 

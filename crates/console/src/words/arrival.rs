@@ -133,7 +133,7 @@ texts! {
     legal_basis_hint: [
         "Type it as the order cites it. If the policy spells the same law differently, its spelling is added in brackets.",
         "Saisissez-la telle que l'injonction la cite. Si les règles désignent le même texte autrement, leur libellé est ajouté entre crochets.",
-        "Geben Sie sie so ein, wie die Anordnung sie nennt. Schreibt das Regelwerk dasselbe Gesetz anders, wird seine Schreibweise in Klammern ergänzt.",
+        "Geben Sie sie so ein, wie die Anordnung sie nennt. Nennen die Regeln dasselbe Gesetz anders, wird ihre Schreibweise in Klammern ergänzt.",
     ],
     other_offence: [
         "Another offence",

@@ -297,9 +297,15 @@ pub(crate) fn demand(
         ],
     });
     match language {
-        Language::English if needs_search => format!("{authority} asks who is behind {subjects}, and for {data} of the accounts found."),
-        Language::French if needs_search => format!("{authority} demande qui se trouve derrière {subjects}, ainsi que {data} des comptes trouvés."),
-        Language::German if needs_search => format!("{authority} fragt, wer hinter {subjects} steht, und verlangt {data} der gefundenen Konten."),
+        Language::English if needs_search => format!(
+            "{authority} asks who is behind {subjects}, and for {data} of the accounts found."
+        ),
+        Language::French if needs_search => format!(
+            "{authority} demande qui se trouve derrière {subjects}, ainsi que {data} des comptes trouvés."
+        ),
+        Language::German if needs_search => format!(
+            "{authority} fragt, wer hinter {subjects} steht, und verlangt {data} der gefundenen Konten."
+        ),
         Language::English => format!("{authority} asks for {data} linked to {subjects}."),
         Language::French => format!("{authority} demande {data} concernant {subjects}."),
         Language::German => format!("{authority} verlangt {data} zu {subjects}."),

@@ -169,7 +169,7 @@ fn what_for(
     if let Some(order) = order {
         if let Some(offence) = &order.offence {
             let code = offence.code.as_str();
-let code = offences::translated(language, code).unwrap_or(code);
+            let code = offences::translated(language, code).unwrap_or(code);
             let years = offence.maximum_years;
             facts.push(fact(w.offence, (w.offence_of)(&offence.label, code, years)));
         }

@@ -62,13 +62,22 @@ fn summary(language: Language, authority: &str, purpose: Purpose, order: &Order)
         .collect();
     let subjects = cases::some_of(language, &named, scope.subjects.len());
     let kinds: Vec<_> = scope.kinds.iter().copied().collect();
-    let needs_search = scope.subjects.iter().any(|one| number_or_address(one).is_some());
+    let needs_search = scope
+        .subjects
+        .iter()
+        .any(|one| number_or_address(one).is_some());
     let period = (!scope.is_current).then(|| {
         let [from, to] = [scope.from, scope.to].map(|at| moments::at(language, at));
         cases::period(language, &from, &to)
     });
     let sentences: Vec<String> = [
-        Some(cases::demand(language, authority, &kinds, &subjects, needs_search)),
+        Some(cases::demand(
+            language,
+            authority,
+            &kinds,
+            &subjects,
+            needs_search,
+        )),
         period,
         order
             .offence
@@ -88,13 +97,22 @@ mod tests {
 
     #[test]
     fn an_order_that_names_a_number_or_an_address_asks_who_is_behind_it() {
-        let mut order = Order::parse(include_str!("../../../../../config/order.json")).expect("an order");
-        for (subject, asks_who) in [("+4915177700123", true), ("203.0.113.7", true), ("account-4711", false)] {
+        let mut order =
+            Order::parse(include_str!("../../../../../config/order.json")).expect("an order");
+        for (subject, asks_who) in [
+            ("+4915177700123", true),
+            ("203.0.113.7", true),
+            ("account-4711", false),
+        ] {
             order.scope.subjects = vec![subject.to_owned()];
             for language in Language::ALL {
                 let text = summary(language, "Amtsgericht", Purpose::Identify, &order);
                 let who = language.of(["who is behind", "qui se trouve derrière", "wer hinter"]);
-                assert_eq!(text.contains(&format!("{who} {subject}")), asks_who, "{text}");
+                assert_eq!(
+                    text.contains(&format!("{who} {subject}")),
+                    asks_who,
+                    "{text}"
+                );
             }
         }
     }

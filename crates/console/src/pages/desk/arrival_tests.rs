@@ -413,7 +413,10 @@ async fn an_order_in_a_text_file_is_shown_in_the_usual_encodings() {
     let world = World::at(&desk(""));
     let mila = world.cookie();
     let text = "Beschluss vom 3. März";
-    let utf16: Vec<u8> = format!("\u{feff}{text}").encode_utf16().flat_map(u16::to_le_bytes).collect();
+    let utf16: Vec<u8> = format!("\u{feff}{text}")
+        .encode_utf16()
+        .flat_map(u16::to_le_bytes)
+        .collect();
     for (file, is_text) in [
         (text.as_bytes(), true),
         (&b"Beschluss vom 3. M\xe4rz"[..], true),

@@ -292,7 +292,8 @@ impl OrderForm<'_> {
                     .chain(law.safeguards.refused_offences.keys())
                     .collect();
                 let other = (OTHER_OFFENCE.to_owned(), w.other_offence.to_owned());
-                let offence = |code: &Name| match offences::translated(self.language, code.as_str()) {
+                let offence = |code: &Name| match offences::translated(self.language, code.as_str())
+                {
                     Some(name) => (code.to_string(), capitalised(name)),
                     None => in_words(code),
                 };

@@ -129,7 +129,10 @@ pub(super) fn draft_of(files: &[Vec<u8>]) -> Result<OrderDraft, ReadError> {
 fn is_plain_text(file: &[u8]) -> bool {
     let text = String::from_utf8_lossy(file);
     let text = text.trim_start_matches('\u{feff}').trim();
-    let names_form = |line: &str| line.split_once('=').is_some_and(|(key, _)| key.trim() == "form");
+    let names_form = |line: &str| {
+        line.split_once('=')
+            .is_some_and(|(key, _)| key.trim() == "form")
+    };
     !text.is_empty()
         && !text.starts_with(['<', '{'])
         && !text.lines().any(names_form)
@@ -233,7 +236,12 @@ mod tests {
             assert!(matches!(&*draft.source, Source::Paper));
             assert_eq!(draft.files, [digest(text)]);
         }
-        for broken in ["form = \"epoc\"\n[issuing", "<HI1Message", "{\"Header\":", "[1, 2]"] {
+        for broken in [
+            "form = \"epoc\"\n[issuing",
+            "<HI1Message",
+            "{\"Header\":",
+            "[1, 2]",
+        ] {
             assert!(dropped(&[broken]).is_err(), "{broken}");
             assert!(dropped(&[broken, letter]).is_err(), "{broken}");
         }

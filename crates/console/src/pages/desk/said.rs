@@ -80,7 +80,7 @@ fn of_order(visit: &Visit, order: &Order) -> Vec<Fact> {
     ]);
     if let Some(offence) = &order.offence {
         let code = offence.code.as_str();
-let code = offences::translated(language, code).unwrap_or(code);
+        let code = offences::translated(language, code).unwrap_or(code);
         let years = offence.maximum_years;
         facts.push(fact(w.offence, (w.offence_of)(&offence.label, code, years)));
     }

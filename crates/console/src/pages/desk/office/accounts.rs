@@ -79,7 +79,7 @@ pub(super) async fn open(
                 Ok(_) => return refuse(w::MISSING, None),
                 Err(Trouble::Refused { error, .. }) if error.field == "list" => {
                     let (text, line) = explain(&error.message);
-return refuse(text, line);
+                    return refuse(text, line);
                 }
                 Err(trouble) => return Err(trouble),
             }
