@@ -43,7 +43,8 @@ pub(crate) async fn measure(records: u64) -> anyhow::Result<()> {
         let subject = cluster.subject(account)?;
         let edge = ActingEdge::of(&cluster, now()).await?;
         let record = move |number: u64| {
-            let owner = if number.is_multiple_of(distance) {
+            // The account's record has another place in each block.
+            let owner = if number % distance == number / distance * 37 % distance {
                 subject
             } else {
                 SubjectPseudonym(scattered(!number))

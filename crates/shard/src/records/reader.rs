@@ -54,7 +54,7 @@ impl<'a> RecordReader<'a> {
         let follows = self
             .previous
             .replace((period, last))
-            .is_some_and(|(known, previous)| known == period && may_follow(previous, first));
+            .is_some_and(|(known, previous)| known == period && self.may_follow(previous, first));
         let session_end = Position {
             session: first.session,
             block: u16::MAX,
@@ -66,6 +66,31 @@ impl<'a> RecordReader<'a> {
         });
         self.records
             .rows(records(period), first.key()..=last.key(), ahead)
+    }
+
+    /// Returns whether `next` is the position after `previous` in its block, or starts the next
+    /// block when few records lie between them.
+    fn may_follow(&self, previous: Position, next: Position) -> bool {
+        let follows = if next.index == 0 {
+            let is_near_end = self.last.as_ref().is_some_and(|(_, _, row, _)| {
+                row.manifest.count.saturating_sub(previous.index) <= CHUNK
+            });
+            is_near_end && previous.block.checked_add(1) == Some(next.block)
+        } else {
+            (previous.block, previous.index) == (next.block, next.index - 1)
+        };
+        previous.session == next.session && follows
+    }
+
+    /// Reads the whole chunk that contains a position, so that the record and its proof together
+    /// need only one read from the store.
+    pub(crate) fn load_chunk(&mut self, period: u32, position: Position) -> Result<(), StoreError> {
+        let first = Position {
+            index: position.index - position.index % CHUNK,
+            ..position
+        };
+        self.rows(period, first, first.index + (CHUNK - 1))?;
+        Ok(())
     }
 
     /// Reads the record at a position, with the label fields that all records of its block share.
@@ -156,14 +181,4 @@ impl<'a> RecordReader<'a> {
         let (_, row) = rows.first().ok_or_else(|| corrupt(table))?;
         parse(table, row)
     }
-}
-
-/// Returns whether `next` is the position after `previous` in its block, or starts the next block.
-fn may_follow(previous: Position, next: Position) -> bool {
-    let follows = if next.index == 0 {
-        previous.block.checked_add(1) == Some(next.block)
-    } else {
-        (previous.block, previous.index) == (next.block, next.index - 1)
-    };
-    previous.session == next.session && follows
 }

@@ -80,6 +80,7 @@ fn page(
     let mut headers = Vec::new();
     let mut bytes = 0;
     for (index, (period, at)) in places {
+        reader.load_chunk(period, at)?;
         let Some((record, place)) = reader.find(period, at)? else {
             continue;
         };
