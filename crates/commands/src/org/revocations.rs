@@ -7,7 +7,7 @@ use std::time::Duration;
 use bailiwick_ceremony::LIST_DAYS;
 use bailiwick_service::failure::{Failure, FailureKind, ForFile};
 use bailiwick_service::{files, revocations};
-use bailiwick_transport::{AuthorityFamily, TlsFiles, TlsIdentity};
+use bailiwick_transport::{AuthorityFamily, ExchangeError, TlsFiles, TlsIdentity};
 use bailiwick_types::{PeerRole, Timestamp};
 
 use super::folder::{OrgFolder, refusal};
@@ -18,6 +18,8 @@ const WHAT: &str = "no revocation list was published";
 const DAY: Duration = Duration::from_secs(86_400);
 /// How many days before a member's certificate expires the command begins to warn.
 const NOTICE_DAYS: u32 = 60;
+/// How often the lists are offered before a vault counts as having refused them.
+const ROUNDS: usize = 3;
 
 pub(super) fn run(mut folder: OrgFolder, output: Output) -> Result<(), Failure> {
     let now = bailiwick_client::now();
@@ -36,7 +38,7 @@ pub(super) fn run(mut folder: OrgFolder, output: Output) -> Result<(), Failure> 
     // The list's number is saved first, so that it is never used twice.
     folder.save()?;
     let (tls, vaults) = publisher(&folder, &list, now)?;
-    let outcomes = block_on(async { Ok(revocations::publish(&tls, &vaults).await) })?;
+    let outcomes = block_on(async { Ok(publish(&tls, &vaults).await) })?;
     let mut accepted = Vec::new();
     for (address, outcome) in outcomes {
         match outcome {
@@ -75,6 +77,27 @@ pub(super) fn run(mut folder: OrgFolder, output: Output) -> Result<(), Failure> 
         ("valid", format!("{LIST_DAYS} days")),
     ]);
     Ok(())
+}
+
+/// Gives the lists to the vaults, and returns each vault's outcome.
+///
+/// The other organisation's next list may be spreading at the same time, so that a vault and this
+/// command end an exchange with different editions of it. Another round settles that.
+async fn publish(
+    tls: &Arc<TlsIdentity>,
+    vaults: &[String],
+) -> Vec<(String, Result<(), ExchangeError>)> {
+    let mut outcomes = Vec::new();
+    for _ in 0..ROUNDS {
+        outcomes = revocations::publish(tls, vaults).await;
+        if !outcomes
+            .iter()
+            .any(|(_, outcome)| matches!(outcome, Err(ExchangeError::NotAccepted(_))))
+        {
+            break;
+        }
+    }
+    outcomes
 }
 
 /// Returns a short-lived TLS identity that has `list`, and the addresses of the vaults.
