@@ -25,7 +25,8 @@ const THRESHOLD_RULE: u8 = 10;
 const OFFENCE_RULES: RangeInclusive<u8> = 10..=12;
 /// The most characters of an offence's description that a refusal quotes.
 const QUOTED_CHARACTERS: usize = 300;
-/// What an authority can do if no correction of its order would help.
+/// The sentence that invites an authority to object. A refusal has it when no correction of the
+/// order would help.
 const OBJECT: [&str; 3] = [
     "If you disagree with this assessment, please send us your reasons in writing, quoting our reference.",
     "Si vous contestez cette appréciation, veuillez nous en indiquer les raisons par écrit, en rappelant notre référence.",
@@ -237,8 +238,8 @@ impl Grounds {
     }
 }
 
-/// Translates the English citation of an EU regulation, which is how policies list it whatever the
-/// order's language. Other citations are returned unchanged.
+/// Translates the English citation of an EU regulation into `language`. Policies cite regulations in
+/// English, even for orders in other languages. Other citations are returned unchanged.
 pub(crate) fn translated(citation: &str, language: Language) -> String {
     match citation.strip_prefix(REGULATION[0]) {
         Some(rest) => {
