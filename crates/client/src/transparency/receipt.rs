@@ -16,7 +16,7 @@
 
 use std::collections::BTreeSet;
 
-use bailiwick_api::request::RequestState;
+use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_envelope::approval::{Approval, Decision};
 use bailiwick_envelope::excerpt::{RequestExcerpt, ShownRequest};
 use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
@@ -30,10 +30,11 @@ use bailiwick_tlog::{MerkleTree, leaf_hash};
 use bailiwick_types::{CertificateId, Digest, Jurisdiction, RequestId, Role, Slot, Timestamp};
 use futures::future::BoxFuture;
 use serde::{Deserialize, Serialize};
+use tokio::time::{Instant, sleep};
 
 use crate::auditor::{AuditError, read_log};
 use crate::certificates::CertificatesError;
-use crate::checkpoint::{CheckpointError, VerifiedCheckpoint};
+use crate::checkpoint::{CheckpointError, LOOK, PATIENCE, VerifiedCheckpoint};
 use crate::cluster::{CallFailure, Cluster};
 use crate::intake::read_request;
 use crate::opened::was_answered;
@@ -238,8 +239,18 @@ pub fn make_receipt<'a>(
         if !disclosed {
             return Err(ReceiptError::NotDisclosed(state));
         }
-        let log = read_log(cluster, trust, jurisdiction, 0).await?;
+        let mut log = read_log(cluster, trust, jurisdiction, 0).await?;
         let known = trust.trusted(jurisdiction, WrongReceipt::NotTrusted)?;
+        // The vaults accept a statement a moment before the approvers have cosigned it.
+        let until = Instant::now() + PATIENCE;
+        while form == ReceiptForm::Subject
+            && has_notice(&view)
+            && !(log.leaves.iter()).any(|(_, leaf)| settles_notice(id, leaf, known))
+            && Instant::now() < until
+        {
+            sleep(LOOK).await;
+            log = read_log(cluster, trust, jurisdiction, 0).await?;
+        }
         let leaves: Vec<&OpenedLeaf> = log.leaves.iter().map(|(_, leaf)| leaf).collect();
         // Check here that a recalled request was really answered, because a subject's receipt
         // contains no releases that would prove it.
@@ -271,6 +282,12 @@ pub fn make_receipt<'a>(
         receipt.verify(trust)?;
         Ok(receipt)
     })
+}
+
+/// Returns whether the vault says that notice to the request's subjects is settled.
+fn has_notice(view: &RequestView) -> bool {
+    let mut statements = view.case.iter().flat_map(|case| &case.statements);
+    view.state == RequestState::Closed || statements.any(|said| said.what == Stated::NoticeSettled)
 }
 
 /// Returns whether `leaf` states that the users of request `id` have been notified, or may be. If the

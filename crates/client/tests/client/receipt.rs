@@ -3,6 +3,7 @@
 #[path = "../../../envelope/tests/passkeys/signer.rs"]
 mod signer;
 
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
 use bailiwick_api::log::ReadLog;
@@ -390,6 +391,17 @@ fn two_reviewers_of_one_slot_count_once() {
 /// Starts a mock vault that serves the world's log, and reports the request with this state and
 /// these releases.
 async fn vault(world: World, state: RequestState, releases: Vec<(Role, Slot, u64)>) -> Vault {
+    lagging_vault(world, state, releases, 0).await
+}
+
+/// Works like [`vault`], but the first read of the log lacks its last `lag` leaves.
+async fn lagging_vault(
+    world: World,
+    state: RequestState,
+    releases: Vec<(Role, Slot, u64)>,
+    lag: usize,
+) -> Vault {
+    let lag = AtomicUsize::new(lag);
     let listener = TcpListener::bind("127.0.0.1:0").await.expect("binds");
     let own = listener.local_addr().expect("bound").to_string();
     let request = request();
@@ -421,9 +433,25 @@ async fn vault(world: World, state: RequestState, releases: Vec<(Role, Slot, u64
         }
         _ => {
             let read: ReadLog = codec::decode(payload).expect("a read");
-            answer(&world.page(&read, world.leaves.len()))
+            let size = world.leaves.len() - lag.swap(0, Ordering::Relaxed);
+            answer(&world.page(&read, size))
         }
     })
+}
+
+/// A script may ask for the subject's receipt before the approvers have cosigned the notice.
+#[tokio::test]
+async fn a_subjects_receipt_waits_for_the_notice_to_be_cosigned() {
+    let id = request().id();
+    let count = 1;
+    let mut world = disclosed(2);
+    let trust = trust(&world);
+    world.log(LeafContent::Delivery { request: id, count });
+    settle(&mut world);
+    let vault = lagging_vault(world, RequestState::Closed, Vec::new(), 1).await;
+    let cluster = cluster(&[&vault], "auditor", Duration::from_secs(15));
+    let made = make_receipt(&cluster, &trust, (france(), id), ReceiptForm::Subject).await;
+    assert!(made.is_ok(), "{made:?}");
 }
 
 /// An order that is annulled after its disclosure was still answered, so there is a receipt for it.
