@@ -16,7 +16,7 @@ use futures::future::{BoxFuture, join_all};
 use crate::cluster::{CallFailure, Cluster};
 use crate::intake::read_request;
 
-/// How long to wait for each jurisdiction's answer.
+/// How long to wait for each jurisdiction's answer about a full id, which another one may have.
 const LOOKUP_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The text by which a person refers to a request.
@@ -193,17 +193,19 @@ async fn find_named(
         let shard = ShardId::home(code);
         let name = name.to_owned();
         let find = FindNamed { shard, name };
+        // Every jurisdiction must answer, so each gets the caller's whole deadline.
         let found = cluster.call::<_, RequestList>(Some(shard), Operation::FindNamed, &find);
-        (code, tokio::time::timeout(LOOKUP_TIMEOUT, found).await)
+        (code, found.await)
     });
     let mut requests = Vec::new();
     let mut silent = Vec::new();
     for (code, found) in join_all(looks).await {
         match found {
-            Ok(Ok(list)) => requests.extend(list.requests),
-            Ok(Err(failure)) if of.is_some() => return Err(failure.into()),
-            Ok(Err(CallFailure::Refused(_))) => {}
-            _ => silent.push(code),
+            Ok(list) => requests.extend(list.requests),
+            Err(CallFailure::Deadline { .. }) => silent.push(code),
+            Err(failure) if of.is_some() => return Err(failure.into()),
+            Err(CallFailure::Refused(_)) => {}
+            Err(_) => silent.push(code),
         }
     }
     let name = name.to_owned();
