@@ -14,6 +14,7 @@ use bailiwick_client::normalise::Rules;
 use bailiwick_client::sealing::SealingIdentity;
 use bailiwick_service::current::Current;
 use bailiwick_service::http::Switch;
+use bailiwick_service::reporting::Reporting;
 use bailiwick_service::service;
 use bailiwick_service::trust_source::Version;
 use bailiwick_types::Jurisdiction;
@@ -37,7 +38,11 @@ pub(super) async fn run(current: Arc<Current<Edge>>, routes: Switch) {
     let switch = |next: Edge| {
         let next = Arc::new(next);
         routes.set(api::router(next.clone()));
-        tokio::spawn(retire(current.replace(next)));
+        tokio::spawn(retire(current.replace(next.clone())));
+        // If keys were certified while the new sessions opened, only the old state has heard of it.
+        for code in next.custodies.keys() {
+            next.clone().certificate_added(*code);
+        }
     };
     loop {
         let edge = current.get();
