@@ -24,12 +24,17 @@ use crate::namespace::is_root;
 use crate::pages::repository;
 use crate::{Group, ending, eventually};
 
-/// The timeout for ChromeDriver to start listening.
-const START: Duration = Duration::from_secs(20);
-/// The timeout in milliseconds for an element to appear. `SCRIPT_TIMEOUT_MS` is the timeout for scripts and
-/// page loads.
+/// The timeout for ChromeDriver to start listening, and for an element to appear.
+const PATIENCE: Duration = Duration::from_secs(90);
+/// How long the driver itself looks for an element before it answers, in milliseconds.
 const ELEMENT_TIMEOUT_MS: u32 = 10_000;
-const SCRIPT_TIMEOUT_MS: u32 = 60_000;
+/// The timeout for scripts and page loads, in milliseconds.
+const SCRIPT_TIMEOUT_MS: u32 = 120_000;
+/// How often Tab is pressed on a page before a control counts as unreachable. Each part of a date
+/// field is a stop, and so is each control of a PDF viewer, which also misses keys while it is busy.
+pub const MAX_TABS: usize = 400;
+/// How often Tab is pressed between two looks at the controls that it has not reached yet.
+const MORE_TABS: usize = 4;
 /// The size of the window, in pixels.
 pub const WINDOW: (u32, u32) = (1280, 900);
 /// Chromium's arguments: no window, and no background traffic to unrelated servers. The debugging
@@ -68,8 +73,7 @@ return axe.run(document, arguments[0]).then(({ violations }) => {
 /// A script that tracks which controls receive the keyboard focus with a clearly visible outline
 /// (Web Content Accessibility Guidelines 2.2, 1.4.11).
 ///
-/// The script returns the minimum number of Tab presses. Each part of a date field is a separate
-/// stop, and so is each control of a PDF viewer in a frame.
+/// The script returns the number of controls, counting a group of radio buttons once.
 const WATCH_FOCUS: &str = r#"
 const luminance = (colour) => {
   const [red, green, blue] = colour.match(/[\d.]+/g).map((one) => {
@@ -90,7 +94,7 @@ addEventListener('focusin', ({ target }) => {
   const group = target.type === 'radio' ? document.getElementsByName(target.name) : [target];
   if (isSeen(getComputedStyle(target))) group.forEach((one) => unreached.delete(one));
 });
-return [...unreached].reduce((stops, { type }) => stops + (type === 'datetime-local' ? 8 : 1), 30 * frames.length);"#;
+return new Set([...unreached].map((one) => (one.type === 'radio' ? one.name : one))).size;"#;
 const UNREACHED: &str = "return [...unreached].map((one) => one.outerHTML.slice(0, 100));";
 
 /// A running browser with one page. Dropping it ends the browser.
@@ -157,7 +161,7 @@ impl Browser {
             .env("TZ", "UTC");
         let driver = Group::start(command, &log)?;
         let said = || std::fs::read_to_string(&log);
-        let port = eventually("ChromeDriver", START, || async { Ok(port_in(&said()?)) })
+        let port = eventually("ChromeDriver", PATIENCE, || async { Ok(port_in(&said()?)) })
             .await
             .with_context(|| format!("run .ci/tools first: {}", said().unwrap_or_default()))?;
         let session = call(port, Method::POST, "/session", wanted()?).await?;
@@ -188,13 +192,17 @@ impl Browser {
         Ok(())
     }
 
-    /// Returns the first element that matches a CSS selector, waiting up to ten seconds for it.
+    /// Returns the first element that matches a CSS selector, and waits for it to appear.
     ///
     /// # Errors
     /// Fails if no element matches.
     pub async fn find(&self, css: &str) -> anyhow::Result<Element> {
         let body = json!({"using": "css selector", "value": css});
-        let found = self.session.post("element", body).await?;
+        // The driver also gives up if one page replaces another while it looks.
+        let found = eventually(css, PATIENCE, || async {
+            self.session.post("element", body.clone()).await.map(Some)
+        })
+        .await?;
         Ok(Element {
             session: Arc::clone(&self.session),
             id: text(&found[ELEMENT])?,
@@ -332,10 +340,16 @@ impl Browser {
             .await?
             .as_u64()
             .context("a number")?;
-        // Add some presses, because scrollable areas take the focus too.
-        let presses = usize::try_from(count)? + 10;
+        let mut presses = usize::try_from(count)?;
         self.press(&TAB.repeat(presses)).await?;
-        list(&self.script(UNREACHED, json!([])).await?)
+        loop {
+            let unreached = list(&self.script(UNREACHED, json!([])).await?)?;
+            if unreached.is_empty() || presses >= MAX_TABS {
+                return Ok(unreached);
+            }
+            self.press(&TAB.repeat(MORE_TABS)).await?;
+            presses += MORE_TABS;
+        }
     }
 }
 

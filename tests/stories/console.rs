@@ -23,7 +23,7 @@ use bailiwick_cli::dev::passkeys::DevelopmentPasskey;
 use bailiwick_cli::profile::Profile;
 use bailiwick_client::intake::watch_request;
 use bailiwick_policy::checklist::QUESTIONS;
-use bailiwick_tests::browser::{Browser, ENTER, TAB};
+use bailiwick_tests::browser::{Browser, ENTER, MAX_TABS, TAB};
 use bailiwick_tests::development::Development;
 use bailiwick_tests::eventually;
 use bailiwick_types::{RequestId, RequestState};
@@ -40,12 +40,8 @@ mod second_thoughts;
 
 /// The pages of which the manual has screenshots.
 const PICTURES: [&str; 5] = ["start", "queue", "case", "decide", "intake"];
-/// The timeout for the response to a form.
-const ANSWERED: Duration = Duration::from_secs(10);
-/// The timeout for the approvers to release an approved request.
-const RELEASED: Duration = Duration::from_secs(20);
-/// An upper bound on the number of focusable elements on any page.
-const FOCUSABLE: usize = 80;
+/// The timeout for anything that must happen, such as a form's response or a release.
+const PATIENCE: Duration = Duration::from_secs(90);
 
 const ENTER_ORDER: &str = "form[action='/order'] button";
 const CASE: &str = "a[href*='/cases/']";
@@ -143,6 +139,7 @@ async fn pages_are_for_every_reader() -> anyhow::Result<()> {
             let shown = browser.script(SHOWN_PAGE, json!([])).await?;
             return Err(error.context(format!("the browser shows {shown}")));
         }
+        drop(browser);
         story.readers(cluster).await
     })
     .await
@@ -235,7 +232,7 @@ impl Story<'_> {
         self.use_by_keys(APPROVE_ENTERED).await?;
         browser.find(REQUEST).await?;
         self.is_told(cluster, request).await?;
-        browser.open(request).await?;
+        self.wait_for(request, TAKE_ANSWER).await?;
         self.inspect("request").await?;
         self.use_by_keys(TAKE_ANSWER).await?;
         browser.find(PACKAGE).await?;
@@ -257,7 +254,7 @@ impl Story<'_> {
     async fn is_told(&self, cluster: &Development, request: &str) -> anyhow::Result<()> {
         let browser = self.browser;
         let tasks = format!("{}/{CLERK}", cluster.address);
-        let told = eventually("the clerk's task", RELEASED, || async {
+        let told = eventually("the clerk's task", PATIENCE, || async {
             browser.open(&tasks).await?;
             let listed = browser.script(ADDRESSES, json!([TASK])).await?;
             let listed = listed.as_array().context("addresses")?;
@@ -313,7 +310,7 @@ impl Story<'_> {
         browser.press(" ").await?;
         let told = browser.find(KEPT).await?.text().await?;
         ensure!(told == "Your answers are saved.", "{told}");
-        let kept = eventually("the answer", ANSWERED, || async {
+        let kept = eventually("the answer", PATIENCE, || async {
             browser.open(case).await?;
             let kept = browser.script(FIRST_ANSWER, json!([])).await?;
             Ok((kept == true).then_some(()))
@@ -326,7 +323,7 @@ impl Story<'_> {
     async fn is_refused(&self) -> anyhow::Result<()> {
         let browser = self.browser;
         browser.script(SIGN_FOR_ANYBODY, json!([])).await?;
-        let answer = eventually("the console's answer", ANSWERED, || async {
+        let answer = eventually("the console's answer", PATIENCE, || async {
             let answer = browser.script(ANSWER, json!([])).await?;
             let path = answer[0].as_str().unwrap_or_default();
             Ok(path.ends_with("/decide").then_some(answer))
@@ -362,7 +359,7 @@ impl Story<'_> {
     /// Waits for the first element that matches a selector, and presses Tab until it has the focus.
     async fn reach(&self, css: &str) -> anyhow::Result<()> {
         self.browser.find(css).await?;
-        for _ in 0..FOCUSABLE {
+        for _ in 0..MAX_TABS {
             if self.browser.script(IS_FOCUSED, json!([css])).await? == true {
                 return Ok(());
             }
@@ -402,7 +399,11 @@ async fn checked(layout: &Layout, address: &str) -> anyhow::Result<RequestView> 
     let id: RequestId = address.rsplit('/').next().unwrap_or_default().parse()?;
     let cluster = connect::cluster(&Profile::load(&layout.profile(INTAKE))?)?;
     let unchecked = RequestState::Triage;
-    Ok(watch_request(&cluster, court::jurisdiction(), id, unchecked).await?)
+    eventually("the approvers' check", PATIENCE, || async {
+        let view = watch_request(&cluster, court::jurisdiction(), id, unchecked).await?;
+        Ok((view.state != unchecked).then_some(view))
+    })
+    .await
 }
 
 /// Returns the passkey of the person to whose console a URL belongs.

@@ -10,7 +10,7 @@ use bailiwick_tests::eventually;
 use serde_json::Value;
 
 use super::second_thoughts::OBJECTION;
-use super::{ANSWERED, APPROVE, DEVELOPMENT, LOGGED, SIGN, Story, TASK, passkey, said};
+use super::{APPROVE, DEVELOPMENT, LOGGED, PATIENCE, SIGN, Story, TASK, passkey, said};
 
 const ANNULLED: &str = "button[value='annulled']";
 
@@ -118,7 +118,7 @@ async fn objection_is_audited(layout: &Layout, request: &str) -> anyhow::Result<
     let file = layout.root().join("signed.txt").display().to_string();
     let check = ["log", "answers", &code, &file];
     std::fs::write(&file, answers)?;
-    let found = eventually("the logged objection", ANSWERED, || async {
+    let found = eventually("the logged objection", PATIENCE, || async {
         run(AUDITOR, &check).await.map(Some)
     })
     .await?;

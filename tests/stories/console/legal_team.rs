@@ -223,8 +223,9 @@ impl Story<'_> {
         self.all_approve(&request).await?;
 
         self.is_told(cluster, &request).await?;
-        browser.open(&request).await?;
-        self.click("a[href$='/accounts']").await?;
+        let to_list = "a[href$='/accounts']";
+        self.wait_for(&request, to_list).await?;
+        self.click(to_list).await?;
         let root = cluster.layout.root();
         std::fs::write(root.join("others.txt"), PRESERVED.0)?;
         self.send_list(&root.join("others.txt")).await?;
@@ -281,7 +282,6 @@ impl Story<'_> {
         self.upload(&court.order(REFUSED_REFERENCE, SPARED.0, json!({})).await?)
             .await?;
         let request = self.enter().await?;
-        self.wait_for(&page_of("anna", &request), APPROVE).await?;
         self.refuse(&page_of("anna", &request)).await?;
         self.sign_here().await?;
         for member in PANEL {

@@ -19,8 +19,8 @@ use bailiwick_types::Timestamp;
 use serde_json::json;
 
 use super::{
-    ADDRESSES, ANSWERED, APPROVE, DEVELOPMENT, ENTER_FILE, FILES, FINDINGS, LOGGED, PACKAGE, READ,
-    READY, RELEASED, REQUEST, Story, TAKE_ANSWER, TASK, said,
+    ADDRESSES, APPROVE, DEVELOPMENT, ENTER_FILE, FILES, FINDINGS, LOGGED, PACKAGE, PATIENCE, READ,
+    READY, REQUEST, Story, TAKE_ANSWER, TASK, said,
 };
 
 /// The size of an annex that is too large to be submitted in one call with its request.
@@ -101,7 +101,8 @@ impl Story<'_> {
         let colleague = format!("{}/{COLLEAGUE}", cluster.address);
         browser.open(&colleague).await?;
         self.use_by_keys(DEVELOPMENT).await?;
-        browser.find(TASK).await?;
+        browser.find(".tabs").await?;
+        self.wait_for(&colleague, TASK).await?;
         self.state(&request.replace(&console, &colleague), CONFIRMED)
             .await?;
         self.shows(&original).await?;
@@ -164,7 +165,7 @@ impl Story<'_> {
         order: &MailedOrder,
         original: &[String],
     ) -> anyhow::Result<()> {
-        self.browser.open(page).await?;
+        self.wait_for(page, ".original iframe").await?;
         self.shows(original)
             .await
             .with_context(|| page.to_owned())?;
@@ -183,9 +184,8 @@ impl Story<'_> {
         cluster: &Development,
         request: &str,
     ) -> anyhow::Result<String> {
-        let browser = self.browser;
         self.is_told(cluster, request).await?;
-        browser.open(request).await?;
+        self.wait_for(request, TAKE_ANSWER).await?;
         self.use_by_keys(TAKE_ANSWER).await?;
         self.download_answer(cluster, request).await
     }
@@ -241,7 +241,7 @@ impl Story<'_> {
     /// Reloads a page until it has an element. This takes a moment, because approvers check a
     /// request again after each statement.
     pub(crate) async fn wait_for(&self, page: &str, css: &str) -> anyhow::Result<()> {
-        eventually(css, RELEASED, || async {
+        eventually(css, PATIENCE, || async {
             self.browser.open(page).await?;
             let found = self.browser.script(ADDRESSES, json!([css])).await?;
             Ok((found != json!([])).then_some(()))
@@ -260,7 +260,7 @@ impl Story<'_> {
     /// Checks that the frame with the original contains these texts and file digests.
     async fn shows(&self, expected: &[String]) -> anyhow::Result<()> {
         self.browser.find(".original iframe").await?;
-        let shown = eventually("the original", ANSWERED, || async {
+        let shown = eventually("the original", PATIENCE, || async {
             let shown = self.browser.script(ORIGINAL, json!([])).await?;
             Ok(shown.as_str().map(str::to_owned))
         })

@@ -13,7 +13,7 @@ use bailiwick_tests::development::Development;
 use bailiwick_tests::{Group, ending, eventually};
 use serde_json::Value;
 
-use super::{ANSWERED, SIGN, Story, said};
+use super::{PATIENCE, SIGN, Story, said};
 
 const PERSON: &str = "xenia";
 /// The approver for which the new reviewer decides.
@@ -60,7 +60,7 @@ impl MemberConsole {
         command.args(["console", "--config"]).arg(&config);
         let process = Group::start(command, &log)?;
         let told = || std::fs::read_to_string(&log);
-        eventually("the member's console", ANSWERED, || async {
+        eventually("the member's console", PATIENCE, || async {
             Ok(told()?.contains("console is up").then_some(()))
         })
         .await
@@ -124,12 +124,18 @@ impl Story<'_> {
         std::fs::write(&trust, before)?;
         authenticator.remove().await?;
 
-        let log = std::fs::read_to_string(&console.log)?;
-        ensure!(log.contains("/cases/{jurisdiction}/{request}"), "{log}");
+        // A thread of its own writes the log.
+        let log = eventually("the refusal in the log", PATIENCE, || async {
+            let log = std::fs::read_to_string(&console.log)?;
+            let has_page = log.contains("/cases/{jurisdiction}/{request}");
+            ensure!(has_page && log.contains(PERSON), "{log}");
+            Ok(Some(log))
+        })
+        .await?;
         let (_, request) = id.split_once('/').context("a request")?;
         let mut named = log.lines().filter(|line| line.contains(PERSON));
         let is_refusal = |line: &str| line.contains("access was refused");
-        ensure!(log.contains(PERSON) && named.all(is_refusal), "{log}");
+        ensure!(named.all(is_refusal), "{log}");
         for name in [request, code] {
             ensure!(!log.contains(name), "{name}: {log}");
         }

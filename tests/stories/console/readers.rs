@@ -17,7 +17,7 @@ use bailiwick_tests::pages::repository;
 use serde_json::json;
 
 use super::{
-    ADDRESSES, APPROVE, CASE, DEVELOPMENT, ENTER_FILE, ENTER_ORDER, FILES, READ, READY, RELEASED,
+    ADDRESSES, APPROVE, CASE, DEVELOPMENT, ENTER_FILE, ENTER_ORDER, FILES, PATIENCE, READ, READY,
     REQUEST, Story,
 };
 
@@ -148,7 +148,7 @@ impl Story<'_> {
         let browser = self.browser;
         let port = cluster.layout.ports().vault_public(1);
         let front = format!("http://localhost:{port}/");
-        let log = eventually("a published log", RELEASED, || async {
+        let log = eventually("a published log", PATIENCE, || async {
             browser.open(&front).await?;
             let logs = browser.script(ADDRESSES, json!([LOG])).await?;
             Ok(logs[0].as_str().map(str::to_owned))

@@ -15,7 +15,7 @@ use bailiwick_tests::development::Development;
 use bailiwick_tests::{Group, ending, eventually, rewrite};
 use serde_json::{Value, json};
 
-use super::{ANSWERED, LOGGED, SIGN, Story, passkey, said};
+use super::{LOGGED, PATIENCE, SIGN, Story, passkey, said};
 
 const REVIEWER: &str = "anna";
 const COLLEAGUE: &str = "ben";
@@ -110,7 +110,7 @@ impl Story<'_> {
             .args(["review", "look", "--no-browser", "--profile"])
             .arg(other_device(layout)?);
         let _device = Group::start(command, &printed)?;
-        let page = eventually("the page's address", ANSWERED, || async {
+        let page = eventually("the page's address", PATIENCE, || async {
             let printed = std::fs::read_to_string(&printed)?;
             let mut words = printed.split_whitespace().map(str::to_owned);
             Ok(words.find(|word| word.starts_with("http://")))
@@ -137,7 +137,7 @@ impl Story<'_> {
     /// Waits until the other device shows `expected` for a request. A decision reaches the audit
     /// log slightly after the vaults accept it.
     async fn is_shown(&self, page: &str, id: &str, expected: &str) -> anyhow::Result<()> {
-        let shown = eventually(expected, ANSWERED, || async {
+        let shown = eventually(expected, PATIENCE, || async {
             self.browser.open(page).await?;
             let shown = self.browser.script(SHOWN, json!([id])).await?;
             let shown = shown.as_str().context("a text")?;
@@ -149,7 +149,7 @@ impl Story<'_> {
 
     /// Starts to refuse a case, up to the page that asks for the signature.
     pub(crate) async fn refuse(&self, case: &str) -> anyhow::Result<()> {
-        self.browser.open(case).await?;
+        self.wait_for(case, REASON).await?;
         self.browser.find(REASON).await?.click().await?;
         let clear = "document.querySelector('#objection').value = '';";
         self.browser.script(clear, json!([])).await?;
@@ -206,7 +206,7 @@ async fn in_a_terminal(layout: &Layout, case: &str) -> anyhow::Result<()> {
     let id = short_id(case)?;
     let code = court::jurisdiction();
     let decisions = format!("decisions --jurisdiction {code}");
-    let signed = eventually("the decision in the log", ANSWERED, || async {
+    let signed = eventually("the decision in the log", PATIENCE, || async {
         let listed = review(layout, &decisions).await?;
         let listed = listed.as_array().context("a list")?;
         Ok(listed.iter().find(|one| one["request"] == id).cloned())
