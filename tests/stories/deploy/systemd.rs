@@ -16,6 +16,8 @@ use super::{shipped, told};
 const EXPOSURE: f64 = 2.0;
 const SYSTEMD: &str = "apt-get install systemd";
 const STRACE: &str = "apt-get install strace";
+/// A system call that every thread makes when it starts.
+const FIRST_CALL: &str = "set_robust_list";
 
 fn units() -> anyhow::Result<Vec<PathBuf>> {
     let mut units = Vec::new();
@@ -181,15 +183,20 @@ fn expand(set: &str, into: &mut BTreeSet<String>) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Returns the system calls that a unit's `SystemCallFilter=` lines allow, applied in order as
-/// systemd does.
-fn allowed_calls(unit: &Path) -> anyhow::Result<BTreeSet<String>> {
+/// Returns the values of a unit's `SystemCallFilter=` lines.
+fn filters(unit: &Path) -> anyhow::Result<Vec<String>> {
+    let text = std::fs::read_to_string(unit)?;
+    let filters = text
+        .lines()
+        .filter_map(|line| line.strip_prefix("SystemCallFilter="));
+    Ok(filters.map(str::to_owned).collect())
+}
+
+/// Returns the system calls that a unit's filters allow, applied in order as systemd does.
+fn allowed_calls(filters: &[String]) -> anyhow::Result<BTreeSet<String>> {
     let mut allowed = BTreeSet::new();
     expand("@default", &mut allowed)?;
-    for line in std::fs::read_to_string(unit)?.lines() {
-        let Some(filter) = line.strip_prefix("SystemCallFilter=") else {
-            continue;
-        };
+    for filter in filters {
         let denied = filter.starts_with('~');
         for name in filter.trim_start_matches('~').split_whitespace() {
             let mut calls = BTreeSet::new();
@@ -210,10 +217,15 @@ fn allowed_calls(unit: &Path) -> anyhow::Result<BTreeSet<String>> {
 }
 
 /// Writes a wrapper script that runs the product under `strace`, and records every system call that
-/// is not in `allowed`.
+/// is not in `allowed`. It also records `FIRST_CALL`, because `strace` stops a thread at every call
+/// until it has recorded one of them, which makes the product many times slower.
 fn watched(folder: &Path, allowed: &BTreeSet<String>) -> anyhow::Result<PathBuf> {
     // The question mark makes `strace` ignore names that it does not know.
-    let names: Vec<_> = allowed.iter().map(|name| format!("?{name}")).collect();
+    let names: Vec<_> = allowed
+        .iter()
+        .filter(|name| *name != FIRST_CALL)
+        .map(|name| format!("?{name}"))
+        .collect();
     let product = env!("CARGO_BIN_EXE_bailiwick-process");
     let script = format!(
         "#!/bin/sh\nexec strace -D -f --seccomp-bpf -qq -e signal=none -o '{}'/$$.calls \
@@ -227,16 +239,24 @@ fn watched(folder: &Path, allowed: &BTreeSet<String>) -> anyhow::Result<PathBuf>
     Ok(path)
 }
 
-/// Returns the number of traced processes, and all system calls that were recorded.
-fn seen(folder: &Path) -> anyhow::Result<(usize, Vec<String>)> {
+/// Returns the name of the call in a line such as `71 mount(..) = 0` or `71 <... mount resumed>) = 0`.
+fn call_in(line: &str) -> &str {
+    let call = line.trim_start_matches(|one: char| one.is_ascii_digit() || " <.".contains(one));
+    call.split(['(', ' ']).next().unwrap_or(call)
+}
+
+/// Returns the number of processes whose calls were recorded, and the calls that are not `allowed`.
+fn seen(folder: &Path, allowed: &BTreeSet<String>) -> anyhow::Result<(usize, Vec<String>)> {
+    // `strace` writes `???` if a process ends while it is reading the call of one of its threads.
+    let is_forbidden = |line: &&str| call_in(line) != "???" && !allowed.contains(call_in(line));
     let mut files = 0;
     let mut calls = Vec::new();
     for entry in std::fs::read_dir(folder)? {
         let path = entry?.path();
         if path.extension().is_some_and(|end| end == "calls") {
-            files += 1;
             let text = std::fs::read_to_string(&path)?;
-            calls.extend(text.lines().map(str::to_owned));
+            files += usize::from(text.lines().any(|line| call_in(line) == FIRST_CALL));
+            calls.extend(text.lines().filter(is_forbidden).map(str::to_owned));
         }
     }
     Ok((files, calls))
@@ -249,10 +269,11 @@ fn seen(folder: &Path) -> anyhow::Result<(usize, Vec<String>)> {
 async fn no_service_needs_a_system_call_that_its_unit_forbids() -> anyhow::Result<()> {
     told(Command::new("strace").arg("--version"), STRACE)?;
     let units = units()?;
-    let allowed = allowed_calls(&units[0])?;
+    let first = filters(&units[0])?;
     for unit in &units {
-        ensure!(allowed_calls(unit)? == allowed, "the units differ");
+        ensure!(filters(unit)? == first, "the units differ");
     }
+    let allowed = allowed_calls(&first)?;
     let folder = tempfile::tempdir()?;
     let program = watched(folder.path(), &allowed)?;
     {
@@ -267,7 +288,7 @@ async fn no_service_needs_a_system_call_that_its_unit_forbids() -> anyhow::Resul
             .await?;
         ensure!(cluster.values(request).await? == ["192.0.2.7"], "opened");
     }
-    let (files, calls) = seen(folder.path())?;
+    let (files, calls) = seen(folder.path(), &allowed)?;
     ensure!(files >= 13, "{files} services were watched");
     ensure!(calls.is_empty(), "forbidden calls were made: {calls:#?}");
     Ok(())
