@@ -10,7 +10,7 @@ use std::time::Duration;
 use anyhow::{Context, ensure};
 use bailiwick_tests::joiner::operated;
 use bailiwick_tests::pages::{page, repository};
-use bailiwick_tests::{Group, PATIENCE, Running, ending, eventually, failed, inside, window};
+use bailiwick_tests::{Group, Running, ending, eventually, failed, inside, window};
 
 use super::{BINARY, ingest, login};
 
@@ -114,7 +114,7 @@ pub(super) async fn ships_through_faults(cluster: &mut Running) -> anyhow::Resul
 
     write_quarter(0)?;
     let _shipper = start(cluster, &path)?;
-    eventually("the first records", PATIENCE, async || {
+    eventually("the first records", CATCHING_UP, async || {
         Ok((stored(cluster, "US").await? > 0).then_some(()))
     })
     .await
@@ -146,7 +146,10 @@ pub(super) async fn ships_through_faults(cluster: &mut Running) -> anyhow::Resul
     })
     .await?;
 
-    let leader = cluster.stage.leader().await.map_err(failed)?;
+    let leader = eventually("a leader", CATCHING_UP, async || {
+        cluster.stage.leader().await.map(Some).map_err(failed)
+    })
+    .await?;
     write_quarter(3)?;
     cluster.stage.kill(&leader).map_err(failed)?;
     let cluster = &*cluster;
@@ -174,11 +177,15 @@ pub(super) async fn ships_through_faults(cluster: &mut Running) -> anyhow::Resul
     }
     let total = total().await?;
     ensure!(total == count, "{total} records of {count}");
-    let scrape = cluster.scrape("edge-1").await?;
-    let refused = scrape.value("bailiwick_edge_refusals_total", &[("code", "syntax")]);
-    ensure!(
-        refused == Some(count.div_ceil(INVALID_EVERY) as f64),
-        "{refused:?}"
-    );
+    // The edge counts a batch's invalid lines when it accepts the batch. If the killed leader left the
+    // outcome unknown, that is only after the shipper has sent the stored records again.
+    let invalid = count.div_ceil(INVALID_EVERY) as f64;
+    let refused = eventually("every invalid line", CATCHING_UP, async || {
+        let scrape = cluster.scrape("edge-1").await?;
+        let refused = scrape.value("bailiwick_edge_refusals_total", &[("code", "syntax")]);
+        Ok(refused.filter(|refused| *refused >= invalid))
+    })
+    .await?;
+    ensure!(refused == invalid, "{refused} refusals for {invalid} lines");
     Ok(())
 }
