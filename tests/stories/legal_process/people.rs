@@ -26,7 +26,7 @@ use bailiwick_envelope::statement::Stated;
 use bailiwick_node::desk::entry::{sign_order, validate_order};
 use bailiwick_node::files::read_signing_key;
 use bailiwick_policy::register::contact_digest;
-use bailiwick_tests::{PATIENCE, Running, eventually, failed};
+use bailiwick_tests::{Running, eventually, failed};
 use bailiwick_types::{Category, Jurisdiction, RequestId};
 use serde_json::{Value, json};
 
@@ -34,6 +34,8 @@ use super::countries::{Authority, Country};
 use super::world::{OFFICER, officer_key};
 
 const DAY: Duration = Duration::from_secs(86_400);
+/// The timeout for a request's state to change. It is long because all five countries work at once.
+pub(crate) const PATIENCE: Duration = Duration::from_secs(90);
 /// The description of the offence in every order. It is a canary that must appear in no process's
 /// log.
 pub(crate) const LABEL: &str = "sold canary-7f3a9c, a car that was not his";

@@ -4,11 +4,11 @@
 use std::process::{Command, Stdio};
 
 use anyhow::ensure;
-use bailiwick_tests::{PATIENCE, Running, eventually, files};
+use bailiwick_tests::{Running, eventually, files};
 use bailiwick_types::RequestId;
 use serde_json::{Value, json};
 
-use super::people::{LABEL, People};
+use super::people::{LABEL, PATIENCE, People};
 
 /// One approver of each committee.
 const MEMBERS: [&str; 2] = ["workflow-2", "legal-3"];

@@ -21,7 +21,7 @@ use bailiwick_tests::authorities::enrol;
 use bailiwick_tests::{
     Running, failed, files, inside, phone, prepared_blank_cluster, rewrite, window,
 };
-use futures::FutureExt;
+use futures::{FutureExt, StreamExt, TryStreamExt};
 use toml::{Table, Value};
 
 use super::arrivals::{Whom, certificate, emergency, preservation, requisition};
@@ -37,6 +37,9 @@ pub(crate) const OFFENCE: &str = "--set offence.code=fraud --set offence.maximum
      --set officer=officer-amtsgericht-berlin";
 /// The options with which a clerk enters a signed order. The original document's name follows them.
 pub(crate) const ENTER: &str = "--recipient desk-1.card.toml --findings findings.json --attachment";
+
+/// How many cases the team works on at once. With more, their commands would starve the cluster.
+const CASES_AT_ONCE: usize = 4;
 
 /// The account, residence and phone number of each subject.
 const PEOPLE: [(&str, &str, &str); 7] = [
@@ -172,13 +175,13 @@ fn policy((code, digest): &(&str, String)) -> Value {
     Value::Table(entries.into_iter().collect())
 }
 
-/// Runs all cases at once, as on a busy day.
+/// Runs all cases, several at once as on a busy day.
 pub(crate) async fn of_a_team(cluster: &Running) -> anyhow::Result<()> {
     let at = inside(window(), 5);
     let records = PEOPLE.map(|(account, code, number)| phone(account, code, number, &at));
     cluster.put(records.into()).await?;
     cluster.put(search::records()).await?;
-    futures::future::try_join_all([
+    futures::stream::iter([
         two_countries(cluster).boxed_local(),
         search::a_phone_number(cluster).boxed_local(),
         search::an_address(cluster).boxed_local(),
@@ -193,8 +196,9 @@ pub(crate) async fn of_a_team(cluster: &Running) -> anyhow::Result<()> {
         partly_impossible(cluster).boxed_local(),
         a_secret(cluster).boxed_local(),
     ])
+    .buffer_unordered(CASES_AT_ONCE)
+    .try_collect()
     .await
-    .map(drop)
 }
 
 /// One order names two people in different jurisdictions, and gets an answer from each.
@@ -212,11 +216,10 @@ async fn two_countries(cluster: &Running) -> anyhow::Result<()> {
         ("FR", ["denis", "+33612345602"]),
     ] {
         if code == "FR" {
-            let shown = case
-                .types(INTAKE, "request show 2026/101 --jurisdiction FR")
+            // The command leaves out another jurisdiction that does not answer within three seconds.
+            let show = "request show 2026/101 --jurisdiction FR";
+            case.sees(INTAKE, show, ("also asked", "in DE, 2026/101: delivered"))
                 .await?;
-            let other = shown["also asked"].to_string();
-            ensure!(other.contains("in DE, 2026/101: delivered"), "{shown}");
             // The court already has the German answer, so the French letter must not say that
             // nothing is disclosed.
             let letter = "request letter 2026/101 --jurisdiction FR --order epoc.xml --code overbroad --out letter.txt";
@@ -320,6 +323,7 @@ async fn a_refusal(cluster: &Running) -> anyhow::Result<()> {
     case.types(INTAKE, convert).await?;
     let enter = format!("order enter order.json {ENTER} order.pdf");
     case.types(INTAKE, &enter).await?;
+    case.reaches("FR", RequestState::InReview).await?;
     for person in ["anna", "ben"] {
         let refuse = "review refuse 2026/105 --code overbroad --yes";
         case.types(person, refuse).await?;

@@ -14,13 +14,13 @@ use bailiwick_disclosure::TrustFile;
 use bailiwick_envelope::leaf::{LeafContent, LeafKind};
 use bailiwick_tests::reporting::report;
 use bailiwick_tests::scripts::second_opinion;
-use bailiwick_tests::{PATIENCE, Running, eventually, failed};
+use bailiwick_tests::{Running, eventually, failed};
 use bailiwick_tlog::LogPolicy;
 use bailiwick_types::Jurisdiction;
 use futures::future::try_join_all;
 use serde_json::json;
 
-use super::team::Case;
+use super::team::{Case, PATIENCE};
 
 /// The jurisdictions whose audit logs have the day's cases.
 const LOGS: [&str; 2] = ["DE", "FR"];

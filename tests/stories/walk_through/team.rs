@@ -23,8 +23,8 @@ use serde_json::Value;
 /// The maximum number of commands that one person may type for one case.
 const MAX_COMMANDS_PER_PERSON: usize = 6;
 /// The timeout for a request's state to change. It is long because thirteen processes on two cores
-/// handle eleven cases at once.
-const PATIENCE: Duration = Duration::from_secs(60);
+/// handle several cases at once.
+pub(crate) const PATIENCE: Duration = Duration::from_secs(60);
 /// Exactly a quorum of reviewers from each committee.
 const REVIEWERS: [&str; 4] = ["anna", "ben", "dora", "emil"];
 
@@ -64,13 +64,8 @@ impl<'a> Case<'a> {
         })
     }
 
-    /// Runs a command line as `who`. Returns the program's last JSON output, or its error output if
-    /// it fails.
-    pub(crate) async fn tries(
-        &self,
-        who: &str,
-        line: &str,
-    ) -> anyhow::Result<Result<Value, String>> {
+    /// Counts a command line as typed by `who`, who must not type too many.
+    fn count(&self, who: &str, line: &str) -> anyhow::Result<()> {
         let count = {
             let mut typed = self.typed.borrow_mut();
             let count = typed.entry(who.to_owned()).or_default();
@@ -81,6 +76,37 @@ impl<'a> Case<'a> {
             count <= MAX_COMMANDS_PER_PERSON,
             "{who} types command {count}: {line}"
         );
+        Ok(())
+    }
+
+    /// Runs a command line as `who`. Returns the program's last JSON output, or its error output if
+    /// it fails.
+    pub(crate) async fn tries(
+        &self,
+        who: &str,
+        line: &str,
+    ) -> anyhow::Result<Result<Value, String>> {
+        self.count(who, line)?;
+        self.run(who, line).await
+    }
+
+    /// Waits until a field of a command's output contains `text`. This counts as one typed command.
+    pub(crate) async fn sees(
+        &self,
+        who: &str,
+        line: &str,
+        (field, text): (&str, &str),
+    ) -> anyhow::Result<()> {
+        self.count(who, line)?;
+        eventually(text, PATIENCE, || async {
+            let shown = self.run(who, line).await?.map_err(anyhow::Error::msg)?;
+            ensure!(shown[field].to_string().contains(text), "{shown}");
+            Ok(Some(()))
+        })
+        .await
+    }
+
+    async fn run(&self, who: &str, line: &str) -> anyhow::Result<Result<Value, String>> {
         let mut command = Command::new(env!("CARGO_BIN_EXE_bailiwick-process"));
         let profile = self.cluster.stage.layout.profile(who);
         // An authority's officer has no profile.

@@ -47,14 +47,14 @@ pub(crate) async fn an_order_finds_a_user_who_moved(cluster: &Running) -> anyhow
     let [joined, from, moved, to] = [100, 30, 20, 10].map(|ago| day(now, ago).to_string());
     let number = "+4915112345641";
     let records = vec![
-        phone("rosa", "DE", number, &joined),
-        phone("rosa", "FR", number, &moved),
+        phone("runa", "DE", number, &joined),
+        phone("runa", "FR", number, &moved),
     ];
     cluster.put(records).await?;
-    let mut order: Value = serde_json::from_str(&order("2026/130", "rosa")?)?;
+    let mut order: Value = serde_json::from_str(&order("2026/130", "runa")?)?;
     order["scope"]["from"] = json!(from);
     order["scope"]["to"] = json!(to);
-    let endings = format!("account,residence,ended_at\nrosa,DE,{moved}\n");
+    let endings = format!("account,residence,ended_at\nruna,DE,{moved}\n");
     let files = [("order.json", order.to_string()), ("endings.csv", endings)];
     let case = Case::open(cluster, "2026/130", &files)?;
     case.types(BACKEND, "record import --endings endings.csv")
