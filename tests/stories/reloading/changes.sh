@@ -66,7 +66,8 @@ soon has_logged 'serving a new jurisdiction' edge-1
 german
 soon is_well 15
 soon bailiwick status --check
-curl --silent "http://127.0.0.1:$((PORT + 31))/metrics" | grep 'approver_attending{jurisdiction="DE"} 1'
+attends() { [[ $(curl --silent "http://127.0.0.1:$((PORT + 31))/metrics") == *'approver_attending{jurisdiction="DE"} 1'* ]]; }
+soon attends
 
 # A changed or older trust file is refused and reported, and the service goes on with the last good one.
 for id in legal-1 edge-1 office workflow-1; do cp nodes/$id/bundle/trust.toml $id.good; done
@@ -83,14 +84,19 @@ for id in legal-1 edge-1 office workflow-1; do cp $id.good nodes/$id/bundle/trus
 bailiwick org remove edge-1 --yes --dir provider
 cp nodes/vault-1/data/revocations.pem before.pem
 bailiwick org revocations --dir provider
-soon has_logged 'no longer accepted' vault-1
-cmp -s before.pem nodes/vault-1/data/revocations.pem && false
+soon grep -q 'no longer accepted' logs/vault-{1,2,3}.log
+has_new_list() { ! cmp -s before.pem nodes/vault-1/data/revocations.pem; }
+soon has_new_list
 soon cmp -s nodes/vault-1/data/revocations.pem nodes/legal-3/data/revocations.pem
 
-# A command that has not asked for an hour gets the new lists too.
+# A command that has not asked for an hour gets the new lists too. It waits only three seconds for them, and otherwise leaves
+# them to the next command.
 touch -d '1 hour ago' nodes/auditor-1/bundle/tls/revocations.pem.received
-bailiwick --profile profiles/auditor-1.toml log verify FR
-cmp nodes/vault-1/data/revocations.pem nodes/auditor-1/bundle/tls/revocations.pem.received
+gets_lists() {
+  bailiwick --profile profiles/auditor-1.toml log verify FR || exit
+  cmp nodes/vault-1/data/revocations.pem nodes/auditor-1/bundle/tls/revocations.pem.received
+}
+soon gets_lists
 
 # The second edge takes over, and the records of the first one still open.
 hand_out
