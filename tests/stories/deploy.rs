@@ -34,9 +34,11 @@ fn tool(name: &str) -> PathBuf {
     if own.exists() { own } else { name.into() }
 }
 
-/// A Python script that reads YAML documents and prints them as one JSON array.
+/// A Python script that reads YAML documents and prints them as one JSON array. It prefers the
+/// parser that is written in C, which is much faster.
 const AS_JSON: &str = "import sys, json, yaml\n\
-    print(json.dumps([d for d in yaml.safe_load_all(open(sys.argv[1])) if d]))";
+    loader = getattr(yaml, 'CSafeLoader', yaml.SafeLoader)\n\
+    print(json.dumps([d for d in yaml.load_all(open(sys.argv[1]), loader) if d]))";
 
 /// Parses all documents of a YAML file.
 fn yaml(file: &Path) -> anyhow::Result<Vec<serde_json::Value>> {

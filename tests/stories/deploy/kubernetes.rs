@@ -5,6 +5,7 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::process::Command;
+use std::sync::{Mutex, PoisonError};
 
 use anyhow::{Context, bail, ensure};
 use bailiwick_cli::commands::operator::drill::DrillPlan;
@@ -30,24 +31,39 @@ struct Rendered {
 }
 
 impl Rendered {
-    fn new(root: &str) -> anyhow::Result<Self> {
-        Self::at(&shipped("kubernetes").join(root))
+    /// Renders a shipped root only once for all tests. Each test gets a folder of its own.
+    fn new(root: &'static str) -> anyhow::Result<Self> {
+        static KNOWN: Mutex<BTreeMap<&str, (String, Vec<Value>)>> = Mutex::new(BTreeMap::new());
+        let mut known = KNOWN.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some((text, resources)) = known.get(root) {
+            let mut copy = Self::unparsed(text)?;
+            copy.resources.clone_from(resources);
+            return Ok(copy);
+        }
+        let rendered = Self::at(&shipped("kubernetes").join(root))?;
+        let text = std::fs::read_to_string(rendered.file())?;
+        known.insert(root, (text, rendered.resources.clone()));
+        Ok(rendered)
     }
 
     fn at(path: &Path) -> anyhow::Result<Self> {
-        let yaml = told(
+        let text = told(
             Command::new(tool("kubectl")).arg("kustomize").arg(path),
             TOOLS,
         )?;
-        Self::of(&yaml)
+        let mut rendered = Self::unparsed(&text)?;
+        rendered.resources = yaml(&rendered.file())?;
+        Ok(rendered)
     }
 
-    fn of(text: &str) -> anyhow::Result<Self> {
-        let folder = tempfile::tempdir()?;
-        let file = folder.path().join("rendered.yaml");
-        std::fs::write(&file, text)?;
-        let resources = yaml(&file)?;
-        Ok(Self { folder, resources })
+    /// Writes the text to a file, and leaves the list of resources empty.
+    fn unparsed(text: &str) -> anyhow::Result<Self> {
+        let rendered = Self {
+            folder: tempfile::tempdir()?,
+            resources: Vec::new(),
+        };
+        std::fs::write(rendered.file(), text)?;
+        Ok(rendered)
     }
 
     fn file(&self) -> PathBuf {
@@ -101,7 +117,7 @@ fn invalid_manifest_fails_validation() -> anyhow::Result<()> {
             "apiVersion: v1\nkind: Pod\nmetadata:\n  name: bad\nspec:\n  {key}: {value}\n  \
              containers:\n    - name: bad\n      image: bad\n"
         );
-        let rendered = Rendered::of(&yaml)?;
+        let rendered = Rendered::unparsed(&yaml)?;
         let output = validate(&rendered.file())?;
         ensure!(!output.status.success(), "{key} passed");
     }
