@@ -9,9 +9,9 @@ use std::process::{Child, Command, ExitStatus, Stdio};
 use anyhow::{Context, bail};
 use rustix::process::{Pid, Signal, kill_process, kill_process_group};
 
-/// The seconds after which a process group is terminated. The limit is high because each browser
-/// test inspects more than twenty pages, and its cluster alone may take two minutes to start.
-const SECONDS: &str = "600";
+/// The seconds after which a process group is terminated. The limit only cleans up after a killed
+/// test, and must be far above the time of a browser test on a slow machine.
+const SECONDS: &str = "1800";
 
 /// A program and all its child processes. They are killed on drop, however the test ends.
 pub struct Group(Child);
