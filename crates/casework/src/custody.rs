@@ -8,12 +8,13 @@ use std::collections::BTreeMap;
 
 use bailiwick_client::Cluster;
 use bailiwick_client::holdings::{AskedAccounts, Holdings, look_for_records};
+use bailiwick_client::intake::scope_line;
 use bailiwick_client::normalise::may_be_phone;
 use bailiwick_policy::Policy;
 use bailiwick_service::failure::{Failure, OrFail};
 use bailiwick_threshold::PseudonymKey;
-use bailiwick_types::account::number_or_address;
-use bailiwick_types::{Category, Jurisdiction};
+use bailiwick_types::account::{has_mark, marked, number_or_address};
+use bailiwick_types::{Category, Jurisdiction, SubjectPseudonym, Timestamp};
 use futures::future::LocalBoxFuture;
 
 use crate::profile::{Profile, policies, pseudonym_key};
@@ -95,8 +96,8 @@ pub fn custodies<'a>(
     })
 }
 
-/// Rejects the subject of a hold or an erasure if it looks like a phone number or an IP address and
-/// has no records as an account. `asked` contains the subject's spellings.
+/// Rejects a command's subject if it looks like a phone number, an IP address or an order's
+/// `account(ID)`, and has no records as an account. `asked` contains the subject's marked spellings.
 ///
 /// # Errors
 /// Returns a usage [`Failure`] if the subject is not an account. Also fails if the cluster does not
@@ -110,6 +111,7 @@ pub async fn check_is_account(
     let like = match number_or_address(subject) {
         Some((Category::Ip, _)) => "an IP address",
         _ if may_be_phone(subject) => "a phone number",
+        _ if has_mark(subject) => "account(ID), a mark that only orders use",
         _ => return Ok(()),
     };
     let holdings = look(profile, cluster, asked).await?;
@@ -126,6 +128,67 @@ pub async fn check_is_account(
     ))
 }
 
+/// Rejects an order for the jurisdiction `code` if it names an account as `account(ID)`, and that
+/// whole text is the id of another account with records. The order could then mean either person.
+/// An order without the mark causes no lookup.
+///
+/// # Errors
+/// Returns [`Failure`] if a subject is ambiguous, or if the lookup fails in `code`.
+pub async fn check_marks(
+    cluster: &Cluster,
+    (code, keys): (Jurisdiction, &BTreeMap<Jurisdiction, &PseudonymKey>),
+    subjects: &[String],
+    case: &str,
+) -> Result<(), Failure> {
+    let accounts = namesakes(subjects);
+    if accounts.is_empty() {
+        return Ok(());
+    }
+    let any = SubjectPseudonym([0; 16]);
+    let line = scope_line(any, Category::ALL.to_vec(), Timestamp(0), Timestamp(u64::MAX));
+    let asked = AskedAccounts {
+        accounts: &accounts,
+        line: &line,
+        case,
+    };
+    let holdings = look_for_records(cluster, keys, asked)
+        .await
+        .or_fail("could not check the order's subjects")?;
+    check_no_namesake(&holdings, code)
+}
+
+/// Returns the names of the accounts whose whole id is one of an order's marked subjects.
+fn namesakes(subjects: &[String]) -> Vec<String> {
+    subjects
+        .iter()
+        .filter(|subject| has_mark(subject))
+        .map(|subject| marked(subject))
+        .collect()
+}
+
+fn check_no_namesake(holdings: &Holdings, code: Jurisdiction) -> Result<(), Failure> {
+    const WHAT: &str = "the order was not entered";
+    if !holdings.found().is_empty() {
+        return Err(Failure::refused(
+            WHAT,
+            "a subject written as account(ID) is ambiguous, because another account has that whole text as its id",
+            "if the order means that other account, write account(account(ID)); if not, the service must first rename it and erase its records",
+        ));
+    }
+    holdings.unknown.get(&code).map_or(Ok(()), |why| {
+        let why = format!("could not check in {code} that account(ID) names only one account: {why}");
+        Err(Failure::refused(WHAT, why, "enter the order again later"))
+    })
+}
+
+/// Loads the pseudonym keys that the profile has.
+pub fn own_keys(profile: &Profile) -> BTreeMap<Jurisdiction, PseudonymKey> {
+    profile
+        .keyed_jurisdictions()
+        .filter_map(|code| Some((code, pseudonym_key(profile, code).ok()?)))
+        .collect()
+}
+
 /// Looks up whether the accounts have records, in every jurisdiction for which the profile has a
 /// pseudonym key.
 ///
@@ -136,10 +199,7 @@ pub async fn look(
     cluster: &Cluster,
     asked: AskedAccounts<'_>,
 ) -> Result<Holdings, Failure> {
-    let own_keys: BTreeMap<Jurisdiction, PseudonymKey> = profile
-        .keyed_jurisdictions()
-        .filter_map(|code| Some((code, pseudonym_key(profile, code).ok()?)))
-        .collect();
+    let own_keys = own_keys(profile);
     let keys = own_keys.iter().map(|(code, key)| (*code, key)).collect();
     look_for_records(cluster, &keys, asked)
         .await
@@ -219,6 +279,24 @@ mod tests {
             holdings: None,
         };
         assert_eq!(named.all(|_| true), [us]);
+    }
+
+    #[test]
+    fn an_order_that_could_mean_two_accounts_is_refused() {
+        let subjects = ["alice", "account(alice)", "+33612345678", "account(who?)"];
+        assert_eq!(namesakes(&subjects.map(str::to_owned)), ["account(account(who?))"]);
+
+        let [de, fr]: [Jurisdiction; 2] = ["DE", "FR"].map(|code| code.parse().expect("a state"));
+        let mut holdings = Holdings {
+            looked: [(fr, [].into())].into(),
+            unknown: [(de, "it did not answer".to_owned())].into(),
+        };
+        assert_eq!(check_no_namesake(&holdings, fr), Ok(()));
+        assert!(check_no_namesake(&holdings, de).is_err());
+        holdings.unknown.clear();
+        holdings.looked.insert(de, [0].into());
+        let failure = check_no_namesake(&holdings, fr).expect_err("the namesake is in DE");
+        assert!(failure.why.contains("ambiguous"), "{failure}");
     }
 
     #[test]

@@ -17,7 +17,7 @@ use bailiwick_envelope::hold::{HoldAction, HoldDecision, HoldOrder};
 use bailiwick_envelope::preservation::HoldOrigin;
 use bailiwick_envelope::ticket::OrderTicket;
 use bailiwick_service::failure::Failure;
-use bailiwick_types::account::spellings;
+use bailiwick_types::account::marked_spellings;
 use bailiwick_types::{Category, HoldId, Jurisdiction, Timestamp};
 use clap::{Args, Subcommand};
 use serde::Serialize;
@@ -188,7 +188,7 @@ async fn place(caller: &Caller, options: &PlaceHold) -> Result<(), Failure> {
     let named = Vec::from_iter(options.jurisdiction);
     let line = first.scope.first();
     let asked = AskedAccounts {
-        accounts: &spellings(&options.subject),
+        accounts: &marked_spellings(&options.subject),
         line: line.expect("a subject has at least one spelling"),
         case: options.case.as_deref().unwrap_or(&options.basis),
     };

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use bailiwick_envelope::order::attachments_digest;
 use bailiwick_policy::vocabulary::{CaseType, IssuerKind, Priority, SubjectRole};
+use bailiwick_types::account::escaped;
 use bailiwick_types::limits::REQUEST_LIFETIME;
 use bailiwick_types::{Category, Digest, Name, Timestamp};
 use unicode_normalization::UnicodeNormalization;
@@ -85,7 +86,7 @@ fn state_kind(key: &'static str, kind: Option<IssuerKind>, draft: &mut Draft) {
 
 fn state_scope(part: &Part, draft: &mut Draft) {
     let account = |one: &Identifier| match one {
-        Identifier::Account(account) => Some(account.clone()),
+        Identifier::Account(account) => Some(escaped(account)),
         _ => None,
     };
     // If any identifier is not an account, leave the whole list for the clerk to fill in. Otherwise

@@ -404,8 +404,8 @@ fn scope(file: ScopeFile, [issued_at, valid_until]: [&str; 2]) -> Result<OrderSc
 }
 
 /// Parses one subject of an order: an account, a phone number or an IP address. Ranges and
-/// wildcards are rejected (R16). `account(ID)` names the one account with exactly that id, whatever
-/// the id looks like.
+/// wildcards are rejected (R16). `account(ID)` names the one account with exactly that id, if the id
+/// alone would be read as something else.
 fn subject(text: &str) -> Result<Vec<String>, OrderRefusal> {
     match account::number_or_address(text) {
         Some((_, subject)) => Ok(vec![subject]),

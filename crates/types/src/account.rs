@@ -103,24 +103,45 @@ pub fn stored(text: &str) -> Result<Cow<'_, str>, AccountError> {
 /// Returns the name by which an order refers to an account. That is the id itself, or
 /// `account(ID)` if the id alone would be read as something else.
 pub fn marked(id: &str) -> String {
-    let bare = plain(id);
-    let is_misread =
-        lookalike(bare).is_some() || number_or_address(bare).is_some() || unmarked(bare) != bare;
     let name = format!("account({id})");
     // An id that is too long to be wrapped in `account(...)` is also too long to be a phone number
-    // or an address.
-    if is_misread && name.len() <= ACCOUNT_BYTES {
+    // or an address. If it has the form of a marked name, it would still name another account.
+    if has_mark(id) || (is_misread(id) && name.len() <= ACCOUNT_BYTES) {
         name
     } else {
         id.to_owned()
     }
 }
 
-/// Returns the account id behind a name in an order. This reverses [`marked`].
+/// Returns the subject for an account id that an authority's message states. It is [`marked`] only
+/// if it would otherwise name another account.
+pub fn escaped(id: &str) -> String {
+    if has_mark(id) {
+        marked(id)
+    } else {
+        id.to_owned()
+    }
+}
+
+/// Returns the account id behind a name in an order. This reverses [`marked`]. The mark counts only
+/// around an id that needs it, so `account(alice)` is an ordinary id and does not name `alice`.
 pub fn unmarked(name: &str) -> &str {
     name.strip_prefix("account(")
         .and_then(|rest| rest.strip_suffix(')'))
+        .filter(|id| id.len() <= ACCOUNT_BYTES && is_misread(id))
         .unwrap_or(name)
+}
+
+/// Returns whether an order would read this text as the mark around another id.
+pub fn has_mark(text: &str) -> bool {
+    let bare = plain(text);
+    unmarked(bare) != bare
+}
+
+/// Returns whether an order would read this id as something other than itself.
+fn is_misread(id: &str) -> bool {
+    let bare = plain(id);
+    lookalike(bare).is_some() || number_or_address(bare).is_some() || has_mark(bare)
 }
 
 /// Returns the account ids that a name in an order may refer to: its canonical spelling, and the
@@ -129,15 +150,22 @@ pub fn unmarked(name: &str) -> &str {
 /// Each is [`marked`] if it needs to be.
 ///
 /// # Errors
-/// As [`canonical`], or as [`stored`] for a name of the form `account(ID)`.
+/// As [`canonical`], or as [`stored`] for a name that [has the mark](has_mark). An id that would name
+/// another account without the mark, and is too long to get it, is [`AccountError::TooLong`].
 pub fn named(text: &str) -> Result<Vec<String>, AccountError> {
     let name = plain(text);
     if unmarked(name) == name {
         canonical(text)?;
         return written_as(text);
     }
-    let accounts = written_as(unmarked(name))?;
-    Ok(accounts.iter().map(|id| marked(id)).collect())
+    let names: Vec<String> = written_as(unmarked(name))?
+        .iter()
+        .map(|id| marked(id))
+        .collect();
+    if names.iter().any(|name| name.len() > ACCOUNT_BYTES) {
+        return Err(AccountError::TooLong);
+    }
+    Ok(names)
 }
 
 fn written_as(text: &str) -> Result<Vec<String>, AccountError> {
@@ -201,6 +229,11 @@ pub fn spellings(text: &str) -> Vec<String> {
         }
     }
     spellings
+}
+
+/// Returns the [`spellings`] of an account id, each [`marked`] as an order would name it.
+pub fn marked_spellings(id: &str) -> Vec<String> {
+    spellings(id).iter().map(|id| marked(id)).collect()
 }
 
 /// Strips the characters that surround a value: all kinds of spaces, byte order and direction
@@ -454,7 +487,8 @@ mod tests {
             "203.0.113.7",
             "who?",
             "1..9",
-            "account(x)",
+            "account(+33612345678)",
+            "account(account(who?))",
         ] {
             assert_eq!(stored(id).as_deref(), Ok(id));
             let name = format!("account({id})");
@@ -462,9 +496,28 @@ mod tests {
             assert_eq!(number_or_address(&name), None, "{name}");
             assert_eq!(unmarked(&name), id);
         }
-        assert_eq!(named("account(alice)"), Ok(vec!["alice".to_owned()]));
-        assert_eq!(named("account()"), Err(AccountError::Empty));
         assert_eq!(named("+33612345678"), Err(AccountError::Number));
         assert_eq!(named("who?"), Err(AccountError::Wildcard));
+    }
+
+    #[test]
+    fn an_id_that_only_resembles_the_mark_names_itself() {
+        for id in ["account(alice)", "account(account(alice))", "account()"] {
+            assert_eq!(named(id), Ok(vec![id.to_owned()]));
+            assert_eq!(unmarked(id), id);
+            assert_eq!(marked(id), id);
+        }
+    }
+
+    #[test]
+    fn no_id_gets_the_name_of_another() {
+        let long = format!("account({}?)", "a".repeat(115));
+        for id in [long.as_str(), " account(1..9) ", "account(::1)", "who?"] {
+            assert_eq!(unmarked(&marked(id)), id);
+            assert_eq!(unmarked(&escaped(id)), id);
+        }
+        assert_eq!(named(&marked(&long)), Err(AccountError::TooLong));
+        let deep = "account(".repeat(100_000) + "?" + &")".repeat(100_000);
+        assert_eq!(named(&deep), Err(AccountError::TooLong));
     }
 }

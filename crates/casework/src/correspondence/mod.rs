@@ -12,7 +12,7 @@ use bailiwick_api::request::RequestView;
 use bailiwick_intake::{Authority, Identifier, Mail, ReadError, Received};
 use bailiwick_policy::{Order, is_same_reference};
 use bailiwick_service::failure::{Failure, ForFile};
-use bailiwick_types::account::named;
+use bailiwick_types::account::{escaped, named};
 use bailiwick_types::{Name, Timestamp};
 use serde_json::Value;
 
@@ -222,10 +222,10 @@ impl OrderSaid {
     }
 }
 
-/// Returns the account id if the identifier is an account.
+/// Returns the subject by which an order names the identifier, if that is an account.
 pub fn account(identifier: &Identifier) -> Option<String> {
     match identifier {
-        Identifier::Account(account) => Some(account.clone()),
+        Identifier::Account(account) => Some(escaped(account)),
         _ => None,
     }
 }

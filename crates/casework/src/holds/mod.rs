@@ -14,7 +14,7 @@ use bailiwick_client::{Cluster, now};
 use bailiwick_envelope::hold::{HoldAction, HoldDecision, HoldOrder, HoldStatement};
 use bailiwick_envelope::preservation::HoldOrigin;
 use bailiwick_service::failure::{Failure, OrFail};
-use bailiwick_threshold::{PseudonymKey, named_pseudonym};
+use bailiwick_threshold::{PseudonymKey, pseudonym};
 use bailiwick_types::account::spellings;
 use bailiwick_types::{Category, Digest, HoldId, Jurisdiction, Name, Timestamp};
 use named::{HoldName, meant};
@@ -24,7 +24,7 @@ use crate::custody;
 /// The scope, justification and duration of a new hold.
 #[derive(Clone, Debug)]
 pub struct NewHold<'a> {
-    /// The accounts. Every spelling of each is covered.
+    /// The account ids, without the mark of an order. Every spelling of each is covered.
     pub accounts: &'a [String],
     /// The kinds of record; empty for all kinds.
     pub kinds: &'a [Category],
@@ -61,7 +61,7 @@ impl NewHold<'_> {
             .flat_map(|account| spellings(account))
             .map(|account| {
                 scope_line(
-                    named_pseudonym(key, &account),
+                    pseudonym(key, &account),
                     kinds.to_vec(),
                     self.from,
                     self.to,
@@ -226,6 +226,29 @@ pub fn placed(wanted: usize, missed: Vec<(Jurisdiction, Failure)>) -> Result<(),
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_hold_takes_an_id_as_it_is_written() {
+        let key = PseudonymKey::new(1, [1; 32]);
+        let name: Name = "intake-1".parse().expect("a name");
+        for id in ["account(alice)", "account(+33612345678)", "+33612345678"] {
+            let hold = NewHold {
+                accounts: &[id.to_owned()],
+                kinds: &[],
+                from: Timestamp(0),
+                to: Timestamp::from_seconds(3600),
+                origin: &HoldOrigin::Moderation("case 1".to_owned()),
+                service: &name,
+                basis: "terms of service",
+                entered_by: &name,
+                placed_at: Timestamp(0),
+                days: 1,
+            };
+            let order = hold.order("FR".parse().expect("a state"), &key, [0; 32]);
+            let subjects: Vec<_> = order.scope.iter().map(|line| line.subject).collect();
+            assert_eq!(subjects, [pseudonym(&key, id)], "{id}");
+        }
+    }
 
     #[test]
     fn failure_names_jurisdictions_without_a_hold() {

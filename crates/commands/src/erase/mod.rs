@@ -10,7 +10,7 @@ use bailiwick_client::holdings::AskedAccounts;
 use bailiwick_client::intake::scope_line;
 use bailiwick_envelope::preservation::ErasureReceipt;
 use bailiwick_service::failure::{Failure, OrFail};
-use bailiwick_types::account::spellings;
+use bailiwick_types::account::marked_spellings;
 use bailiwick_types::{Category, Jurisdiction, SubjectPseudonym, Timestamp};
 use clap::{Args, Subcommand};
 use serde::Serialize;
@@ -86,7 +86,7 @@ pub fn run(verb: &EraseVerb, global: &GlobalOptions) -> Result<(), Failure> {
 /// Asks for confirmation, erases a subject's records in every jurisdiction that may have some, and
 /// prints the receipts.
 async fn request(caller: &Caller, options: &RequestOptions) -> Result<(), Failure> {
-    let accounts = spellings(&options.subject);
+    let accounts = marked_spellings(&options.subject);
     let any = SubjectPseudonym([0; 16]);
     let always = (Timestamp(0), Timestamp(u64::MAX));
     let asked = AskedAccounts {

@@ -16,7 +16,7 @@ use bailiwick_api::desk::{EnterRequest, OrderPackage, OrderSummary};
 use bailiwick_api::moment::Moment;
 use bailiwick_api::request::RequestView;
 use bailiwick_casework::cover_note::CoverNote;
-use bailiwick_casework::custody::custodies;
+use bailiwick_casework::custody::{check_marks, custodies, own_keys};
 use bailiwick_casework::entered_before::{complete, withdraw_unsigned};
 use bailiwick_casework::entry::{Entered, Entry, read_package, sign_order, validate_order};
 use bailiwick_casework::keys::{RecipientCard, draw};
@@ -327,6 +327,10 @@ pub(super) async fn enter_once(
         ));
     }
     let code = entered.request.jurisdiction;
+    let own_keys = own_keys(&caller.profile);
+    let keys = own_keys.iter().map(|(code, key)| (*code, key)).collect();
+    let case = &entered.request.reference;
+    check_marks(&caller.cluster, (code, &keys), &entered.document.accounts, case).await?;
     let recipient = &entered.request.recipient.name;
     let authority = &entered.request.authority;
     if !caller

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_casework::cover_note::CoverNote;
-use bailiwick_casework::custody::custodies;
+use bailiwick_casework::custody::{check_is_account, custodies};
 use bailiwick_casework::keys::{RecipientCard, draw};
 use bailiwick_casework::order_file::attachment;
 use bailiwick_casework::profile::{Profile, pseudonym_key};
@@ -16,7 +16,8 @@ use bailiwick_envelope::order::OrderDocument;
 use bailiwick_envelope::request::{DisclosureRequest, Purpose};
 use bailiwick_service::failure::{Failure, OrFail, ToFailure};
 use bailiwick_threshold::named_pseudonym;
-use bailiwick_types::account::{marked, named, unmarked};
+use bailiwick_types::account::{has_mark, marked, named, unmarked};
+use bailiwick_types::limits::ACCOUNT_BYTES;
 use bailiwick_types::{Category, Jurisdiction, Name, SubjectPseudonym, Timestamp};
 use clap::{Args, ValueEnum};
 use futures::future::LocalBoxFuture;
@@ -98,9 +99,17 @@ pub enum PurposeWord {
 }
 
 /// Returns the spellings under which an account's records may be stored, starting with the
-/// canonical one, as an order would name them. An invalid account id is returned as written.
-fn accounts(id: &str) -> Vec<String> {
-    named(&marked(id)).unwrap_or_else(|_| vec![id.to_owned()])
+/// canonical one, as an order would name them. An invalid account id is not normalised.
+fn accounts(id: &str) -> Result<Vec<String>, Failure> {
+    let name = marked(id);
+    if has_mark(id) && name.len() > ACCOUNT_BYTES {
+        return Err(Failure::usage(
+            "no request can name this account",
+            "its id has the form account(ID) and more than 119 bytes, so it would be read as another account",
+            "check --subject",
+        ));
+    }
+    Ok(named(&name).unwrap_or_else(|_| vec![name]))
 }
 
 /// Builds the request for one custody jurisdiction from the options, together with the unencrypted
@@ -122,7 +131,7 @@ pub fn make(
     let forum_policy = profile.policy(forum, options.forum_policy.as_deref())?;
     let key = pseudonym_key(profile, code)?;
     let (from, to) = window(options)?;
-    let mut accounts = accounts(&options.subject);
+    let mut accounts = accounts(&options.subject)?;
     accounts.sort();
     let mut scope: Vec<_> = accounts
         .iter()
@@ -228,7 +237,7 @@ pub(super) async fn run(caller: &Caller, options: &NewRequestOptions) -> Result<
         (None, None) => Vec::new(),
         _ => vec![home],
     };
-    let accounts = accounts(&options.subject);
+    let accounts = accounts(&options.subject)?;
     // A subject that is explicitly marked as an account id no longer looks like a phone number. The
     // check for a phone number that was entered by mistake therefore needs the id without that
     // mark.
@@ -247,6 +256,9 @@ pub(super) async fn run(caller: &Caller, options: &NewRequestOptions) -> Result<
         line: &scope_line(any, options.kinds.clone(), from, to),
         case: &options.reference,
     };
+    if has_mark(&options.subject) && !options.accounts_as_written {
+        check_is_account(&caller.profile, &caller.cluster, &options.subject, asked).await?;
+    }
     // A caller that names the jurisdiction gets exactly one request there, without a lookup.
     let as_written = options.accounts_as_written || options.jurisdiction.is_some();
     let custodies = custodies(&caller.profile, &caller.cluster, &named, asked, as_written).await?;

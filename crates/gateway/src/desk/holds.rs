@@ -22,9 +22,9 @@ use bailiwick_policy::Law;
 use bailiwick_service::access::Post;
 use bailiwick_service::clock;
 use bailiwick_service::http::{Call, Problem, canonical, check_signature, signed};
-use bailiwick_threshold::named_pseudonym;
+use bailiwick_threshold::pseudonym;
 use bailiwick_transport::Operation;
-use bailiwick_types::account::{AccountError, number_or_address, plain};
+use bailiwick_types::account::{AccountError, has_mark, number_or_address, plain};
 use bailiwick_types::limits::{ACCOUNT_BYTES, SCOPE_LINES};
 use bailiwick_types::{Category, Identity, Jurisdiction, Timestamp};
 
@@ -123,8 +123,8 @@ fn check_subjects(ask: &PlaceHold) -> Result<(), Problem> {
 }
 
 impl Desk {
-    /// Refuses a subject that looks like a phone number or an IP address and has no records as an
-    /// account, because a hold on it would preserve nothing.
+    /// Refuses a subject that looks like a phone number, an IP address or an order's `account(ID)`,
+    /// and has no records as an account, because a hold on it would preserve nothing.
     async fn check_accounts(
         &self,
         caller: &Identity,
@@ -139,13 +139,13 @@ impl Desk {
         };
         let key = &self.custody(code)?.pseudonyms;
         let line = |one: &String| {
-            let subject = named_pseudonym(key, plain(one));
+            let subject = pseudonym(key, plain(one));
             scope_line(subject, Category::ALL.to_vec(), Timestamp(0), clock::now())
         };
         let doubtful: Vec<_> = ask
             .subjects
             .iter()
-            .filter(|one| may_be_phone(one) || number_or_address(one).is_some())
+            .filter(|one| may_be_phone(one) || number_or_address(one).is_some() || has_mark(one))
             .map(line)
             .collect();
         if doubtful.is_empty() {
@@ -159,6 +159,11 @@ impl Desk {
             .len()
             < doubtful.len()
         {
+            if ask.subjects.iter().any(|one| has_mark(one)) {
+                let reason = "only orders use the mark account(ID): give the id alone, or set \
+                              accounts_as_written if this really is the id";
+                return Err(Problem::input("subjects", "ambiguous", reason));
+            }
             let named = ask.subjects.iter().find_map(|one| number_or_address(one));
             let kind = named.map_or(Category::Phone, |(kind, _)| kind);
             return refuse(AccountError::of_identifier(kind));

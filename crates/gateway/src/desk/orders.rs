@@ -11,6 +11,7 @@ use bailiwick_api::desk::{
 };
 use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_casework::cover_note::CoverNote;
+use bailiwick_casework::custody::check_marks;
 use bailiwick_casework::entered_before::{EnteredBefore, complete, withdraw_unsigned};
 use bailiwick_casework::entry::{Entered, Entry, read_package};
 use bailiwick_casework::found::{FoundError, FoundFile, FoundPerson, accounts_of};
@@ -265,6 +266,18 @@ impl Desk {
         let names_accounts = entered.request.purpose != Purpose::Search && entered.found.is_none();
         let digest = entered.ticket.as_ref().map(|ticket| ticket.order);
         let accounts = entered.document.accounts.clone();
+        let keys = self
+            .custodies
+            .iter()
+            .map(|(code, custody)| (*code, &custody.pseudonyms))
+            .collect();
+        let case = attributed(&entered.request.reference, &caller.id);
+        check_marks(&self.cluster, (code, &keys), &accounts, &case)
+            .await
+            .map_err(|failure| {
+                let reason = format!("{}: {}", failure.why, failure.remedy);
+                Problem::input("order.scope.subjects", "ambiguous", &reason)
+            })?;
         let document = entered.document.digest();
         let files = match arrival {
             None => Vec::new(),

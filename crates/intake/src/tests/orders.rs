@@ -40,6 +40,20 @@ fn subscriber_data_by_phone_number() {
     assert_eq!(missing, expected);
 }
 
+#[test]
+fn an_account_id_is_never_read_as_the_mark_of_another() {
+    for (id, subject) in [
+        ("account(alice)", "account(alice)"),
+        ("account(+4930901820)", "account(account(+4930901820))"),
+    ] {
+        let whom = identifier("ServiceAccessIdentifier", id);
+        let task = disclosure(subscriber_data(), whom);
+        let received = order(&message(vec![authorisation(vec![]), task]));
+        let draft = received.draft(0, &[]).unwrap();
+        assert_eq!(draft.texts("scope.subjects"), [subject]);
+    }
+}
+
 /// The same identifier can belong to a different person in another of the provider's products.
 #[test]
 fn an_account_of_one_product() {

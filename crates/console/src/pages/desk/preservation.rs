@@ -6,6 +6,7 @@ use bailiwick_api::desk::{HoldDetail, OfficeDetail, PlaceHold};
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::ticket::{OrderTicket, TicketPriority};
 use bailiwick_intake::Draft;
+use bailiwick_types::account::{has_mark, number_or_address, plain, unmarked};
 use bailiwick_types::{Digest, Jurisdiction, RejectionCode};
 
 use super::entry::{Entered, entered_page, not_done};
@@ -44,14 +45,26 @@ fn hold(order: &Draft, instrument: &str, arrival: Digest) -> Result<PlaceHold, T
         signature: None,
     };
     let kinds = order.texts("scope.kinds").iter().map(|kind| parsed(kind));
+    // A hold takes ids without an order's mark. The mark says that they are accounts, so the desk
+    // need not check that, unless the order also has a number or an address without one.
+    let names = order.texts("scope.subjects");
+    let id = |name: &String| {
+        if has_mark(name) {
+            unmarked(plain(name)).to_owned()
+        } else {
+            name.clone()
+        }
+    };
+    let are_accounts = names.iter().any(|name| has_mark(name))
+        && names.iter().all(|name| number_or_address(name).is_none());
     Ok(PlaceHold {
-        subjects: order.texts("scope.subjects").to_vec(),
+        subjects: names.iter().map(id).collect(),
         kinds: Some(kinds.collect::<Result<_, _>>()?),
         basis: format!("{} ({})", value("legal_basis")?, value("reference")?),
         days: 0,
         ticket: Some(hex::encode(ticket.to_bytes())),
         case: None,
-        accounts_as_written: None,
+        accounts_as_written: are_accounts.then_some(true),
     })
 }
 
