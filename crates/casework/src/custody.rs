@@ -145,7 +145,12 @@ pub async fn check_marks(
         return Ok(());
     }
     let any = SubjectPseudonym([0; 16]);
-    let line = scope_line(any, Category::ALL.to_vec(), Timestamp(0), Timestamp(u64::MAX));
+    let line = scope_line(
+        any,
+        Category::ALL.to_vec(),
+        Timestamp(0),
+        Timestamp(u64::MAX),
+    );
     let asked = AskedAccounts {
         accounts: &accounts,
         line: &line,
@@ -176,7 +181,8 @@ fn check_no_namesake(holdings: &Holdings, code: Jurisdiction) -> Result<(), Fail
         ));
     }
     holdings.unknown.get(&code).map_or(Ok(()), |why| {
-        let why = format!("could not check in {code} that account(ID) names only one account: {why}");
+        let why =
+            format!("could not check in {code} that account(ID) names only one account: {why}");
         Err(Failure::refused(WHAT, why, "enter the order again later"))
     })
 }
@@ -284,7 +290,10 @@ mod tests {
     #[test]
     fn an_order_that_could_mean_two_accounts_is_refused() {
         let subjects = ["alice", "account(alice)", "+33612345678", "account(who?)"];
-        assert_eq!(namesakes(&subjects.map(str::to_owned)), ["account(account(who?))"]);
+        assert_eq!(
+            namesakes(&subjects.map(str::to_owned)),
+            ["account(account(who?))"]
+        );
 
         let [de, fr]: [Jurisdiction; 2] = ["DE", "FR"].map(|code| code.parse().expect("a state"));
         let mut holdings = Holdings {

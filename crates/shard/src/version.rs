@@ -56,6 +56,9 @@ pub(crate) const NEWER_PASSKEYS: CommandVersion = CommandVersion(15);
 /// The first command version in which passkeys sign decisions about holds and changes of the register.
 pub(crate) const OFFICE_PASSKEYS: CommandVersion = CommandVersion(16);
 
+/// The first command version in which a backdated phone number does not delete another at once.
+pub(crate) const DELAYED_NUMBER_DELETION: CommandVersion = CommandVersion(16);
+
 /// The version of a command. Every build applies all commands up to its newest version. The first
 /// release (8ef5708) has version 7. Later versions add:
 ///
@@ -107,6 +110,8 @@ pub(crate) const OFFICE_PASSKEYS: CommandVersion = CommandVersion(16);
 ///     two keys that decide about a hold belong to one person.
 ///   - Other partitions verify the signatures behind the home group's messages.
 ///   - The reason for an objection is stored, sealed to the rights panel.
+///   - A phone number whose end is reported late is deleted only after a delay, and no request
+///     selects it meanwhile.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct CommandVersion(pub u16);
 

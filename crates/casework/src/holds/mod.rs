@@ -59,14 +59,7 @@ impl NewHold<'_> {
             .accounts
             .iter()
             .flat_map(|account| spellings(account))
-            .map(|account| {
-                scope_line(
-                    pseudonym(key, &account),
-                    kinds.to_vec(),
-                    self.from,
-                    self.to,
-                )
-            })
+            .map(|account| scope_line(pseudonym(key, &account), kinds.to_vec(), self.from, self.to))
             .collect();
         scope.sort();
         scope.dedup();

@@ -469,9 +469,12 @@ pub fn records_of_tokens(
     id: RequestId,
     tokens: &[(u32, SearchToken)],
 ) -> Result<Option<FoundRecords>, StoreError> {
+    let stamp = state(store)?.map_or(Timestamp(0), |state| state.last_stamp);
     released(store, id)?
         .filter(|(_, row)| row.request.purpose == Purpose::Search)
-        .map(|(shard, row)| searches::records_of_tokens(store, shard, &row.request, tokens))
+        .map(|(shard, row)| {
+            searches::records_of_tokens(store, (shard, stamp), &row.request, tokens)
+        })
         .transpose()
 }
 

@@ -13,6 +13,7 @@
 //! does not delay the destruction of keys either, although it may cover nearly all sessions. It
 //! therefore skips the sessions whose keys are due before the search ends.
 
+use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
 
 use bailiwick_envelope::Canonical;
@@ -26,7 +27,7 @@ use bailiwick_envelope::search::{SEARCH_BLOCK, SearchEntry, SearchToken, late_ho
 use bailiwick_envelope::selection::RecordPosition;
 use bailiwick_types::limits::SELECTION_RECORDS;
 use bailiwick_types::store::{ReadStore, StoreError};
-use bailiwick_types::{Category, Digest, Minute, RequestId, SessionId, ShardId};
+use bailiwick_types::{Category, Digest, Minute, RequestId, SessionId, ShardId, Timestamp};
 use bytes::Bytes;
 
 use super::evidence::{PAGE_BYTES, Prover, RECORD_BYTES};
@@ -38,6 +39,7 @@ use crate::period_end::is_dropped;
 use crate::records::reader::RecordReader;
 use crate::records::sessions::header;
 use crate::records::tokens;
+use crate::retention::backdated;
 use crate::state::rows::{SessionRow, corrupt, demand, rows_between, statistics, tail_u32};
 use crate::state::tables::{
     Position, REQUESTS, SELECTIONS, selection_key, sessions, token_sessions,
@@ -336,10 +338,10 @@ type Match = (u32, u32, Position);
 
 /// Returns the records that have these search tokens, which the recipient has derived from the
 /// released shares for a phone number or IP address. Each token is looked up only in the session
-/// for which it was made.
+/// for which it was made. Numbers that are past their retention at the log time `stamp` are left out.
 pub(crate) fn records_of_tokens(
     store: &dyn ReadStore,
-    shard: ShardId,
+    (shard, stamp): (ShardId, Timestamp),
     request: &DisclosureRequest,
     wanted: &[(u32, SearchToken)],
 ) -> Result<FoundRecords, StoreError> {
@@ -348,6 +350,7 @@ pub(crate) fn records_of_tokens(
     // The matches, grouped by the searched number or address and by the subject found, with one
     // match per minute.
     let mut people = BTreeMap::<_, BTreeMap<Minute, Match>>::new();
+    let mut withheld = BTreeMap::new();
     let mut room = MAX_TOKEN_RECORDS_READ;
     for (index, token) in wanted {
         let Some(row) = store.get(SELECTIONS, &selection_key(&rd, *index))? else {
@@ -363,6 +366,17 @@ pub(crate) fn records_of_tokens(
         for searched in show(store, shard, &request.scope, &[(*index, entry)])? {
             for position in &positions {
                 let (record, _) = reader.read(entry.period, *position)?;
+                if record.category == Category::Phone {
+                    let places = match withheld.entry(record.subject) {
+                        Entry::Occupied(known) => known.into_mut(),
+                        Entry::Vacant(unknown) => {
+                            unknown.insert(backdated::withheld(store, &record.subject, stamp)?)
+                        }
+                    };
+                    if places.contains(&(entry.period, *position)) {
+                        continue;
+                    }
+                }
                 if is_asked(&request.scope, &searched.label, &record) {
                     let minutes = people
                         .entry((searched.label.subject, record.subject))

@@ -9,7 +9,7 @@ use bailiwick_envelope::selection::{RecordPosition, Selection};
 use bailiwick_tlog::MerkleTree;
 use bailiwick_types::limits::SELECTION_RECORDS;
 use bailiwick_types::store::{ReadStore, StoreError};
-use bailiwick_types::{Category, Digest, RequestId, ShardId};
+use bailiwick_types::{Category, Digest, RequestId, ShardId, Timestamp};
 
 use super::searches;
 use crate::machine::{Machine, Stop};
@@ -17,6 +17,7 @@ use crate::period_end::Spent;
 use crate::records::numbers::{with_carried, with_preserved};
 use crate::records::reader::RecordReader;
 use crate::rejection::RequestRejection;
+use crate::retention::backdated;
 use crate::state::rows::{SessionRow, corrupt, demand, rows_between, statistics};
 use crate::state::tables::{
     Position, SELECTIONS, selection_key, sessions, subject_bound, subject_key_parts, subjects,
@@ -116,7 +117,7 @@ pub(crate) fn find_records(
     }
     let store = machine.reader();
     let shard = machine.state.shard;
-    let positions = find_positions(store, shard, request, spent)?;
+    let positions = find_positions(store, shard, request, spent, machine.stamp)?;
     check_cap(request, positions.len())?;
     let entries = read_entries(store, shard, positions.into_values())?;
     Ok(Found::of(*rd, entries))
@@ -184,8 +185,15 @@ fn find_positions(
     shard: ShardId,
     request: &DisclosureRequest,
     spent: &Spent,
+    stamp: Timestamp,
 ) -> Result<Positions, StoreError> {
     let mut search = Search::new(store, shard);
+    for line in &request.scope {
+        if line.categories.contains(&Category::Phone) {
+            let withheld = backdated::withheld(store, &line.subject, stamp)?;
+            search.withheld.extend(withheld);
+        }
+    }
     let scope = with_carried(store, &request.scope)?;
     for (period, statistics) in statistics(store)? {
         for line in spent.get(&period).unwrap_or(&scope) {
@@ -205,6 +213,8 @@ struct Search<'a> {
     store: &'a dyn ReadStore,
     shard: ShardId,
     sids: BTreeMap<(u32, u32), bailiwick_types::SessionId>,
+    /// The key periods and positions of the records to leave out.
+    withheld: BTreeSet<(u32, Position)>,
     positions: Positions,
 }
 
@@ -214,6 +224,7 @@ impl<'a> Search<'a> {
             store,
             shard,
             sids: BTreeMap::new(),
+            withheld: BTreeSet::new(),
             positions: Positions::new(),
         }
     }
@@ -243,6 +254,9 @@ impl<'a> Search<'a> {
             return Ok(());
         }
         let position = Position::of_tail(key).ok_or_else(|| corrupt(table))?;
+        if self.withheld.contains(&(period, position)) {
+            return Ok(());
+        }
         let session = (period, position.session);
         let sid = match self.sids.get(&session) {
             Some(sid) => *sid,

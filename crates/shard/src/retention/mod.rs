@@ -15,6 +15,7 @@
 //!
 //! Phone numbers that stay while they are in use are not found by such passes: see [`numbers`].
 
+pub(crate) mod backdated;
 pub(crate) mod ended_cases;
 pub(crate) mod numbers;
 pub(crate) mod partitioned;

@@ -17,7 +17,7 @@ use bailiwick_envelope::schedule::DAY;
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Category, Minute, SubjectPseudonym};
 
-use super::{Placed, RECHECK_HELD, count_deleted, erase};
+use super::{Placed, RECHECK_HELD, backdated, count_deleted, erase};
 use crate::holds::guard::Guard;
 use crate::keys::certificates;
 use crate::machine::Machine;
@@ -152,7 +152,7 @@ fn examine(
                 outermost.entry(one.span.from).or_insert([place; 2])[1] = place;
             }
         }
-        for one in history {
+        for one in &history {
             let place = (one.period, one.position);
             let end = one.span.end.minute();
             let has_ended = end.is_some_and(is_due);
@@ -167,6 +167,13 @@ fn examine(
                     findings.again.extend(end.map(|end| (end, place)));
                 }
                 continue;
+            }
+            if let Some(end) = end.filter(|_| has_ended) {
+                let start = backdated::retention_start(store, terms, &history, (one, end))?;
+                if !is_due(start) {
+                    findings.again.push((start, place));
+                    continue;
+                }
             }
             let record = record_at(store, place)?.ok_or_else(|| corrupt(records(one.period)))?;
             if guard.keeps(&record)? {

@@ -32,12 +32,16 @@ fn keeping(version: u32) -> PolicyStatement {
 }
 
 /// Creates a shard under that policy, which has only an ordinary certificate so far.
-fn without_lasting_keys() -> World {
+pub fn without_lasting_keys() -> World {
+    at_version(CommandVersion::NEWEST)
+}
+
+fn at_version(version: CommandVersion) -> World {
     let mut world = World::blank();
     world.genesis();
     world.by("operator", CommandBody::StatePolicy(keeping(1)));
     world.furnish();
-    world.adopt();
+    world.adopt_version(version);
     world
 }
 
@@ -110,7 +114,8 @@ fn left_on(world: &mut World, day: u32) -> usize {
 fn a_number_in_use_stays_and_an_ended_one_is_deleted_on_time() {
     let mut world = ready();
     confirm(&mut world, &[(3, 20), (1, 1900), (2, 1826)]);
-    assert_eq!(left_on(&mut world, 0), 2, "the first ended years ago");
+    assert_eq!(left_on(&mut world, 6), 3);
+    assert_eq!(left_on(&mut world, 7), 2, "the first ended years ago");
     assert_eq!(left_on(&mut world, 39), 2);
     assert_eq!(left_on(&mut world, 40), 1);
     assert_eq!(left_on(&mut world, 1826), 1);
@@ -123,6 +128,42 @@ fn a_number_in_use_stays_and_an_ended_one_is_deleted_on_time() {
         query::retention(&world.store, world.now).unwrap().deleted,
         3
     );
+}
+
+#[test]
+fn a_backdated_number_deletes_the_real_one_only_a_week_after_its_arrival() {
+    // The false number is the last one, or lies between two confirmations of the real one.
+    for real in [&[(1, 300)][..], &[(1, 300), (1, 100)]] {
+        let mut world = ready();
+        confirm(&mut world, real);
+        assert_eq!(left_on(&mut world, 20), real.len());
+        lasting(&mut world);
+        confirm(&mut world, &[(2, 200)]);
+        assert_eq!(left_on(&mut world, 20), real.len() + 1);
+        assert_eq!(left_on(&mut world, 26), real.len() + 1);
+        assert_eq!(left_on(&mut world, 28), 1);
+    }
+}
+
+#[test]
+fn a_number_that_awaits_its_deletion_is_selected_only_under_a_hold() {
+    let mut world = ready();
+    confirm(&mut world, &[(1, 300), (2, 200)]);
+    assert_eq!(left_on(&mut world, 0), 2);
+    assert_eq!(selected(&world, 400, 0), [200]);
+    assert_eq!(selected(&world, 250, 240), [0; 0]);
+    hold(&mut world, 250, 240);
+    assert_eq!(selected(&world, 250, 240), [300]);
+    assert_eq!(left_on(&mut world, 30), 2);
+}
+
+#[test]
+fn version_15_selects_a_replaced_number_and_deletes_it_at_once() {
+    let mut world = at_version(CommandVersion(15));
+    lasting(&mut world);
+    confirm(&mut world, &[(1, 300), (2, 200)]);
+    assert_eq!(selected(&world, 400, 0), [300, 200]);
+    assert_eq!(left_on(&mut world, 0), 1);
 }
 
 #[test]
@@ -240,7 +281,7 @@ fn importing_an_earlier_number_again_saves_it() {
     };
     let mut world = without_lasting_keys();
     confirm(&mut world, &[(1, 400), (2, 300)]);
-    assert_eq!(left_on(&mut world, 0), 1, "the number in use stays for now");
+    assert_eq!(left_on(&mut world, 7), 1, "the number in use stays for now");
     assert_eq!(expiring(&world), [(first_period(&world).1, 1, false)]);
     lasting(&mut world);
     // The record gets the same id again.

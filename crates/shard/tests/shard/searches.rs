@@ -24,6 +24,8 @@ use bailiwick_types::store::{ReadStore, Table};
 use bailiwick_types::{Category, Digest, Minute, RequestId, Role};
 
 use crate::erasures::{closings, erase, first_period, settle};
+use crate::numbers::ago;
+use crate::numbers_in_use::without_lasting_keys;
 use crate::orders::{stocked, ticket};
 use crate::retention::sweep;
 use crate::world::*;
@@ -203,6 +205,29 @@ fn the_tokens_of_a_released_search_lead_to_everybody_in_its_window() {
     }
     assert!(find(0, 1).unwrap().records.is_empty());
     assert!(find(1, 8).unwrap().records.is_empty(), "no such entry");
+}
+
+#[test]
+fn a_search_finds_no_number_that_awaits_its_deletion() {
+    let mut world = without_lasting_keys();
+    let mut session = world.open("edge-1", 1);
+    // Person 1 gave up the searched number long ago, and person 2 has it now.
+    let records =
+        [(1, 7, 300), (1, 8, 200), (2, 7, 100)].map(|(person, token, days)| SealedRecord {
+            minute: ago(days),
+            ..record(&mut world, person, Category::Phone, token)
+        });
+    send(&mut world, &mut session, records.into());
+    let request = search(&world, Category::Phone);
+    let id = entered(enter(&mut world, request, Vec::new()));
+    world.approve(id);
+    world.disclose(id);
+    let tokens = [(0, SearchToken([7; TOKEN_BYTES]))];
+    let found = query::records_of_tokens(&world.store, id, &tokens)
+        .unwrap()
+        .unwrap();
+    let people: Vec<_> = found.records.iter().map(|one| one.label.subject).collect();
+    assert_eq!(people, [subject(2)]);
 }
 
 #[test]

@@ -30,7 +30,7 @@ use crate::state::tables::{Position, numbers, records, subject_key};
 use crate::version::{CommandVersion, adopted};
 
 use history::History;
-use history::Standing;
+pub(crate) use history::Standing;
 
 /// The first command version in which a time window also selects the phone number that was in force
 /// at its start.

@@ -1,0 +1,86 @@
+//! Delays the deletion of a phone number that a backdated record has replaced, and keeps it out of
+//! requests meanwhile (docs/cryptography.md section 16).
+//!
+//! A new number ends the previous one at the time that its sender states, and has no daily budget.
+//! Without the delay, one faulty import could delete every number before an operator notices. The
+//! arrival of a record is the log time at which its session was opened, which no edge can backdate.
+
+use std::collections::BTreeSet;
+
+use bailiwick_envelope::proposal::RetentionTerms;
+use bailiwick_envelope::schedule::DAY;
+use bailiwick_types::store::{ReadStore, StoreError};
+use bailiwick_types::{Category, Minute, SubjectPseudonym, Timestamp};
+
+use super::numbers::record_at;
+use super::partitioned::retention_terms;
+use crate::holds::guard::Guard;
+use crate::records::numbers::checks::Place;
+use crate::records::numbers::{Standing, periods, standings};
+use crate::state::clock_jump::deletion_time;
+use crate::state::rows::{SessionRow, demand};
+use crate::state::tables::sessions;
+use crate::version::{DELAYED_NUMBER_DELETION, adopted};
+
+/// The length of the delay. It is cut to the policy's `max_days`, so that it never postpones the
+/// deletion of a number whose end was reported at once.
+const DELAY_DAYS: u32 = 7;
+
+/// Returns the minute from which `max_days` counts for the record `one`, whose number ended in the
+/// minute `end`. That is later than `end` if the record itself or its replacement arrived late.
+///
+/// # Security
+/// The record's own arrival counts because a false number between two real ones would otherwise be
+/// deleted at once, and would leave the first with an end that has no arrival.
+pub(super) fn retention_start(
+    store: &dyn ReadStore,
+    terms: &RetentionTerms,
+    history: &[Standing],
+    (one, end): (&Standing, Minute),
+) -> Result<Minute, StoreError> {
+    if adopted(store)? < DELAYED_NUMBER_DELETION {
+        return Ok(end);
+    }
+    let arrival = |record: &Standing| -> Result<Timestamp, StoreError> {
+        let key = record.position.session.to_be_bytes();
+        let session: SessionRow = demand(store, sessions(record.period), &key)?;
+        Ok(session.committed_at)
+    };
+    // Only one record of that minute is read, so that the work stays linear in the history.
+    let replacement = history
+        .get(history.partition_point(|next| next.minute < end))
+        .filter(|next| next.minute == end);
+    let arrived = arrival(one)?.max(arrival(replacement.unwrap_or(one))?);
+    let passed = DAY * terms.phone.max.saturating_sub(DELAY_DAYS);
+    Ok(end.max(arrived.minus(passed).minute()))
+}
+
+/// Returns a subject's phone records that must not be disclosed at the log time `stamp`, because
+/// their number ended more than `max_days` ago and no hold or open request keeps them.
+pub(crate) fn withheld(
+    store: &dyn ReadStore,
+    subject: &SubjectPseudonym,
+    stamp: Timestamp,
+) -> Result<BTreeSet<Place>, StoreError> {
+    let mut places = BTreeSet::new();
+    if adopted(store)? < DELAYED_NUMBER_DELETION {
+        return Ok(places);
+    }
+    let terms = retention_terms(store, stamp)?.ok();
+    let Some(terms) = terms.filter(|terms| terms.keeps_numbers_in_use) else {
+        return Ok(places);
+    };
+    let now = deletion_time(store, stamp)?;
+    let is_due = |end: Minute| terms.due_at(Category::Phone, end) <= now;
+    let mut guard = Guard::new(store, now);
+    for one in standings(store, &periods(store)?, subject)? {
+        let place = (one.period, one.position);
+        if one.span.end.minute().is_some_and(is_due)
+            && let Some(record) = record_at(store, place)?
+            && !guard.keeps(&record)?
+        {
+            places.insert(place);
+        }
+    }
+    Ok(places)
+}
