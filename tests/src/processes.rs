@@ -5,13 +5,16 @@ use std::fs::File;
 use std::os::unix::process::CommandExt;
 use std::path::Path;
 use std::process::{Child, Command, ExitStatus, Stdio};
+use std::time::{Duration, Instant};
 
-use anyhow::{Context, bail};
+use anyhow::{Context, bail, ensure};
 use rustix::process::{Pid, Signal, kill_process, kill_process_group};
 
 /// The seconds after which a process group is terminated. The limit only cleans up after a killed
 /// test, and must be far above the time of a browser test on a slow machine.
 const SECONDS: &str = "1800";
+/// The timeout for a process to stop after SIGSTOP. A thread may first have to finish a disk sync.
+const STOP_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// A program and all its child processes. They are killed on drop, however the test ends.
 pub struct Group(Child);
@@ -89,7 +92,8 @@ pub(crate) fn process_with_argument(wanted: &str) -> anyhow::Result<u32> {
     bail!("no process has the argument {wanted}")
 }
 
-/// Sends a process a signal, named as for `kill`, such as `-KILL`.
+/// Sends a process a signal, named as for `kill`, such as `-KILL`. With `-STOP`, this returns only
+/// when all threads have stopped.
 ///
 /// # Errors
 /// Fails if there is no such process, or it belongs to another user.
@@ -103,5 +107,27 @@ pub fn signal(name: &str, process: u32) -> anyhow::Result<()> {
         _ => bail!("unknown signal {name}"),
     };
     let id = Pid::from_raw(process.try_into()?).context("0 is not a process id")?;
-    kill_process(id, signal).with_context(|| format!("kill {name} {process}"))
+    kill_process(id, signal).with_context(|| format!("kill {name} {process}"))?;
+    // SIGSTOP wakes one thread, and the others keep running until that thread gets a processor.
+    let until = Instant::now() + STOP_TIMEOUT;
+    while signal == Signal::STOP && !is_stopped(process)? {
+        ensure!(Instant::now() < until, "process {process} does not stop");
+        std::thread::sleep(Duration::from_millis(1));
+    }
+    Ok(())
+}
+
+/// Returns whether every thread of a process is stopped or has ended.
+fn is_stopped(process: u32) -> anyhow::Result<bool> {
+    for thread in std::fs::read_dir(format!("/proc/{process}/task"))? {
+        // A thread may end during the listing. Its state follows its name, which is in brackets.
+        let stat = std::fs::read_to_string(thread?.path().join("stat")).unwrap_or_default();
+        let runs = stat
+            .rsplit_once(") ")
+            .is_some_and(|(_, state)| !state.starts_with(['T', 't', 'Z', 'X']));
+        if runs {
+            return Ok(false);
+        }
+    }
+    Ok(true)
 }

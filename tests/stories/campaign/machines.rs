@@ -173,6 +173,8 @@ impl Machines {
 
     /// Shrinks the small disk to little more than its used size, so that writes fail.
     pub(super) fn fill_disk(&self) -> anyhow::Result<()> {
+        // The kernel refuses a size below the used one, so the vault must not write in between.
+        let _pause = self.pause(SMALL)?;
         let small = self.small();
         let used = Command::new("df")
             .args(["--block-size=1K", "--output=used"])
