@@ -2,12 +2,13 @@
 //! unpacks. Timeouts still follow real time. The product itself therefore needs no switch for
 //! moving its clock.
 
-use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicI64, Ordering};
 use std::time::Duration;
 
 use bailiwick_types::Timestamp;
+
+use crate::write_script;
 
 /// A fake wall clock that several processes share.
 pub struct Clock {
@@ -84,8 +85,7 @@ impl Clocks {
         let program = folder.path().join("process");
         let environment = clock.environment();
         let text = format!("#!/bin/sh\n{environment} exec {binary} \"$@\"\n");
-        std::fs::write(&program, text)?;
-        std::fs::set_permissions(&program, std::fs::Permissions::from_mode(0o700))?;
+        write_script(&program, &text)?;
         let program = program.display().to_string();
         let clocks = Self {
             clock,

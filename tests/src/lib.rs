@@ -65,7 +65,7 @@ use bailiwick_types::{
 use crate::processes::process_with_argument;
 use crate::scrape::Scrape;
 
-pub use crate::processes::{Group, Pause, ending, signal};
+pub use crate::processes::{Group, Pause, ending, signal, write_script};
 
 /// The number of ports that one test cluster reserves.
 const SPAN: u16 = 70;

@@ -61,6 +61,24 @@ pub fn ending(program: impl AsRef<OsStr>) -> Command {
     command
 }
 
+/// Writes an executable script.
+///
+/// A child process writes the file. If this process did, a child that another test is starting could
+/// inherit the open file, and running the script would fail with "Text file busy".
+///
+/// # Errors
+/// Fails if the file cannot be written.
+pub fn write_script(path: &Path, text: &str) -> anyhow::Result<()> {
+    let written = Command::new("sh")
+        .args(["-c", r#"printf %s "$1" > "$0" && chmod 755 "$0""#])
+        .arg(path)
+        .arg(text)
+        .status()
+        .context("run sh")?;
+    ensure!(written.success(), "cannot write {}", path.display());
+    Ok(())
+}
+
 /// A suspended process. It resumes on drop, so that a failing test leaves no process suspended.
 pub struct Pause {
     pub(crate) process: u32,

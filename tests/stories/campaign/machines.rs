@@ -2,7 +2,6 @@
 //! separately from outside.
 
 use std::collections::BTreeMap;
-use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::time::Duration;
@@ -14,7 +13,7 @@ use bailiwick_cli::dev::stage::Stage;
 use bailiwick_tests::clocks::Clock;
 use bailiwick_tests::http::get_at;
 use bailiwick_tests::joiner::copy_folder;
-use bailiwick_tests::{Pause, Running, blank_cluster_of, eventually, failed, signal};
+use bailiwick_tests::{Pause, Running, blank_cluster_of, eventually, failed, signal, write_script};
 
 use super::network::{self, Network};
 
@@ -274,8 +273,7 @@ fn program(
     // A service is started as `VERB --config FILE ..`, so `$3` is its configuration file.
     let path = folder.join("process");
     let text = format!("#!/bin/sh\ncase \"$3\" in\n{cases}esac\nexec {binary} \"$@\"\n");
-    std::fs::write(&path, text)?;
-    std::fs::set_permissions(&path, std::fs::Permissions::from_mode(0o700))?;
+    write_script(&path, &text)?;
     Ok((path.display().to_string(), clocks))
 }
 

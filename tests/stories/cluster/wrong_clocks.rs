@@ -2,7 +2,6 @@
 //! log time stays ahead, but records are still stored and orders disclosed, even after a restart of
 //! all vaults.
 
-use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 use std::time::Duration;
 
@@ -10,7 +9,7 @@ use anyhow::{Context, ensure};
 use bailiwick_cli::dev::layout::VAULTS;
 use bailiwick_tests::clocks::Clock;
 use bailiwick_tests::joiner::{operate, operated};
-use bailiwick_tests::{PATIENCE, Running, cluster, eventually, failed, inside, ip, window};
+use bailiwick_tests::{PATIENCE, Running, cluster, eventually, failed, inside, ip, window, write_script};
 
 use super::binary;
 use super::desk::vault;
@@ -35,8 +34,7 @@ pub(crate) async fn cluster_with_two_wrong_clocks(
     let text = format!(
         "#!/bin/sh\ncase \"$*\" in *vault-1*|*vault-2*) {moved} exec {own} \"$@\";; esac\nexec {own} \"$@\"\n"
     );
-    std::fs::write(&program, text)?;
-    std::fs::set_permissions(&program, std::fs::Permissions::from_mode(0o700))?;
+    write_script(&program, &text)?;
     let cluster = cluster(&program.display().to_string(), &[]).await?;
     Ok((cluster, clock))
 }
