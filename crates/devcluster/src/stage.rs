@@ -3,7 +3,7 @@
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use bailiwick_api::edge::{PutRecords, RecordInput, RecordStatus};
 use bailiwick_api::request::RequestView;
@@ -56,6 +56,10 @@ pub type Opened = (Recipient, Result<Disclosure, DiscloseError>);
 
 /// The number of records in one call to the edge.
 const BATCH: usize = 1000;
+/// The timeout for a group to have a leader.
+const ELECTION_TIMEOUT: Duration = Duration::from_secs(30);
+/// How often to ask for the leader during an election.
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 /// A development cluster on one machine: its folder and its processes.
 pub struct Stage {
@@ -323,27 +327,29 @@ impl Stage {
         })
     }
 
-    /// Returns the name of the vault that leads the first jurisdiction's home group.
+    /// Returns the name of the vault that leads the first jurisdiction's home group. During an
+    /// election, this waits for the winner.
     pub fn leader(&self) -> LocalBoxFuture<'_, Result<String, Failure>> {
         Box::pin(async move {
-            let nodes = self
-                .operator()?
-                .status()
-                .await
-                .or_fail("could not read the status")?;
-            for (_, status) in &nodes {
-                let Ok(status) = status else { continue };
-                let group = status
-                    .groups
-                    .iter()
-                    .find(|g| g.shard == Some(ShardId::home(home())));
-                if let Some(leader) = group.and_then(|group| group.leader)
-                    && let Some((node, _)) = nodes.iter().find(|(node, _)| node.id == leader)
-                {
-                    return Ok(node.name.to_string());
+            let operator = self.operator()?;
+            let until = Instant::now() + ELECTION_TIMEOUT;
+            loop {
+                let is_last = Instant::now() >= until;
+                let nodes = operator.status().await.or_fail("could not read the status")?;
+                // A follower may still name a former leader, and so may that leader itself.
+                let claims = nodes.iter().filter_map(|(node, status)| {
+                    let groups = &status.as_ref().ok()?.groups;
+                    let group = groups.iter().find(|group| group.shard == Some(ShardId::home(home())))?;
+                    (group.leader == Some(node.id)).then_some((group.term, &node.name))
+                });
+                if let Some((_, name)) = claims.max_by_key(|(term, _)| *term) {
+                    return Ok(name.to_string());
                 }
+                if is_last {
+                    return Err(missing("a leader of the first jurisdiction"));
+                }
+                tokio::time::sleep(POLL_INTERVAL).await;
             }
-            Err(missing("a leader of the first jurisdiction"))
         })
     }
 }

@@ -18,6 +18,9 @@ use anyhow::Context;
 
 /// How long a child may take to shut down gracefully before it is killed.
 pub const STOP_GRACE: Duration = Duration::from_secs(5);
+/// How long a vault may take to shut down when it is stopped by itself. The caller may then read its
+/// stores, which are complete only after the vault has synced each of them.
+const VAULT_STOP_GRACE: Duration = Duration::from_secs(60);
 /// How often to check whether a stopping child has exited.
 const POLL: Duration = Duration::from_millis(20);
 /// The argument that makes a child exit when this process does.
@@ -36,6 +39,7 @@ const BUSY_PROCESSES: usize = 4;
 struct Running {
     process: Child,
     lifeline: Option<ChildStdin>,
+    grace: Duration,
     command: String,
 }
 
@@ -137,6 +141,7 @@ impl Fleet {
             .with_context(|| format!("cannot start {name}"))?;
         let child = Running {
             lifeline: process.stdin.take(),
+ grace: if is_vault { VAULT_STOP_GRACE } else { STOP_GRACE },
             process,
             command: self.command(arguments),
         };
@@ -188,14 +193,15 @@ impl Fleet {
         Ok(())
     }
 
-    /// Stops a child gracefully, and kills it if it has not exited after [`STOP_GRACE`].
+    /// Stops a child gracefully, and kills it if it has not exited after [`STOP_GRACE`]. A vault gets
+    /// a minute.
     ///
     /// # Errors
     /// Fails if no child of that name is running, or the operating system refuses.
     pub fn stop(&mut self, name: &str) -> anyhow::Result<ExitStatus> {
         let mut child = self.take(name)?;
         child.lifeline = None;
-        end(&mut child.process, Instant::now() + STOP_GRACE)
+        end(&mut child.process, Instant::now() + child.grace)
             .with_context(|| format!("cannot wait for {name}"))
     }
 
