@@ -427,12 +427,13 @@ async fn an_order_is_assessed_before_it_is_reviewed() -> anyhow::Result<()> {
         refused_with(late, "decision-not-in-review")?;
         drop(asleep);
 
-        let (view, asleep) = ticketed(cluster, "ordered", Duration::from_secs(10)).await?;
+        let lives = Duration::from_secs(10);
+ let (view, asleep) = ticketed(cluster, "ordered", lives).await?;
         drop(asleep);
         let auditor = cluster.stage.profile(AUDITOR).map_err(failed)?;
         let trust = auditor.trust_file().map_err(failed)?;
         let reach = cluster.stage.cluster(AUDITOR).map_err(failed)?;
-        eventually("the leaf of its end", PATIENCE, || async {
+        eventually("the leaf of its end", lives + PATIENCE, || async {
             let log = read_log(&reach, &trust, home(), 0).await?;
             let ends = |content: &LeafContent| {
                 matches!(content, LeafContent::Recall { request, .. } if *request == view.id)

@@ -62,6 +62,13 @@ async fn health(port: u16, query: &str) -> anyhow::Result<(u16, HealthReport)> {
 /// Checks the health of a blank cluster: the vaults are live but not initialised, and the other
 /// services wait for them.
 async fn before_the_ceremony(cluster: &Running) -> anyhow::Result<()> {
+    // Starting a cluster waits only for its vaults.
+    for name in ["workflow-1", "edge-1"] {
+        eventually("a live service", PATIENCE, async || {
+            Ok((cluster.get(name, "/livez").await?.0 == 200).then_some(()))
+        })
+        .await?;
+    }
     let vault = cluster.health_port("vault-1")?;
     ensure!(get(vault, "/livez").await?.0 == 200, "it lives");
     let (status, report) = health(vault, "").await?;
@@ -449,13 +456,18 @@ async fn health_and_metrics_match_a_real_cluster() -> anyhow::Result<()> {
     confirmed(&cluster).await?;
     ensure!(home().as_str() == "FR", "the stage's home");
     let _desk = start_desk(&cluster, binary()).await?;
-    let scrapes = scrapes(&cluster).await?;
+    // Some figures are about the last seconds, such as the leader's contact with its followers.
+    let scrapes = eventually("the figures of a calm cluster", PATIENCE, async || {
+        let scrapes = scrapes(&cluster).await?;
+        check_figures(&scrapes)?;
+        Ok(Some(scrapes))
+    })
+    .await?;
     check_promises(&scrapes)?;
     for (_, scrape) in scrapes.values() {
         check_names(scrape)?;
     }
     check_uses(&scrapes)?;
-    check_figures(&scrapes)?;
     running::status_shows_a_healthy_system(&cluster).await?;
     running::sighup_reloads(&cluster).await?;
     running::a_vault_relays_only_to_vaults(&cluster).await?;

@@ -21,7 +21,7 @@ use bailiwick_tests::{
     window,
 };
 use bailiwick_transport::Operation;
-use bailiwick_types::{Minute, Role, codec};
+use bailiwick_types::{Minute, Role, ShardId, codec};
 
 const COUNT: u16 = 3;
 /// The number of subjects, which is enough for every partition to have some.
@@ -223,19 +223,18 @@ async fn a_freeze_and_a_recall_reach_every_partition(cluster: &Running) -> anyho
 /// Kills a partition's leader, and checks that requests for its subjects work under the new leader.
 async fn a_lost_leader_of_a_partition(cluster: &mut Running) -> anyhow::Result<()> {
     let number = one_of_each(cluster)?[&2];
-    let nodes = cluster.stage.operator().map_err(failed)?.status().await?;
-    let mut leader = None;
-    for (node, status) in nodes {
-        let leads = status.context("a status")?.groups.into_iter().any(|group| {
-            group
-                .shard
-                .filter(|shard| shard.jurisdiction == home())
-                .is_some_and(|shard| shard.partition == 2)
-                && group.leader == Some(node.id)
-        });
-        leader = leader.or(leads.then_some(node.name));
-    }
-    let leader = leader.context("a leader of the partition")?.to_string();
+    let shard = ShardId { jurisdiction: home(), partition: 2 };
+    let operator = cluster.stage.operator().map_err(failed)?;
+    let leader = eventually("a leader of the partition", PATIENCE, || async {
+        for (node, status) in operator.status().await? {
+            let mut groups = status.context("a status")?.groups.into_iter();
+            if groups.any(|group| group.shard == Some(shard) && group.leader == Some(node.id)) {
+                return Ok(Some(node.name.to_string()));
+            }
+        }
+        Ok(None)
+    })
+    .await?;
     cluster.stage.kill(&leader).map_err(failed)?;
     let request = cluster.request(&account(number), "part-5").await?.id;
     cluster.approve(request, &BOTH_QUORUMS).await?;

@@ -179,10 +179,12 @@ async fn recipient_key_swapped_between_approval_and_release_releases_nothing() -
             Ok((releases_of(&view, Role::LegalReview) == 2).then_some(()))
         })
         .await?;
+        eventually("the lie to anna's and ben's members", PATIENCE, || async {
+            Ok((told.load(Ordering::Relaxed) >= 2).then_some(()))
+        })
+        .await?;
         tokio::time::sleep(NOTHING).await;
         let view = cluster.view(request).await?;
-        let told = told.load(Ordering::Relaxed);
-        ensure!(told >= 2, "anna's and ben's members were lied to: {told}");
         ensure!(
             releases_of(&view, Role::Workflow) == 0,
             "nothing of workflow"

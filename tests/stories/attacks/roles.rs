@@ -2,12 +2,11 @@
 //! tests compare the table of permissions with the manual.
 
 use std::sync::Arc;
-use std::time::Duration;
 
 use anyhow::{Context, ensure};
 use bailiwick_api::edge::{PutRecords, RecordStatus};
 use bailiwick_client::edge_http::{EdgeClient, EdgeFailure};
-use bailiwick_tests::{inside, ip, window};
+use bailiwick_tests::{PATIENCE, inside, ip, window};
 use bailiwick_transport::{
     CallError, ConnectOptions, Connection, ExpectedPeer, Operation, StreamError, TlsIdentity,
     allowed,
@@ -17,7 +16,6 @@ use bytes::Bytes;
 
 use super::story;
 
-const DEADLINE: Duration = Duration::from_secs(5);
 
 /// One identity of each role.
 const CALLERS: [&str; 11] = [
@@ -37,7 +35,7 @@ const CALLERS: [&str; 11] = [
 /// Calls an operation with an empty message, and returns how the vault answers.
 async fn call(connection: &Connection, operation: Operation) -> Result<(), CallError> {
     connection
-        .call(operation, Bytes::new(), DEADLINE)
+        .call(operation, Bytes::new(), PATIENCE)
         .await
         .map(|_| ())
 }
@@ -46,7 +44,7 @@ async fn call(connection: &Connection, operation: Operation) -> Result<(), CallE
 /// so even a permitted stream fails.
 async fn stream(connection: &Connection, operation: Operation) -> anyhow::Result<CallError> {
     let (_sender, mut receiver) = connection.open(operation, Bytes::new()).await?;
-    match tokio::time::timeout(DEADLINE, receiver.recv()).await? {
+    match tokio::time::timeout(PATIENCE, receiver.recv()).await? {
         Err(StreamError::Refused(error)) => Ok(error),
         other => anyhow::bail!("stream {operation} was not refused: {other:?}"),
     }
@@ -96,7 +94,7 @@ async fn a_certificate_of_the_wrong_role_cannot_do_anothers_work() -> anyhow::Re
                 .with_context(|| format!("{who} connects"))?;
             check(who, tls.identity().role, &connection).await?;
 
-            let put = EdgeClient::new(edge.clone(), tls, DEADLINE)
+            let put = EdgeClient::new(edge.clone(), tls, PATIENCE)
                 .put(&records)
                 .await;
             if who == "backend-1" {

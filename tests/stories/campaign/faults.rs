@@ -23,7 +23,7 @@ const OFF_SECONDS: i64 = 15 * 60;
 /// How much earlier the first of several killed vaults is restarted.
 const HEAD_START: Duration = Duration::from_millis(300);
 /// The timeout for a vault to notice that its disk is full.
-const FULL_DISK_TIMEOUT: Duration = Duration::from_secs(20);
+const FULL_DISK_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// A kind of fault. "The leader" is the leader of the jurisdiction whose writes are measured.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

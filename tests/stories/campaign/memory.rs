@@ -235,6 +235,7 @@ mod tests {
         assert!(memory.longest_pause(code, begun) >= Duration::from_millis(30));
         memory.acknowledge(&(code, "anna".to_owned()), ["a".to_owned()].into_iter());
         assert!(memory.longest_pause(code, begun) >= Duration::from_millis(30));
-        assert!(memory.longest_pause(code, Instant::now()) < Duration::from_millis(30));
+        let later = Instant::now();
+ assert!(memory.longest_pause(code, later) <= later.elapsed());
     }
 }

@@ -7,6 +7,7 @@ use std::process::{Command, Stdio};
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
+use bailiwick_api::cluster::GroupStatus;
 use bailiwick_cli::dev::layout::{AUDITOR, INTAKE, OPERATOR, REVIEWERS, VAULTS, approver};
 use bailiwick_cli::dev::stage::home;
 use bailiwick_client::auditor::read_log;
@@ -269,18 +270,23 @@ pub(crate) async fn restore_all(
     Ok(())
 }
 
+/// Returns the status of the French home group on each vault that has it and answers.
+async fn replicas(running: &Running) -> anyhow::Result<Vec<GroupStatus>> {
+    let operator = running.stage.operator().map_err(failed)?;
+    Ok(operator
+        .status()
+        .await?
+        .into_iter()
+        .filter_map(|(_, status)| status.ok())
+        .flat_map(|status| status.groups)
+        .filter(|group| group.shard == Some(ShardId::home(home())))
+        .collect())
+}
+
 /// Returns the highest number of French records that any vault reports.
 pub(crate) async fn stored(running: &Running) -> anyhow::Result<u64> {
-    let operator = running.stage.operator().map_err(failed)?;
-    let mut records = 0;
-    for (_, status) in operator.status().await? {
-        let groups = status.map(|status| status.groups).unwrap_or_default();
-        let of_home = groups
-            .iter()
-            .filter(|group| group.shard == Some(ShardId::home(home())));
-        records = of_home.map(|group| group.records).fold(records, u64::max);
-    }
-    Ok(records)
+    let replicas = replicas(running).await?;
+    Ok(replicas.iter().map(|group| group.records).fold(0, u64::max))
 }
 
 pub(crate) async fn put(running: &Running, account: &str, count: u32) -> anyhow::Result<()> {
@@ -308,13 +314,17 @@ pub(crate) async fn cosigned(running: &Running) -> anyhow::Result<u64> {
     Ok(read_log(&reach, &trust, home(), 0).await?.checkpoint.size())
 }
 
-/// Waits until the audit log's cosigned size has not changed for a second, and returns it. Late
-/// releases can still add leaves after a disclosure.
+/// Waits until the audit log's cosigned size has not changed for a second, and all three replicas
+/// have exactly that many leaves. Returns the size. Late releases can still add leaves after a
+/// disclosure.
 pub(crate) async fn at_rest(running: &Running) -> anyhow::Result<u64> {
     eventually("a log at rest", PATIENCE, || async {
         let before = cosigned(running).await?;
         tokio::time::sleep(Duration::from_secs(1)).await;
         let after = cosigned(running).await?;
+        let replicas = replicas(running).await?;
+        let leaves: Vec<u64> = replicas.iter().map(|group| group.leaves).collect();
+        ensure!(leaves == [after; 3], "{after} are cosigned of {leaves:?}");
         Ok((before == after).then_some(after))
     })
     .await

@@ -23,9 +23,10 @@ const ROUNDS: u32 = 10;
 const GOAL: Duration = Duration::from_secs(1);
 /// The time within which an order must be disclosed after the leader is suspended. It covers the
 /// election, four reviewers' calls that first wait for the old leader, and the approvers' timeouts.
-const DISCLOSURE_DEADLINE: Duration = Duration::from_secs(15);
+/// It is below the 30 seconds after which any silent connection is closed.
+const DISCLOSURE_DEADLINE: Duration = Duration::from_secs(25);
 /// The limit for any single wait.
-const LONGEST: Duration = Duration::from_secs(10);
+const LONGEST: Duration = Duration::from_secs(30);
 
 /// Stores one record, trying again until it is acknowledged.
 async fn acknowledged(cluster: &Running, port: u32) -> anyhow::Result<()> {

@@ -14,6 +14,9 @@ use super::members::{hurry, votes};
 
 /// The maximum number of leaders to kill in order to get the new vault elected.
 const ELECTIONS: usize = 8;
+/// The time within which a followed vault must lead again. It covers a transfer that times out, and
+/// the vault's pause of ten seconds between two transfers.
+const HANDOVER_DEADLINE: Duration = Duration::from_secs(20);
 /// The message that the new vault logs when it gives up leadership.
 const HANDOVER_MESSAGE: &str =
     "too few approvers know this node's note key: transferring leadership";
@@ -76,7 +79,11 @@ async fn a_leader_that_no_approver_follows_hands_over() -> anyhow::Result<()> {
     let log = seventh.log();
     let mut took = None;
     for _ in 0..ELECTIONS {
-        let leader = cluster.stage.leader().await.map_err(failed)?;
+        let leader = eventually("a leader that the approvers follow", PATIENCE, || async {
+            let now = cluster.stage.leader().await.map_err(failed)?;
+            Ok((now != "vault-7").then_some(now))
+        })
+        .await?;
         let begun = Instant::now();
         cluster.stage.kill(&leader).map_err(failed)?;
         eventually("another leader", PATIENCE, || async {
@@ -94,7 +101,8 @@ async fn a_leader_that_no_approver_follows_hands_over() -> anyhow::Result<()> {
     }
     let took = took.context("the new node was never elected")?;
     println!("leader killed -> led by a node that is followed, after one that is not: {took:?}");
-    ensure!(took < Duration::from_secs(10), "{took:?}");
+    ensure!(took < HANDOVER_DEADLINE, "{took:?}");
+    
 
     // Operations that need the approvers still work: a new edge session, and a disclosure.
     cluster.restart(EDGE).await?;

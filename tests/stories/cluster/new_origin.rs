@@ -11,7 +11,7 @@ use std::time::Duration;
 use anyhow::{Context, ensure};
 use bailiwick_cli::dev::layout::{AUDITOR, EDGE, OPERATOR};
 use bailiwick_tests::joiner::{operated, refused};
-use bailiwick_tests::{PATIENCE, Running, eventually, failed};
+use bailiwick_tests::{Running, eventually, failed};
 
 use super::binary;
 use super::desk::{
@@ -59,6 +59,24 @@ fn trust_lines(plan: &str) -> anyhow::Result<String> {
     ))
 }
 
+/// Saves the largest of the approvers' checkpoints, as the page instructs, and returns its size.
+fn save_largest_checkpoint(running: &Running, desk: &mut Desk) -> anyhow::Result<u64> {
+    let file = desk.folder.join("FR.checkpoint");
+    let mut notes = Vec::new();
+    for service in running.stage.layout.services() {
+        if service.verb == "approver" {
+            desk.set("APPROVER", service.config.display());
+            desk.run("checkpoint")?.done()?;
+            let note = std::fs::read_to_string(&file)?;
+            let size: u64 = note.lines().nth(1).context("a size")?.parse()?;
+            notes.push((size, note));
+        }
+    }
+    let (size, note) = notes.into_iter().max().context("an approver")?;
+    std::fs::write(file, note)?;
+    Ok(size)
+}
+
 /// Checks that the jurisdiction refuses commands, even from an operator.
 async fn closed(running: &Running) -> anyhow::Result<()> {
     let why = refused(running, binary(), &UNFREEZE).await?;
@@ -84,24 +102,14 @@ async fn a_log_goes_on_under_a_new_origin_once_both_committees_agree() -> anyhow
     ensure!(disclose(&running, "early", "case-1").await?.len() == 40);
     let open = running.request("early", "case-2").await?.id;
     jump_for_months(&running, &clock).await?;
-    let leaves = at_rest(&running).await?;
-    let approver = running.root().join("legal-1/legal-1.toml");
-    desk.set("APPROVER", approver.display());
-    // A quorum has cosigned all leaves, but this approver may be the one that lags behind.
-    eventually("this member's cosignature", PATIENCE, || async {
-        desk.run("checkpoint")?.done()?;
-        let size: u64 = std::fs::read_to_string(desk.folder.join("FR.checkpoint"))?
-            .lines()
-            .nth(1)
-            .context("a size")?
-            .parse()?;
-        Ok((size == leaves).then_some(()))
-    })
-    .await?;
+    let cosigned_before = at_rest(&running).await?;
     destroy(&mut running)?;
     let nodes = renumber(&running, 10)?;
     desk.set("NODES", nodes.display());
     new_note_keys(&mut running, &mut desk)?;
+    // The leader may have added leaves until it was killed, so only now are the checkpoints final.
+    let leaves = save_largest_checkpoint(&running, &mut desk)?;
+    ensure!(leaves >= cosigned_before, "{leaves} of {cosigned_before}");
 
     // A normal restore is refused. So is a new origin without a checkpoint that shows what was
     // lost.

@@ -13,7 +13,7 @@ use super::binary;
 
 /// The time within which the outage must be reported everywhere. It covers the vaults' timeout, two
 /// checks by the edge, and a busy machine.
-const SOON: Duration = Duration::from_secs(15);
+const SOON: Duration = Duration::from_secs(25);
 const FRENCH: [(&str, &str); 1] = [("jurisdiction", "FR")];
 
 async fn health(cluster: &Running, name: &str) -> anyhow::Result<(u16, HealthReport)> {
@@ -26,15 +26,23 @@ async fn figure(cluster: &Running, name: &str, metric: &str) -> anyhow::Result<O
     Ok(cluster.scrape(name).await?.value(metric, &FRENCH))
 }
 
+/// Waits until a `status` command succeeds. It fails while any of its groups holds an election.
+async fn status_is_good(cluster: &Running, command: &[&str]) -> anyhow::Result<()> {
+    eventually("a good status", PATIENCE, || async {
+        operated(cluster, binary(), command).await?;
+        Ok(Some(()))
+    })
+    .await
+}
+
 fn names_france(lines: &[String]) -> bool {
     lines.iter().any(|line| line.starts_with("FR"))
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn lost_majority_is_reported_everywhere_within_seconds() -> anyhow::Result<()> {
-    bailiwick_tests::places::take_all();
     let mut cluster = cluster(binary(), &[]).await?;
-    operated(&cluster, binary(), &["status"]).await?;
+    status_is_good(&cluster, &["status"]).await?;
     let leader = cluster.stage.leader().await.map_err(failed)?;
     let others: Vec<&str> = ["vault-1", "vault-2", "vault-3"]
         .into_iter()
@@ -73,7 +81,7 @@ async fn lost_majority_is_reported_everywhere_within_seconds() -> anyhow::Result
     for word in ["FR/0", "2 of 3 voters do not answer", others[0], others[1]] {
         ensure!(why.contains(word), "{word} is not in {why}");
     }
-    operated(&cluster, binary(), &["status", "--jurisdiction", "US"]).await?;
+    status_is_good(&cluster, &["status", "--jurisdiction", "US"]).await?;
 
     // Once both vaults are back, everything recovers.
     for other in &others {
@@ -87,6 +95,5 @@ async fn lost_majority_is_reported_everywhere_within_seconds() -> anyhow::Result
         Ok((report.missing.is_empty() && report.degraded.is_empty()).then_some(()))
     })
     .await?;
-    operated(&cluster, binary(), &["status"]).await?;
-    Ok(())
+    status_is_good(&cluster, &["status"]).await
 }

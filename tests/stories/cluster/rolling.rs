@@ -1,7 +1,7 @@
 //! Tests that no acknowledged record is lost when the vaults are restarted one after another during
 //! an import, while they also take scheduled snapshots.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
@@ -64,27 +64,28 @@ async fn scheduled_snapshots_are_good(running: &Running, desk: &Desk) -> anyhow:
             .done()?;
     }
     tokio::time::sleep(Duration::from_secs(5)).await;
-    let french = bailiwick_tests::files(&kept[0])?
-        .into_iter()
-        .filter(|path| {
-            let name = path
-                .file_name()
-                .unwrap_or_default()
-                .to_string_lossy()
-                .into_owned();
-            name.starts_with("FR-") && name.ends_with(".bwsave")
-        });
-    // After a change of leader, a third snapshot may be in progress.
-    ensure!((1..=3).contains(&french.count()), "old ones are deleted");
+    let is_french = |path: &&PathBuf| {
+        let name = path.file_name().unwrap_or_default().to_string_lossy();
+        name.starts_with("FR-") && name.ends_with(".bwsave")
+    };
+    // A vault deletes old snapshots after it has written the new one.
+    eventually("the deletion of old snapshots", PATIENCE, || async {
+        let french = bailiwick_tests::files(&kept[0])?.iter().filter(is_french).count();
+        Ok((1..=3).contains(&french).then_some(()))
+    })
+    .await?;
     let metrics = promised("kept snapshots")?;
-    let mut told = 0;
-    for (number, _) in VAULTS {
-        let scrape = running.scrape(&vault(number)).await?;
-        let of = [("jurisdiction", "FR"), ("partition", "0")];
-        told += usize::from(metrics.keys().all(|name| scrape.value(name, &of).is_some()));
-    }
-    ensure!(told >= 1, "no node tells of its snapshots");
-    Ok(())
+    let of = [("jurisdiction", "FR"), ("partition", "0")];
+    eventually("metrics of a snapshot since the restart", PATIENCE, || async {
+        for (number, _) in VAULTS {
+            let scrape = running.scrape(&vault(number)).await?;
+            if metrics.keys().all(|name| scrape.value(name, &of).is_some()) {
+                return Ok(Some(()));
+            }
+        }
+        Ok(None)
+    })
+    .await
 }
 
 /// Every vault is restarted gracefully, one after another, during an import. The import command

@@ -39,15 +39,20 @@ pub(crate) async fn cluster_with_two_wrong_clocks(
     Ok((cluster, clock))
 }
 
-/// Moves the two vaults' clock four months ahead, and then corrects it. Afterwards, every new
-/// request has already expired according to the log time.
-pub(crate) async fn jump_for_months(cluster: &Running, clock: &Clock) -> anyhow::Result<()> {
-    // A leader with a correct clock would keep the log time correct, so move the leadership away
-    // from it.
+/// Moves the leadership away from the third vault, whose correct clock would keep the log time
+/// correct.
+async fn lead_with_the_movable_clock(cluster: &Running) -> anyhow::Result<()> {
     if cluster.stage.leader().await.map_err(failed)? == vault(3) {
         let step_down = ["operator", "step-down", "--jurisdiction", "FR"];
         operated(cluster, binary(), &step_down).await?;
     }
+    Ok(())
+}
+
+/// Moves the two vaults' clock four months ahead, and then corrects it. Afterwards, every new
+/// request has already expired according to the log time.
+pub(crate) async fn jump_for_months(cluster: &Running, clock: &Clock) -> anyhow::Result<()> {
+    lead_with_the_movable_clock(cluster).await?;
     clock.ahead(MONTHS_AHEAD)?;
     eventually("a log that is ahead", BY_LOG_TIME, || async {
         let ahead = log_time_ahead(cluster).await?;
@@ -106,7 +111,8 @@ async fn service_continues_while_log_time_is_ahead() -> anyhow::Result<()> {
 
     clock.ahead(AHEAD)?;
     eventually("a log that is ahead", BY_LOG_TIME, || async {
-        stored(&cluster, "meanwhile", BY_LOG_TIME).await?;
+        lead_with_the_movable_clock(&cluster).await?;
+ stored(&cluster, "meanwhile", BY_LOG_TIME).await?;
         let ahead = log_time_ahead(&cluster).await?;
         Ok((ahead > AHEAD as f64 / 2.0).then_some(()))
     })

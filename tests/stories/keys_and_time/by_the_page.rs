@@ -287,8 +287,18 @@ async fn keys_that_ran_out_are_made_again() -> anyhow::Result<()> {
         .renew_certificates(now)
         .await
         .map_err(failed)?;
-    // Wait until every service has reloaded its TLS files.
-    tokio::time::sleep(Duration::from_secs(35)).await;
+    for service in story.cluster.stage.layout.services() {
+        eventually("a reloaded TLS certificate", ENDS, || async {
+            let end = story
+                .cluster
+                .scrape(service.name.as_str())
+                .await?
+                .value("bailiwick_tls_certificate_expiry_timestamp_seconds", &[]);
+            Ok(end.filter(|end| *end > now.plus(months).seconds() as f64))
+        })
+        .await
+        .with_context(|| service.name.to_string())?;
+    }
     let operator = story.cluster.stage.operator().map_err(failed)?;
     story.pass(&operator, now.plus(months)).await?;
 
