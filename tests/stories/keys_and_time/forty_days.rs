@@ -290,8 +290,8 @@ async fn backups_bring_nothing_back(
 
 #[tokio::test(flavor = "multi_thread")]
 async fn forty_days_of_keys_end_on_time_under_records() -> anyhow::Result<()> {
-    let certified = midnight(bailiwick_client::now()).plus(4 * A_DAY);
     let mut story = Story::prepared("1", wrap_keys).await?;
+    let certified = midnight(story.clocks.now()).plus(4 * A_DAY);
     let mut inflow = Inflow::begin(&story, FRANCE, A_DAY).await?;
     // This request is never approved. It only marks the records that the thief tries to open.
     story.request(&account(0), &story.lately(), "stolen")?;

@@ -361,7 +361,8 @@ async fn a_check_ends_with_the_code_of_what_it_found() -> anyhow::Result<()> {
     let at = |name: &str| folder.path().join(name);
     let now = bailiwick_client::now().seconds();
     let note = publish(&at("log"), &leaves(300), now)?;
-    look(&at("log"), &at("copy")).await??;
+    let source = Source::open(&at("log").display().to_string())?;
+    mirror(&source, &LogFolder::new(&at("copy")), &policy()?, now).await?;
     std::fs::write(at("policy"), policy_text()?)?;
     let other = other_policy("other.example/FR")?;
     std::fs::write(at("other"), &other)?;
