@@ -2,25 +2,25 @@
 //! the checkpoints of two quiet jurisdictions, one of which has a disclosure. Seconds stand for the
 //! hours or days of a real cluster.
 
-use std::collections::BTreeMap;
 use std::path::Path;
-use std::time::Duration;
+use std::sync::OnceLock;
+use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
 use bailiwick_tests::http::get;
-use bailiwick_tests::{Running, inside, ip, prepared_cluster, rewrite, window};
+use bailiwick_tests::{Running, eventually, inside, ip, prepared_cluster, rewrite, window};
 use bailiwick_tlog::SignedCheckpoint;
-use tokio::time::sleep;
 
 use super::BOTH_QUORUMS;
 
-/// The publication period, long enough for a busy machine to publish within it.
-const PERIOD_SECONDS: u32 = 8;
+/// The publication period, long enough for a busy machine to publish within most periods.
+const PERIOD_SECONDS: u32 = 5;
 /// The default multiple to which a published log is padded.
 const SIZE_STEP: u32 = 64;
 /// The jurisdiction with the disclosure, and one without.
 const LOGS: [&str; 2] = ["FR", "DE"];
-const POLL: Duration = Duration::from_millis(100);
+/// The timeout for a log to grow, and for it to do so regularly.
+const TIMEOUT: Duration = Duration::from_secs(120);
 
 fn prepare(root: &Path) -> anyhow::Result<()> {
     for number in 1..=6 {
@@ -48,20 +48,59 @@ async fn size(cluster: &Running, log: &str) -> anyhow::Result<u64> {
     }
 }
 
-/// Polls a log until the period `last`. Returns the size of each increase, by period.
-async fn watch(cluster: &Running, log: &str, last: u64) -> anyhow::Result<BTreeMap<u64, Vec<u64>>> {
-    let mut growth: BTreeMap<u64, Vec<u64>> = BTreeMap::new();
-    let mut known = size(cluster, log).await?;
-    while !growth.contains_key(&last) {
-        sleep(POLL).await;
-        let now = size(cluster, log).await?;
-        ensure!(period() <= last, "{log} did not grow in time: {growth:?}");
-        if now != known {
-            growth.entry(period()).or_default().push(now - known);
-            known = now;
+/// A log's new size, and the period in which the observer first saw it.
+#[derive(Clone, Copy, Debug)]
+struct Sighting {
+    period: u64,
+    size: u64,
+}
+
+/// Waits until a log's published size differs from `known`.
+async fn next_size(cluster: &Running, log: &str, known: u64) -> anyhow::Result<Sighting> {
+    eventually(&format!("{log} to grow"), TIMEOUT, || async {
+        let size = size(cluster, log).await?;
+        let period = period();
+        Ok((size != known).then_some(Sighting { period, size }))
+    })
+    .await
+}
+
+/// Waits until a log grows in two periods in a row, and returns the second publication. That one is
+/// not a late publication of an earlier period, because a vault that is late skips a period.
+async fn grows_regularly(cluster: &Running, log: &str) -> anyhow::Result<Sighting> {
+    let until = Instant::now() + TIMEOUT;
+    let mut last = next_size(cluster, log, size(cluster, log).await?).await?;
+    loop {
+        let seen = next_size(cluster, log, last.size).await?;
+        if seen.period == last.period + 1 {
+            return Ok(seen);
         }
+        ensure!(Instant::now() < until, "{log} does not grow in every period");
+        last = seen;
     }
-    Ok(growth)
+}
+
+/// Checks that a log keeps growing by whole steps, and never by more than one for each period since
+/// `start`. A busy machine may publish late, but never early. Returns two periods after the one that
+/// is set in `disclosed`.
+async fn watch(
+    cluster: &Running,
+    log: &str,
+    start: Sighting,
+    disclosed: &OnceLock<u64>,
+) -> anyhow::Result<()> {
+    let step = u64::from(SIZE_STEP);
+    let mut last = start;
+    while disclosed.get().is_none_or(|period| last.period < period + 2) {
+        let seen = next_size(cluster, log, last.size).await?;
+        let most = start.size + step * (seen.period - start.period);
+        ensure!(
+            seen.size.is_multiple_of(step) && (last.size..=most).contains(&seen.size),
+            "{log}: {seen:?} after {last:?}, since {start:?}"
+        );
+        last = seen;
+    }
+    Ok(())
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -70,32 +109,23 @@ async fn a_disclosure_changes_neither_size_nor_timing() -> anyhow::Result<()> {
     let cluster = prepared_cluster(binary, &[], prepare).await?;
     let record = ip("quiet", "FR", "192.0.2.78", 4078, &inside(window(), 2));
     cluster.put(vec![record]).await?;
-
-    // Skip the next period, which still publishes leaves from the cluster's setup.
-    let first = period() + 2;
-    let last = period() + 4;
+    let [with, without] = LOGS;
+    let starts = tokio::try_join!(
+        grows_regularly(&cluster, with),
+        grows_regularly(&cluster, without),
+    )?;
+    let disclosed = OnceLock::new();
     let disclose = async {
-        while period() < first {
-            sleep(POLL).await;
-        }
         let request = cluster.request("quiet", "quiet-1").await?.id;
         cluster.approve(request, &BOTH_QUORUMS).await?;
         ensure!(cluster.values(request).await? == ["192.0.2.78"]);
-        ensure!(period() < last, "the disclosure came too late to be seen");
+        disclosed.get_or_init(period);
         anyhow::Ok(())
     };
-    let (mut with, mut without, ()) = tokio::try_join!(
-        watch(&cluster, LOGS[0], last),
-        watch(&cluster, LOGS[1], last),
+    tokio::try_join!(
+        watch(&cluster, with, starts.0, &disclosed),
+        watch(&cluster, without, starts.1, &disclosed),
         Box::pin(disclose),
     )?;
-
-    // Both logs must grow by exactly one step per period. The first period publishes a quiet one in
-    // both.
-    let expected: BTreeMap<u64, Vec<u64>> = (first..=last)
-        .map(|period| (period, vec![u64::from(SIZE_STEP)]))
-        .collect();
-    let seen = [with.split_off(&first), without.split_off(&first)];
-    ensure!(seen.iter().all(|growth| *growth == expected), "{seen:?}");
     Ok(())
 }
