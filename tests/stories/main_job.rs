@@ -428,7 +428,7 @@ async fn an_order_is_assessed_before_it_is_reviewed() -> anyhow::Result<()> {
         drop(asleep);
 
         let lives = Duration::from_secs(10);
- let (view, asleep) = ticketed(cluster, "ordered", lives).await?;
+        let (view, asleep) = ticketed(cluster, "ordered", lives).await?;
         drop(asleep);
         let auditor = cluster.stage.profile(AUDITOR).map_err(failed)?;
         let trust = auditor.trust_file().map_err(failed)?;

@@ -223,7 +223,10 @@ async fn a_freeze_and_a_recall_reach_every_partition(cluster: &Running) -> anyho
 /// Kills a partition's leader, and checks that requests for its subjects work under the new leader.
 async fn a_lost_leader_of_a_partition(cluster: &mut Running) -> anyhow::Result<()> {
     let number = one_of_each(cluster)?[&2];
-    let shard = ShardId { jurisdiction: home(), partition: 2 };
+    let shard = ShardId {
+        jurisdiction: home(),
+        partition: 2,
+    };
     let operator = cluster.stage.operator().map_err(failed)?;
     let leader = eventually("a leader of the partition", PATIENCE, || async {
         for (node, status) in operator.status().await? {

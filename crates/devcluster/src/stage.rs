@@ -335,11 +335,16 @@ impl Stage {
             let until = Instant::now() + ELECTION_TIMEOUT;
             loop {
                 let is_last = Instant::now() >= until;
-                let nodes = operator.status().await.or_fail("could not read the status")?;
+                let nodes = operator
+                    .status()
+                    .await
+                    .or_fail("could not read the status")?;
                 // A follower may still name a former leader, and so may that leader itself.
                 let claims = nodes.iter().filter_map(|(node, status)| {
                     let groups = &status.as_ref().ok()?.groups;
-                    let group = groups.iter().find(|group| group.shard == Some(ShardId::home(home())))?;
+                    let group = groups
+                        .iter()
+                        .find(|group| group.shard == Some(ShardId::home(home())))?;
                     (group.leader == Some(node.id)).then_some((group.term, &node.name))
                 });
                 if let Some((_, name)) = claims.max_by_key(|(term, _)| *term) {

@@ -141,7 +141,11 @@ impl Fleet {
             .with_context(|| format!("cannot start {name}"))?;
         let child = Running {
             lifeline: process.stdin.take(),
- grace: if is_vault { VAULT_STOP_GRACE } else { STOP_GRACE },
+            grace: if is_vault {
+                VAULT_STOP_GRACE
+            } else {
+                STOP_GRACE
+            },
             process,
             command: self.command(arguments),
         };

@@ -16,7 +16,6 @@ use bytes::Bytes;
 
 use super::story;
 
-
 /// One identity of each role.
 const CALLERS: [&str; 11] = [
     "vault-2",

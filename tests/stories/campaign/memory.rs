@@ -236,6 +236,6 @@ mod tests {
         memory.acknowledge(&(code, "anna".to_owned()), ["a".to_owned()].into_iter());
         assert!(memory.longest_pause(code, begun) >= Duration::from_millis(30));
         let later = Instant::now();
- assert!(memory.longest_pause(code, later) <= later.elapsed());
+        assert!(memory.longest_pause(code, later) <= later.elapsed());
     }
 }

@@ -102,7 +102,6 @@ async fn a_leader_that_no_approver_follows_hands_over() -> anyhow::Result<()> {
     let took = took.context("the new node was never elected")?;
     println!("leader killed -> led by a node that is followed, after one that is not: {took:?}");
     ensure!(took < HANDOVER_DEADLINE, "{took:?}");
-    
 
     // Operations that need the approvers still work: a new edge session, and a disclosure.
     cluster.restart(EDGE).await?;

@@ -362,7 +362,13 @@ async fn a_lost_node_is_replaced_after_the_grace() -> anyhow::Result<()> {
     ensure!(state(&members) == Some("lost".into()), "{members}");
     // Restore the defaults. Otherwise a vault that stalls for two seconds would count as lost too,
     // and its replicas would move to the one that returns.
-    let defaults = ["--last-contact-threshold", "10", "--dead-server-last-contact-threshold", "300", "--yes"];
+    let defaults = [
+        "--last-contact-threshold",
+        "10",
+        "--dead-server-last-contact-threshold",
+        "300",
+        "--yes",
+    ];
     operated(&cluster, binary(), &[&config[..], &defaults].concat()).await?;
 
     cluster.stage.start_one("vault-3").map_err(failed)?;

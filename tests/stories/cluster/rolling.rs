@@ -70,21 +70,28 @@ async fn scheduled_snapshots_are_good(running: &Running, desk: &Desk) -> anyhow:
     };
     // A vault deletes old snapshots after it has written the new one.
     eventually("the deletion of old snapshots", PATIENCE, || async {
-        let french = bailiwick_tests::files(&kept[0])?.iter().filter(is_french).count();
+        let french = bailiwick_tests::files(&kept[0])?
+            .iter()
+            .filter(is_french)
+            .count();
         Ok((1..=3).contains(&french).then_some(()))
     })
     .await?;
     let metrics = promised("kept snapshots")?;
     let of = [("jurisdiction", "FR"), ("partition", "0")];
-    eventually("metrics of a snapshot since the restart", PATIENCE, || async {
-        for (number, _) in VAULTS {
-            let scrape = running.scrape(&vault(number)).await?;
-            if metrics.keys().all(|name| scrape.value(name, &of).is_some()) {
-                return Ok(Some(()));
+    eventually(
+        "metrics of a snapshot since the restart",
+        PATIENCE,
+        || async {
+            for (number, _) in VAULTS {
+                let scrape = running.scrape(&vault(number)).await?;
+                if metrics.keys().all(|name| scrape.value(name, &of).is_some()) {
+                    return Ok(Some(()));
+                }
             }
-        }
-        Ok(None)
-    })
+            Ok(None)
+        },
+    )
     .await
 }
 

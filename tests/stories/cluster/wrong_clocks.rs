@@ -9,7 +9,9 @@ use anyhow::{Context, ensure};
 use bailiwick_cli::dev::layout::VAULTS;
 use bailiwick_tests::clocks::Clock;
 use bailiwick_tests::joiner::{operate, operated};
-use bailiwick_tests::{PATIENCE, Running, cluster, eventually, failed, inside, ip, window, write_script};
+use bailiwick_tests::{
+    PATIENCE, Running, cluster, eventually, failed, inside, ip, window, write_script,
+};
 
 use super::binary;
 use super::desk::vault;
@@ -112,7 +114,7 @@ async fn service_continues_while_log_time_is_ahead() -> anyhow::Result<()> {
     clock.ahead(AHEAD)?;
     eventually("a log that is ahead", BY_LOG_TIME, || async {
         lead_with_the_movable_clock(&cluster).await?;
- stored(&cluster, "meanwhile", BY_LOG_TIME).await?;
+        stored(&cluster, "meanwhile", BY_LOG_TIME).await?;
         let ahead = log_time_ahead(&cluster).await?;
         Ok((ahead > AHEAD as f64 / 2.0).then_some(()))
     })

@@ -2,12 +2,11 @@
 //! allow.
 
 use std::collections::BTreeSet;
-use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use anyhow::{Context, ensure};
-use bailiwick_tests::{cluster, inside, ip, window};
+use bailiwick_tests::{cluster, inside, ip, window, write_script};
 
 use super::{shipped, told};
 
@@ -234,8 +233,7 @@ fn watched(folder: &Path, allowed: &BTreeSet<String>) -> anyhow::Result<PathBuf>
         names.join(","),
     );
     let path = folder.join("watched");
-    std::fs::write(&path, script)?;
-    std::fs::set_permissions(&path, std::fs::Permissions::from_mode(0o755))?;
+    write_script(&path, &script)?;
     Ok(path)
 }
 

@@ -75,7 +75,10 @@ async fn grows_regularly(cluster: &Running, log: &str) -> anyhow::Result<Sightin
         if seen.period == last.period + 1 {
             return Ok(seen);
         }
-        ensure!(Instant::now() < until, "{log} does not grow in every period");
+        ensure!(
+            Instant::now() < until,
+            "{log} does not grow in every period"
+        );
         last = seen;
     }
 }
@@ -91,7 +94,10 @@ async fn watch(
 ) -> anyhow::Result<()> {
     let step = u64::from(SIZE_STEP);
     let mut last = start;
-    while disclosed.get().is_none_or(|period| last.period < period + 2) {
+    while disclosed
+        .get()
+        .is_none_or(|period| last.period < period + 2)
+    {
         let seen = next_size(cluster, log, last.size).await?;
         let most = start.size + step * (seen.period - start.period);
         ensure!(
