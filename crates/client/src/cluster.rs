@@ -406,7 +406,7 @@ impl Cluster {
     /// Calls one node by its address, once.
     ///
     /// # Errors
-    /// [`CallFailure`].
+    /// [`CallFailure`]. The refusal is `NotFound` if the node does not know the operation.
     pub async fn call_node<Request: Serialize, Reply: DeserializeOwned>(
         &self,
         address: &str,
@@ -448,16 +448,7 @@ impl Cluster {
         Box::pin(async move {
             match self.ask(address, operation, payload, deadline).await {
                 Ok((_, reply)) => Ok(reply),
-                Err(AskError::Call(CallError::NotAuthorised)) => {
-                    Err(CallFailure::NotAuthorised(operation))
-                }
-                Err(AskError::Call(CallError::Refused { message, .. })) => {
-                    Err(CallFailure::Refused(decoded(operation, &message)?))
-                }
-                Err(error) => Err(CallFailure::Deadline {
-                    outcome_unknown: error.unknown(),
-                    last: error.at(address),
-                }),
+                Err(error) => Err(error.into_failure(operation, address)),
             }
         })
     }
@@ -515,7 +506,7 @@ impl Cluster {
             // if it is no longer the leader, so look up the leader again.
             AskError::Call(CallError::NotServed) => {
                 self.forget(shard);
-                Refusal::NotFound(format!("operation {operation} there"))
+                unknown_operation(operation)
             }
             error => {
                 self.forget(shard);
@@ -784,7 +775,26 @@ pub(crate) enum AskError {
     Call(CallError),
 }
 
+/// Returns the refusal that stands for a vault's answer that it does not know an operation.
+fn unknown_operation(operation: Operation) -> Refusal {
+    Refusal::NotFound(format!("operation {operation} there"))
+}
+
 impl AskError {
+    /// Converts the error of a single call to the node at `address` into the caller's failure.
+    fn into_failure(self, operation: Operation, address: &str) -> CallFailure {
+        match self {
+            Self::Call(CallError::NotAuthorised) => CallFailure::NotAuthorised(operation),
+            Self::Call(CallError::NotServed) => CallFailure::Refused(unknown_operation(operation)),
+            Self::Call(CallError::Refused { message, .. }) => codec::decode(&message)
+                .map_or(CallFailure::Malformed(operation), CallFailure::Refused),
+            error => CallFailure::Deadline {
+                outcome_unknown: error.unknown(),
+                last: error.at(address),
+            },
+        }
+    }
+
     fn unknown(&self) -> bool {
         matches!(self, Self::Call(error) if error.outcome_unknown())
     }
@@ -806,4 +816,22 @@ fn next_pause(backoff: &mut Duration) -> Duration {
     let pause = backoff.mul_f64(jitter);
     *backoff = (*backoff * 2).min(BACKOFF_CEILING);
     pause
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_node_that_does_not_know_an_operation_is_not_reported_as_silent() {
+        let failure = |error| AskError::Call(error).into_failure(Operation::ReadServices, "vault");
+        assert!(matches!(
+            failure(CallError::NotServed),
+            CallFailure::Refused(Refusal::NotFound(_))
+        ));
+        assert!(matches!(
+            failure(CallError::Closed),
+            CallFailure::Deadline { .. }
+        ));
+    }
 }

@@ -4,6 +4,7 @@
 
 mod faults;
 mod services;
+mod unreported;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -23,6 +24,7 @@ use crate::options::GlobalOptions;
 use crate::output::{Output, listed, printable};
 use faults::{GroupFault, at_risk, ensure_no_faults, group_name, leaderless_groups};
 use services::{JurisdictionRow, Overview};
+use unreported::Unreported;
 
 /// The maximum duration of a Raft election. A group without a leader is polled for this long before
 /// it is reported as a fault.
@@ -145,13 +147,15 @@ struct Document {
     at_risk: Vec<String>,
     /// Groups that do not work.
     faults: Vec<GroupFault>,
-    /// Whether every jurisdiction can store records, or `None` if the vaults run a release that
-    /// does not report this.
+    /// Whether every jurisdiction can store records, or `None` if that is unknown because of the
+    /// jurisdictions in `unreported`.
     stores_records: Option<bool>,
-    /// Whether every jurisdiction can answer orders, or `None` if the vaults do not report this.
+    /// Whether every jurisdiction can answer orders, or `None` if that is unknown.
     answers_orders: Option<bool>,
     /// The state of the other services, or `None` if the vaults do not report it.
     system: Option<Overview>,
+    /// The jurisdictions whose leader sent no report on approvers and edges.
+    unreported: Vec<Unreported>,
     /// The jurisdictions that require no signatures on commands that destroy or unlock data.
     /// `bailiwick status` does not count this as a problem, because such a jurisdiction works.
     without_root: Vec<Jurisdiction>,
@@ -162,10 +166,46 @@ struct Document {
     stopped: BTreeSet<Jurisdiction>,
 }
 
+/// Whether the jurisdictions can do one of their jobs.
+enum Ability {
+    Yes,
+    /// These jurisdictions cannot. The set is empty if the cluster has no jurisdiction.
+    No(BTreeSet<Jurisdiction>),
+    /// No jurisdiction is known to be unable, but these could not be checked.
+    Unknown(BTreeSet<Jurisdiction>),
+}
+
+impl Ability {
+    fn to_bool(&self) -> Option<bool> {
+        match self {
+            Self::Yes => Some(true),
+            Self::No(_) => Some(false),
+            Self::Unknown(_) => None,
+        }
+    }
+
+    fn describe(&self) -> String {
+        let (word, codes) = match self {
+            Self::Yes => return "yes".to_owned(),
+            Self::No(codes) => ("NO", codes),
+            Self::Unknown(codes) => ("unknown", codes),
+        };
+        if codes.is_empty() {
+            word.to_owned()
+        } else {
+            format!("{word} ({})", listed(codes, ""))
+        }
+    }
+}
+
 impl Document {
-    /// Returns the jurisdictions that lack a working group or for which `can` returns `false`.
-    /// Returns `None` if there is no information about them.
-    fn unable(&self, can: fn(&JurisdictionRow) -> bool) -> Option<BTreeSet<Jurisdiction>> {
+    /// Judges one job of the jurisdictions. A jurisdiction is unable if it lacks a working group,
+    /// if `can` returns `false` for its report, or if it has no report and `refuses` returns `true`.
+    fn ability(
+        &self,
+        can: fn(&JurisdictionRow) -> bool,
+        refuses: fn(&Unreported) -> bool,
+    ) -> Ability {
         let rows = self.system.iter().flat_map(|system| &system.jurisdictions);
         let mut unable = self.stopped.clone();
         unable.extend(
@@ -173,22 +213,38 @@ impl Document {
                 .filter(|row| !can(row))
                 .map(|row| row.jurisdiction),
         );
-        (!unable.is_empty() || rows.count() > 0).then_some(unable)
+        unable.extend(
+            self.unreported
+                .iter()
+                .filter(|one| refuses(one))
+                .map(|one| one.jurisdiction),
+        );
+        if !unable.is_empty() {
+            Ability::No(unable)
+        } else if self.system.is_none() || !self.unreported.is_empty() {
+            Ability::Unknown(self.unreported.iter().map(|one| one.jurisdiction).collect())
+        } else if rows.count() == 0 {
+            Ability::No(unable)
+        } else {
+            Ability::Yes
+        }
+    }
+
+    fn ability_to_store(&self) -> Ability {
+        self.ability(|row| row.stores_records, Unreported::refuses_records)
+    }
+
+    fn ability_to_answer(&self) -> Ability {
+        self.ability(|row| row.answers_orders, Unreported::refuses_orders)
     }
 
     /// Builds the first line of the output, which says whether records can be stored and orders can
     /// be answered.
     fn verdict(&self) -> String {
-        let word = |can| match self.unable(can) {
-            None if self.system.is_none() => "unknown".to_owned(),
-            None => "NO".to_owned(),
-            Some(unable) if unable.is_empty() => "yes".to_owned(),
-            Some(unable) => format!("NO ({})", listed(unable, "")),
-        };
         format!(
             "records can be stored: {}; orders can be answered: {}",
-            word(|row| row.stores_records),
-            word(|row| row.answers_orders)
+            self.ability_to_store().describe(),
+            self.ability_to_answer().describe()
         )
     }
 
@@ -221,20 +277,14 @@ impl Document {
 
     /// Computes the summary fields and the list of problems from the other fields.
     fn conclude(&mut self) {
-        let all_can = |can| match self.unable(can) {
-            Some(unable) => Some(unable.is_empty()),
-            None => self.system.as_ref().map(|_| false),
-        };
-        let stores_records = all_can(|row| row.stores_records);
-        self.answers_orders = all_can(|row| row.answers_orders);
-        self.stores_records = stores_records;
+        self.stores_records = self.ability_to_store().to_bool();
+        self.answers_orders = self.ability_to_answer().to_bool();
         self.problems = self.vault_problems();
-        match &self.system {
-            Some(system) => self.problems.extend(system.problems.iter().cloned()),
-            None => self
-                .problems
-                .push("the vaults are too old to report on approvers and edges".to_owned()),
+        if let Some(system) = &self.system {
+            self.problems.extend(system.problems.iter().cloned());
         }
+        self.problems
+            .extend(self.unreported.iter().flat_map(Unreported::problems));
         if self.problems.is_empty() && self.stores_records == Some(false) {
             self.problems
                 .push("no jurisdiction can store records".to_owned());
@@ -254,7 +304,9 @@ pub fn run(only: Option<Jurisdiction>, check: bool, global: &GlobalOptions) -> R
         let (document, up) = loop {
             let (document, up) =
                 Box::pin(read_status(&caller.cluster, trust.as_ref(), only)).await?;
-            if document.faults.is_empty() || Instant::now() >= until {
+            let is_settled = document.faults.is_empty()
+                && document.unreported.iter().all(Unreported::has_answered);
+            if is_settled || Instant::now() >= until {
                 break (document, up);
             }
             tokio::time::sleep(POLL_INTERVAL).await;
@@ -323,6 +375,7 @@ async fn read_status(
         needs.frozen |= has_frozen_partition(&nodes, needs.jurisdiction);
     }
     let faults = leaderless_groups(&description, &nodes, only);
+    let unreported = Unreported::read_all(cluster, &description, &nodes, services.as_ref()).await;
     let mut document = Document {
         stopped: description
             .groups
@@ -339,6 +392,7 @@ async fn read_status(
         answers_orders: None,
         system: services
             .map(|services| Overview::of(&services, trust, only, bailiwick_client::now())),
+        unreported,
         without_root: Vec::new(),
         problems: Vec::new(),
         at_risk: at_risk(&description, &nodes, only),
@@ -420,6 +474,9 @@ fn print(document: &Document, up: usize, output: Output) {
     );
     if let Some(system) = &document.system {
         system.print(output);
+    }
+    for note in document.unreported.iter().filter_map(Unreported::note) {
+        say_wrapped(output, &note);
     }
     for code in &document.without_root {
         output.say(&format!(

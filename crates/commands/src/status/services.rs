@@ -76,8 +76,16 @@ struct Expiry {
     days_left: u64,
 }
 
-fn days_left(end: Timestamp, now: Timestamp) -> u64 {
+/// Returns the number of whole days from `now` until `end`.
+pub(super) fn days_left(end: Timestamp, now: Timestamp) -> u64 {
     end.since(now).as_secs() / DAY_SECONDS
+}
+
+/// Returns the problem to report if a jurisdiction's keys end soon.
+pub(super) fn key_problem(code: Jurisdiction, days_left: u64) -> Option<String> {
+    (days_left < KEY_NOTICE_DAYS).then(|| {
+        format!("{code} has keys for less than {KEY_NOTICE_DAYS} days: run `bailiwick key rotate`")
+    })
 }
 
 impl Overview {
@@ -149,10 +157,8 @@ impl Overview {
         if !needs.retired && needs.edges.is_empty() {
             self.problems.push(format!("{code} has no enrolled edge"));
         }
-        if !needs.retired && key_days_left < KEY_NOTICE_DAYS {
-            self.problems.push(format!(
-                "{code} has keys for less than {KEY_NOTICE_DAYS} days: run `bailiwick key rotate`"
-            ));
+        if !needs.retired {
+            self.problems.extend(key_problem(code, key_days_left));
         }
         let has_budget = |role, count: &Headcount| {
             let without = connected
@@ -356,6 +362,7 @@ impl Overview {
 
     /// Prints the table of jurisdictions, and the lines about expiry and configuration.
     pub(super) fn print(&self, output: Output) {
+        if !self.jurisdictions.is_empty() {
         output.list(
             &self.jurisdictions,
             &[
@@ -368,6 +375,7 @@ impl Overview {
                 ("days of keys", |row| row.key_days_left.to_string()),
             ],
         );
+}
         if let Some(Expiry {
             what, days_left, ..
         }) = &self.next_expiry
@@ -381,11 +389,14 @@ impl Overview {
                 "DIFFERENT"
             }
         };
+        // Trust files and policies are compared for each jurisdiction.
+        if !self.jurisdictions.is_empty() {
         output.say(&format!(
             "trust files: {}; policies: {}",
             word(self.same_trust),
             word(self.same_policy)
         ));
+}
         let silent: Vec<&str> = self
             .services
             .iter()
