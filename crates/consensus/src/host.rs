@@ -499,6 +499,12 @@ impl Host {
             .map_or_else(Timestamp::default, |group| group.machine.log_time())
     }
 
+    /// Returns whether the group's record store has been converted to segment files. Returns `None`
+    /// if this node does not host the group or cannot read its store.
+    pub fn is_store_converted(&self, id: GroupId) -> Option<bool> {
+        self.hosted(id)?.machine.store().is_converted().ok()
+    }
+
     /// Stops all groups, makes the record stores durable and closes the log.
     pub fn shutdown(&self) -> BoxFuture<'_, ()> {
         Box::pin(async move {

@@ -89,6 +89,8 @@ pub(crate) struct Inner {
     has_work: AtomicBool,
     /// Whether the redb file may have rows that belong in segment files.
     has_old_rows: AtomicBool,
+    /// Whether the start of a conversion has been logged, and its end has not.
+    is_converting: AtomicBool,
     /// Old redb files that a rewrite has replaced, but that views may still be reading. Closing a
     /// file blocks, so the next checkpoint does it rather than the thread that drops the last view.
     replaced: Mutex<Vec<Arc<Database>>>,
@@ -315,6 +317,7 @@ impl RecordStore {
             is_abandoned: AtomicBool::new(false),
             has_work: AtomicBool::new(has_files),
             has_old_rows: AtomicBool::new(true),
+            is_converting: AtomicBool::new(false),
             replaced: Mutex::default(),
             changes: Mutex::default(),
             folder,

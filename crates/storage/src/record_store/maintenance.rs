@@ -75,6 +75,15 @@ impl RecordStore {
         }
     }
 
+    /// Returns whether the store uses segment files, and all rows of its large tables are in them.
+    ///
+    /// # Errors
+    /// [`StoreError`] if the disk fails.
+    pub fn is_converted(&self) -> Result<bool, StoreError> {
+        let base = self.inner.base();
+        Ok(base.catalogue.layout.is_some() && self.inner.unconverted(&base)?.is_empty())
+    }
+
     /// Makes running and future background work end early, because the store is about to be closed.
     pub fn stop_maintenance(&self) {
         self.inner.folder.is_stopping.store(true, Ordering::SeqCst);
@@ -157,6 +166,7 @@ impl Inner {
             self.has_old_rows.store(true, Ordering::SeqCst);
         }
         let old = old?;
+        self.log_conversion(!old.is_empty());
         let catalogue = &base.catalogue;
         let merge = |table: Table| {
             let layout = catalogue.layout.as_ref()?;
@@ -184,6 +194,19 @@ impl Inner {
         Ok(merge.or(conversion.map(|table| (*table, Job::Convert))))
     }
 
+    /// Logs the start or the end of the conversion, if `is_converting` has changed.
+    fn log_conversion(&self, is_converting: bool) {
+        if self.is_converting.swap(is_converting, Ordering::SeqCst) == is_converting {
+            return;
+        }
+        let store = &self.folder.store_path;
+        if is_converting {
+            tracing::info!(%store, "converting a record store to segment files");
+        } else {
+            tracing::info!(%store, "finished converting a record store");
+        }
+    }
+
     /// Returns the large tables that still have rows in the redb file.
     fn unconverted(&self, base: &Base) -> Result<Vec<Table>, StoreError> {
         let mut tables = Vec::new();
@@ -203,6 +226,7 @@ impl Inner {
     fn purge(&self, table: Table) -> Result<bool, StoreError> {
         let has_old_rows = self.is_unconverted(&self.base(), table)?;
         if has_old_rows {
+            self.log_conversion(true);
             self.run(table, Job::Convert)?;
         }
         let has_deletions = runs::has_deletions(self.catalogue().runs(table));

@@ -257,10 +257,13 @@ fn an_old_store_is_converted_and_gives_its_space_back() {
     settle(&store);
     assert_eq!(disk.paths(), [PATH]);
     let before = store.file_bytes().expect("bytes");
+    assert!(!store.is_converted().expect("read"), "not started");
     drop(store);
 
     let store = with_files(&disk, 256 << 10);
+    assert!(!store.is_converted().expect("read"), "not finished");
     settle(&store);
+    assert!(store.is_converted().expect("read"));
     let after = store.file_bytes().expect("bytes");
     assert!(after < before, "{before} to {after}");
     let pinned = store.pin().expect("pinned");

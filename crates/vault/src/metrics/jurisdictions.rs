@@ -45,6 +45,15 @@ impl Scrape {
             "Size of the jurisdiction's record stores on this node",
             bytes,
         )?;
+        let converted = statuses
+            .iter()
+            .filter(|status| matches!(status.kind, GroupKind::Shard(_)))
+            .filter_map(|status| {
+                let is_converted = self.vault.host.is_store_converted(status.id)?;
+                Some((GroupLabels::of(status.id.0, status.kind), flag(is_converted)))
+            });
+        let help = "1 once the group's record store on this node is converted to segment files";
+        metrics.gauge("bailiwick_group_store_converted", None, help, converted)?;
         self.encode_unfollowed(metrics, statuses)?;
         let help = "Groups on this node whose jurisdiction does not allow its region";
         let violations = [(Unlabelled, self.violations(statuses) as f64)];
