@@ -363,19 +363,19 @@ impl Overview {
     /// Prints the table of jurisdictions, and the lines about expiry and configuration.
     pub(super) fn print(&self, output: Output) {
         if !self.jurisdictions.is_empty() {
-        output.list(
-            &self.jurisdictions,
-            &[
-                ("code", |row| row.jurisdiction.to_string()),
-                ("workflow", |row| row.workflow.describe()),
-                ("legal review", |row| row.legal_review.describe()),
-                ("edges", |row| {
-                    format!("{} of {}", row.edges.ready, row.edges.all)
-                }),
-                ("days of keys", |row| row.key_days_left.to_string()),
-            ],
-        );
-}
+            output.list(
+                &self.jurisdictions,
+                &[
+                    ("code", |row| row.jurisdiction.to_string()),
+                    ("workflow", |row| row.workflow.describe()),
+                    ("legal review", |row| row.legal_review.describe()),
+                    ("edges", |row| {
+                        format!("{} of {}", row.edges.ready, row.edges.all)
+                    }),
+                    ("days of keys", |row| row.key_days_left.to_string()),
+                ],
+            );
+        }
         if let Some(Expiry {
             what, days_left, ..
         }) = &self.next_expiry
@@ -391,12 +391,12 @@ impl Overview {
         };
         // Trust files and policies are compared for each jurisdiction.
         if !self.jurisdictions.is_empty() {
-        output.say(&format!(
-            "trust files: {}; policies: {}",
-            word(self.same_trust),
-            word(self.same_policy)
-        ));
-}
+            output.say(&format!(
+                "trust files: {}; policies: {}",
+                word(self.same_trust),
+                word(self.same_policy)
+            ));
+        }
         let silent: Vec<&str> = self
             .services
             .iter()

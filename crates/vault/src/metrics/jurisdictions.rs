@@ -50,7 +50,10 @@ impl Scrape {
             .filter(|status| matches!(status.kind, GroupKind::Shard(_)))
             .filter_map(|status| {
                 let is_converted = self.vault.host.is_store_converted(status.id)?;
-                Some((GroupLabels::of(status.id.0, status.kind), flag(is_converted)))
+                Some((
+                    GroupLabels::of(status.id.0, status.kind),
+                    flag(is_converted),
+                ))
             });
         let help = "1 once the group's record store on this node is converted to segment files";
         metrics.gauge("bailiwick_group_store_converted", None, help, converted)?;
