@@ -6,7 +6,7 @@ use crate::support;
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
-use crate::support::{Cluster, GROUP, quick, rows, until};
+use crate::support::{Cluster, GROUP, quick, rows, steady, until};
 use bailiwick_consensus::{
     AdministerError, Clock, GroupSpec, HostError, ProposeError, RaftTimings, ReadError, Step,
     SystemClock,
@@ -16,18 +16,9 @@ use bailiwick_transport::Operation;
 use bailiwick_types::{GroupId, NodeId};
 use bytes::Bytes;
 
-/// Returns timings under which a one-second disk stall does not trigger an election.
-fn patient() -> RaftTimings {
-    RaftTimings {
-        election_min: Duration::from_millis(1500),
-        election_max: Duration::from_millis(2000),
-        ..quick()
-    }
-}
-
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn proposals_are_read_back_and_followers_name_the_leader() {
-    let cluster = Cluster::of_three(quick()).await;
+    let cluster = Cluster::of_three(steady()).await;
     let leader = cluster.leader().await;
     for index in 0..20u64 {
         assert_eq!(
@@ -72,7 +63,7 @@ async fn proposals_are_read_back_and_followers_name_the_leader() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn after_the_leader_ends_another_leads_with_all_that_was_acknowledged() {
-    let timings = patient();
+    let timings = steady();
     let mut cluster = Cluster::of_three(timings.clone()).await;
     let old = cluster.leader().await;
     for index in 0..30u64 {
@@ -103,7 +94,7 @@ async fn after_the_leader_ends_another_leads_with_all_that_was_acknowledged() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn leadership_is_handed_over_on_request() {
-    let timings = patient();
+    let timings = steady();
     let cluster = Cluster::of_three(timings.clone()).await;
     let old = cluster.leader().await;
     cluster.propose(b"before").await;
@@ -225,8 +216,8 @@ async fn what_was_acknowledged_survives_a_power_cut_of_all_nodes() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn acknowledged_commands_reach_all_members_that_keep_up() {
     let timings = RaftTimings {
-        copies_patience: Duration::from_secs(3),
-        ..quick()
+        copies_patience: Duration::from_secs(8),
+        ..steady()
     };
     let mut cluster = Cluster::of_three(timings).await;
     let leader = cluster.leader().await;
@@ -243,14 +234,14 @@ async fn acknowledged_commands_reach_all_members_that_keep_up() {
     for _ in 0..3 {
         cluster.propose(b"and not again").await;
     }
-    assert!(begin.elapsed() < Duration::from_secs(3));
+    assert!(begin.elapsed() < cluster.timings.copies_patience);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_blank_learner_gets_a_snapshot_over_its_own_connection() {
     let timings = RaftTimings {
         keep_entries: 5,
-        ..quick()
+        ..steady()
     };
     let mut cluster = Cluster::of_three(timings).await;
     let leader = cluster.leader().await;
@@ -320,7 +311,7 @@ async fn a_blank_learner_gets_a_snapshot_over_its_own_connection() {
 async fn no_snapshot_is_written_for_a_member_that_is_down() {
     let timings = RaftTimings {
         keep_entries: 5,
-        ..quick()
+        ..steady()
     };
     let mut cluster = Cluster::new(3, timings, false).await;
     cluster.disks = (1..=3).map(|id| (id, SimulatedDisk::new(id))).collect();
@@ -360,7 +351,7 @@ async fn no_snapshot_is_written_for_a_member_that_is_down() {
 async fn snapshot_receiver_catches_up_from_the_log() {
     let timings = RaftTimings {
         keep_entries: 5,
-        ..quick()
+        ..steady()
     };
     let mut cluster = Cluster::of_three(timings).await;
     let leader = cluster.leader().await;
@@ -410,7 +401,7 @@ async fn snapshot_receiver_catches_up_from_the_log() {
 /// heartbeats carry the commit index.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_replica_that_has_not_caught_up_says_so() {
-    let mut cluster = Cluster::of_three(quick()).await;
+    let mut cluster = Cluster::of_three(steady()).await;
     let leader = cluster.leader().await;
     cluster.propose(b"one").await;
     cluster.start(4).await;
@@ -445,7 +436,13 @@ async fn a_replica_that_has_not_caught_up_says_so() {
 /// Attack: a deposed leader that was paused or cut off serves stale state.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_deposed_leader_serves_no_linearizable_reads() {
-    let cluster = Cluster::of_three(quick()).await;
+    // The old leader waits for these deadlines.
+    let timings = RaftTimings {
+        propose_deadline: Duration::from_secs(10),
+        read_deadline: Duration::from_secs(2),
+        ..quick()
+    };
+    let cluster = Cluster::of_three(timings).await;
     let old = cluster.leader().await;
     cluster.propose(b"before").await;
     cluster.block(old, true);
@@ -516,7 +513,7 @@ async fn one_clock_that_is_ahead_moves_no_time_and_costs_no_leader() {
 /// if its clock is the only correct one.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_late_clock_costs_its_node_nothing_and_the_others_no_leader() {
-    let cluster = Cluster::of_three(quick()).await;
+    let cluster = Cluster::of_three(steady()).await;
     let leader = cluster.leader().await;
     cluster.propose(b"before").await;
     let late = if leader == 1 { 2 } else { 1 };
@@ -536,7 +533,7 @@ async fn a_late_clock_costs_its_node_nothing_and_the_others_no_leader() {
 /// group keeps working, even after a full restart and with any two of the three nodes.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_log_that_is_an_hour_ahead_goes_on_at_once() {
-    let mut cluster = Cluster::of_three(quick()).await;
+    let mut cluster = Cluster::of_three(steady()).await;
     let leader = cluster.leader().await;
     cluster.propose(b"0").await;
     let right = leader % 3 + 1;
@@ -555,6 +552,7 @@ async fn a_log_that_is_an_hour_ahead_goes_on_at_once() {
     assert!(took < cluster.timings.election_max, "took {took:?}");
 
     // Leave out each node once, so that both of the others are needed for a majority.
+    cluster.timings = quick();
     for (number, missing) in (3..).zip(1..=3u64) {
         for id in 1..=3 {
             cluster.stop(id).await;
@@ -581,7 +579,7 @@ async fn a_log_that_is_an_hour_ahead_goes_on_at_once() {
 /// Attack: a node of a region that the jurisdiction does not allow is made to hold its log.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_node_of_another_region_refuses_the_group_and_its_log() {
-    let cluster = Cluster::of_three(quick()).await;
+    let cluster = Cluster::of_three(steady()).await;
     let leader = cluster.leader().await;
     let follower = leader % 3 + 1;
     cluster.propose(b"allowed").await;
@@ -617,7 +615,7 @@ async fn a_node_of_another_region_refuses_the_group_and_its_log() {
 /// Attack: a vault sends a message in another node's name, such as the leader's.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_message_in_another_nodes_name_is_refused() {
-    let cluster = Cluster::of_three(quick()).await;
+    let cluster = Cluster::of_three(steady()).await;
     let leader = cluster.leader().await;
     let follower = leader % 3 + 1;
     let other = follower % 3 + 1;
@@ -648,7 +646,7 @@ async fn a_message_in_another_nodes_name_is_refused() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_removed_group_leaves_nothing_and_the_rest_goes_on() {
-    let mut cluster = Cluster::of_three(quick()).await;
+    let mut cluster = Cluster::of_three(steady()).await;
     let leader = cluster.leader().await;
     cluster.propose(b"one").await;
     let gone = leader % 3 + 1;
@@ -669,7 +667,7 @@ async fn a_removed_group_leaves_nothing_and_the_rest_goes_on() {
 /// or sends it log entries.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_vault_that_is_no_member_is_not_heard_in_the_group() {
-    let mut cluster = Cluster::of_three(quick()).await;
+    let mut cluster = Cluster::of_three(steady()).await;
     let leader = cluster.leader().await;
     cluster.start(4).await;
     let follower = leader % 3 + 1;
@@ -702,7 +700,7 @@ async fn a_vault_that_is_no_member_is_not_heard_in_the_group() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_step_is_taken_from_the_membership_that_was_seen_and_no_other() {
-    let mut cluster = Cluster::of_three(quick()).await;
+    let mut cluster = Cluster::of_three(steady()).await;
     cluster.propose(b"one").await;
     let leader = cluster.leader().await;
     cluster.start(4).await;

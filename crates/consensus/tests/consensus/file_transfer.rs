@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use crate::support::{Cluster, FileKeeper, GROUP, quick, until};
+use crate::support::{Cluster, FileKeeper, GROUP, steady, until};
 use bailiwick_consensus::{INCOMING_PREFIX, RaftTimings};
 use bailiwick_types::NodeId;
 
@@ -38,7 +38,7 @@ async fn stalled(keep_for_absent: Duration) -> (Cluster, u64) {
     let timings = RaftTimings {
         keep_entries: 5,
         keep_for_absent,
-        ..quick()
+        ..steady()
     };
     let mut cluster = Cluster::new(4, timings, false).await;
     cluster.machine = Arc::new(FileKeeper);
@@ -70,7 +70,7 @@ async fn stalled(keep_for_absent: Duration) -> (Cluster, u64) {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_transfer_of_files_resumes_after_a_restart() {
-    let (mut cluster, leader) = stalled(quick().keep_for_absent).await;
+    let (mut cluster, leader) = stalled(steady().keep_for_absent).await;
     let copied = bytes_in(&cluster, leader, |name| name.contains(".snapshot"));
     assert_eq!(copied, 0, "the leader makes no copy");
     cluster.stop(RECEIVER).await;
@@ -105,7 +105,7 @@ async fn the_files_of_an_abandoned_transfer_are_removed() {
 /// Nothing would ever remove files that arrive after their group is gone.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn removing_a_group_ends_its_transfer() {
-    let (cluster, leader) = stalled(quick().keep_for_absent).await;
+    let (cluster, leader) = stalled(steady().keep_for_absent).await;
     cluster.host(RECEIVER).remove_group(GROUP).await.unwrap();
     let link = &cluster.links[&(leader, RECEIVER)];
     link.room.store(2 * STORE_BYTES, Ordering::SeqCst);

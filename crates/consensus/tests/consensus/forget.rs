@@ -4,7 +4,7 @@
 
 use std::time::Duration;
 
-use crate::support::{Cluster, GROUP, quick, until};
+use crate::support::{Cluster, GROUP, steady, until};
 use bailiwick_consensus::RaftTimings;
 
 /// Stops a replica, has the others erase their logs, and restarts it. Returns the index of the
@@ -12,7 +12,7 @@ use bailiwick_consensus::RaftTimings;
 async fn snapshot_after_absence(keep_for_absent: Duration) -> u64 {
     let timings = RaftTimings {
         keep_for_absent,
-        ..quick()
+        ..steady()
     };
     let mut cluster = Cluster::of_three(timings).await;
     let leader = cluster.leader().await;
@@ -27,7 +27,14 @@ async fn snapshot_after_absence(keep_for_absent: Duration) -> u64 {
         .map(|id| cluster.host(id).clone())
         .map(|host| tokio::spawn(async move { host.forget_applied(GROUP, u64::MAX).await }))
         .collect::<Vec<_>>();
-    tokio::time::sleep(Duration::from_secs(2)).await;
+    if keep_for_absent.is_zero() {
+        until("the purge", || {
+            (cluster.status(leader).purged >= 11).then_some(())
+        })
+        .await;
+    } else {
+        tokio::time::sleep(Duration::from_secs(2)).await;
+    }
     cluster.start(away).await;
     cluster.ensure(away).await;
     until("what was missed", || {
@@ -49,15 +56,19 @@ async fn snapshot_after_absence(keep_for_absent: Duration) -> u64 {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_replica_that_was_away_for_a_moment_needs_no_snapshot() {
-    assert_eq!(snapshot_after_absence(Duration::from_secs(60)).await, 0);
-    assert_ne!(snapshot_after_absence(Duration::ZERO).await, 0);
+    let (awaited, not_awaited) = tokio::join!(
+        snapshot_after_absence(Duration::from_secs(60)),
+        snapshot_after_absence(Duration::ZERO)
+    );
+    assert_eq!(awaited, 0);
+    assert_ne!(not_awaited, 0);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_log_is_erased_although_an_older_snapshot_is_being_built() {
     let timings = RaftTimings {
         keep_for_absent: Duration::ZERO,
-        ..quick()
+        ..steady()
     };
     let cluster = Cluster::of_three(timings).await;
     for round in 0..6 {

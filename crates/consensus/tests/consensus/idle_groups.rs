@@ -4,18 +4,12 @@
 
 use std::time::{Duration, Instant};
 
-use crate::support::{Cluster, GROUP, quick, until};
-use bailiwick_consensus::RaftTimings;
+use crate::support::{Cluster, GROUP, steady, until};
 use bailiwick_types::NodeId;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_group_at_rest_keeps_its_leader_works_at_once_and_replaces_a_silent_one() {
-    // These timeouts are long enough that a late heartbeat does not depose the leader.
-    let timings = RaftTimings {
-        election_min: Duration::from_millis(1500),
-        election_max: Duration::from_millis(2000),
-        ..quick()
-    };
+    let timings = steady();
     let cluster = Cluster::of_three(timings.clone()).await;
     let leader = cluster.leader().await;
     cluster.propose(b"before").await;
@@ -27,7 +21,7 @@ async fn a_group_at_rest_keeps_its_leader_works_at_once_and_replaces_a_silent_on
     })
     .await;
     // Wait for longer than two leases.
-    tokio::time::sleep(Duration::from_secs(5)).await;
+    tokio::time::sleep(timings.election_max * 2 + Duration::from_secs(1)).await;
     assert_eq!(cluster.status(leader).term, term, "no election");
     let asked = Instant::now();
     assert_eq!(cluster.propose(b"after").await, 1);

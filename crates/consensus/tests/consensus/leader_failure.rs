@@ -2,23 +2,16 @@
 //! live leader is not replaced just because one node cannot reach it.
 #![allow(clippy::unwrap_used)] // A test that cannot go on has failed.
 
-use std::net::TcpListener;
 use std::time::{Duration, Instant};
 
-use crate::support::{Cluster, GROUP, number, quick, until};
-use bailiwick_consensus::RaftTimings;
+use crate::support::{Cluster, GROUP, number, reserve_port, steady, until};
 use bailiwick_types::NodeId;
 
 /// Starts three voters that connect directly, without test proxies, so that a closed port refuses
 /// connections.
 async fn direct() -> Cluster {
     // With timeouts this long, a quick election can only come from the failure detector.
-    let timings = RaftTimings {
-        election_min: Duration::from_secs(3),
-        election_max: Duration::from_secs(4),
-        ..quick()
-    };
-    let mut cluster = Cluster::new(3, timings, true).await;
+    let mut cluster = Cluster::new(3, steady(), true).await;
     cluster.start_voters().await;
     cluster
 }
@@ -51,9 +44,8 @@ async fn one_node_that_is_refused_by_a_living_leader_deposes_nobody() {
     let term = cluster.status(leader).term;
     // Give one follower a wrong address for the leader, at which connections are refused.
     let follower = leader % 3 + 1;
-    let closed = TcpListener::bind("127.0.0.1:0").unwrap();
+    let closed = reserve_port();
     let nobody = closed.local_addr().unwrap().to_string();
-    drop(closed);
     let mut peers = cluster.peers(follower);
     peers
         .iter_mut()

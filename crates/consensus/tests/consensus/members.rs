@@ -4,7 +4,7 @@
 use crate::support;
 use std::sync::atomic::Ordering;
 
-use crate::support::{Cluster, GROUP, quick, rows, until};
+use crate::support::{Cluster, GROUP, quick, rows, steady, until};
 use bailiwick_consensus::{GroupSpec, Judge, MemberReport, Wanted, next_step};
 use bailiwick_types::NodeId;
 use bytes::Bytes;
@@ -105,10 +105,12 @@ async fn a_voter_whose_log_is_gone_does_not_vote_away_what_it_acknowledged() {
 /// to that old membership, and must not make itself the leader.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn old_membership_does_not_make_a_rejoined_node_leader() {
-    let mut cluster = Cluster::new(3, quick(), false).await;
-    for id in 1..=3 {
-        cluster.start(id).await;
-    }
+    let mut cluster = Cluster::new(3, steady(), false).await;
+    cluster.start(1).await;
+    cluster.start(2).await;
+    // Only the node under test is quick to stand for election.
+    cluster.timings = quick();
+    cluster.start(3).await;
     let alone = GroupSpec {
         voters: nodes(&[3]),
         ..cluster.spec()
@@ -151,7 +153,7 @@ async fn old_membership_does_not_make_a_rejoined_node_leader() {
 /// between.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_replica_moves_away_and_back() {
-    let mut cluster = Cluster::of_three(quick()).await;
+    let mut cluster = Cluster::of_three(steady()).await;
     cluster.start(4).await;
     open(&cluster, 4).await;
     let mut leader = cluster.leader_among(&[1, 2, 3]).await;

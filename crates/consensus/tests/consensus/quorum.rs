@@ -4,7 +4,7 @@
 
 use std::time::{Duration, Instant};
 
-use crate::support::{Cluster, GROUP, quick, until};
+use crate::support::{Cluster, GROUP, quick, steady, until};
 use bailiwick_consensus::GroupSpec;
 use bailiwick_types::NodeId;
 
@@ -20,7 +20,7 @@ fn told(cluster: &Cluster, id: u64) -> [Option<NodeId>; 3] {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_leader_that_lost_its_quorum_says_so_and_goes_on_when_it_is_back() {
-    let timings = quick();
+    let timings = steady();
     let cluster = Cluster::of_three(timings.clone()).await;
     let leader = cluster.leader().await;
     cluster.propose(b"before").await;
@@ -69,7 +69,7 @@ async fn the_last_of_three_names_no_leader() {
 /// reported all the time.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_group_at_rest_has_a_leader_all_the_time() {
-    let cluster = Cluster::of_three(quick()).await;
+    let cluster = Cluster::of_three(steady()).await;
     let leader = cluster.leader().await;
     cluster.propose(b"one").await;
     until("all three to rest", || {
@@ -79,7 +79,7 @@ async fn a_group_at_rest_has_a_leader_all_the_time() {
             .then_some(())
     })
     .await;
-    let until = Instant::now() + Duration::from_secs(5);
+    let until = Instant::now() + cluster.timings.patience() + Duration::from_secs(1);
     while Instant::now() < until {
         for id in 1..=3 {
             assert_eq!(cluster.status(id).leader, Some(NodeId(leader)), "node {id}");

@@ -5,9 +5,9 @@
 use std::sync::{Arc, mpsc};
 use std::time::Duration;
 
-use crate::support::{Cluster, GROUP, ROWS, quick, until, within};
+use crate::support::{Cluster, GROUP, ROWS, quick, steady, until, within};
 use bailiwick_consensus::{
-    AdministerError, Agreement, Content, Lag, ProposeError, ReadError, ReplicaComparison,
+    AdministerError, Agreement, Content, Lag, ProposeError, RaftTimings, ReadError, ReplicaComparison,
 };
 use bailiwick_storage::{
     Disk, LogRecord, OsDisk, RecordStore, RecordStoreOptions, Wal, WalOptions,
@@ -80,8 +80,8 @@ async fn restart(cluster: &mut Cluster, id: u64) {
     cluster.ensure(id).await;
 }
 
-async fn of_three(commands: u64) -> Cluster {
-    let cluster = Cluster::of_three(quick()).await;
+async fn of_three(timings: RaftTimings, commands: u64) -> Cluster {
+    let cluster = Cluster::of_three(timings).await;
     for number in 0..commands {
         cluster.propose(&number.to_be_bytes()).await;
     }
@@ -127,7 +127,7 @@ async fn differs(cluster: &Cluster, id: u64) -> u64 {
 /// under a log id that the followers already have.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_replica_with_another_entry_serves_no_more_and_does_not_lead() {
-    let mut cluster = of_three(10).await;
+    let mut cluster = of_three(quick(), 10).await;
     let odd = cluster.leader().await;
     let fine = odd % 3 + 1;
     cluster.stop(odd).await;
@@ -181,7 +181,7 @@ async fn a_replica_with_another_entry_serves_no_more_and_does_not_lead() {
 /// While one voter is down, there is no majority to decide which of the other two is right.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn two_that_differ_name_each_other_until_the_third_decides() {
-    let mut cluster = of_three(10).await;
+    let mut cluster = of_three(quick(), 10).await;
     for id in 1..=3 {
         cluster.stop(id).await;
     }
@@ -217,7 +217,7 @@ async fn two_that_differ_name_each_other_until_the_third_decides() {
 /// first start.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn what_an_older_build_has_written_is_compared_as_a_whole() {
-    let mut cluster = of_three(100).await;
+    let mut cluster = of_three(quick(), 100).await;
     for id in 1..=3 {
         cluster.stop(id).await;
         change_store(&cluster, id, |rows| {
@@ -256,7 +256,7 @@ async fn what_an_older_build_has_written_is_compared_as_a_whole() {
 /// comparison of whole contents.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_store_that_differs_alone_is_found_on_demand() {
-    let mut cluster = of_three(100).await;
+    let mut cluster = of_three(steady(), 100).await;
     let odd = cluster.leader().await % 3 + 1;
     let index = check(&cluster).await;
     for id in 1..=3 {
@@ -292,7 +292,7 @@ async fn a_store_that_differs_alone_is_found_on_demand() {
 /// The diverged replica takes over the leader's content, and all replicas serve again.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_replica_that_differs_is_rebuilt_from_the_leader() {
-    let mut cluster = of_three(10).await;
+    let mut cluster = of_three(steady(), 10).await;
     let odd = cluster.leader().await % 3 + 1;
     cluster.stop(odd).await;
     plant(&cluster, odd, b"another", &4u64.to_be_bytes());
@@ -327,7 +327,7 @@ async fn a_replica_that_differs_is_rebuilt_from_the_leader() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_check_right_after_a_rebuild_keeps_its_result() {
     let period = Duration::from_secs(3);
-    let mut cluster = of_three(10).await;
+    let mut cluster = of_three(steady(), 10).await;
     let odd = cluster.leader().await % 3 + 1;
     cluster.stop(odd).await;
     plant(&cluster, odd, b"another", &4u64.to_be_bytes());
@@ -348,7 +348,7 @@ async fn a_check_right_after_a_rebuild_keeps_its_result() {
 /// content.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn where_no_two_agree_an_operator_decides() {
-    let mut cluster = of_three(10).await;
+    let mut cluster = of_three(quick(), 10).await;
     for id in 1..=3 {
         cluster.stop(id).await;
     }

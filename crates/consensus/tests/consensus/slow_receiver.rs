@@ -7,7 +7,7 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use crate::support::slow_loader::SlowLoader;
-use crate::support::{Cluster, GROUP, quick, until, within};
+use crate::support::{Cluster, GROUP, steady, until, within};
 use bailiwick_consensus::RaftTimings;
 use bailiwick_types::NodeId;
 use tokio::time::sleep;
@@ -17,6 +17,9 @@ const RECEIVER: u64 = 4;
 const COMMANDS: usize = 30;
 /// Long enough for two checks of whether the log can be purged, which a host makes twice a second.
 const PURGE_CHECKS: Duration = Duration::from_millis(1200);
+/// The receiver counts as down after twelve silent periods, which must outlast a stall of the
+/// machine.
+const COMPARE_PERIOD: Duration = Duration::from_millis(500);
 
 /// Three voters, and a learner that is in the middle of loading a snapshot.
 struct Loading {
@@ -29,7 +32,8 @@ impl Loading {
         let timings = RaftTimings {
             keep_entries: 5,
             keep_for_absent,
-            ..quick()
+            compare_period: COMPARE_PERIOD,
+            ..steady()
         };
         let mut cluster = Cluster::of_three(timings).await;
         // Make the store several megabytes large, because its size determines how long the receiver
@@ -59,7 +63,7 @@ impl Loading {
             .unwrap();
         until("the loading", || loader.is_loading().then_some(())).await;
         // Give every voter time to learn that the receiver is lagging.
-        sleep(quick().compare_period * 3).await;
+        sleep(COMPARE_PERIOD * 3).await;
         Self { cluster, loader }
     }
 
@@ -103,7 +107,7 @@ impl Loading {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_new_leader_goes_on_with_the_log() {
-    let loading = Loading::begin(quick().keep_for_absent).await;
+    let loading = Loading::begin(steady().keep_for_absent).await;
     loading.log_goes_on().await;
     loading.hand_over(loading.follower().await).await;
     sleep(PURGE_CHECKS).await;
@@ -119,7 +123,7 @@ async fn a_new_leader_goes_on_with_the_log() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_voter_that_was_restarted_still_has_the_log() {
-    let mut loading = Loading::begin(quick().keep_for_absent).await;
+    let mut loading = Loading::begin(steady().keep_for_absent).await;
     loading.log_goes_on().await;
     let restarted = loading.follower().await;
     loading.cluster.stop(restarted).await;
@@ -154,7 +158,7 @@ async fn a_deletion_waits_for_the_receiver_on_followers_too() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_broken_connection_does_not_bring_a_second_snapshot() {
-    let loading = Loading::begin(quick().keep_for_absent).await;
+    let loading = Loading::begin(steady().keep_for_absent).await;
     loading.log_goes_on().await;
     loading.cluster.links[&(loading.leader().await, RECEIVER)].cut();
     // Wait long enough for a second snapshot to be written and sent.
@@ -164,7 +168,7 @@ async fn a_broken_connection_does_not_bring_a_second_snapshot() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn no_snapshot_is_accepted_while_another_is_loaded() {
-    let loading = Loading::begin(quick().keep_for_absent).await;
+    let loading = Loading::begin(steady().keep_for_absent).await;
     loading.log_goes_on().await;
     // The leader loses its connection and its poll is refused, so it gives up and starts a new
     // transfer.

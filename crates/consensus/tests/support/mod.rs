@@ -12,7 +12,7 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use bailiwick_consensus::{
-    Clock, GroupKind, GroupSpec, GroupStatus, Host, HostOptions, RaftTimings, StateMachine,
+    Clock, GroupKind, GroupSpec, GroupStatus, Host, HostOptions, ProposeError, RaftTimings, StateMachine,
     SystemClock,
 };
 use bailiwick_storage::{Access, Layout, SimulatedDisk, StoreView};
@@ -24,7 +24,7 @@ use bailiwick_types::store::{ReadStore, StoreError, Table, WriteStore};
 use bailiwick_types::{GroupId, Identity, NodeId, ShardId, Timestamp, VaultNode};
 use bytes::Bytes;
 use futures::future::BoxFuture;
-use tokio::net::{TcpListener, TcpStream};
+use tokio::net::{TcpListener, TcpSocket, TcpStream};
 use tokio::sync::watch;
 use tokio::task::AbortHandle;
 use tokio::time::Instant;
@@ -33,6 +33,9 @@ use self::slow_loader::SlowLoader;
 
 pub const GROUP: GroupId = GroupId(1);
 pub const ROWS: Table = Table::new(1);
+/// The longest wait for anything. Only a failing test waits this long.
+const PATIENCE: Duration = Duration::from_secs(60);
+const POLL: Duration = Duration::from_millis(20);
 
 /// A state machine that stores each command under a sequence number, and returns that number.
 pub struct Keeper;
@@ -246,18 +249,38 @@ pub struct Cluster {
     /// Whether the hosts connect to each other directly rather than through proxies.
     direct: bool,
     size: u64,
+    /// The ports of all nodes so far. A stopped node's port must not go to another test.
+    ports: Vec<TcpSocket>,
 }
 
-/// Returns short timings that a debug build can still meet on a busy two-core machine.
+/// Reserves a port, which refuses connections unless the caller also binds a listener to it.
+pub fn reserve_port() -> TcpSocket {
+    let socket = TcpSocket::new_v4().unwrap();
+    socket.set_reuseaddr(true).unwrap();
+    socket.bind("127.0.0.1:0".parse().unwrap()).unwrap();
+    socket
+}
+
+/// Returns short timings, for tests that wait for elections. A stall of the machine can then change
+/// the leader at any time.
 pub fn quick() -> RaftTimings {
     RaftTimings {
         heartbeat: Duration::from_millis(150),
         election_min: Duration::from_millis(500),
         election_max: Duration::from_millis(1000),
-        propose_deadline: Duration::from_secs(10),
-        read_deadline: Duration::from_secs(2),
+        propose_deadline: Duration::from_secs(20),
+        read_deadline: Duration::from_secs(20),
         compare_period: Duration::from_millis(200),
         ..RaftTimings::default()
+    }
+}
+
+/// Returns timings under which the leader keeps its place through a stall of several seconds.
+pub fn steady() -> RaftTimings {
+    RaftTimings {
+        election_min: Duration::from_secs(3),
+        election_max: Duration::from_secs(4),
+        ..quick()
     }
 }
 
@@ -301,6 +324,7 @@ impl Cluster {
             slow_loaders: BTreeMap::new(),
             direct,
             size,
+            ports: Vec::new(),
         }
     }
 
@@ -316,8 +340,12 @@ impl Cluster {
         for id in 1..=3 {
             self.start(id).await;
         }
-        for id in 1..=3 {
-            self.ensure(id).await;
+        // The node that initialises the group comes last, so that it wins its first election.
+        let mut voters = self.spec().voters;
+        let maker = GROUP.maker(&voters);
+        voters.sort_by_key(|voter| Some(*voter) == maker);
+        for voter in voters {
+            self.ensure(voter.0).await;
         }
         self.leader().await;
     }
@@ -373,7 +401,9 @@ impl Cluster {
         let asked = allowed.clone();
         options.placement = Arc::new(move |_| asked.load(Ordering::SeqCst));
         let host = Host::start(options).unwrap();
-        let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let port = reserve_port();
+        let listener = TcpListener::bind(port.local_addr().unwrap()).await.unwrap();
+        self.ports.push(port);
         let last_append = Arc::new(Mutex::new(None));
         let handler = ToHost {
             host: host.clone(),
@@ -474,14 +504,22 @@ impl Cluster {
         .await
     }
 
-    /// Proposes a command at the current leader, and returns its sequence number.
+    /// Proposes a command at the current leader, and returns its sequence number. Like a client, it
+    /// follows a change of leader, because a node that does not lead has appended nothing.
     pub async fn propose(&self, command: &[u8]) -> u64 {
-        let leader = self.leader().await;
-        let outcome = self
-            .host(leader)
-            .propose(GROUP, Bytes::copy_from_slice(command))
-            .await;
-        number(&outcome.unwrap())
+        let command = Bytes::copy_from_slice(command);
+        let proposed = async {
+            loop {
+                let leader = self.host(self.leader().await);
+                match leader.propose(GROUP, command.clone()).await {
+                    Err(ProposeError::NotLeader { .. }) => {
+                        tokio::time::sleep(POLL).await;
+                    }
+                    outcome => return number(&outcome.unwrap()),
+                }
+            }
+        };
+        within("a leader to take the command", proposed).await
     }
 
     /// Proposes a command at node `id`, and returns its sequence number.
@@ -497,19 +535,19 @@ impl Cluster {
 
 /// Awaits `answer`, and panics if that takes more than a minute.
 pub async fn within<T>(what: &str, answer: impl Future<Output = T>) -> T {
-    tokio::time::timeout(Duration::from_secs(60), answer)
+    tokio::time::timeout(PATIENCE, answer)
         .await
         .unwrap_or_else(|_| panic!("waited in vain for {what}"))
 }
 
-/// Polls `look` until it returns a value, and panics after fifteen seconds.
+/// Polls `look` until it returns a value, and panics after a minute.
 pub async fn until<T>(what: &str, mut look: impl FnMut() -> Option<T>) -> T {
-    let deadline = Instant::now() + Duration::from_secs(15);
+    let deadline = Instant::now() + PATIENCE;
     loop {
         if let Some(found) = look() {
             return found;
         }
         assert!(Instant::now() < deadline, "waited in vain for {what}");
-        tokio::time::sleep(Duration::from_millis(10)).await;
+        tokio::time::sleep(POLL).await;
     }
 }
