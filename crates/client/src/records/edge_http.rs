@@ -469,8 +469,10 @@ mod tests {
 
     #[tokio::test]
     async fn silence_is_an_unknown_outcome_and_leaves_no_answer_behind() {
-        let (mut client, connections) = client(vec![None, stored()]).await;
-        let deadline = std::mem::replace(&mut client.deadline, Duration::from_millis(1500));
+        let (mut client, connections) = client(vec![stored(), None, stored()]).await;
+        // Connect first, so that the short deadline covers only the silence.
+        client.put(&records()).await.expect("stored");
+        let deadline = std::mem::replace(&mut client.deadline, Duration::from_millis(300));
         let silent = client.put(&records()).await.expect_err("no answer");
         client.deadline = deadline;
         assert!(silent.outcome_unknown() && silent.is_transient());

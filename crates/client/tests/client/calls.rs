@@ -182,9 +182,9 @@ async fn a_deadline_says_whether_anything_may_have_been_done() {
         assert_eq!(outcome_unknown, expected, "{refusal:?}");
     }
     // Once an attempt's outcome is unknown, the call's outcome stays unknown whatever the later
-    // answers are.
+    // answers are. The deadline leaves time to connect, so that there is a first attempt.
     let vault = alone(vec![Err(Refusal::Unknown), Err(Refusal::Unavailable)]).await;
-    let failure = append(&cluster(&[&vault], "edge", SHORT)).await;
+    let failure = append(&cluster(&[&vault], "edge", SOON / 4)).await;
     assert!(matches!(
         failure,
         Err(CallFailure::Deadline {
@@ -245,7 +245,7 @@ async fn a_silent_node_uses_up_no_more_than_the_deadline() {
 #[tokio::test]
 async fn a_node_has_minutes_to_look_through_its_folder() {
     let vault = alone(vec![Err(Refusal::Unavailable)]).await;
-    let refused = Operator::new(cluster(&[&vault], "auditor", SHORT))
+    let refused = Operator::new(cluster(&[&vault], "auditor", SOON))
         .check_placement(&vault.address())
         .await;
     let expected = Refusal::Unavailable;

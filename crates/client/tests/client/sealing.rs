@@ -173,7 +173,8 @@ async fn a_session_of_unknown_state_is_never_used_again() {
         },
     )
     .await;
-    let sealing = seal(&world, &leader, Duration::from_millis(300), 1);
+    // The first block uses up this deadline, and every other call must meet it.
+    let sealing = seal(&world, &leader, Duration::from_secs(3), 1);
     let results = sealing
         .put(vec![record(1), record(2)], 1)
         .await
@@ -311,7 +312,7 @@ async fn sessions_that_ended_unused_cost_no_record() {
     let cluster = cluster(&[&leader.vault], "edge", SOON);
     let identity = identity(&world, Arc::new(MemoryHighWater::default()));
     let mut identity = Arc::into_inner(identity).expect("nobody else has it");
-    identity.session_lifetime = Duration::from_millis(300);
+    identity.session_lifetime = Duration::from_secs(1);
     let quiet = identity.session_lifetime * 2;
     let sealing = Sealing::start(cluster, home(), Arc::new(identity), 1);
     let mut number = 0;
@@ -320,6 +321,7 @@ async fn sessions_that_ended_unused_cost_no_record() {
         let results = sealing.put(vec![record(number)], 1).await.expect("sealed");
         assert_eq!(results, [Sealed::Stored]);
         number += 1;
+        tokio::time::sleep(Duration::from_millis(20)).await;
     }
     tokio::time::sleep(quiet).await;
     let results = sealing.put(vec![record(number)], 1).await.expect("sealed");
@@ -338,7 +340,8 @@ async fn an_idle_edge_knows_that_it_can_seal_no_more() {
     let cluster = cluster(&[&leader.vault], "edge", SOON);
     let identity = identity(&world, Arc::new(MemoryHighWater::default()));
     let mut identity = Arc::into_inner(identity).expect("nobody else has it");
-    identity.session_lifetime = Duration::from_millis(300);
+    // The edge is ready only for this long, and the test must see it.
+    identity.session_lifetime = Duration::from_secs(3);
     let sealing = Sealing::start(cluster, home(), Arc::new(identity), 1);
     for is_ready in [true, false] {
         let changed = async {

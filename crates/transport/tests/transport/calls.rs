@@ -10,6 +10,7 @@ use bailiwick_transport::{
 use bailiwick_types::ClusterId;
 use bailiwick_types::limits::MESSAGE_BYTES;
 use bytes::Bytes;
+use tokio::net::TcpSocket;
 
 use crate::support::{EDGE, Rig, SOON, eventually};
 
@@ -221,13 +222,16 @@ async fn the_pool_shares_reconnects_and_backs_off() {
         .await;
     assert!(!fresh.expect("reconnects").is_closed());
     drop(bulk);
-    let nobody = "127.0.0.1:1";
+    // A socket that is bound but does not listen refuses connections.
+    let closed = TcpSocket::new_v4().expect("a socket");
+    closed.bind(([127, 0, 0, 1], 0).into()).expect("binds");
+    let nobody = &closed.local_addr().expect("bound").to_string();
     let refused = pool.connection(nobody, &expect, Purpose::Interactive).await;
     assert!(matches!(refused, Err(ConnectError::Unreachable { .. })));
     let waiting = pool.connection(nobody, &expect, Purpose::Interactive).await;
     assert!(matches!(
         &waiting,
         Err(ConnectError::BackingOff { failures: 1, reason, .. })
-            if reason == "cannot reach 127.0.0.1:1"
+            if *reason == format!("cannot reach {nobody}")
     ));
 }

@@ -147,7 +147,7 @@ async fn a_client_renews_its_connection_before_a_certificate_ends() {
 /// keep it.
 #[tokio::test]
 async fn a_server_ends_a_connection_with_either_certificate() {
-    for (server_lasts, client_lasts) in [(Some(SHORT), None), (None, Some(SHORT))] {
+    let ends = async |server_lasts, client_lasts| {
         let authority = Authority::new();
         let mut claims = Claims::of(VAULT);
         claims.lasts = server_lasts;
@@ -163,7 +163,8 @@ async fn a_server_ends_a_connection_with_either_certificate() {
         let withdrawn = RefusalReason::CertificateWithdrawn;
         let counters = rig.server.counters();
         eventually("counted", || counters.refused(withdrawn) == 1).await;
-    }
+    };
+    tokio::join!(ends(Some(SHORT), None), ends(None, Some(SHORT)));
 }
 
 /// A resumed TLS session would present no certificate, and so would bypass later revocations.

@@ -114,7 +114,7 @@ async fn connections_close_at_their_maximum_age() {
 #[tokio::test]
 async fn a_snapshot_outlives_the_maximum_age() {
     let options = ServerOptions {
-        maximum_age: Duration::from_millis(100),
+        maximum_age: Duration::from_secs(1),
         age_grace: Duration::ZERO,
         ..ServerOptions::default()
     };
@@ -137,22 +137,24 @@ async fn a_snapshot_outlives_the_maximum_age() {
 /// Keepalives hold an idle connection open past its idle timeout.
 #[tokio::test]
 async fn keepalives_keep_an_idle_connection_open() {
+    // A stall of the machine holds back keepalives too, so the timeout must outlast one.
+    const IDLE: Duration = Duration::from_secs(4);
     let options = ServerOptions {
-        idle_timeout: Duration::from_millis(1500),
+        idle_timeout: IDLE,
         ..ServerOptions::default()
     };
     let rig = Rig::new(options).await;
     let tls = rig.authority.tls(EDGE);
     let connect = bailiwick_transport::ConnectOptions {
         keepalive: Duration::from_millis(100),
-        idle_timeout: Duration::from_millis(1500),
+        idle_timeout: IDLE,
         ..Default::default()
     };
     let expect = bailiwick_transport::ExpectedPeer::vault();
     let client = bailiwick_transport::Connection::connect(&rig.address(), &tls, expect, connect)
         .await
         .expect("connects");
-    tokio::time::sleep(Duration::from_millis(3500)).await;
+    tokio::time::sleep(IDLE + Duration::from_secs(1)).await;
     assert!(!client.is_closed());
     assert_eq!(rig.server.counters().refused(RefusalReason::Idle), 0);
 }
