@@ -7,7 +7,8 @@ use std::time::Duration;
 
 use crate::support::{Cluster, GROUP, ROWS, quick, steady, until, within};
 use bailiwick_consensus::{
-    AdministerError, Agreement, Content, Lag, ProposeError, RaftTimings, ReadError, ReplicaComparison,
+    AdministerError, Agreement, Content, Lag, ProposeError, RaftTimings, ReadError,
+    ReplicaComparison,
 };
 use bailiwick_storage::{
     Disk, LogRecord, OsDisk, RecordStore, RecordStoreOptions, Wal, WalOptions,

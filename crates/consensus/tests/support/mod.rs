@@ -12,8 +12,8 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use bailiwick_consensus::{
-    Clock, GroupKind, GroupSpec, GroupStatus, Host, HostOptions, ProposeError, RaftTimings, StateMachine,
-    SystemClock,
+    Clock, GroupKind, GroupSpec, GroupStatus, Host, HostOptions, ProposeError, RaftTimings,
+    StateMachine, SystemClock,
 };
 use bailiwick_storage::{Access, Layout, SimulatedDisk, StoreView};
 use bailiwick_transport::{

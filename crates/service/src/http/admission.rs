@@ -59,6 +59,19 @@ pub async fn accept_connections<Source: Listener, Served>(
 ) where
     Served: Future<Output = ()> + Send + 'static,
 {
+    admit(listener, limit, FIRST_REQUEST, stop, serve).await;
+}
+
+/// Accepts connections, and closes each one that has sent no request within `first_request`.
+async fn admit<Source: Listener, Served>(
+    listener: Source,
+    limit: usize,
+    first_request: Duration,
+    stop: &CancellationToken,
+    serve: impl Fn(Source::Stream) -> Served,
+) where
+    Served: Future<Output = ()> + Send + 'static,
+{
     let mut places: Vec<Weak<Place>> = Vec::new();
     while let Some(accepted) = stop.run_until_cancelled(listener.next()).await {
         let Ok(stream) = accepted else {
@@ -75,7 +88,9 @@ pub async fn accept_connections<Source: Listener, Served>(
         places.push(Arc::downgrade(&place));
         let served = PLACE.scope(place.clone(), serve(stream));
         tokio::spawn(async move {
-            let dismissed = place.closed.run_until_cancelled(place.stays_silent());
+            let dismissed = place
+                .closed
+                .run_until_cancelled(place.stays_silent(first_request));
             tokio::select! {
                 () = served => {}
                 _ = when_woken(dismissed) => {}
@@ -164,8 +179,8 @@ impl Place {
     }
 
     /// Resolves if the first request does not arrive in time, and otherwise never.
-    async fn stays_silent(&self) {
-        sleep(FIRST_REQUEST).await;
+    async fn stays_silent(&self, patience: Duration) {
+        sleep(patience).await;
         if self.usage().was_used {
             std::future::pending::<()>().await;
         }
@@ -195,6 +210,8 @@ mod tests {
     use super::*;
     use crate::http::serve_router;
 
+    /// A timeout that only a failing test reaches.
+    const PATIENCE: Duration = Duration::from_secs(12);
     /// The bytes that test connections send before they fall silent.
     const OPENINGS: [&[u8]; 3] = [
         b"",
@@ -202,7 +219,7 @@ mod tests {
         b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\x04\0\0\0\0\0",
     ];
 
-    async fn listen(limit: usize) -> io::Result<SocketAddr> {
+    async fn listen(limit: usize, first_request: Duration) -> io::Result<SocketAddr> {
         let listener = TcpListener::bind("127.0.0.1:0").await?;
         let address = listener.local_addr()?;
         let slow = || async {
@@ -214,7 +231,14 @@ mod tests {
             .route("/slow", get(slow));
         tokio::spawn(async move {
             let serve = |stream| serve_router(stream, router.clone(), std::future::pending());
-            accept_connections(listener, limit, &CancellationToken::new(), serve).await;
+            admit(
+                listener,
+                limit,
+                first_request,
+                &CancellationToken::new(),
+                serve,
+            )
+            .await;
         });
         Ok(address)
     }
@@ -226,35 +250,35 @@ mod tests {
     }
 
     /// Reads everything that arrives until the server closes the connection.
-    async fn rest(mut stream: TcpStream, patience: Duration) -> io::Result<Vec<u8>> {
+    async fn rest(mut stream: TcpStream) -> io::Result<Vec<u8>> {
         let mut rest = Vec::new();
-        timeout(patience, stream.read_to_end(&mut rest)).await??;
+        timeout(PATIENCE, stream.read_to_end(&mut rest)).await??;
         Ok(rest)
     }
 
     #[tokio::test]
     async fn silent_connections_make_way_and_a_request_under_way_does_not() -> io::Result<()> {
-        let address = listen(8).await?;
+        let address = listen(8, 10 * PATIENCE).await?;
         let slow = send(address, b"GET /slow HTTP/1.0\r\n\r\n").await?;
         let mut silent = Vec::new();
         for opening in OPENINGS.iter().cycle().take(15) {
             silent.push(send(address, opening).await?);
         }
         let quick = send(address, b"GET / HTTP/1.0\r\n\r\n").await?;
-        assert!(rest(quick, FIRST_REQUEST / 2).await?.ends_with(b"quick"));
-        assert!(rest(slow, FIRST_REQUEST).await?.ends_with(b"slow"));
+        assert!(rest(quick).await?.ends_with(b"quick"));
+        assert!(rest(slow).await?.ends_with(b"slow"));
         Ok(())
     }
 
     #[tokio::test]
     async fn a_silent_connection_is_closed_even_when_there_is_room() -> io::Result<()> {
-        let address = listen(8).await?;
+        let address = listen(8, 3 * NEW_GRACE).await?;
         let mut silent = Vec::new();
         for opening in OPENINGS {
             silent.push(send(address, opening).await?);
         }
         for stream in silent {
-            rest(stream, FIRST_REQUEST + 10 * NEW_GRACE).await?;
+            rest(stream).await?;
         }
         Ok(())
     }
