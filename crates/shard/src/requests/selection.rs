@@ -173,8 +173,17 @@ pub(crate) fn positions_in_period(
     period: u32,
     scope: &[ScopeLine],
 ) -> Result<Vec<(u32, Position)>, StoreError> {
+    // Finding a subject's carried numbers reads every earlier period, so skip the subjects that
+    // have no record in this one.
+    let mut present = Vec::new();
+    for line in scope {
+        let first = store.scan_prefix(subjects(period), &line.subject.0, 1)?;
+        if !first.is_empty() {
+            present.push(line.clone());
+        }
+    }
     let mut search = Search::new(store, shard);
-    for line in &with_preserved(store, scope)? {
+    for line in &with_preserved(store, &present)? {
         search.line(period, line)?;
     }
     Ok(search.positions.into_values().collect())

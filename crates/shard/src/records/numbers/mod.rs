@@ -64,6 +64,11 @@ pub(crate) struct NumberPeriod {
 
 /// Returns the key periods that have phone records.
 pub(crate) fn periods(store: &dyn ReadStore) -> Result<Vec<NumberPeriod>, StoreError> {
+    periods_until(store, Minute(u32::MAX))
+}
+
+/// Returns the key periods that have phone records, and whose first record is not after `last`.
+fn periods_until(store: &dyn ReadStore, last: Minute) -> Result<Vec<NumberPeriod>, StoreError> {
     let period = |(number, statistics): (u32, PeriodStatistics)| {
         Ok(NumberPeriod {
             number,
@@ -73,7 +78,7 @@ pub(crate) fn periods(store: &dyn ReadStore) -> Result<Vec<NumberPeriod>, StoreE
     };
     statistics(store)?
         .into_iter()
-        .filter(|(_, statistics)| statistics.phones > 0)
+        .filter(|(_, statistics)| statistics.phones > 0 && statistics.first_minute <= last)
         .map(period)
         .collect()
 }
@@ -203,14 +208,16 @@ fn carry(
     in_force: fn(&History, Minute) -> Option<Minute>,
 ) -> Result<Vec<ScopeLine>, StoreError> {
     let mut lines = scope.to_vec();
-    let mut asking = scope
+    let asking = scope
         .iter()
-        .filter(|line| line.categories.contains(&Category::Phone) && line.from > Minute(0))
-        .peekable();
-    if asking.peek().is_none() || adopted(store)? < NUMBER_STATES {
+        .filter(|line| line.categories.contains(&Category::Phone) && line.from > Minute(0));
+    let Some(last) = asking.clone().map(|line| line.from).max() else {
+        return Ok(lines);
+    };
+    if adopted(store)? < NUMBER_STATES {
         return Ok(lines);
     }
-    let periods = periods(store)?;
+    let periods = periods_until(store, last)?;
     for line in asking {
         let history = History::read(store, &periods, &line.subject, line.from)?;
         let confirmed = in_force(&history, line.from);
