@@ -40,7 +40,7 @@ use crate::retention::kept;
 use crate::world::*;
 use answers::{ANSWERED_EVERY, Answers};
 use approver::Approver;
-use disk::VaultDisk;
+use disk::{DiskThread, VaultDisk};
 use people::People;
 
 /// The length of the simulation in days, which is three years.
@@ -82,7 +82,7 @@ struct Lapse {
     world: World,
     people: People,
     approvers: [Approver; 2],
-    disk: VaultDisk,
+    disk: DiskThread,
     written: Vec<Written>,
     /// The id of the newest certificate. It is cached because rereading all certificates would add
     /// half a minute.
@@ -150,7 +150,7 @@ impl Lapse {
         Self {
             approvers: Role::ALL.map(|role| Approver::new(role, people.trust())),
             people,
-            disk: VaultDisk::blank(NodeId(1)),
+            disk: DiskThread::start(VaultDisk::blank(NodeId(1))),
             certificate: world.newest_certificate().certificate.body.id(),
             certificates: Vec::new(),
             header: world.header_body("edge-1", 0),
@@ -596,17 +596,17 @@ impl Lapse {
             tables,
             dearest: self.dearest,
             rows: self.rows,
-            folder: self.disk.bytes(),
+            folder: self.disk.queue(|disk| disk.bytes()).recv().unwrap(),
             states: self.approvers.each_ref().map(Approver::state_bytes),
         }
     }
 
     /// Applies the day's commands to the vault's files on disk.
     fn store(&mut self, day: u32) {
-        self.disk.take(&self.world.history);
-        self.world.history.clear();
+        let commands = std::mem::take(&mut self.world.history);
+        self.disk.queue(move |disk| disk.take(&commands));
         if day.is_multiple_of(CUT_EVERY) {
-            self.disk.checkpoint();
+            self.disk.queue(|disk| disk.checkpoint());
         }
     }
 }
@@ -639,14 +639,15 @@ fn shard_size_and_cost_do_not_grow_over_three_years() {
             found.push(lapse.measure());
         }
         if day.is_multiple_of(FORGOTTEN_EVERY) {
-            lapse.disk.forget();
+            lapse.disk.queue(|disk| disk.forget());
         }
         lapse.world.now = lapse.world.now.plus(DAY);
     }
     lapse.check_answers_forgotten(DAYS - 1);
     // This fails if the record store loses a write or restores deleted rows, or if a snapshot is
     // incomplete.
-    let is_same = dump(&lapse.disk.view()) == dump(&lapse.world.store);
+    let disk = lapse.disk.finish();
+    let is_same = dump(&disk.view()) == dump(&lapse.world.store);
     assert!(is_same, "the vault's disk has other rows");
     let [then, later] = &found[..] else {
         panic!("two times");

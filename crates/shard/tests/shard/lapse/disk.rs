@@ -5,6 +5,7 @@
 use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 use std::sync::{Arc, mpsc};
+use std::thread::JoinHandle;
 
 use bailiwick_shard::apply;
 use bailiwick_storage::{
@@ -106,6 +107,42 @@ impl VaultDisk {
     /// Returns the number of bytes that the file system has allocated for the folder.
     pub fn bytes(&self) -> u64 {
         bytes_of(self.folder.path())
+    }
+}
+
+type Job = Box<dyn FnOnce(&mut VaultDisk) + Send>;
+
+/// A vault's disk on a thread of its own, so that it works while the simulation goes on in memory.
+pub struct DiskThread {
+    jobs: mpsc::Sender<Job>,
+    thread: JoinHandle<VaultDisk>,
+}
+
+impl DiskThread {
+    pub fn start(mut disk: VaultDisk) -> Self {
+        let (jobs, queued) = mpsc::channel::<Job>();
+        let thread = std::thread::spawn(move || {
+            queued.iter().for_each(|job| job(&mut disk));
+            disk
+        });
+        Self { jobs, thread }
+    }
+
+    /// Queues a job behind all earlier ones, and returns the channel on which its result arrives.
+    pub fn queue<T: Send + 'static>(
+        &self,
+        job: impl FnOnce(&mut VaultDisk) -> T + Send + 'static,
+    ) -> mpsc::Receiver<T> {
+        let (sender, result) = mpsc::channel();
+        let job: Job = Box::new(move |disk| drop(sender.send(job(disk))));
+        self.jobs.send(job).expect("no earlier job has failed");
+        result
+    }
+
+    /// Waits for all jobs, and returns the disk.
+    pub fn finish(self) -> VaultDisk {
+        drop(self.jobs);
+        self.thread.join().expect("no job has failed")
     }
 }
 

@@ -170,7 +170,7 @@ impl Lapse {
         }
         if ends(VAULT_STAYS) {
             self.people.replace_leader();
-            self.disk = self.disk.replaced();
+            self.disk.queue(|disk| *disk = disk.replaced());
             self.believe();
         }
         if ends(MEMBER_STAYS) {
