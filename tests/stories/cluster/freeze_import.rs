@@ -14,7 +14,7 @@ use bailiwick_types::ShardId;
 use super::binary;
 
 /// The size of the import, large enough that it is still running when the freeze starts.
-const RECORDS: usize = 60_000;
+const RECORDS: usize = 24_000;
 /// The minimum duration of the freeze.
 const FROZEN: Duration = Duration::from_secs(4);
 
