@@ -15,10 +15,12 @@
 //! base + 50+i vault i, the public logs, HTTP
 //! ```
 
-use std::net::{Ipv4Addr, TcpListener};
+use std::io;
+use std::net::Ipv4Addr;
 
 use bailiwick_service::failure::Failure;
 use bailiwick_types::{Role, Slot};
+use tokio::net::TcpSocket;
 
 use super::layout::approver;
 
@@ -143,7 +145,7 @@ impl Ports {
     /// Returns a usage [`Failure`] that names the first port that is taken.
     pub fn check_free(self) -> Result<(), Failure> {
         for (whose, port) in self.all() {
-            if let Err(error) = TcpListener::bind((Ipv4Addr::LOCALHOST, port)) {
+            if let Err(error) = probe(port) {
                 return Err(Failure::usage(
                     format!("port {port} is not free"),
                     format!("{whose} needs 127.0.0.1:{port}: {error}"),
@@ -155,9 +157,21 @@ impl Ports {
     }
 }
 
+/// Binds a port as a server would, which fails if a program listens on it.
+///
+/// The socket must not listen. If another thread starts a process at this moment, the child holds a copy of the socket
+/// until it has loaded its program, and a listening copy would keep the port taken.
+fn probe(port: u16) -> io::Result<TcpSocket> {
+    let socket = TcpSocket::new_v4()?;
+    socket.set_reuseaddr(true)?;
+    socket.bind((Ipv4Addr::LOCALHOST, port).into())?;
+    Ok(socket)
+}
+
 #[cfg(test)]
 mod tests {
     use std::collections::BTreeSet;
+    use std::net::TcpListener;
 
     use super::*;
 
@@ -170,6 +184,16 @@ mod tests {
             all.iter()
                 .all(|port| (7400..7400 + Ports::SPAN).contains(port))
         );
+    }
+
+    /// Linux lets two sockets share a port until one of them listens.
+    #[cfg(target_os = "linux")]
+    #[test]
+    fn a_probe_that_a_child_still_holds_leaves_the_port_free() {
+        let inherited = probe(0).expect("a free port");
+        let address = inherited.local_addr().expect("bound");
+        probe(address.port()).expect("a second check finds the port free");
+        TcpListener::bind(address).expect("a server can listen");
     }
 
     #[test]
