@@ -180,6 +180,35 @@ fn the_features_crate_names_every_library() {
     }
 }
 
+/// Returns each library that a test build of the selected packages compiles, with its features.
+fn libraries_with_features(selection: &str) -> BTreeSet<String> {
+    let output = Command::new(env!("CARGO"))
+        .args(["tree", "--offline", "--locked", "--prefix=none"])
+        .args(["--format={p} [{f}]", selection])
+        .current_dir(root())
+        .output()
+        .unwrap();
+    assert!(output.status.success(), "{output:?}");
+    String::from_utf8_lossy(&output.stdout)
+        .lines()
+        .map(|line| line.trim_end_matches(" (*)").to_owned())
+        .collect()
+}
+
+/// One differing feature makes Cargo build most of the workspace a second time, which takes minutes.
+#[test]
+fn one_package_is_built_with_the_features_of_the_workspace() {
+    let workspace = libraries_with_features("--workspace");
+    for selection in ["--package=bailiwick-types", "--package=bailiwick-tests"] {
+        let alone = libraries_with_features(selection);
+        let differing: Vec<&String> = alone.difference(&workspace).collect();
+        assert!(
+            differing.is_empty(),
+            "{selection} builds {differing:?}: add the missing features to crates/features/Cargo.toml"
+        );
+    }
+}
+
 #[test]
 fn commands_do_not_import_each_other_in_a_cycle() {
     let folder = root().join("crates/commands/src");
