@@ -71,8 +71,8 @@ pub use crate::processes::{Group, Pause, ending, signal, write_script};
 const SPAN: u16 = 70;
 /// How long to wait for a release that must not happen.
 pub const NOTHING: Duration = Duration::from_millis(600);
-/// The timeout for a release that must happen.
-pub const PATIENCE: Duration = Duration::from_secs(20);
+/// The timeout for something that must happen. It outlasts an election and the services' own ten-second timers.
+pub const PATIENCE: Duration = Duration::from_secs(60);
 
 /// Converts a command's three-line `Failure` into a test error.
 pub fn failed(failure: Failure) -> anyhow::Error {

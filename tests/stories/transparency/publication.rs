@@ -183,7 +183,7 @@ fn foreign_implementations_agree(folder: &Path, policy: &LogPolicy) -> anyhow::R
     let size = checkpoint.size();
     let root = *checkpoint.hash();
     let reader = tlog_tiles::TileHashReader::new(size, root, &files);
-    let entries = std::fs::read(folder.join(format!("tile/entries/000.p/{size}")))?;
+    let entries = published_entries(folder)?;
     // A leaf is two commitments of 32 bytes, each preceded by its length.
     for index in [0, size / 2, size - 1] {
         let at = index as usize * 74;
@@ -413,10 +413,13 @@ async fn the_books_balance(cluster: &Running) -> anyhow::Result<()> {
 fn published_entries(copy: &Path) -> anyhow::Result<Vec<u8>> {
     let note = std::fs::read_to_string(copy.join("checkpoint"))?;
     let size = SignedCheckpoint::parse(&note)?.checkpoint().size;
-    ensure!(size < 256, "a short story has one bundle");
-    Ok(std::fs::read(
-        copy.join(format!("tile/entries/000.p/{size}")),
-    )?)
+    let full = (0..size / 256).map(|bundle| format!("{bundle:03}"));
+    let last = (size % 256 > 0).then(|| format!("{:03}.p/{}", size / 256, size % 256));
+    let mut entries = Vec::new();
+    for bundle in full.chain(last) {
+        entries.extend(std::fs::read(copy.join("tile/entries").join(bundle))?);
+    }
+    Ok(entries)
 }
 
 /// Checks that a vault serves nothing of its log before its publication period ends, and that other
@@ -436,7 +439,7 @@ async fn only_what_is_published_is_shown(cluster: &Running) -> anyhow::Result<()
     ensure!(status == 200 && page.contains("log check copy"), "{page}");
     ensure!(get(ports.vault_public(4), "/log/US").await?.0 == 404);
     for path in [
-        "FR/tile/0/000.p/255",
+        "FR/tile/0/099.p/255",
         "FR/tile/0/000.p/0",
         "DE/tile/../FR",
         "XX/checkpoint",
