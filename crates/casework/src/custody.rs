@@ -10,13 +10,15 @@ use bailiwick_client::Cluster;
 use bailiwick_client::holdings::{AskedAccounts, Holdings, look_for_records};
 use bailiwick_client::intake::scope_line;
 use bailiwick_client::normalise::may_be_phone;
+use bailiwick_envelope::ticket::TicketPriority;
 use bailiwick_policy::Policy;
-use bailiwick_service::failure::{Failure, OrFail};
+use bailiwick_service::failure::{Failure, FailureKind, OrFail};
 use bailiwick_threshold::PseudonymKey;
 use bailiwick_types::account::{has_mark, marked, number_or_address};
 use bailiwick_types::{Category, Jurisdiction, SubjectPseudonym, Timestamp};
 use futures::future::LocalBoxFuture;
 
+use crate::entry::Entered;
 use crate::profile::{Profile, policies, pseudonym_key};
 
 /// The jurisdictions chosen for a request, hold or erasure.
@@ -128,19 +130,20 @@ pub async fn check_is_account(
     ))
 }
 
-/// Rejects an order for the jurisdiction `code` if it names an account as `account(ID)`, and that
-/// whole text is the id of another account with records. The order could then mean either person.
-/// An order without the mark causes no lookup.
+/// Rejects an order if it names an account as `account(ID)`, and that whole text is the id of another
+/// account with records. The order could then mean either person. An order without the mark causes
+/// no lookup.
 ///
 /// # Errors
-/// Returns [`Failure`] if a subject is ambiguous, or if the lookup fails in `code`.
+/// Returns a refusal if a subject is ambiguous. If the lookup fails in the order's jurisdiction, the
+/// [`Failure`] is of the kind [`FailureKind::Unreachable`]; an emergency is let through instead.
 pub async fn check_marks(
     cluster: &Cluster,
-    (code, keys): (Jurisdiction, &BTreeMap<Jurisdiction, &PseudonymKey>),
-    subjects: &[String],
+    keys: &BTreeMap<Jurisdiction, &PseudonymKey>,
+    entered: &Entered,
     case: &str,
 ) -> Result<(), Failure> {
-    let accounts = namesakes(subjects);
+    let accounts = namesakes(&entered.document.accounts);
     if accounts.is_empty() {
         return Ok(());
     }
@@ -156,10 +159,15 @@ pub async fn check_marks(
         line: &line,
         case,
     };
+    let code = entered.request.jurisdiction;
     let holdings = look_for_records(cluster, keys, asked)
         .await
-        .or_fail("could not check the order's subjects")?;
-    check_no_namesake(&holdings, code)
+        .unwrap_or_else(|error| Holdings {
+            unknown: [(code, error.to_string())].into(),
+            ..Holdings::default()
+        });
+    let priority = entered.ticket.as_ref().map(|ticket| ticket.priority);
+    check_no_namesake(&holdings, code, priority == Some(TicketPriority::Emergency))
 }
 
 /// Returns the names of the accounts whose whole id is one of an order's marked subjects.
@@ -171,7 +179,7 @@ fn namesakes(subjects: &[String]) -> Vec<String> {
         .collect()
 }
 
-fn check_no_namesake(holdings: &Holdings, code: Jurisdiction) -> Result<(), Failure> {
+fn check_no_namesake(holdings: &Holdings, code: Jurisdiction, is_emergency: bool) -> Result<(), Failure> {
     const WHAT: &str = "the order was not entered";
     if !holdings.found().is_empty() {
         return Err(Failure::refused(
@@ -180,10 +188,12 @@ fn check_no_namesake(holdings: &Holdings, code: Jurisdiction) -> Result<(), Fail
             "if the order means that other account, write account(account(ID)); if not, the service must first rename it and erase its records",
         ));
     }
-    holdings.unknown.get(&code).map_or(Ok(()), |why| {
+    // A spent budget of lookups must not stop an emergency for the rest of the day.
+    let unchecked = holdings.unknown.get(&code).filter(|_| !is_emergency);
+    unchecked.map_or(Ok(()), |why| {
         let why =
             format!("could not check in {code} that account(ID) names only one account: {why}");
-        Err(Failure::refused(WHAT, why, "enter the order again later"))
+        Err(Failure::new(FailureKind::Unreachable, WHAT, why, "enter the order again later"))
     })
 }
 
@@ -300,11 +310,13 @@ mod tests {
             looked: [(fr, [].into())].into(),
             unknown: [(de, "it did not answer".to_owned())].into(),
         };
-        assert_eq!(check_no_namesake(&holdings, fr), Ok(()));
-        assert!(check_no_namesake(&holdings, de).is_err());
+        assert_eq!(check_no_namesake(&holdings, fr, false), Ok(()));
+        let unchecked = check_no_namesake(&holdings, de, false).expect_err("DE did not answer");
+        assert_eq!(unchecked.kind, FailureKind::Unreachable);
+        assert_eq!(check_no_namesake(&holdings, de, true), Ok(()));
         holdings.unknown.clear();
         holdings.looked.insert(de, [0].into());
-        let failure = check_no_namesake(&holdings, fr).expect_err("the namesake is in DE");
+        let failure = check_no_namesake(&holdings, fr, true).expect_err("the namesake is in DE");
         assert!(failure.why.contains("ambiguous"), "{failure}");
     }
 

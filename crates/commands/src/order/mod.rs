@@ -330,13 +330,7 @@ pub(super) async fn enter_once(
     let own_keys = own_keys(&caller.profile);
     let keys = own_keys.iter().map(|(code, key)| (*code, key)).collect();
     let case = &entered.request.reference;
-    check_marks(
-        &caller.cluster,
-        (code, &keys),
-        &entered.document.accounts,
-        case,
-    )
-    .await?;
+    check_marks(&caller.cluster, &keys, &entered, case).await?;
     let recipient = &entered.request.recipient.name;
     let authority = &entered.request.authority;
     if !caller

@@ -652,6 +652,16 @@ pub(super) const ROWS: &[Row] = &[
         ],
     },
     Row {
+        codes: &["ambiguous"],
+        fields: &["subjects"],
+        phrases: &[],
+        texts: [
+            "A subject written as account(ID) could mean two accounts. In an order, write account(account(ID)) if the whole text is the id. In a hold, give the id alone.",
+            "Un identifiant écrit account(ID) peut désigner deux comptes. Dans une injonction, écrivez account(account(ID)) si tout le texte est l'identifiant. Pour une conservation, indiquez l'identifiant seul.",
+            "Eine Angabe der Form account(ID) kann zwei Konten bezeichnen. Schreiben Sie in einer Anordnung account(account(ID)), wenn der ganze Text die Kennung ist. Geben Sie bei einer Sicherung nur die Kennung an.",
+        ],
+    },
+    Row {
         codes: &["other_jurisdiction"],
         fields: &[],
         phrases: &[],

@@ -27,6 +27,7 @@ use bailiwick_client::large_files::submit_large_file;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_policy::{OrderRefusal, Policy};
 use bailiwick_service::clock;
+use bailiwick_service::failure::FailureKind;
 use bailiwick_service::http::{Call, Problem};
 use bailiwick_threshold::named_pseudonym;
 use bailiwick_types::{Digest, Identity, Jurisdiction, Timestamp};
@@ -272,11 +273,16 @@ impl Desk {
             .map(|(code, custody)| (*code, &custody.pseudonyms))
             .collect();
         let case = attributed(&entered.request.reference, &caller.id);
-        check_marks(&self.cluster, (code, &keys), &accounts, &case)
+        check_marks(&self.cluster, &keys, &entered, &case)
             .await
             .map_err(|failure| {
                 let reason = format!("{}: {}", failure.why, failure.remedy);
-                Problem::input("order.scope.subjects", "ambiguous", &reason)
+                let field = "order.scope.subjects";
+                if failure.kind == FailureKind::Unreachable {
+                    Problem::new(StatusCode::SERVICE_UNAVAILABLE, field, "unavailable", &reason)
+                } else {
+                    Problem::input(field, "ambiguous", &reason)
+                }
             })?;
         let document = entered.document.digest();
         let files = match arrival {

@@ -6,7 +6,7 @@ use bailiwick_api::desk::{HoldDetail, OfficeDetail, PlaceHold};
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::ticket::{OrderTicket, TicketPriority};
 use bailiwick_intake::Draft;
-use bailiwick_types::account::{has_mark, number_or_address, plain, unmarked};
+use bailiwick_types::account::{has_mark, plain, unmarked};
 use bailiwick_types::{Digest, Jurisdiction, RejectionCode};
 
 use super::entry::{Entered, entered_page, not_done};
@@ -45,8 +45,8 @@ fn hold(order: &Draft, instrument: &str, arrival: Digest) -> Result<PlaceHold, T
         signature: None,
     };
     let kinds = order.texts("scope.kinds").iter().map(|kind| parsed(kind));
-    // A hold takes ids without an order's mark. The mark says that they are accounts, so the desk
-    // need not check that, unless the order also has a number or an address without one.
+    // A hold takes ids without an order's mark. If every subject has the mark, the desk need not check
+    // that they are accounts. Any other subject could be a phone number.
     let names = order.texts("scope.subjects");
     let id = |name: &String| {
         if has_mark(name) {
@@ -55,8 +55,7 @@ fn hold(order: &Draft, instrument: &str, arrival: Digest) -> Result<PlaceHold, T
             name.clone()
         }
     };
-    let are_accounts = names.iter().any(|name| has_mark(name))
-        && names.iter().all(|name| number_or_address(name).is_none());
+    let are_accounts = names.iter().all(|name| has_mark(name));
     Ok(PlaceHold {
         subjects: names.iter().map(id).collect(),
         kinds: Some(kinds.collect::<Result<_, _>>()?),
