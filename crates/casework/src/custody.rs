@@ -179,7 +179,11 @@ fn namesakes(subjects: &[String]) -> Vec<String> {
         .collect()
 }
 
-fn check_no_namesake(holdings: &Holdings, code: Jurisdiction, is_emergency: bool) -> Result<(), Failure> {
+fn check_no_namesake(
+    holdings: &Holdings,
+    code: Jurisdiction,
+    is_emergency: bool,
+) -> Result<(), Failure> {
     const WHAT: &str = "the order was not entered";
     if !holdings.found().is_empty() {
         return Err(Failure::refused(
@@ -193,7 +197,12 @@ fn check_no_namesake(holdings: &Holdings, code: Jurisdiction, is_emergency: bool
     unchecked.map_or(Ok(()), |why| {
         let why =
             format!("could not check in {code} that account(ID) names only one account: {why}");
-        Err(Failure::new(FailureKind::Unreachable, WHAT, why, "enter the order again later"))
+        Err(Failure::new(
+            FailureKind::Unreachable,
+            WHAT,
+            why,
+            "enter the order again later",
+        ))
     })
 }
 

@@ -279,7 +279,12 @@ impl Desk {
                 let reason = format!("{}: {}", failure.why, failure.remedy);
                 let field = "order.scope.subjects";
                 if failure.kind == FailureKind::Unreachable {
-                    Problem::new(StatusCode::SERVICE_UNAVAILABLE, field, "unavailable", &reason)
+                    Problem::new(
+                        StatusCode::SERVICE_UNAVAILABLE,
+                        field,
+                        "unavailable",
+                        &reason,
+                    )
                 } else {
                     Problem::input(field, "ambiguous", &reason)
                 }

@@ -29,7 +29,14 @@ pub enum DataLockError {
 /// A locked data folder; unlocked when dropped.
 #[derive(Debug)]
 pub struct DataLock {
-    _file: File,
+    file: File,
+}
+
+impl Drop for DataLock {
+    /// Closing the file would not end the lock while a process that is just starting has a copy of it.
+    fn drop(&mut self) {
+        let _ = self.file.unlock();
+    }
 }
 
 impl DataLock {
@@ -51,7 +58,7 @@ impl DataLock {
             .open(&path)
             .map_err(failed)?;
         match file.try_lock() {
-            Ok(()) => Ok(Self { _file: file }),
+            Ok(()) => Ok(Self { file }),
             Err(TryLockError::WouldBlock) => Err(DataLockError::Taken(data.to_owned())),
             Err(TryLockError::Error(source)) => Err(failed(source)),
         }
@@ -71,6 +78,7 @@ mod tests {
             DataLock::take(&data),
             Err(DataLockError::Taken(_))
         ));
+        let _inherited = first.file.try_clone().expect("a copy");
         drop(first);
         DataLock::take(&data).expect("free again");
     }
