@@ -7,12 +7,15 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::time::Duration;
 
 use bailiwick_api::Refusal;
+use bailiwick_api::request::RequestList;
 use bailiwick_api::session::{AppendBlock, BlockStored};
+use bailiwick_client::named::{FindError, find_request};
 use bailiwick_client::operator::Operator;
 use bailiwick_client::{CallFailure, Cluster};
 use bailiwick_transport::Operation;
 use bailiwick_types::NodeId;
 use tokio::net::TcpListener;
+use tokio::time::Instant;
 
 use crate::support::{Answer, Vault, answer, cluster, directory, home, rejected};
 
@@ -272,4 +275,24 @@ async fn an_undecodable_reply_is_reported_as_malformed() {
         matches!(failure, Err(CallFailure::Malformed(_))),
         "{failure:?}"
     );
+}
+
+/// An attempt at a stalled leader and the election of the next one take more than five seconds.
+#[tokio::test]
+async fn a_lookup_by_case_reference_outlasts_an_election() {
+    let listener = TcpListener::bind("127.0.0.1:0").await.expect("binds");
+    let own = listener.local_addr().expect("bound").to_string();
+    let elected = Instant::now() + Duration::from_secs(6);
+    let vault = Vault::on(listener, move |operation, _| match operation {
+        Operation::Directory => answer(&directory(std::slice::from_ref(&own))),
+        _ if Instant::now() < elected => Err(Refusal::Unavailable),
+        _ => answer(&RequestList {
+            requests: Vec::new(),
+            more: false,
+        }),
+    });
+    let cluster = cluster(&[&vault], "auditor", 6 * SOON);
+    let reference = "2026/4711".parse().expect("a reference");
+    let found = find_request(&cluster, &reference, None, None).await;
+    assert!(matches!(found, Err(FindError::Unknown { .. })), "{found:?}");
 }

@@ -154,3 +154,36 @@ fn done_before(visit: &Visit, code: Jurisdiction) -> Entered {
         is_new: false,
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn hold_for(subjects: &[&str]) -> PlaceHold {
+        let fields = [
+            ("forum", "DE"),
+            ("authority", "police-1"),
+            ("officer", "officer-1"),
+            ("reference", "2026/4711"),
+            ("legal_basis", "§ 100g StPO"),
+            ("scope.kinds", "ip"),
+        ];
+        let subjects = subjects.iter().map(|subject| ("scope.subjects", *subject));
+        let mut order = Draft::default();
+        for (key, value) in fields.into_iter().chain(subjects) {
+            order.set(key, value).expect("a valid value");
+        }
+        hold(&order, INSTRUMENT, Digest([1; 32])).expect("a complete order")
+    }
+
+    #[test]
+    fn the_desks_check_is_skipped_only_if_every_subject_is_marked_as_an_account() {
+        let marked = hold_for(&["account(+4915112345678)"]);
+        assert_eq!(marked.subjects, ["+4915112345678"]);
+        assert_eq!(marked.accounts_as_written, Some(true));
+
+        let mixed = hold_for(&["account(+4915112345678)", "0171 2345678"]);
+        assert_eq!(mixed.subjects, ["+4915112345678", "0171 2345678"]);
+        assert_eq!(mixed.accounts_as_written, None);
+    }
+}
