@@ -114,9 +114,9 @@ pub fn marked(id: &str) -> String {
 }
 
 /// Returns the subject for an account id that an authority's message states. It is [`marked`] only
-/// if it would otherwise name another account.
+/// if it could otherwise lead to another account, as a mark or through a search for a number or address.
 pub fn escaped(id: &str) -> String {
-    if has_mark(id) {
+    if has_mark(id) || number_or_address(id).is_some() {
         marked(id)
     } else {
         id.to_owned()

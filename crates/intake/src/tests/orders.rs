@@ -40,11 +40,14 @@ fn subscriber_data_by_phone_number() {
     assert_eq!(missing, expected);
 }
 
+/// A number that is one user's account id may belong to another user by now.
 #[test]
-fn an_account_id_is_never_read_as_the_mark_of_another() {
+fn an_account_id_is_never_read_as_a_mark_or_searched_as_a_number() {
     for (id, subject) in [
         ("account(alice)", "account(alice)"),
         ("account(+4930901820)", "account(account(+4930901820))"),
+        ("+4930901820", "account(+4930901820)"),
+        ("192.0.2.1", "account(192.0.2.1)"),
     ] {
         let whom = identifier("ServiceAccessIdentifier", id);
         let task = disclosure(subscriber_data(), whom);
