@@ -189,7 +189,7 @@ fn check_no_namesake(
         return Err(Failure::refused(
             WHAT,
             "a subject written as account(ID) is ambiguous, because another account has that whole text as its id",
-            "if the order means that other account, write account(account(ID)); if not, the service must first rename it and erase its records",
+            "if the order means that other account, it must say account(account(ID)), and a signed order must be signed again; if not, the service must first rename it and erase its records",
         ));
     }
     // A spent budget of lookups must not stop an emergency for the rest of the day.

@@ -428,10 +428,7 @@ pub(super) fn accounts(order: &Order, ask: &EnterRequest) -> Result<Vec<String>,
         Some(subjects) => {
             let asked = subjects
                 .iter()
-                .map(|subject| match account::number_or_address(subject) {
-                    Some((_, identifier)) => Ok(vec![identifier]),
-                    None => account::named(subject),
-                })
+                .map(|subject| meant(subject, named))
                 .collect::<Result<Vec<_>, _>>()
                 .unwrap_or_default()
                 .concat();
@@ -449,6 +446,20 @@ pub(super) fn accounts(order: &Order, ask: &EnterRequest) -> Result<Vec<String>,
         Err(refuse(RefusalCode::Incomplete, "subjects", "none"))
     } else {
         Ok(accounts)
+    }
+}
+
+/// Returns the names that a clerk's `subject` stands for. An account that the order marks may be
+/// given by its id alone, unless the order also has that text as a subject of its own.
+fn meant(subject: &str, named: &[String]) -> Result<Vec<String>, account::AccountError> {
+    let names = match account::number_or_address(subject) {
+        Some((_, identifier)) => Ok(vec![identifier]),
+        None => account::named(subject),
+    };
+    if names.iter().flatten().any(|name| named.contains(name)) {
+        names
+    } else {
+        account::named(&account::marked(subject))
     }
 }
 
@@ -543,6 +554,32 @@ pub(super) mod tests {
         let refusal = prepared(urgent, now).err().expect("nobody signed it");
         let said = (refusal.code, refusal.field);
         assert_eq!(said, (RefusalCode::Incomplete, "ticket"));
+    }
+
+    #[test]
+    fn a_marked_account_can_be_chosen_by_its_id() {
+        let chosen = |ordered: &[&str], subject: &str| {
+            let mut order = Order::parse(ORDER).expect("an order");
+            order.scope.subjects = ordered.iter().map(|one| (*one).to_owned()).collect();
+            let mut ask = ask(ORDER.to_owned(), Vec::new());
+            ask.subjects = Some(vec![subject.to_owned()]);
+            accounts(&order, &ask).map_err(|refusal| refusal.code)
+        };
+        let [number, account] = ["+4930901820", "account(+4930901820)"];
+        assert_eq!(
+            chosen(&["alice", account], number),
+            Ok(vec![account.to_owned()])
+        );
+        assert_eq!(
+            chosen(&["alice", account], account),
+            Ok(vec![account.to_owned()])
+        );
+        assert_eq!(
+            chosen(&[number, account], number),
+            Ok(vec![number.to_owned()])
+        );
+        assert_eq!(chosen(&["alice"], number), Err(RefusalCode::Overbroad));
+        assert_eq!(chosen(&[number], account), Err(RefusalCode::Overbroad));
     }
 
     /// Each approver checks by itself whether the files have an authority's seal, and which

@@ -97,7 +97,7 @@ pub(super) fn check_named(profile: &Profile, options: &EnterOptions) -> Result<(
     let given = given_again(options);
     Err(Failure::refused(
         "nothing was entered",
-        "the order names a phone number or an IP address, and it is not known yet who used it",
+        "the order names a phone number or an IP address, and it is not known yet who used it; an order names an account with such an id as account(ID)",
         format!("search for the user first: bailiwick request search --order {order} {given}"),
     ))
 }
