@@ -1,7 +1,7 @@
 //! Takes a legal team through its work with nothing but a browser. Only the court and the provider's
 //! backend use other tools, to sign orders and to store records.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use anyhow::{Context, ensure};
 use bailiwick_api::desk::OrderPackage;
@@ -21,6 +21,8 @@ use super::{
 const PANEL: [&str; 2] = ["gina", "hugo"];
 /// The account that a hold protects, and its phone number.
 const PRESERVED: (&str, &str) = ("example-preserved", "+4915100000001");
+/// An account whose id looks like a phone number, and whose only record is in France.
+const ABROAD: (&str, &str) = ("4915100000099", "+33612345699");
 /// The account whose order names only its phone number.
 const SEARCHED: (&str, &str) = ("example-searched", "+4915100000002");
 const IN_DANGER: (&str, &str) = ("example-in-danger", "+4915100000003");
@@ -28,6 +30,7 @@ const IN_DANGER: (&str, &str) = ("example-in-danger", "+4915100000003");
 const SPARED: (&str, &str) = ("example-spared", "+4915100000004");
 const REFUSED_REFERENCE: &str = "31 Gs 404/26";
 const HOLD: &str = "main a[href*='/holds/DE/']";
+const PRESERVE: &str = "form[action$='/preserve'] button";
 const STATE: &str = "main .lead .tag";
 const SUBMIT: &str = ".sheet form button";
 const ERRORS: &str = ".problem[role='alert'] a";
@@ -55,10 +58,14 @@ impl<'a> Court<'a> {
         let since = model["scope"]["from"].as_str().context("a time")?;
         let rows = [PRESERVED, SEARCHED, IN_DANGER, SPARED]
             .map(|(account, number)| format!("{account},DE,{number},{since}\n"));
+        let abroad = format!("{},FR,{},{since}\n", ABROAD.0, ABROAD.1);
         let table = layout.root().join("team.csv");
         std::fs::write(
             &table,
-            format!("account,residence,phone,confirmed_at\n{}", rows.concat()),
+            format!(
+                "account,residence,phone,confirmed_at\n{}{abroad}",
+                rows.concat()
+            ),
         )?;
         let [profile, table] =
             [layout.profile(BACKEND), table].map(|path| path.display().to_string());
@@ -130,7 +137,7 @@ impl Story<'_> {
         Box::pin(self.report(&desk)).await.context("the report")
     }
 
-    /// The police ask for records to be preserved. A reviewer agrees and later extends the hold, and
+    /// The police ask for records to be preserved, and the clerk corrects the hold. A reviewer agrees and later extends the hold, and
     /// a court's production order is linked to it and answered.
     async fn preservation(
         &mut self,
@@ -157,9 +164,24 @@ impl Story<'_> {
         self.fill_in(typed, CHECK).await?;
         browser.find(READY).await?;
         self.inspect("preservation request").await?;
-        self.click("form[action$='/preserve'] button").await?;
-        let hold = self.address(HOLD).await?;
+        self.click(PRESERVE).await?;
+        let incomplete = self.address(HOLD).await?;
         self.inspect("preservation entered").await?;
+
+        let both = json!({"scope.subjects": format!("{}\n{}", PRESERVED.0, ABROAD.0)});
+        self.preserve_again(desk, &scan, Some(both)).await?;
+        let corrected = self.address(HOLD).await?;
+        ensure!(corrected != incomplete, "the second account has no hold");
+        self.preserve_again(desk, &scan, None).await?;
+        self.is_in("main", "It was entered here before").await?;
+        for cancelled in [incomplete, corrected] {
+            browser.open(&cancelled).await?;
+            self.submit("form[action$='/cancel'] button").await?;
+            browser.open(&cancelled).await?;
+            self.is_in(STATE, "Cancelled").await?;
+        }
+        self.preserve_again(desk, &scan, None).await?;
+        let hold = self.address(HOLD).await?;
 
         self.open_home("anna", desk).await?;
         browser.find(HOLD).await?;
@@ -177,7 +199,7 @@ impl Story<'_> {
 
         browser.open(&format!("{desk}holds")).await?;
         self.inspect("holds").await?;
-        self.click(HOLD).await?;
+        browser.open(&hold).await?;
         browser.find(FILES).await?;
         self.inspect("hold for a clerk").await?;
         self.upload(&court.order("31 Gs 101/26", PRESERVED.0, json!({})).await?)
@@ -189,6 +211,34 @@ impl Story<'_> {
         self.all_approve(&request).await?;
         let answer = self.answer(cluster, &request).await?;
         ensure!(answer.contains(PRESERVED.1), "{answer}");
+        Ok(())
+    }
+
+    /// Drops a preservation request that was entered before, and enters it with the `changed` fields.
+    async fn preserve_again(
+        &self,
+        desk: &str,
+        scan: &Path,
+        changed: Option<Value>,
+    ) -> anyhow::Result<()> {
+        self.browser.open(&format!("{desk}orders")).await?;
+        self.upload(scan).await?;
+        self.browser.find(READY).await?;
+        if let Some(fields) = changed {
+            self.browser.script(FILL_IN, json!([fields])).await?;
+            self.submit(CHECK).await?;
+        }
+        self.submit(PRESERVE).await
+    }
+
+    /// Clicks a button and waits for the next page, which may have the same elements as this one.
+    async fn submit(&self, button: &str) -> anyhow::Result<()> {
+        self.browser.find(button).await?;
+        self.browser
+            .script("document.body.dataset.left = 'yes';", json!([]))
+            .await?;
+        self.click(button).await?;
+        self.browser.find("body:not([data-left]) main").await?;
         Ok(())
     }
 

@@ -2,31 +2,37 @@
 //! moderation case. Reviewers sign their decisions on their own devices, and the desk forwards
 //! them.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
+use axum::http::StatusCode;
+use bailiwick_api::Refusal;
 use bailiwick_api::desk::{
     HoldCase, HoldCases, HoldDetail, HoldLink, HoldList, HoldPart, Nothing, OfHold, PlaceHold,
 };
 use bailiwick_api::desk::{OfJurisdiction, SignedObject};
-use bailiwick_api::hold::{DecideHold, HoldStep};
+use bailiwick_api::hold::{DecideHold, HoldStep, HoldView};
 use bailiwick_casework::holds::NewHold;
 use bailiwick_casework::holds::cases::{self, Listing, detail as hold};
 use bailiwick_casework::review::views;
-use bailiwick_client::holds;
+use bailiwick_client::holdings::{AskedAccounts, look_for_records};
 use bailiwick_client::intake::{Intake, find_requests, scope_line};
 use bailiwick_client::normalise::may_be_phone;
+use bailiwick_client::{CallFailure, holds};
 use bailiwick_envelope::Canonical;
+use bailiwick_envelope::change::PreservationPhase;
 use bailiwick_envelope::hold::{HoldDecision, HoldOrder};
 use bailiwick_envelope::preservation::HoldOrigin;
+use bailiwick_envelope::request::ScopeLine;
 use bailiwick_policy::Law;
 use bailiwick_service::access::Post;
 use bailiwick_service::clock;
 use bailiwick_service::http::{Call, Problem, canonical, check_signature, signed};
 use bailiwick_threshold::pseudonym;
 use bailiwick_transport::Operation;
-use bailiwick_types::account::{AccountError, has_mark, number_or_address, plain};
+use bailiwick_types::account::{AccountError, has_mark, marked, number_or_address, plain};
 use bailiwick_types::limits::{ACCOUNT_BYTES, SCOPE_LINES};
-use bailiwick_types::{Category, Identity, Jurisdiction, Timestamp};
+use bailiwick_types::{Category, Identity, Jurisdiction, RejectionCode, Timestamp};
 
 use super::Desk;
 use super::access::attributed;
@@ -124,7 +130,7 @@ fn check_subjects(ask: &PlaceHold) -> Result<(), Problem> {
 
 impl Desk {
     /// Refuses a subject that looks like a phone number, an IP address or an order's `account(ID)`,
-    /// and has no records as an account, because a hold on it would preserve nothing.
+    /// and has no records as an account in any of the caller's jurisdictions, because a hold on it would preserve nothing.
     async fn check_accounts(
         &self,
         caller: &Identity,
@@ -142,23 +148,39 @@ impl Desk {
             let subject = pseudonym(key, plain(one));
             scope_line(subject, Category::ALL.to_vec(), Timestamp(0), clock::now())
         };
-        let doubtful: Vec<_> = ask
+        let doubtful: Vec<&String> = ask
             .subjects
             .iter()
             .filter(|one| may_be_phone(one) || number_or_address(one).is_some() || has_mark(one))
-            .map(line)
             .collect();
-        if doubtful.is_empty() {
+        let lines: Vec<ScopeLine> = doubtful.iter().copied().map(line).collect();
+        let Some(line) = lines.first() else {
             return Ok(());
-        }
+        };
         let case = &attributed(ask.case.as_ref().unwrap_or(&ask.basis), &caller.id);
         let intake = Intake::new(self.cluster.clone());
-        if intake
-            .accounts_with_records(code, &doubtful, case)
-            .await?
-            .len()
-            < doubtful.len()
-        {
+        let here = intake.accounts_with_records(code, &lines, case).await?;
+        let accounts: Vec<String> = (0..doubtful.len())
+            .filter(|index| !here.contains(index))
+            .map(|index| marked(plain(doubtful[index])))
+            .collect();
+        if accounts.is_empty() {
+            return Ok(());
+        }
+        let places = self.places(caller, Post::Clerk)?;
+        let keys: BTreeMap<_, _> = self
+            .custodies
+            .iter()
+            .filter(|(other, _)| **other != code && places.contains(other))
+            .map(|(other, custody)| (*other, &custody.pseudonyms))
+            .collect();
+        let asked = AskedAccounts {
+            accounts: &accounts,
+            line,
+            case,
+        };
+        let elsewhere = look_for_records(&self.cluster, &keys, asked).await?;
+        if !(0..accounts.len()).all(|index| elsewhere.has_records(index)) {
             if ask.subjects.iter().any(|one| has_mark(one)) {
                 let reason = "only orders use the mark account(ID): give the id alone, or set \
                               accounts_as_written if this really is the id";
@@ -226,9 +248,52 @@ pub(super) async fn place(
     };
     HoldOrder::from_bytes(&order.to_bytes()).map_err(wrong)?;
     HoldOrigin::from_bytes(&origin.to_bytes()).map_err(wrong)?;
-    let order = Box::new(order);
-    let step = HoldStep::Place { order, origin };
-    Ok(hold(&holds::hold(&desk.cluster, code, step).await?))
+    let step = HoldStep::Place {
+        order: Box::new(order.clone()),
+        origin: origin.clone(),
+    };
+    let placed = holds::hold(&desk.cluster, code, step).await;
+    let is_replayed = matches!(
+        &placed,
+        Err(CallFailure::Refused(Refusal::Rejected { code, .. })) if *code == RejectionCode::HoldReplayed
+    );
+    if is_replayed {
+        let known = holds::read_holds(&desk.cluster, code).await?;
+        if !known
+            .iter()
+            .any(|one| preserves(one, &origin, &order.scope))
+        {
+            let reason =
+                "the order has a hold already, which has ended or covers other accounts or kinds";
+            let code = RejectionCode::HoldReplayed;
+            return Err(Problem::new(
+                StatusCode::CONFLICT,
+                "subjects",
+                code.as_str(),
+                reason,
+            ));
+        }
+    }
+    Ok(hold(&placed?))
+}
+
+/// Returns whether `earlier` is an open hold for the same order, with every subject and kind of `scope`.
+fn preserves(earlier: &HoldView, origin: &HoldOrigin, scope: &[ScopeLine]) -> bool {
+    let is_same_order = matches!(
+        (&earlier.origin, origin),
+        (HoldOrigin::Authority(one), HoldOrigin::Authority(other)) if one.order == other.order
+    );
+    let is_open = earlier.phase == PreservationPhase::Received || earlier.phase.holds();
+    let is_covered = |line: &ScopeLine| {
+        earlier.order.scope.iter().any(|held| {
+            held.subject == line.subject
+                && line
+                    .categories
+                    .iter()
+                    .all(|kind| held.categories.contains(kind))
+        })
+    };
+    is_same_order && is_open && scope.iter().all(is_covered)
 }
 
 pub(super) async fn decide(

@@ -3,8 +3,9 @@
 
 use axum::response::Response;
 use bailiwick_api::desk::{HoldDetail, OfficeDetail, PlaceHold};
-use bailiwick_envelope::Canonical;
+use bailiwick_api::edge::FieldError;
 use bailiwick_envelope::ticket::{OrderTicket, TicketPriority};
+use bailiwick_envelope::{Canonical, sha256};
 use bailiwick_intake::Draft;
 use bailiwick_types::account::{has_mark, plain, unmarked};
 use bailiwick_types::{Digest, Jurisdiction, RejectionCode};
@@ -30,9 +31,11 @@ pub(super) const FIELDS: [&str; 7] = [
 /// The instrument under which the transparency report lists an order to preserve records, if the
 /// order names none.
 const INSTRUMENT: &str = "preservation-request";
+/// The number of holds that one order can get in a jurisdiction, including those that were corrected.
+const HOLDS_OF_ORDER: usize = 16;
 
-/// Builds the hold for a preservation order. The arrival's digest serves as the order's digest, so
-/// the same files yield only one hold per jurisdiction.
+/// Builds the hold for a preservation order. The arrival's id serves as the order's digest, so
+/// entering the same files twice yields only one hold per jurisdiction.
 fn hold(order: &Draft, instrument: &str, arrival: Digest) -> Result<PlaceHold, Trouble> {
     let value = |key| order.value(key).ok_or(Trouble::Malformed);
     let ticket = OrderTicket {
@@ -103,12 +106,15 @@ pub(super) async fn place_everywhere(
             continue;
         };
         ask.days = law.preservation.initial_days;
-        let placed = visit.post(&format!("/v1/holds/{code}"), &ask).await;
-        results.push(match placed {
-            Ok(hold) => done(visit, code, &hold),
+        results.push(match place(visit, code, ask.clone()).await {
+            Ok(hold) => {
+                // The desk has checked the subjects in all jurisdictions, and need not do so again.
+                ask.accounts_as_written = Some(true);
+                done(visit, code, &hold)
+            }
             // An earlier attempt placed the hold in this jurisdiction, and failed in another.
             Err(Trouble::Refused { error, .. })
-                if error.code == RejectionCode::HoldReplayed.as_str() =>
+                if error.code == RejectionCode::HoldReplayed.as_str() && !is_outdated(&error) =>
             {
                 done_before(visit, code)
             }
@@ -120,6 +126,36 @@ pub(super) async fn place_everywhere(
     }
     let is_taken = is_taken && !results.is_empty();
     Ok((results, is_taken))
+}
+
+/// Places a hold in one jurisdiction. The vaults accept an order's digest only once, so the
+/// correction of an outdated hold uses the digest of that hold's digest.
+async fn place(
+    visit: &Visit,
+    code: Jurisdiction,
+    mut ask: PlaceHold,
+) -> Result<HoldDetail, Trouble> {
+    let path = format!("/v1/holds/{code}");
+    for _ in 1..HOLDS_OF_ORDER {
+        match visit.post(&path, &ask).await {
+            Err(Trouble::Refused { error, .. }) if is_outdated(&error) => {
+                ask.ticket = ask.ticket.as_deref().and_then(next_ticket);
+            }
+            placed => return placed,
+        }
+    }
+    visit.post(&path, &ask).await
+}
+
+/// Returns whether the desk says that the order's hold has ended, or covers something else.
+fn is_outdated(error: &FieldError) -> bool {
+    error.code == RejectionCode::HoldReplayed.as_str() && error.field == "subjects"
+}
+
+fn next_ticket(encoded: &str) -> Option<String> {
+    let mut ticket = OrderTicket::from_bytes(&hex::decode(encoded).ok()?).ok()?;
+    ticket.order = sha256(&ticket.order.0);
+    Some(hex::encode(ticket.to_bytes()))
 }
 
 fn done(visit: &Visit, code: Jurisdiction, hold: &HoldDetail) -> Entered {
