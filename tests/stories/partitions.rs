@@ -11,6 +11,7 @@ use bailiwick_api::partition::PartPage;
 use bailiwick_cli::dev::layout::{AUDITOR, EDGE, INTAKE, RECIPIENT};
 use bailiwick_cli::dev::stage::home;
 use bailiwick_client::auditor::read_log;
+use bailiwick_client::erasure::erase_subject;
 use bailiwick_client::intake::Intake;
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::partition::partition_of;
@@ -115,6 +116,7 @@ async fn records_of_every_partition_open_when_both_quorums_act() -> anyhow::Resu
     a_vault_that_shows_an_unlogged_block_is_refused(&mut cluster).await?;
     new_sessions_after_restarts(&mut cluster).await?;
     the_log_commits_to_the_partitions(&cluster).await?;
+    every_partition_erases_without_a_retention(&cluster).await?;
     leaders_of_partitions_hand_over(&cluster, binary).await?;
     a_revoked_edge_stores_nothing_anywhere(&cluster, binary).await
 }
@@ -350,6 +352,35 @@ async fn the_log_commits_to_the_partitions(cluster: &Running) -> anyhow::Result<
     )
     .await?;
     ensure!(roots.values().all(|(size, _)| *size > 2), "{roots:?}");
+    Ok(())
+}
+
+/// This cluster's policy states no retention, but users may still ask for erasure.
+async fn every_partition_erases_without_a_retention(cluster: &Running) -> anyhow::Result<()> {
+    let mut newcomers: BTreeMap<u16, Vec<String>> = BTreeMap::new();
+    for number in 100..=u8::MAX {
+        let accounts = newcomers.entry(partition(cluster, number)?).or_default();
+        accounts.push(account(number));
+    }
+    ensure!(newcomers.len() == usize::from(COUNT), "{newcomers:?}");
+    let intake = cluster.stage.cluster(INTAKE).map_err(failed)?;
+    for accounts in newcomers.values() {
+        let [nobody, account, ..] = accounts.as_slice() else {
+            anyhow::bail!("a partition has fewer than two of the accounts");
+        };
+        let (nobody, subject) = (cluster.subject(nobody)?, cluster.subject(account)?);
+        eventually("the partition's first notice", 3 * PATIENCE, || async {
+            Ok(Some(erase_subject(&intake, home(), nobody).await?))
+        })
+        .await?;
+        let at = inside(window(), 5);
+        cluster
+            .put(vec![ip(account, "FR", "203.0.113.2", 5000, &at)])
+            .await?;
+        let receipts = erase_subject(&intake, home(), subject).await?;
+        let erased: u32 = receipts.iter().map(|one| one.erased).sum();
+        ensure!(erased == 1, "{receipts:?}");
+    }
     Ok(())
 }
 

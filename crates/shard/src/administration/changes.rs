@@ -103,6 +103,24 @@ pub fn statement(store: &dyn ReadStore) -> Result<Option<PolicyStatement>, Store
     Ok(row.filter(stands).map(|row| row.statement))
 }
 
+/// Returns the policy in force once its terms are known. A policy for which none were stated has
+/// empty terms from the first key certificate on, because they can no longer be added.
+///
+/// # Errors
+/// [`StoreError`] when the disk fails.
+pub fn settled_statement(store: &dyn ReadStore) -> Result<Option<PolicyStatement>, StoreError> {
+    let state: Option<ShardState> = read(store, STATE, &[])?;
+    let certified = state.filter(|state| state.certificates > 0);
+    let without_terms = certified
+        .and_then(|state| state.policy)
+        .map(|(digest, version)| PolicyStatement {
+            digest,
+            version,
+            terms: PolicyTerms::default(),
+        });
+    Ok(statement(store)?.or(without_terms))
+}
+
 /// Returns all pending changes, ordered by id.
 ///
 /// # Errors

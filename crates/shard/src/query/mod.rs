@@ -43,7 +43,8 @@ use crate::view::{CertificateView, DraftView, Enrolled, ShardInfo};
 
 pub use crate::administration::authorities::{find as authority, page as authorities};
 pub use crate::administration::changes::{
-    is_due as must_settle, statement as policy, waiting as changes,
+    is_due as must_settle, settled_statement as settled_policy, statement as policy,
+    waiting as changes,
 };
 pub use crate::administration::consents::{deletion_obstacle, unfreeze_obstacle};
 pub use crate::administration::enrolment::all as enrolments;

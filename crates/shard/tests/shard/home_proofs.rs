@@ -110,6 +110,35 @@ fn the_signature_on_an_unfreeze_that_a_partition_missed_ends_no_later_freeze() {
 }
 
 #[test]
+fn a_policy_without_terms_lets_partitions_erase_once_there_are_keys() {
+    let mut home = World::blank();
+    home.genesis();
+    home.by("system", CommandBody::SetPartitions { count: COUNT });
+    let (digest, version) = (Digest([9; 32]), 1);
+    home.by("system", CommandBody::SetPolicy { digest, version });
+    // An operator can still state the terms, and a partition would keep the first that it is told.
+    assert_eq!(query::settled_policy(&home.store).unwrap(), None);
+
+    home.furnish();
+    publish(&mut home, &members(), &Signers::new(staff(), 1));
+    home.adopt();
+    let policy = query::settled_policy(&home.store).unwrap().unwrap();
+    assert_eq!(policy.terms.retention, None);
+    let invented = permission(&home, 1, 31);
+    assert_eq!(
+        refused(&mut home, "liar", invented),
+        Why::UnprovenPolicy.into()
+    );
+    let (shard, leaves) = (home.shard, 1);
+    let allowed = CommandBody::AllowDeletion {
+        shard,
+        leaves,
+        policy,
+    };
+    assert_eq!(home.by("vault-1", allowed), Outcome::Accepted);
+}
+
+#[test]
 fn a_partitions_retention_changes_only_with_two_signatures_and_a_day() {
     let (mut home, mut further) = groups(1);
     let unproven = Why::UnprovenPolicy.into();

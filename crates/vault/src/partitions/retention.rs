@@ -65,7 +65,7 @@ impl Vault {
     pub(crate) async fn notify_partitions(&self, home: ShardId, count: u16) -> Result<(), Refusal> {
         let (Some(policy), Some(state)) = self
             .query(home, |store| {
-                Ok((query::policy(store)?, query::home_state(store)?))
+                Ok((query::settled_policy(store)?, query::home_state(store)?))
             })
             .await?
         else {
