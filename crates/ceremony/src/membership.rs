@@ -108,8 +108,8 @@ impl Organisation {
     /// else a random key.
     ///
     /// # Errors
-    /// Fails if this is not the provider, or the change would replace a pseudonym key, or would
-    /// replace the policy without raising its version.
+    /// Fails if this is not the provider, or the change would replace a pseudonym key or the number
+    /// of partitions, or would replace the policy without raising its version.
     pub fn serve(
         &mut self,
         served: Served,
@@ -139,6 +139,11 @@ impl Organisation {
                 require!(
                     !is_in_use || known.policy == served.policy || version > present,
                     "a new policy of {code} needs a version above {present}"
+                );
+                let partitions = known.partitions;
+                require!(
+                    !is_in_use || served.partitions == partitions,
+                    "the number of partitions of {code} is {partitions}, and cannot be changed"
                 );
                 *known = served;
             }

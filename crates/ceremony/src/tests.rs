@@ -513,6 +513,18 @@ fn a_new_jurisdiction_takes_one_acceptance_and_a_backend_takes_none() {
 }
 
 #[test]
+fn the_number_of_partitions_changes_only_before_the_rosters_are_swapped() {
+    let repartition = |side: &mut Side| {
+        let mut france = served("FR");
+        france.partitions = 4;
+        side.organisation.serve(france, None, &mut side.rng)
+    };
+    repartition(&mut Side::provider()).unwrap();
+    let refusal = repartition(&mut both().0).unwrap_err().to_string();
+    assert!(refusal.contains("partitions of FR is 1"), "{refusal}");
+}
+
+#[test]
 fn an_own_issuer_gets_no_certificates_and_no_key_is_published() {
     let mut rng = StdRng::seed_from_u64(4);
     let issuer =
