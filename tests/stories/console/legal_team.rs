@@ -225,6 +225,7 @@ impl Story<'_> {
         self.upload(scan).await?;
         self.browser.find(READY).await?;
         if let Some(fields) = changed {
+            self.click("details:has(#fill-in) summary").await?;
             self.browser.script(FILL_IN, json!([fields])).await?;
             self.submit(CHECK).await?;
         }
