@@ -114,7 +114,7 @@ fn a_policy_without_terms_lets_partitions_erase_once_there_are_keys() {
     let mut home = World::blank();
     home.genesis();
     home.by("system", CommandBody::SetPartitions { count: COUNT });
-    let (digest, version) = (Digest([9; 32]), 1);
+    let (digest, version) = (Digest([5; 32]), 1);
     home.by("system", CommandBody::SetPolicy { digest, version });
     // An operator can still state the terms, and a partition would keep the first that it is told.
     assert_eq!(query::settled_policy(&home.store).unwrap(), None);
