@@ -172,16 +172,22 @@ impl Story<'_> {
         self.preserve_again(desk, &scan, Some(both)).await?;
         let corrected = self.address(HOLD).await?;
         ensure!(corrected != incomplete, "the second account has no hold");
+        let listed = self.listed_holds(desk).await?;
         self.preserve_again(desk, &scan, None).await?;
-        self.is_in("main", "It was entered here before").await?;
-        for cancelled in [incomplete, corrected] {
-            browser.open(&cancelled).await?;
+        self.is_in("h1", "has been entered").await?;
+        ensure!(
+            self.listed_holds(desk).await? == listed,
+            "a repetition added a hold"
+        );
+        for cancelled in [&incomplete, &corrected] {
+            browser.open(cancelled).await?;
             self.submit("form[action$='/cancel'] button").await?;
-            browser.open(&cancelled).await?;
+            browser.open(cancelled).await?;
             self.is_in(STATE, "Cancelled").await?;
         }
         self.preserve_again(desk, &scan, None).await?;
         let hold = self.address(HOLD).await?;
+        ensure!(hold != corrected, "a cancelled hold was called entered");
 
         self.open_home("anna", desk).await?;
         browser.find(HOLD).await?;
@@ -230,6 +236,14 @@ impl Story<'_> {
             self.submit(CHECK).await?;
         }
         self.submit(PRESERVE).await
+    }
+
+    /// Returns the number of links to holds on the clerk's list.
+    async fn listed_holds(&self, desk: &str) -> anyhow::Result<usize> {
+        self.browser.open(&format!("{desk}holds")).await?;
+        self.browser.find(HOLD).await?;
+        let links = self.browser.script(ADDRESSES, json!([HOLD])).await?;
+        Ok(links.as_array().context("addresses")?.len())
     }
 
     /// Clicks a button and waits for the next page, which may have the same elements as this one.

@@ -547,6 +547,16 @@ pub(super) const ROWS: &[Row] = &[
         ],
     },
     Row {
+        codes: &["hold-replayed"],
+        fields: &["subjects"],
+        phrases: &[],
+        texts: [
+            "The hold that was entered for this before has ended, or covers other accounts. For a moderation case, reword the basis or try again in an hour.",
+            "La conservation déjà saisie a pris fin ou concerne d'autres comptes. Pour un dossier de modération, reformulez le fondement ou réessayez dans une heure.",
+            "Die zuvor eingetragene Sicherung ist beendet oder betrifft andere Konten. Formulieren Sie bei einem Moderationsfall die Grundlage um, oder versuchen Sie es in einer Stunde erneut.",
+        ],
+    },
+    Row {
         codes: &["hold-replayed", "change-proposed", "change-unchanged"],
         fields: &[],
         phrases: &[],

@@ -1,6 +1,7 @@
 //! Turns an authority's request to preserve records into a hold in each jurisdiction whose policy
 //! allows one.
 
+use axum::http::StatusCode;
 use axum::response::Response;
 use bailiwick_api::desk::{HoldDetail, OfficeDetail, PlaceHold};
 use bailiwick_api::edge::FieldError;
@@ -33,6 +34,8 @@ pub(super) const FIELDS: [&str; 7] = [
 const INSTRUMENT: &str = "preservation-request";
 /// The number of holds that one order can get in a jurisdiction, including those that were corrected.
 const HOLDS_OF_ORDER: usize = 16;
+/// The states of a hold that had records to protect, and has ended.
+const ENDED: [&str; 4] = ["cancelled", "rejected", "released", "expired"];
 
 /// Builds the hold for a preservation order. The arrival's id serves as the order's digest, so
 /// entering the same files twice yields only one hold per jurisdiction.
@@ -135,16 +138,32 @@ async fn place(
     code: Jurisdiction,
     mut ask: PlaceHold,
 ) -> Result<HoldDetail, Trouble> {
-    let path = format!("/v1/holds/{code}");
     for _ in 1..HOLDS_OF_ORDER {
-        match visit.post(&path, &ask).await {
-            Err(Trouble::Refused { error, .. }) if is_outdated(&error) => {
-                ask.ticket = ask.ticket.as_deref().and_then(next_ticket);
-            }
-            placed => return placed,
+        let placed = place_once(visit, code, &ask).await;
+        let is_used = matches!(&placed, Err(Trouble::Refused { error, .. }) if is_outdated(error));
+        match ask.ticket.as_deref().and_then(next_ticket) {
+            Some(next) if is_used => ask.ticket = Some(next),
+            _ => return placed,
         }
     }
-    visit.post(&path, &ask).await
+    place_once(visit, code, &ask).await
+}
+
+/// Within an hour, the desk answers the same call with the same hold, even if that has ended since.
+async fn place_once(
+    visit: &Visit,
+    code: Jurisdiction,
+    ask: &PlaceHold,
+) -> Result<HoldDetail, Trouble> {
+    let hold: HoldDetail = visit.post(&format!("/v1/holds/{code}"), ask).await?;
+    if ENDED.contains(&hold.state.as_str()) {
+        let code = RejectionCode::HoldReplayed;
+        return Err(Trouble::Refused {
+            status: StatusCode::CONFLICT,
+            error: FieldError::new("subjects", code.as_str(), "the same hold has ended"),
+        });
+    }
+    Ok(hold)
 }
 
 /// Returns whether the desk says that the order's hold has ended, or covers something else.
