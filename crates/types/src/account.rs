@@ -104,9 +104,8 @@ pub fn stored(text: &str) -> Result<Cow<'_, str>, AccountError> {
 /// `account(ID)` if the id alone would be read as something else.
 pub fn marked(id: &str) -> String {
     let name = format!("account({id})");
-    // An id that is too long to be wrapped in `account(...)` is also too long to be a phone number
-    // or an address. If it has the form of a marked name, it would still name another account.
-    if has_mark(id) || (is_misread(id) && name.len() <= ACCOUNT_BYTES) {
+    // An id that is too long to be wrapped stays bare, unless it would then lead to another account.
+    if leads_elsewhere(id) || (is_misread(id) && name.len() <= ACCOUNT_BYTES) {
         name
     } else {
         id.to_owned()
@@ -116,11 +115,15 @@ pub fn marked(id: &str) -> String {
 /// Returns the subject for an account id that an authority's message states. It is [`marked`] only
 /// if it could otherwise lead to another account, as a mark or through a search for a number or address.
 pub fn escaped(id: &str) -> String {
-    if has_mark(id) || number_or_address(id).is_some() {
+    if leads_elsewhere(id) {
         marked(id)
     } else {
         id.to_owned()
     }
+}
+
+fn leads_elsewhere(id: &str) -> bool {
+    has_mark(id) || number_or_address(id).is_some()
 }
 
 /// Returns the account id behind a name in an order. This reverses [`marked`]. The mark counts only
@@ -517,6 +520,9 @@ mod tests {
             assert_eq!(unmarked(&escaped(id)), id);
         }
         assert_eq!(named(&marked(&long)), Err(AccountError::TooLong));
+        let padded = escaped(&format!("+4930901820{}", "-".repeat(110)));
+        assert_eq!(number_or_address(&padded), None);
+        assert_eq!(named(&padded), Err(AccountError::TooLong));
         let deep = "account(".repeat(100_000) + "?" + &")".repeat(100_000);
         assert_eq!(named(&deep), Err(AccountError::TooLong));
     }

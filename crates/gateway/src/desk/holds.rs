@@ -217,7 +217,16 @@ impl Desk {
             placed_at,
             days: ask.days,
         };
-        Ok(hold.order(code, &custody.pseudonyms, salts(custody, caller, ask)?[0]))
+        // Whether the subjects were checked makes no difference to the hold.
+        let terms = PlaceHold {
+            accounts_as_written: None,
+            ..ask.clone()
+        };
+        Ok(hold.order(
+            code,
+            &custody.pseudonyms,
+            salts(custody, caller, &terms)?[0],
+        ))
     }
 }
 

@@ -19,7 +19,7 @@ use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{ShardId, Timestamp};
 use serde::{Deserialize, Serialize};
 
-use crate::administration::changes::{settled_statement, statement, terms};
+use crate::administration::changes::{settled_statement, terms};
 use crate::holds::guard::BY_HOME;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
@@ -174,12 +174,10 @@ fn proven_policy(
     if proofs::demanding_root(machine.reader())?.is_none() {
         return Ok(given);
     }
-    let proven = if machine.state.shard.partition != 0 {
-        Some(known.map_or(given, |known| known.policy))
-    } else if adopted(machine.reader())? >= HOME_PROOFS_SINCE {
+    let proven = if machine.state.shard.partition == 0 {
         settled_statement(machine.reader())?
     } else {
-        statement(machine.reader())?
+        Some(known.map_or(given, |known| known.policy))
     };
     let proven = proven.filter(|proven| proven.terms.retention == given.terms.retention);
     Ok(proven.ok_or(SignerRejection::UnprovenPolicy)?)

@@ -39,11 +39,12 @@ const ENDED: [&str; 4] = ["cancelled", "rejected", "released", "expired"];
 
 /// Builds the hold for a preservation order. The arrival's id serves as the order's digest, so
 /// entering the same files twice yields only one hold per jurisdiction.
-fn hold(order: &Draft, instrument: &str, arrival: Digest) -> Result<PlaceHold, Trouble> {
+fn hold(order: &Draft, stated: Option<&Draft>, arrival: Digest) -> Result<PlaceHold, Trouble> {
+    let stated = |key| stated.and_then(|stated| stated.value(key));
     let value = |key| order.value(key).ok_or(Trouble::Malformed);
     let ticket = OrderTicket {
         forum: parsed(value("forum")?)?,
-        instrument: parsed(instrument)?,
+        instrument: parsed(stated("instrument").unwrap_or(INSTRUMENT))?,
         authority: parsed(value("authority")?)?,
         officer: parsed(value("officer")?)?,
         order: arrival,
@@ -51,8 +52,9 @@ fn hold(order: &Draft, instrument: &str, arrival: Digest) -> Result<PlaceHold, T
         signature: None,
     };
     let kinds = order.texts("scope.kinds").iter().map(|kind| parsed(kind));
-    // A hold takes ids without an order's mark. If every subject has the mark, the desk need not check
-    // that they are accounts. Any other subject could be a phone number.
+    // A hold takes ids without an order's mark. If the clerk has marked every subject, the desk need
+    // not check that they are accounts. Any other subject could be a phone number, even one that the
+    // authority states as a user id.
     let names = order.texts("scope.subjects");
     let id = |name: &String| {
         if has_mark(name) {
@@ -61,7 +63,8 @@ fn hold(order: &Draft, instrument: &str, arrival: Digest) -> Result<PlaceHold, T
             name.clone()
         }
     };
-    let are_accounts = names.iter().all(|name| has_mark(name));
+    let are_accounts =
+        stated("scope.subjects").is_none() && names.iter().all(|name| has_mark(name));
     Ok(PlaceHold {
         subjects: names.iter().map(id).collect(),
         kinds: Some(kinds.collect::<Result<_, _>>()?),
@@ -80,11 +83,7 @@ pub(crate) async fn enter(
     InAddress(id): InAddress<Digest>,
 ) -> Result<Response, Trouble> {
     let stand = arrival::load(&visit, id).await?.stand();
-    let stated = stand
-        .stated
-        .as_ref()
-        .and_then(|stated| stated.value("instrument"));
-    let ask = hold(&stand.filled, stated.unwrap_or(INSTRUMENT), id)?;
+    let ask = hold(&stand.filled, stand.stated.as_ref(), id)?;
     let (results, is_taken) = place_everywhere(&visit, ask).await?;
     let w = arrival_words(visit.language);
     if !is_taken {
@@ -214,7 +213,7 @@ fn done_before(visit: &Visit, code: Jurisdiction) -> Entered {
 mod tests {
     use super::*;
 
-    fn hold_for(subjects: &[&str]) -> PlaceHold {
+    fn order_about(subjects: &[&str]) -> Draft {
         let fields = [
             ("forum", "DE"),
             ("authority", "police-1"),
@@ -228,16 +227,25 @@ mod tests {
         for (key, value) in fields.into_iter().chain(subjects) {
             order.set(key, value).expect("a valid value");
         }
-        hold(&order, INSTRUMENT, Digest([1; 32])).expect("a complete order")
+        order
+    }
+
+    fn hold_for(order: &Draft, stated: Option<&Draft>) -> PlaceHold {
+        hold(order, stated, Digest([1; 32])).expect("a complete order")
     }
 
     #[test]
-    fn the_desks_check_is_skipped_only_if_every_subject_is_marked_as_an_account() {
-        let marked = hold_for(&["account(+4915112345678)"]);
+    fn the_desks_check_is_skipped_only_if_the_clerk_has_marked_every_subject() {
+        let order = order_about(&["account(+4915112345678)"]);
+        assert_eq!(hold_for(&order, Some(&order)).accounts_as_written, None);
+        let marked = hold_for(&order, None);
         assert_eq!(marked.subjects, ["+4915112345678"]);
         assert_eq!(marked.accounts_as_written, Some(true));
 
-        let mixed = hold_for(&["account(+4915112345678)", "0171 2345678"]);
+        let mixed = hold_for(
+            &order_about(&["account(+4915112345678)", "0171 2345678"]),
+            None,
+        );
         assert_eq!(mixed.subjects, ["+4915112345678", "0171 2345678"]);
         assert_eq!(mixed.accounts_as_written, None);
     }
