@@ -130,7 +130,8 @@ fn check_subjects(ask: &PlaceHold) -> Result<(), Problem> {
 
 impl Desk {
     /// Refuses a subject that looks like a phone number, an IP address or an order's `account(ID)`,
-    /// and has no records as an account in any of the caller's jurisdictions, because a hold on it would preserve nothing.
+    /// and has no records as an account in any of the caller's jurisdictions, because a hold on it
+    /// would preserve nothing.
     async fn check_accounts(
         &self,
         caller: &Identity,
