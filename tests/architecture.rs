@@ -31,7 +31,15 @@ const PURE: &[&str] = &[
 
 /// The libraries that a pure crate must not depend on directly.
 const IMPURE: &[&str] = &[
-    "tokio", "hyper", "axum", "rustls", "redb", "rand", "libc", "openraft",
+    "tokio",
+    "hyper",
+    "axum",
+    "rustls",
+    "redb",
+    "rand",
+    "bailiwick-random",
+    "libc",
+    "openraft",
 ];
 
 fn root() -> &'static Path {
@@ -286,6 +294,37 @@ fn pure_crates_are_pure() {
                 assert!(!code.contains(word), "{} uses {word}", file.display());
             }
         }
+    }
+}
+
+/// A generator inside the process would keep the state from which erased keys can be recomputed.
+#[test]
+fn randomness_comes_only_from_the_operating_system() {
+    for (name, uses) in dependencies() {
+        let generators = ["rand", "rand_chacha", "chacha20", "fastrand", "getrandom"];
+        assert!(
+            ["random", "features"].contains(&name.as_str())
+                || !generators.iter().any(|library| uses.contains(*library)),
+            "{name} must draw from the crate `random`"
+        );
+    }
+    // AWS-LC makes these two elliptic curve keys itself, as it does those of TLS.
+    let own_generator = ["disclose/encryption.rs", "devcluster/src/passkeys.rs"];
+    for file in sources(&root().join("crates")) {
+        let name = file.strip_prefix(root()).unwrap().to_str().unwrap();
+        if !name.contains("/src/") || name.contains("test") || name.contains("simulation") {
+            continue;
+        }
+        let text = std::fs::read_to_string(&file).unwrap();
+        let code = text.split("#[cfg(test)]").next().unwrap();
+        for word in ["rand::rng(", "rand::random", "ThreadRng", "SeedableRng"] {
+            assert!(!code.contains(word), "{name} uses {word}");
+        }
+        assert!(
+            !code.contains("aws_lc_rs::rand")
+                || own_generator.iter().any(|end| name.ends_with(end)),
+            "{name} uses AWS-LC's generator"
+        );
     }
 }
 

@@ -248,7 +248,12 @@ impl BoundNote {
 
     fn seal(&self, request: &DisclosureRequest) -> Result<SealedFile, hpke::SealToError> {
         let recipient = &request.recipient.key;
-        let sealed = hpke::seal(&mut rand::rng(), recipient, &info(request.id()), &self.0)?;
+        let sealed = hpke::seal(
+            &mut bailiwick_random::rng(),
+            recipient,
+            &info(request.id()),
+            &self.0,
+        )?;
         Ok(SealedFile {
             number: COVER_NOTE_FILE,
             sealed: sealed.into(),

@@ -15,8 +15,6 @@ use bailiwick_service::failure::{Failure, ForFile};
 use bailiwick_service::files::{read_recipient, write_secret};
 use bailiwick_threshold::DecapsulationKey;
 use bailiwick_types::{Digest, Name};
-use rand::TryRng;
-use rand::rngs::SysRng;
 use serde::Serialize;
 
 /// A recipient's card: the file with its name and public key.
@@ -57,11 +55,9 @@ impl RecipientCard {
 /// Reads 32 random bytes from the operating system.
 ///
 /// # Errors
-/// Fails if the operating system's random number generator fails.
+/// This function never fails. It returns a `Result` because earlier releases did.
 pub fn draw() -> anyhow::Result<[u8; 32]> {
-    let mut bytes = [0; 32];
-    SysRng.try_fill_bytes(&mut bytes)?;
-    Ok(bytes)
+    Ok(bailiwick_random::bytes())
 }
 
 /// Generates an Ed25519 key pair, writes the private key to a new file, and returns the public key.

@@ -21,8 +21,6 @@ use bytes::Bytes;
 use futures::future::BoxFuture;
 use futures::stream::FuturesUnordered;
 use futures::{StreamExt, TryFutureExt};
-use rand::RngExt;
-use rand::seq::IndexedRandom;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use tokio::time::Instant;
@@ -228,7 +226,7 @@ impl Cluster {
         until: Instant,
         wanted: impl Fn(&ClusterDescription) -> bool,
     ) -> Result<ClusterDescription, Attempt> {
-        rand::seq::SliceRandom::shuffle(addresses.as_mut_slice(), &mut rand::rng());
+        bailiwick_random::shuffle(&mut addresses);
         addresses.sort_by_key(|address| self.is_shunned(address));
         let deadline = until
             .saturating_duration_since(Instant::now())
@@ -572,7 +570,7 @@ impl Cluster {
         let Some(group) = description.group(shard) else {
             // Before the cluster is initialised there is no directory leader, so any node will do.
             *lock(&self.inner.description) = None;
-            return match (shard, description.nodes.choose(&mut rand::rng())) {
+            return match (shard, bailiwick_random::choose(&description.nodes)) {
                 (None, Some(node)) => Ok(node.address.clone()),
                 _ => Err(missing()),
             };
@@ -594,7 +592,7 @@ impl Cluster {
         let latest = self.described().unwrap_or(description);
         let group = latest.group(shard).ok_or_else(missing)?;
         let mut voters = voters_in(&latest, group);
-        rand::seq::SliceRandom::shuffle(voters.as_mut_slice(), &mut rand::rng());
+        bailiwick_random::shuffle(&mut voters);
         voters
             .iter()
             .find(|voter| !self.is_shunned(voter))
@@ -642,7 +640,7 @@ impl Cluster {
             .as_ref()
             .and_then(|described| Some(voters_in(described, described.group(shard)?)))
             .unwrap_or_default();
-        rand::seq::SliceRandom::shuffle(places.as_mut_slice(), &mut rand::rng());
+        bailiwick_random::shuffle(&mut places);
         for seed in &self.inner.options.seeds {
             if !places.contains(seed) {
                 places.push(seed.clone());
@@ -812,7 +810,7 @@ impl AskError {
 
 /// Returns the next pause with jitter, and doubles `backoff` up to its ceiling.
 fn next_pause(backoff: &mut Duration) -> Duration {
-    let jitter = rand::rng().random_range(0.5..1.5);
+    let jitter = 0.5 + bailiwick_random::fraction();
     let pause = backoff.mul_f64(jitter);
     *backoff = (*backoff * 2).min(BACKOFF_CEILING);
     pause

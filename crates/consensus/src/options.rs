@@ -159,7 +159,7 @@ impl HostOptions {
             timings: RaftTimings::default(),
             clock: Arc::new(SystemClock),
             placement: Arc::new(|_| true),
-            incarnations: Arc::new(|| Some(rand::random())),
+            incarnations: Arc::new(|| Some(bailiwick_random::number())),
             machines: shard_machines(),
             fatal: Arc::new(|reason| {
                 tracing::error!(reason, "the disk failed; this process ends");

@@ -263,7 +263,7 @@ pub fn invite(data: &Path, person: &Name, signs: bool) -> anyhow::Result<String>
     files::create_private_folder(&folder)
         .with_context(|| format!("create {}", folder.display()))?;
     forget_expired(&folder, clock::now()).with_context(|| format!("read {}", folder.display()))?;
-    let letters: Vec<u8> = std::iter::repeat_with(|| rand::random::<u8>() & 31)
+    let letters: Vec<u8> = std::iter::repeat_with(|| bailiwick_random::bytes::<1>()[0] & 31)
         .filter_map(|at| LETTERS.get(usize::from(at)).copied())
         .take(CODE)
         .collect();

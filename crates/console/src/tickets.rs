@@ -16,7 +16,7 @@ pub(crate) const TICKET_LIFETIME: Duration = Duration::from_secs(10 * 60);
 
 /// Returns an unguessable token: 32 random bytes in base64url.
 pub(crate) fn secret() -> String {
-    BASE64_URL_SAFE_NO_PAD.encode(rand::random::<[u8; 32]>())
+    BASE64_URL_SAFE_NO_PAD.encode(bailiwick_random::bytes::<32>())
 }
 
 /// A store of short-lived values, each of which can be taken once with a random token that a form

@@ -137,7 +137,7 @@ impl Authority {
             &identity,
             &["localhost", "127.0.0.1"],
             &signing_request(key, id.as_str())?,
-            rand::random(),
+            bailiwick_random::bytes(),
             self.validity.clone(),
         )?)
     }

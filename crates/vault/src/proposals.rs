@@ -94,7 +94,7 @@ impl Vault {
         shard: ShardId,
         body: CommandBody,
     ) -> Result<Outcome, Refusal> {
-        let key = CommandKey(rand::random());
+        let key = CommandKey(bailiwick_random::bytes());
         self.propose_keyed(key, by, shard, body).await
     }
 
@@ -138,7 +138,7 @@ impl Vault {
         self.check_serving(&body, shard)?;
         let command = Command {
             key,
-            salt: rand::random(),
+            salt: bailiwick_random::bytes(),
             by: by.clone(),
             body,
         };

@@ -219,7 +219,7 @@ fn note_key(data: &Path) -> anyhow::Result<SigningKey> {
     let path = data.join(NOTE_KEY);
     if !path.exists() {
         let mut secret = zeroize::Zeroizing::new([0; 32]);
-        rand::Rng::fill_bytes(&mut rand::rng(), secret.as_mut_slice());
+        bailiwick_random::fill(secret.as_mut_slice());
         files::write_secret(&path, &secret)?;
     }
     let key = files::read_signing_key(&path)?;

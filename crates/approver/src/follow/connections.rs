@@ -22,7 +22,6 @@ use bailiwick_types::{Name, PeerRole, ShardId, codec};
 use bytes::Bytes;
 use futures::StreamExt;
 use futures::stream::FuturesUnordered;
-use rand::seq::IndexedRandom;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
@@ -212,9 +211,7 @@ impl VaultConnections {
         if let Some(leader) = group.leader.and_then(address) {
             return Some(Named::Leader(leader));
         }
-        group
-            .voters
-            .choose(&mut rand::rng())
+        bailiwick_random::choose(&group.voters)
             .copied()
             .and_then(address)
             .map(Named::Voter)

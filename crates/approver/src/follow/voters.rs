@@ -21,7 +21,6 @@ use bailiwick_types::{Name, RequestId, ShardId};
 use futures::StreamExt;
 use futures::future::join_all;
 use futures::stream::FuturesUnordered;
-use rand::seq::SliceRandom;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use tokio::time::Instant;
@@ -122,7 +121,7 @@ impl Voters {
         let shard = message.shard;
         let places = self.places((approver, trust), leader, shard).await;
         let mut places: Vec<_> = places.iter().collect();
-        places.shuffle(&mut rand::rng());
+        bailiwick_random::shuffle(&mut places);
         for place in places {
             let answer = tokio::time::timeout(
                 PATIENCE,

@@ -339,7 +339,7 @@ impl Approver {
             tracing::warn!(%shard, %digest, periods, kept, "refusing to offer keys: too many periods, or too many unfinished drafts");
             return Ok(None);
         }
-        let fresh = DraftKeys::generate(&mut rand::rng(), periods);
+        let fresh = DraftKeys::generate(&mut bailiwick_random::rng(), periods);
         keystore.keep_draft(jurisdiction, digest, &fresh)?;
         Ok(Some(fresh))
     }

@@ -95,7 +95,12 @@ impl Keystore {
         match &self.wrapping {
             Some(wrapping) => {
                 let folder = KeyFolder::new(&self.data, of);
-                folder.keep(wrapping, Digest(hold.0), &bytes, &mut rand::rng())?;
+                folder.keep(
+                    wrapping,
+                    Digest(hold.0),
+                    &bytes,
+                    &mut bailiwick_random::rng(),
+                )?;
             }
             None => {
                 let holds = self.holds(of);
@@ -118,7 +123,7 @@ impl Keystore {
         if let Some(known) = self.hold_key(of, hold)? {
             return Ok(known);
         }
-        let key = HoldKey::draw(&mut rand::rng());
+        let key = HoldKey::draw(&mut bailiwick_random::rng());
         self.keep_hold_key(of, hold, &key)?;
         Ok(key)
     }

@@ -89,7 +89,7 @@ impl Keystore {
     pub(crate) fn open(data: &Path, master: Option<&MasterSource>) -> Result<Self, KeystoreError> {
         files::create_private_folder(data).map_err(io_at(data))?;
         let wrapping = master
-            .map(|master| Wrapping::open(data, master, &mut rand::rng()))
+            .map(|master| Wrapping::open(data, master, &mut bailiwick_random::rng()))
             .transpose()?;
         Ok(Self {
             data: data.to_owned(),
@@ -203,7 +203,10 @@ impl Keystore {
             None => replace(&path, &seeds),
             Some(wrapping) => {
                 let name = draft_name(of, draft);
-                replace(&path, &wrapping.seal(&name, &seeds, &mut rand::rng()))
+                replace(
+                    &path,
+                    &wrapping.seal(&name, &seeds, &mut bailiwick_random::rng()),
+                )
             }
         }
     }
@@ -317,7 +320,7 @@ impl Keystore {
             }
             Some(wrapping) => {
                 let folder = KeyFolder::new(&self.data, of);
-                folder.keep_all(wrapping, &id, &seeds, &mut rand::rng())?;
+                folder.keep_all(wrapping, &id, &seeds, &mut bailiwick_random::rng())?;
             }
         }
         replace(

@@ -57,7 +57,8 @@ pub(crate) fn opens_documents(store: &Keystore, seeds: &[u8]) -> bool {
     store.load(france(), &mut keys).expect("loaded");
     let first = seeds.first_chunk::<32>().expect("the documents key's seed");
     let public = DecapsulationKey::from_bytes(first).encapsulation_key();
-    let sealed = hpke::seal(&mut rand::rng(), &public, b"info", b"order").expect("sealed");
+    let sealed =
+        hpke::seal(&mut bailiwick_random::rng(), &public, b"info", b"order").expect("sealed");
     let id = certificate().body.id();
     keys.open_document(france(), id, b"info", &sealed)
         .is_ok_and(|opened| *opened == b"order")
@@ -74,7 +75,7 @@ pub(crate) fn held(store: &Keystore) -> Result<Vec<usize>, KeystoreError> {
 
 /// Stores a draft's keys and then turns them into a certificate's keys, as the follower does.
 fn adopt(store: &Keystore) -> (DraftKeys, CertificateId) {
-    let keys = DraftKeys::generate(&mut rand::rng(), 2);
+    let keys = DraftKeys::generate(&mut bailiwick_random::rng(), 2);
     store.keep_draft(france(), DRAFT, &keys).expect("kept");
     let certificate = certificate();
     let id = certificate.body.id();
@@ -116,7 +117,7 @@ fn keys_rest_wrapped_from_draft_to_erasure() {
     let data = folder.path().join("data");
     let open = |source: Option<&MasterSource>| Keystore::open(&data, source).expect("opens");
     let store = open(Some(&source));
-    let keys = DraftKeys::generate(&mut rand::rng(), 2);
+    let keys = DraftKeys::generate(&mut bailiwick_random::rng(), 2);
     store
         .keep_draft(france(), Digest([7; 32]), &keys)
         .expect("kept");
@@ -238,7 +239,7 @@ fn a_plain_folder_is_wrapped_and_audited() {
     let [file] = &plain[..] else {
         panic!("{plain:?}");
     };
-    let mut rng = rand::rng();
+    let mut rng = bailiwick_random::rng();
     let wrapping = Wrapping::open(&data, &source, &mut rng).expect("opens");
     assert_eq!(
         keys_at_rest::wrap(&data, file, &wrapping, &mut rng).expect("wrapped"),
@@ -294,9 +295,9 @@ fn keys_of_an_unnamed_draft_are_found() {
     let folder = tempfile::tempdir().expect("a folder");
     let store = Keystore::open(folder.path(), None).expect("opens");
     let certificate = certificate();
-    let own = DraftKeys::generate(&mut rand::rng(), 2);
+    let own = DraftKeys::generate(&mut bailiwick_random::rng(), 2);
     let id = certificate.body.id();
-    let other = DraftKeys::generate(&mut rand::rng(), 2);
+    let other = DraftKeys::generate(&mut bailiwick_random::rng(), 2);
     for (draft, keys) in [(Digest([5; 32]), &other), (DRAFT, &own)] {
         store.keep_draft(france(), draft, keys).expect("kept");
     }
@@ -332,7 +333,7 @@ fn old_drafts_make_room() {
     adopt(&store);
     let [invented, signed, young] = [3, 4, 5].map(|draft| Digest([draft; 32]));
     for draft in [invented, signed, young] {
-        let keys = DraftKeys::generate(&mut rand::rng(), 1);
+        let keys = DraftKeys::generate(&mut bailiwick_random::rng(), 1);
         store.keep_draft(france(), draft, &keys).expect("kept");
     }
     let certificate = CertificateId([1; 32]);

@@ -88,7 +88,7 @@ impl JurisdictionFollower {
             keystore.persist_step(jurisdiction, &follower, &[])?;
             ledger.enter(request, count, &its_keys)
         });
-        let sealed = in_place(|| order.seal(&keys, &mut rand::rng(), clock::now()));
+        let sealed = in_place(|| order.seal(&keys, &mut bailiwick_random::rng(), clock::now()));
         entered
             .await
             .map_err(|_| FollowerError::Ended)?

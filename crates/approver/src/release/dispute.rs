@@ -93,7 +93,13 @@ pub fn reveal_disputed_key(
     };
     let follower = keystore.follower(of, trust.origin())?;
     let known = (trust, &follower);
-    let revelation = keys.reveal(&mut rand::rng(), dispute, session, known, auditor)?;
+    let revelation = keys.reveal(
+        &mut bailiwick_random::rng(),
+        dispute,
+        session,
+        known,
+        auditor,
+    )?;
     let request = dispute.selection.request;
     let object = format!("{of}/{request} to {}", auditor.recipient_hash());
     AccessLog::new(config.data.join(ACCESS_LOG))

@@ -405,7 +405,7 @@ impl JurisdictionFollower {
             if let Release::Intended(intended) = release
                 && intended
                     .approvable
-                    .begin_partial(follower, &mut rand::rng())
+                    .begin_partial(follower, &mut bailiwick_random::rng())
             {
                 return;
             }

@@ -38,7 +38,7 @@ pub(super) fn give_page(
     on_all_cores(sessions, |header| {
         let session = OldSession::verify(header, update, trust)?;
         let own = supplied.get(&session.sid()).and_then(Option::as_ref);
-        keys.resupply(&mut rand::rng(), &session, own, trust)
+        keys.resupply(&mut bailiwick_random::rng(), &session, own, trust)
     })
 }
 
@@ -60,8 +60,9 @@ pub(super) fn collect_page(
     on_all_cores(sessions, |(number, header)| {
         let sid = header.id();
         let messages = by_session.get(&sid).map_or(&[][..], Vec::as_slice);
-        let collected = OldSession::verify(header, update, trust)
-            .and_then(|session| keys.collect(&mut rand::rng(), &session, messages, trust));
+        let collected = OldSession::verify(header, update, trust).and_then(|session| {
+            keys.collect(&mut bailiwick_random::rng(), &session, messages, trust)
+        });
         CollectedSession {
             number,
             sid,

@@ -71,7 +71,7 @@ pub fn offer_keys(
         let kept = match keystore.draft(of, Offered::BySuccessor(id))? {
             Some(kept) => kept,
             None => {
-                let fresh = DraftKeys::generate(&mut rand::rng(), body.periods.len());
+                let fresh = DraftKeys::generate(&mut bailiwick_random::rng(), body.periods.len());
                 keystore.keep_draft(of, Offered::BySuccessor(id), &fresh)?;
                 fresh
             }

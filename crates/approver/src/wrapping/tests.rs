@@ -28,7 +28,12 @@ fn place() -> Place {
 
 impl Place {
     fn open(&self) -> Wrapping {
-        Wrapping::open(self.folder.path(), &self.source, &mut rand::rng()).expect("opens")
+        Wrapping::open(
+            self.folder.path(),
+            &self.source,
+            &mut bailiwick_random::rng(),
+        )
+        .expect("opens")
     }
 
     fn keys(&self) -> KeyFolder {
@@ -41,7 +46,7 @@ fn a_wrapped_key_survives_a_restart_and_not_its_erasure() {
     let place = place();
     let keys = place.keys();
     assert_eq!(keys.state(ID), KeyState::Absent);
-    keys.keep(&place.open(), ID, &SEED, &mut rand::rng())
+    keys.keep(&place.open(), ID, &SEED, &mut bailiwick_random::rng())
         .expect("kept");
     let read = |place: &Place| keys.read(&place.open(), ID).expect("read");
     assert_eq!(read(&place).as_deref(), Some(&SEED));
@@ -85,7 +90,7 @@ fn interrupted_destruction_can_be_finished() {
     ];
     for done in 0..=steps.len() {
         let _ = keys.destroy(ID).expect("from the round before");
-        keys.keep(&wrapping, ID, &SEED, &mut rand::rng())
+        keys.keep(&wrapping, ID, &SEED, &mut bailiwick_random::rng())
             .expect("kept");
         if done > 0 {
             std::fs::rename(&wrap, &gone).expect("renamed away");
@@ -106,9 +111,9 @@ fn a_file_in_anothers_place_does_not_open() {
     let keys = place.keys();
     let other = Digest([5; 32]);
     let wrapping = place.open();
-    keys.keep(&wrapping, ID, &SEED, &mut rand::rng())
+    keys.keep(&wrapping, ID, &SEED, &mut bailiwick_random::rng())
         .expect("kept");
-    keys.keep(&wrapping, other, &[8; 32], &mut rand::rng())
+    keys.keep(&wrapping, other, &[8; 32], &mut bailiwick_random::rng())
         .expect("kept");
     let swap = |from: PathBuf, to: PathBuf| {
         let old = std::fs::read(&to);
@@ -143,7 +148,7 @@ fn every_changed_byte_is_noticed() {
     let place = place();
     let keys = place.keys();
     let wrapping = place.open();
-    keys.keep(&wrapping, ID, &SEED, &mut rand::rng())
+    keys.keep(&wrapping, ID, &SEED, &mut bailiwick_random::rng())
         .expect("kept");
     for path in [keys.key_path(ID), keys.wrap_path(ID)] {
         let good = std::fs::read(&path).expect("read");
@@ -169,7 +174,7 @@ fn wrong_master_key_is_distinguished_from_damage() {
     drop(place.open());
     let path = place.folder.path().join("other.key");
     files::write_secret(&path, &[2; 32]).expect("written");
-    let open = |source| Wrapping::open(place.folder.path(), &source, &mut rand::rng());
+    let open = |source| Wrapping::open(place.folder.path(), &source, &mut bailiwick_random::rng());
     let other = open(MasterSource::KeyFile(path));
     assert!(matches!(other, Err(KeystoreError::OtherMaster(_))));
     let words = place.folder.path().join("passphrase");
@@ -195,11 +200,11 @@ fn a_passphrase_opens_what_it_wrapped() {
     std::fs::create_dir(&data).expect("made");
     let open = || {
         let source = MasterSource::PassphraseFile(words.clone());
-        Wrapping::open(&data, &source, &mut rand::rng())
+        Wrapping::open(&data, &source, &mut bailiwick_random::rng())
     };
     let sealed = open()
         .expect("opens")
-        .seal("a", b"secret", &mut rand::rng());
+        .seal("a", b"secret", &mut bailiwick_random::rng());
     let again = open().expect("opens again");
     assert_eq!(
         again.unseal("a", &sealed).as_deref().map(Vec::as_slice),
@@ -213,7 +218,10 @@ fn a_passphrase_opens_what_it_wrapped() {
 /// A `wrapping` file that asks for too much memory is refused before the memory is allocated.
 #[test]
 fn costs_are_bounded() {
-    let mut note = WrappingHeader::draw(&MasterSource::Credential(String::new()), &mut rand::rng());
+    let mut note = WrappingHeader::draw(
+        &MasterSource::Credential(String::new()),
+        &mut bailiwick_random::rng(),
+    );
     assert!(WrappingHeader::from_bytes(&note.to_bytes()).is_some());
     note.cost.0 = u32::MAX;
     assert!(WrappingHeader::from_bytes(&note.to_bytes()).is_none());

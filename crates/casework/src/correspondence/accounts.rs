@@ -154,7 +154,7 @@ pub fn seal(view: &RequestView, people: &People) -> Result<String, Failure> {
     let plaintext = plaintext.map_err(|error| wrong(&error))?;
     let recipient = &view.request.recipient.key;
     let info = info(view.id);
-    let sealed = hpke::seal(&mut rand::rng(), recipient, &info, &plaintext);
+    let sealed = hpke::seal(&mut bailiwick_random::rng(), recipient, &info, &plaintext);
     let file = AccountsFile {
         format: format.to_owned(),
         request: view.id,

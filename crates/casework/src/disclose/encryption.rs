@@ -22,7 +22,7 @@ use aws_lc_rs::cipher::{self, PaddedBlockEncryptingKey, UnboundCipherKey};
 use aws_lc_rs::digest::{SHA256, digest};
 use aws_lc_rs::error::Unspecified;
 use aws_lc_rs::key_wrap::{self, AesKek, KeyWrap};
-use aws_lc_rs::rand::{self, SystemRandom};
+use aws_lc_rs::rand::SystemRandom;
 use aws_lc_rs::rsa::{OAEP_SHA256_MGF1SHA256, OaepPublicEncryptingKey, PublicEncryptingKey};
 use bailiwick_envelope::sha256;
 use bailiwick_service::failure::{Failure, ForFile, WithRemedy};
@@ -153,7 +153,7 @@ impl AuthorityCertificate {
     /// Returns [`Unspecified`] if the system's random number generator fails or the key is invalid.
     pub fn encrypt(&self, file: &[u8]) -> Result<Vec<u8>, Unspecified> {
         let mut key = Zeroizing::new([0_u8; 32]);
-        rand::fill(key.as_mut())?;
+        bailiwick_random::fill(key.as_mut());
         let key: &[u8; 32] = &key;
         let cipher = UnboundCipherKey::new(&cipher::AES_256, key)?;
         let mut encrypted = file.to_vec();

@@ -98,7 +98,12 @@ impl Objection {
 
     fn seal(&self, key: &EncapsulationKey, refusal: &Approval) -> Result<Vec<u8>, SealToError> {
         let plaintext = serde_json::to_vec(self).expect("an objection consists of texts");
-        hpke::seal(&mut rand::rng(), key, &info(refusal), &plaintext)
+        hpke::seal(
+            &mut bailiwick_random::rng(),
+            key,
+            &info(refusal),
+            &plaintext,
+        )
     }
 
     /// Opens the reason for `refusal`. `order` is the order's digest in the request's ticket.

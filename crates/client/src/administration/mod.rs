@@ -11,5 +11,5 @@ pub mod snapshot;
 
 /// Generates a random idempotency key. Retries of a command must reuse its key.
 fn fresh_key() -> bailiwick_types::CommandKey {
-    bailiwick_types::CommandKey(rand::random())
+    bailiwick_types::CommandKey(bailiwick_random::bytes())
 }

@@ -45,7 +45,7 @@ impl Operator {
         &self,
         nodes: Vec<VaultNode>,
     ) -> BoxFuture<'_, Result<ClusterId, CallFailure>> {
-        let cluster = ClusterId(rand::random());
+        let cluster = ClusterId(bailiwick_random::bytes());
         let message = Initialise { cluster, nodes };
         let done = self
             .cluster

@@ -125,7 +125,13 @@ impl Cluster {
                 at = log_time;
             }
             let group = (origin.as_str(), shard);
-            Ok(Authorisation::sign(group, &action, at, rand::random(), key))
+            Ok(Authorisation::sign(
+                group,
+                &action,
+                at,
+                bailiwick_random::bytes(),
+                key,
+            ))
         })
     }
 }

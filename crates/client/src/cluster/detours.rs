@@ -66,7 +66,7 @@ impl Cluster {
 
     async fn find_detour(&self, address: &str) -> Option<Connection> {
         let mut relays = relays(lock(&self.inner.known).as_ref()?, address);
-        rand::seq::SliceRandom::shuffle(relays.as_mut_slice(), &mut rand::rng());
+        bailiwick_random::shuffle(&mut relays);
         for via in relays.into_iter().take(RELAYS_TRIED) {
             let Some(relay) = self.answering(&via).await else {
                 continue;

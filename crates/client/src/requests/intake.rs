@@ -86,8 +86,13 @@ pub fn seal_to_members(
         let role = *role;
         let slot = member.slot;
         let info = SealedDocument::info(&id, &digest, role, slot);
-        let sealed = hpke::seal(&mut rand::rng(), &member.documents, &info, &plaintext)
-            .map_err(|_| SealOrderError::Key { role, slot })?;
+        let sealed = hpke::seal(
+            &mut bailiwick_random::rng(),
+            &member.documents,
+            &info,
+            &plaintext,
+        )
+        .map_err(|_| SealOrderError::Key { role, slot })?;
         Ok(SealedDocument {
             certificate: id,
             digest,
@@ -124,7 +129,13 @@ pub fn seal_files_and_proofs(
     files: &[Vec<u8>],
     found: &FoundAccounts,
 ) -> Option<Vec<SealedFile>> {
-    let proofs = seal_file(&mut rand::rng(), document, FOUND_FILE, &found.to_bytes()).ok()?;
+    let proofs = seal_file(
+        &mut bailiwick_random::rng(),
+        document,
+        FOUND_FILE,
+        &found.to_bytes(),
+    )
+    .ok()?;
     let room = FILES_BYTES.checked_sub(proofs.sealed.len())?;
     let mut sealed = seal_within(room, document, (0..).zip(files));
     sealed.push(proofs);
@@ -158,7 +169,7 @@ fn seal_within<'a>(
         let Some(left) = room.checked_sub(file.len() + hpke::OVERHEAD) else {
             continue;
         };
-        if let Ok(file) = seal_file(&mut rand::rng(), document, number, file) {
+        if let Ok(file) = seal_file(&mut bailiwick_random::rng(), document, number, file) {
             sealed.push(file);
             room = left;
         }
@@ -268,7 +279,7 @@ impl Intake {
         reason: &'a str,
     ) -> BoxFuture<'a, Result<RequestView, CallFailure>> {
         let shard = ShardId::home(jurisdiction);
-        let key = CommandKey(rand::random());
+        let key = CommandKey(bailiwick_random::bytes());
         let message = RecallRequest {
             key,
             shard,

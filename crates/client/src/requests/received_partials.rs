@@ -91,7 +91,7 @@ mod tests {
     /// The order matters, because it decides which of two partials from the same slot counts.
     #[tokio::test]
     async fn partials_keep_their_order_and_invalid_ones_are_dropped() {
-        let (key, public) = DecapsulationKey::generate(&mut rand::rng());
+        let (key, public) = DecapsulationKey::generate(&mut bailiwick_random::rng());
         let member = SigningKey::from_bytes(&[1; 32]);
         let sealed = |chunk: u32| {
             let place = PartialPlace {
@@ -108,7 +108,8 @@ mod tests {
                 roster: 0,
                 records: Vec::new(),
             };
-            seal_partial(&mut rand::rng(), &public, &body, &member).expect("an X-Wing key")
+            seal_partial(&mut bailiwick_random::rng(), &public, &body, &member)
+                .expect("an X-Wing key")
         };
         let mut arrived: Vec<ReceivedPartial> = (0..9)
             .map(|chunk| ReceivedPartial {

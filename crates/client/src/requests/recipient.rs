@@ -547,7 +547,7 @@ pub fn log_answer(
 ) -> BoxFuture<'_, Result<(), CallFailure>> {
     let shard = ShardId::home(jurisdiction);
     let message = LogAnswer {
-        key: CommandKey(rand::random()),
+        key: CommandKey(bailiwick_random::bytes()),
         shard,
         request,
         manifest,

@@ -169,7 +169,7 @@ pub(super) fn wrap(options: &WrapOptions, output: Output) -> Result<(), Failure>
         output.say("Nothing was wrapped.");
         return Ok(());
     }
-    let mut rng = rand::rng();
+    let mut rng = bailiwick_random::rng();
     let wrapping = Wrapping::open(data, &source, &mut rng).map_err(of)?;
     let mut keys = 0;
     for file in &plain {

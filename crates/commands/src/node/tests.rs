@@ -232,7 +232,7 @@ fn a_list_that_services_cannot_load_reaches_no_bundle() {
     // Its own command would refuse the list, so the roster is signed without that command.
     let mut counsel = OrgFolder::open(&root.join("c")).unwrap();
     let now = bailiwick_client::now();
-    let published = (counsel.organisation).publish(&counsel.own, now, &mut rand::rng());
+    let published = (counsel.organisation).publish(&counsel.own, now, &mut bailiwick_random::rng());
     write("c/c.roster", &published.unwrap().roster);
     drop(counsel);
 

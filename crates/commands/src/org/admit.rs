@@ -160,7 +160,7 @@ fn change(
             cards.push(card);
         }
     }
-    (organisation.admit(cards, now, &mut rand::rng())).map_err(refusal(WHAT))?;
+    (organisation.admit(cards, now, &mut bailiwick_random::rng())).map_err(refusal(WHAT))?;
     if let Some(needed) = options.needed {
         organisation.set_quorum(needed);
     }
@@ -215,5 +215,6 @@ fn serve(
     let key = (options.pseudonym_key.as_deref())
         .map(|path| read_secret(path).for_file(path))
         .transpose()?;
-    (organisation.serve(served, key.as_deref(), &mut rand::rng())).map_err(refusal(WHAT))
+    (organisation.serve(served, key.as_deref(), &mut bailiwick_random::rng()))
+        .map_err(refusal(WHAT))
 }

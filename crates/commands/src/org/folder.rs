@@ -156,7 +156,11 @@ impl OrgFolder {
         }
         let published = self
             .organisation
-            .publish(&self.own, bailiwick_client::now(), &mut rand::rng())
+            .publish(
+                &self.own,
+                bailiwick_client::now(),
+                &mut bailiwick_random::rng(),
+            )
             .map_err(refusal(what))?;
         for roster in std::iter::once(self.organisation.roster()).chain(self.organisation.peer()) {
             check_loadable(&roster.authority, roster.revocations.as_deref()).map_err(|reason| {

@@ -125,7 +125,7 @@ fn init(dir: &Path, options: &InitOptions, output: Output) -> Result<(), Failure
         options.domain.clone(),
         options.issuer.as_deref().map(read).transpose()?,
         bailiwick_client::now(),
-        &mut rand::rng(),
+        &mut bailiwick_random::rng(),
     )
     .map_err(refusal("no organisation was created"))?;
     let folder = OrgFolder::create(dir, organisation)?;

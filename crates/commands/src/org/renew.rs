@@ -41,7 +41,7 @@ pub(super) fn run(
         }
         names.push(renewal.name.clone());
         organisation
-            .renew(renewal, now, &mut rand::rng())
+            .renew(renewal, now, &mut bailiwick_random::rng())
             .map_err(refusal(&what))?;
     }
     folder.publish(output)?;

@@ -120,7 +120,7 @@ fn publisher(
         ));
     };
     let (certificate, key) = organisation
-        .publisher(now, &mut rand::rng())
+        .publisher(now, &mut bailiwick_random::rng())
         .map_err(refusal(WHAT))?;
     let temporary = folder.private().join("publisher");
     files::create_private_folder(&temporary).for_file(&temporary)?;

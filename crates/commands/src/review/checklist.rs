@@ -54,7 +54,7 @@ impl KeptAnswers {
     /// Salts a checklist text for signing. The result is saved next to the profile, or printed if
     /// that fails, because the logged digest cannot be checked without it.
     pub fn salt(&self, text: &str) -> String {
-        let text = salted(text, rand::random());
+        let text = salted(text, bailiwick_random::bytes());
         let digest = checklist_digest(&text).short();
         let saved = self
             .path

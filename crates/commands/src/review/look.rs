@@ -213,7 +213,7 @@ async fn read_logs(
 /// program may have used the same port and left state in the browser, such as a service worker that
 /// could answer in place of this page.
 fn new_host() -> Ipv4Addr {
-    let [second, third, last]: [u8; 3] = rand::random();
+    let [second, third, last]: [u8; 3] = bailiwick_random::bytes();
     // Avoid 127.255.255.255, the broadcast address, and 127.0.0.0, which used to be one.
     Ipv4Addr::new(127, second, third, last.clamp(1, 254))
 }

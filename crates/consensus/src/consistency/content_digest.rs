@@ -111,7 +111,7 @@ pub(crate) async fn digest_contents(
             Ok(false) => break,
             Err(error) if is_damage(&error) => {
                 tracing::error!(%error, "a replica's content is damaged");
-                return Ok(Digest(rand::random()));
+                return Ok(Digest(bailiwick_random::bytes()));
             }
             Err(error) => return Err(io::Error::other(error)),
         }

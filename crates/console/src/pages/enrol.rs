@@ -203,7 +203,7 @@ impl Console {
         Make {
             // The challenge for creating a passkey is never verified. Only the test signature that
             // the new passkey makes afterwards is.
-            challenge: BASE64_URL_SAFE_NO_PAD.encode(rand::random::<[u8; 32]>()),
+            challenge: BASE64_URL_SAFE_NO_PAD.encode(bailiwick_random::bytes::<32>()),
             rp_id: self.config.rp_id().to_owned(),
             user: BASE64_URL_SAFE_NO_PAD.encode(user.0),
             name: format!("{person} ({of})"),
@@ -259,7 +259,7 @@ pub(crate) async fn made(
                 id: form.credential,
                 credential,
             },
-            challenge: Digest(rand::random()),
+            challenge: Digest(bailiwick_random::bytes()),
         },
         ..enrolment
     };

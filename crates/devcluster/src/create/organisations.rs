@@ -44,7 +44,7 @@ subjects_per_officer_day = 50000
 impl Maker {
     /// Makes everybody's keys, and returns the bundles of the provider and of its counsel.
     pub(super) fn bundles(&self, now: Timestamp) -> anyhow::Result<[Bundle; 2]> {
-        let rng = &mut rand::rng();
+        let rng = &mut bailiwick_random::rng();
         let own = OwnFiles {
             settings: SETTINGS.to_owned(),
             register: Some(people::register(|id| identity_key(&self.key(id.as_str())))?),
@@ -101,7 +101,7 @@ impl Maker {
 
     /// Creates an organisation with its approvers and reviewers.
     fn organisation(&self, role: Role, now: Timestamp) -> anyhow::Result<Organisation> {
-        let rng = &mut rand::rng();
+        let rng = &mut bailiwick_random::rng();
         let title = name(organisation(role));
         let mut made = Organisation::create(title, role, name(TRUST_DOMAIN), None, now, rng)?;
         made.set_quorum(self.committee.needed());

@@ -66,7 +66,10 @@ fn invent(outgoing: &Outgoing, recipient: &Recipient, key: &SigningKey) -> Seale
         .collect();
     let records = (0..outgoing.count.min(INVENTED_RECORDS)).map(|index| RecordValues {
         index,
-        values: sets.iter().map(|set| (*set, rand::random())).collect(),
+        values: sets
+            .iter()
+            .map(|set| (*set, bailiwick_random::bytes()))
+            .collect(),
     });
     let body = PartialBody {
         place,
@@ -77,7 +80,7 @@ fn invent(outgoing: &Outgoing, recipient: &Recipient, key: &SigningKey) -> Seale
     let mut plaintext = Encoder::new();
     plaintext.list(|e| body.encode(e)).bytes(&body.sign(key).0);
     match hpke::seal(
-        &mut rand::rng(),
+        &mut bailiwick_random::rng(),
         &recipient.key,
         &place.info(),
         plaintext.as_bytes(),

@@ -177,7 +177,7 @@ impl Inbox {
         if used + needed as u64 + CASE_BYTES > self.max_bytes {
             return Ok(None);
         }
-        let id = Digest(rand::random());
+        let id = Digest(bailiwick_random::bytes());
         files::create_private_folder(&self.folder)?;
         files::create_private_folder(&self.folder.join(id.to_string()))?;
         for (number, file) in contents.iter().enumerate() {
@@ -269,7 +269,7 @@ impl Inbox {
             .ok_or_else(|| io::Error::other("the desk has no pseudonym key"))?;
         let place = format!("{id}/{name}");
         let sealed = hpke::seal(
-            &mut rand::rng(),
+            &mut bailiwick_random::rng(),
             &key.encapsulation_key(),
             place.as_bytes(),
             plaintext,

@@ -145,7 +145,7 @@ impl LettersDue {
             .lock()
             .iter()
             .filter(|(noted, read)| !queue.contains(*noted) && may_go_on(read))
-            .map(|(noted, read)| (read.is_some(), rand::random(), *noted))
+            .map(|(noted, read)| (read.is_some(), bailiwick_random::number(), *noted))
             .collect();
         asked.sort_unstable();
         asked

@@ -100,7 +100,7 @@ impl Vault {
         &self,
         body: DirectoryCommandBody,
     ) -> Result<Accepted, Refusal> {
-        let key = CommandKey(rand::random());
+        let key = CommandKey(bailiwick_random::bytes());
         self.enter_in_directory(key, self.name(), body).await
     }
 

@@ -212,7 +212,7 @@ impl Vault {
 pub(crate) fn disk_id(data: &Path, log_was_there: bool) -> anyhow::Result<DiskId> {
     let path = data.join(DISK_FILE);
     if !path.exists() {
-        let id: [u8; 32] = rand::random();
+        let id: [u8; 32] = bailiwick_random::bytes();
         files::write_secret(&path, &id)?;
     } else if !log_was_there {
         bail!(

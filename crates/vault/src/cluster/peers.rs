@@ -125,7 +125,7 @@ impl Vault {
         }
         let mut others = self.seeds();
         others.retain(|other| other.id != self.config.node);
-        let chosen = rand::seq::IndexedRandom::choose(others.as_slice(), &mut rand::rng());
+        let chosen = bailiwick_random::choose(&others);
         if let Some(other) = chosen {
             self.learn_peers_from(other.id).await;
         }

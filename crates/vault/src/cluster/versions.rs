@@ -110,7 +110,8 @@ impl Versions {
     /// Generates a random number that tells a group's new replica apart from earlier replicas on
     /// the same vault. Returns `None` while some vault does not support such numbers.
     pub(crate) fn draw_incarnation(&self) -> Option<u32> {
-        self.are_applied(INCARNATIONS_VERSION).then(rand::random)
+        self.are_applied(INCARNATIONS_VERSION)
+            .then(bailiwick_random::number)
     }
 
     /// Raises the command version that this vault assumes for the cluster to the one that another

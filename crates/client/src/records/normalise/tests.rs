@@ -65,7 +65,7 @@ fn ip(address: &str, port: Option<u32>) -> RecordInput {
 }
 
 fn run(input: RecordInput, rules: &Rules) -> Result<NormalisedRecord, FieldError> {
-    normalise(input, rules, now(), &mut rand::rng())
+    normalise(input, rules, now(), &mut bailiwick_random::rng())
 }
 
 fn refused(input: RecordInput, field: &str, code: &str, value: &str) {

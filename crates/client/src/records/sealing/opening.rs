@@ -145,9 +145,9 @@ impl Shared {
                 max_block: SESSION_BLOCKS,
             };
             if has_tokens {
-                open_searchable_session(&mut rand::rng(), parameters)
+                open_searchable_session(&mut bailiwick_random::rng(), parameters)
             } else {
-                open_session(&mut rand::rng(), parameters)
+                open_session(&mut bailiwick_random::rng(), parameters)
             }
         });
         let stopped = OpenError::NotConfirmed(SessionState::Unknown);

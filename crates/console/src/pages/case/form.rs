@@ -104,7 +104,12 @@ impl Answers {
             "refuse" => self.refusal(to_panel),
             _ => return Err(Trouble::Malformed),
         };
-        Ok(decided.map(|(decision, text)| (decision, checklist::salted(&text, rand::random()))))
+        Ok(decided.map(|(decision, text)| {
+            (
+                decision,
+                checklist::salted(&text, bailiwick_random::bytes()),
+            )
+        }))
     }
 
     fn refusal(&self, to_panel: bool) -> Result<(Decision, String), Open> {
