@@ -46,9 +46,8 @@ fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap()
 }
 
-/// Returns the normal (not dev) dependencies of each workspace crate, by short name. The test and
-/// benchmark packages are left out.
-fn dependencies() -> Arrows {
+/// Returns the metadata of every package in the workspace.
+fn packages() -> Vec<Value> {
     let output = Command::new(env!("CARGO"))
         .args([
             "metadata",
@@ -66,9 +65,13 @@ fn dependencies() -> Arrows {
         String::from_utf8_lossy(&output.stderr)
     );
     let metadata: Value = serde_json::from_slice(&output.stdout).unwrap();
-    metadata["packages"]
-        .as_array()
-        .unwrap()
+    metadata["packages"].as_array().unwrap().clone()
+}
+
+/// Returns the normal (not dev) dependencies of each workspace crate, by short name. The test and
+/// benchmark packages are left out.
+fn dependencies() -> Arrows {
+    packages()
         .iter()
         .filter(|package| {
             package["name"] != "bailiwick-tests" && package["name"] != "bailiwick-benches"
@@ -169,6 +172,35 @@ fn few_crates_use_the_vault_and_none_uses_a_test_crate() {
     assert_eq!(users("vault"), ["cli", "node"]);
     for name in ["features", "testkit"] {
         assert!(users(name).is_empty(), "{name} is only for tests");
+    }
+}
+
+/// The edge sees plaintext, so a flaw in a parser of documents must not be able to affect it.
+#[test]
+fn the_edge_cannot_reach_the_parsers_of_orders() {
+    let drawing = drawing();
+    let used = reachable(&drawing, "edge");
+    for name in ["casework", "intake", "signature", "answer"] {
+        assert!(drawing.contains_key(name), "there is no crate {name}");
+        assert!(!used.contains(name), "the edge must not depend on {name}");
+    }
+}
+
+/// This rule also covers tests and benchmarks, which the drawing leaves out.
+#[test]
+fn nothing_uses_the_crates_for_earlier_releases() {
+    let packages = packages();
+    let (compat, others): (Vec<&Value>, Vec<&Value>) = packages.iter().partition(|package| {
+        Path::new(package["manifest_path"].as_str().unwrap())
+            .starts_with(root().join("crates/compat"))
+    });
+    assert!(!compat.is_empty(), "crates/compat was read");
+    for package in others {
+        for dependency in package["dependencies"].as_array().unwrap() {
+            let used = &dependency["name"];
+            let is_compat = compat.iter().any(|old| old["name"] == *used);
+            assert!(!is_compat, "{} must not use {used}", package["name"]);
+        }
     }
 }
 

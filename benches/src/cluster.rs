@@ -26,7 +26,7 @@ use bailiwick_client::operator::Operator;
 use bailiwick_client::sealing::{MemoryHighWater, SealingIdentity};
 use bailiwick_client::{Cluster, now};
 use bailiwick_envelope::IdentityKey;
-use bailiwick_node::files::read_signing_key;
+use bailiwick_service::files::read_signing_key;
 use bailiwick_threshold::{Sealer, SessionParameters, open_session};
 use bailiwick_transport::{Operation, TlsIdentity};
 use bailiwick_types::limits::{SESSION_BLOCKS, SESSION_LIFETIME};

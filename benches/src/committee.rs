@@ -16,7 +16,7 @@ use bailiwick_client::{Cluster, now};
 use bailiwick_disclosure::{DraftKeys, JurisdictionTrust, MemberKeys, TrustFile};
 use bailiwick_envelope::certificate::VerifiedCertificate;
 use bailiwick_envelope::{IdentityKey, SigningKey};
-use bailiwick_node::files::read_signing_key;
+use bailiwick_service::files::read_signing_key;
 use bailiwick_threshold::{Sealer, SessionParameters, open_session};
 use bailiwick_transport::Operation;
 use bailiwick_types::limits::{SESSION_BLOCKS, SESSION_LIFETIME};

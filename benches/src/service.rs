@@ -10,12 +10,14 @@
 use std::path::Path;
 use std::process::ExitCode;
 
+use bailiwick_approver::ApproverOptions;
+use bailiwick_approver::config::ApproverConfig;
 use bailiwick_cli::commands::service::check_exit;
 use bailiwick_cli::failure::Failure;
 use bailiwick_cli::runtime::{block_on, shutdown_token};
-use bailiwick_node::approver::ApproverOptions;
-use bailiwick_node::config::{ApproverConfig, EdgeConfig, VaultConfig};
-use bailiwick_node::vault::VaultOptions;
+use bailiwick_edge::config::EdgeConfig;
+use bailiwick_service::config::VaultConfig;
+use bailiwick_vault::VaultOptions;
 
 use crate::cluster::jurisdiction;
 
@@ -57,7 +59,7 @@ fn serve(verb: &str, path: &Path) -> Result<(), Failure> {
             block_on(async {
                 check_exit(
                     "vault",
-                    bailiwick_node::vault::run(config, build, shutdown_token(true)).await,
+                    bailiwick_vault::run(config, build, shutdown_token(true)).await,
                 )
             })
         }
@@ -67,7 +69,7 @@ fn serve(verb: &str, path: &Path) -> Result<(), Failure> {
             config.jurisdictions = vec![jurisdiction()];
             let options = ApproverOptions::default();
             block_on(async {
-                let served = bailiwick_node::approver::run(config, options, shutdown_token(true));
+                let served = bailiwick_approver::run(config, options, shutdown_token(true));
                 check_exit("approver", served.await)
             })
         }
@@ -81,7 +83,7 @@ fn serve(verb: &str, path: &Path) -> Result<(), Failure> {
             block_on(async {
                 check_exit(
                     "edge",
-                    bailiwick_node::edge::run(config, shutdown_token(true)).await,
+                    bailiwick_edge::run(config, shutdown_token(true)).await,
                 )
             })
         }

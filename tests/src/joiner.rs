@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use anyhow::{Context, ensure};
 use bailiwick_cli::dev::ceremony::wait_ready;
 use bailiwick_cli::dev::layout::{OPERATOR, TRUST_DOMAIN};
-use bailiwick_node::config::{LogFormat, LogSection, RaftSection, Seed, VaultConfig};
+use bailiwick_service::config::{LogFormat, LogSection, RaftSection, Seed, VaultConfig};
 use bailiwick_transport::TlsFiles;
 use bailiwick_types::{NodeId, PeerRole};
 

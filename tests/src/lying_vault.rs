@@ -17,14 +17,14 @@ use bailiwick_api::request::RequestView;
 use bailiwick_cli::dev::stage::home;
 use bailiwick_envelope::leaf::OpenedLeaf;
 use bailiwick_envelope::{SigningKey, sha256};
-use bailiwick_node::files::read_signing_key;
-use bailiwick_node::vault::NOTE_KEY;
+use bailiwick_service::files::read_signing_key;
 use bailiwick_tlog::{Hash, MerkleTree, SignedCheckpoint, leaf_hash, sign_checkpoint};
 use bailiwick_transport::{
     CallError, ConnectOptions, Connection, ExpectedPeer, Handler, Operation, Refusal, Server,
     ServerHandle, ServerOptions, StreamReceiver, StreamSender, TlsIdentity,
 };
 use bailiwick_types::{Identity, Name, RejectionCode, Role, ShardId, codec};
+use bailiwick_vault::NOTE_KEY;
 use bytes::Bytes;
 use futures::future::BoxFuture;
 use tokio::net::TcpListener;

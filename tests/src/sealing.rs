@@ -14,7 +14,7 @@ use bailiwick_client::Cluster;
 use bailiwick_client::certificates::read_certificates;
 use bailiwick_envelope::SigningKey;
 use bailiwick_envelope::certificate::VerifiedCertificate;
-use bailiwick_node::files::read_signing_key;
+use bailiwick_service::files::read_signing_key;
 use bailiwick_threshold::{RecordToSeal, Sealer, SessionParameters, open_session};
 use bailiwick_transport::Operation;
 use bailiwick_types::limits::{SESSION_BLOCKS, SESSION_LIFETIME};

@@ -10,6 +10,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use anyhow::{Context, ensure};
+use bailiwick_approver::wrapping::{KeyFolder, MasterSource, Wrapping};
 use bailiwick_cli::commands::disclose::disclosed;
 use bailiwick_cli::dev::layout::{EDGE, name};
 use bailiwick_disclosure::{JurisdictionTrust, TrustFile};
@@ -22,7 +23,6 @@ use bailiwick_envelope::header::SessionHeader;
 use bailiwick_envelope::release::{PartialBody, PartialPlace, RecordValues};
 use bailiwick_envelope::selection::Selection;
 use bailiwick_envelope::{Canonical, IdentityKey, SigningKey};
-use bailiwick_node::wrapping::{KeyFolder, MasterSource, Wrapping};
 use bailiwick_shard::query;
 use bailiwick_storage::{Disk, OsDisk, RecordStore, RecordStoreOptions, StoreView};
 use bailiwick_threshold::{

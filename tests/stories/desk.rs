@@ -7,6 +7,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
 use bailiwick_api::edge::RecordInput;
+use bailiwick_casework::entry::sign_order;
 use bailiwick_cli::commands::order::EnterOptions;
 use bailiwick_cli::commands::order::enter;
 use bailiwick_cli::dev::layout::{BACKEND, INTAKE};
@@ -19,8 +20,6 @@ use bailiwick_client::reviewer::Reviewer;
 use bailiwick_envelope::approval::Decision;
 use bailiwick_envelope::statement::{CaseStatement, Stated};
 use bailiwick_envelope::{Canonical, SigningKey};
-use bailiwick_node::desk::entry::sign_order;
-use bailiwick_node::http::{Documented, openapi};
 use bailiwick_tests::desk::start_desk;
 use bailiwick_tests::fuzz::Fuzzer;
 use bailiwick_tests::https::HttpsClient;
@@ -457,18 +456,18 @@ async fn fuzz(cluster: &Running, id: RequestId) -> anyhow::Result<()> {
     ]);
     let edge = cluster.stage.layout.ports().edge();
     let of_edge = HttpsClient::new(edge, cluster.tls(BACKEND)?, ExpectedPeer::edge());
-    for (service, mut client) in [
-        (Documented::Desk, client(cluster, BACKEND)?),
-        (Documented::Edge, of_edge),
+    for (service, document, mut client) in [
+        ("desk", bailiwick_desk::openapi(), client(cluster, BACKEND)?),
+        ("edge", bailiwick_edge::openapi(), of_edge),
     ] {
-        let mut fuzzer = Fuzzer::new(openapi(service), SEED, known.clone());
+        let mut fuzzer = Fuzzer::new(document, SEED, known.clone());
         let seen = fuzzer
             .run(&mut client, calls)
             .await
-            .with_context(|| format!("{service:?}, seed {SEED}"))?;
+            .with_context(|| format!("{service}, seed {SEED}"))?;
         let done = seen.get(&200).copied().unwrap_or_default();
         let refused: usize = seen.range(400..500).map(|(_, count)| count).sum();
-        ensure!(done > 0 && refused > 0, "{service:?}: {seen:?}");
+        ensure!(done > 0 && refused > 0, "{service}: {seen:?}");
     }
     Ok(())
 }
@@ -476,7 +475,7 @@ async fn fuzz(cluster: &Running, id: RequestId) -> anyhow::Result<()> {
 /// Checks that the desk routes exactly the paths and methods of its OpenAPI document.
 async fn routed(cluster: &Running) -> anyhow::Result<()> {
     let mut team = client(cluster, BACKEND)?;
-    let document = openapi(Documented::Desk);
+    let document = bailiwick_desk::openapi();
     for (path, methods) in document["paths"].as_object().context("paths")? {
         let target = path
             .replace("{jurisdiction}", "FR")
@@ -582,7 +581,7 @@ async fn long_queue(cluster: &Running) -> anyhow::Result<()> {
 #[test]
 fn api_page_mentions_only_existing_calls_and_fields() -> anyhow::Result<()> {
     let page = page("docs/api.md")?;
-    let documents = [Documented::Edge, Documented::Desk].map(openapi);
+    let documents = [bailiwick_edge::openapi(), bailiwick_desk::openapi()];
     let calls: Vec<(&str, &str)> = page
         .split('`')
         .filter_map(|code| code.split_once(' '))

@@ -7,7 +7,6 @@ use std::process::Command;
 
 use anyhow::{Context, ensure};
 use bailiwick_cli::dev::layout::BACKEND;
-use bailiwick_node::http::{Documented, openapi};
 use bailiwick_tests::{Running, cluster};
 
 /// Returns the folder of a tool that `.ci/tools` has installed.
@@ -118,7 +117,7 @@ async fn clients_made_from_the_document_hand_in_records() -> anyhow::Result<()> 
     ] {
         let folder = cluster.root().join(name);
         std::fs::create_dir_all(&folder)?;
-        let document = serde_json::to_vec(&openapi(Documented::Edge))?;
+        let document = serde_json::to_vec(&bailiwick_edge::openapi())?;
         std::fs::write(folder.join("edge.json"), document)?;
         language(&cluster, &folder).context(name)?;
     }

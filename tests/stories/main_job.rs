@@ -364,7 +364,7 @@ async fn assess(cluster: &Running, who: &str, id: RequestId) -> anyhow::Result<R
     let shard = ShardId::home(home());
     let read = ReadOrder { shard, request: id };
     let order: OrderForMember = reach.call(Some(shard), Operation::ReadOrder, &read).await?;
-    let key = bailiwick_node::files::read_signing_key(&cluster.stage.layout.key(who))?;
+    let key = bailiwick_service::files::read_signing_key(&cluster.stage.layout.key(who))?;
     let unsigned = Assessment {
         request: order.request.id(),
         role: order.sealed.role,
@@ -409,7 +409,8 @@ async fn an_order_is_assessed_before_it_is_reviewed() -> anyhow::Result<()> {
 
         // Only a person whom the trust files list as a caseworker can end the case.
         let withdraw = async |person: &str| -> anyhow::Result<_> {
-            let key = bailiwick_node::files::read_signing_key(&cluster.stage.layout.key(person))?;
+            let key =
+                bailiwick_service::files::read_signing_key(&cluster.stage.layout.key(person))?;
             let reach = cluster.stage.cluster(person).map_err(failed)?;
             let speaker = Speaker::new(reach, person.parse()?, key);
             Ok(speaker.state(home(), id, Stated::Withdrawn).await)

@@ -11,7 +11,7 @@ use std::process::Command;
 
 use anyhow::{Context, ensure};
 use bailiwick_cli::dev::stage::home;
-use bailiwick_node::health::{HealthReport, ServiceKind, Standing};
+use bailiwick_service::health::{HealthReport, ServiceKind, Standing};
 use bailiwick_tests::desk::start_desk;
 use bailiwick_tests::http::{ask, get};
 use bailiwick_tests::joiner::operated;
@@ -577,7 +577,7 @@ const TEXTUAL: [&str; 6] = ["String", "&str", "Cow", "Box<str>", "Arc<str>", "Na
 #[test]
 fn no_label_can_carry_text() -> anyhow::Result<()> {
     let mut labels = 0;
-    let mut folders = ["service", "vault", "approver", "gateway"]
+    let mut folders = ["service", "vault", "approver", "edge", "desk", "witness"]
         .map(|name| project().join("crates").join(name).join("src"))
         .to_vec();
     while let Some(folder) = folders.pop() {

@@ -4,6 +4,7 @@
 //! built earlier. The other commands are in `bailiwick-commands`, and `bailiwick dev` is in `bailiwick-devcluster`.
 //! Their modules are re-exported here under the paths that earlier releases offered.
 
+mod approver_checkpoint;
 pub mod commands;
 pub mod diagnosis;
 mod help;
@@ -18,6 +19,7 @@ use clap::FromArgMatches;
 
 use commands::Arguments;
 
+pub use approver_checkpoint::read_approver_checkpoint;
 pub use bailiwick_casework::{files, keys, profile};
 pub use bailiwick_commands::{caller, connect, output, runtime};
 pub use bailiwick_devcluster::{self as dev, demo};

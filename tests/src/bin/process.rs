@@ -12,9 +12,9 @@ use std::process::ExitCode;
 use bailiwick_cli::commands::service;
 use bailiwick_cli::commands::service::ServiceOptions;
 use bailiwick_cli::output::print_failure;
-use bailiwick_node::vault::VaultOptions;
 use bailiwick_shard::CommandVersion;
 use bailiwick_transport::Hello;
+use bailiwick_vault::VaultOptions;
 
 fn main() -> ExitCode {
     let arguments: Vec<OsString> = std::env::args_os().collect();

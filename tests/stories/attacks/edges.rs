@@ -16,7 +16,7 @@ use bailiwick_client::edge_http::EdgeFailure;
 use bailiwick_client::{CallFailure, Cluster};
 use bailiwick_envelope::record::{IpEvent, IpRecord, Plaintext, TransportProtocol};
 use bailiwick_envelope::{IdentityKey, SigningKey};
-use bailiwick_node::files::read_signing_key;
+use bailiwick_service::files::read_signing_key;
 use bailiwick_tests::{PATIENCE, Running, eventually, failed, inside, ip, window};
 use bailiwick_threshold::{RecordToSeal, Sealer, SessionParameters, open_session};
 use bailiwick_transport::Operation;

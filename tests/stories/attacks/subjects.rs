@@ -101,7 +101,7 @@ async fn file(
         signature: None,
     };
     let key = cluster.root().join("keys").join(format!("{officer}.key"));
-    let key = bailiwick_node::files::read_signing_key(&key)?;
+    let key = bailiwick_service::files::read_signing_key(&key)?;
     let ticket = unsigned.sign(&key, bailiwick_client::now());
     let document = OrderDocument {
         reference: reference.to_owned(),

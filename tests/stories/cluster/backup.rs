@@ -7,7 +7,6 @@ use std::path::Path;
 use anyhow::{Context, ensure};
 use bailiwick_cli::commands::operator::NodesFile;
 use bailiwick_consensus::OfflineNode;
-use bailiwick_node::backup::verify;
 use bailiwick_shard::directory::relocate;
 use bailiwick_storage::{BackupEncoder, BackupFile, OsDisk, RecordStore, RecordStoreOptions};
 use bailiwick_tests::{
@@ -15,6 +14,7 @@ use bailiwick_tests::{
 };
 use bailiwick_types::store::{Row, StoreError, WriteStore};
 use bailiwick_types::{GroupId, Role};
+use bailiwick_vault::backup::verify;
 
 use super::binary;
 use super::desk::{

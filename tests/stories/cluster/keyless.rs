@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use anyhow::ensure;
 use bailiwick_cli::dev::layout::VAULTS;
-use bailiwick_node::health::HealthReport;
+use bailiwick_service::health::HealthReport;
 use bailiwick_tests::joiner::operated;
 use bailiwick_tests::{PATIENCE, Running, cluster, eventually, failed};
 

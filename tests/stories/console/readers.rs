@@ -6,11 +6,11 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context, ensure};
 use bailiwick_api::desk::OrderPackage;
+use bailiwick_casework::entry::sign_order;
 use bailiwick_cli::dev::console::example;
 use bailiwick_cli::dev::layout::{CLERK, JURISDICTIONS, Layout};
 use bailiwick_cli::dev::people::officer;
-use bailiwick_node::desk::entry::sign_order;
-use bailiwick_node::files::read_signing_key;
+use bailiwick_service::files::read_signing_key;
 use bailiwick_tests::development::Development;
 use bailiwick_tests::eventually;
 use bailiwick_tests::pages::repository;

@@ -8,9 +8,11 @@ use std::process::Command;
 use std::sync::{Mutex, PoisonError};
 
 use anyhow::{Context, bail, ensure};
+use bailiwick_approver::config::ApproverConfig;
 use bailiwick_cli::commands::operator::drill::DrillPlan;
 use bailiwick_cli::profile::Profile;
-use bailiwick_node::config::{ApproverConfig, EdgeConfig, VaultConfig};
+use bailiwick_edge::config::EdgeConfig;
+use bailiwick_service::config::VaultConfig;
 use bailiwick_tests::joiner::copy_folder;
 use bailiwick_tests::pages::{commands, page};
 use bailiwick_transport::TlsFiles;

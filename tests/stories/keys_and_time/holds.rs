@@ -10,15 +10,15 @@ use std::time::Duration;
 
 use anyhow::{Context, ensure};
 use bailiwick_api::request::{RequestState, RequestView};
+use bailiwick_casework::entry::sign_order;
 use bailiwick_cli::commands::request::read;
 use bailiwick_cli::dev::layout::{INTAKE, OPERATOR, RECIPIENT};
 use bailiwick_cli::dev::people::officer;
 use bailiwick_cli::dev::policies::DRILLED;
 use bailiwick_envelope::order::attachments_digest;
 use bailiwick_envelope::ticket::DRILL;
-use bailiwick_node::desk::entry::sign_order;
-use bailiwick_node::files::read_signing_key;
 use bailiwick_policy::Policy;
+use bailiwick_service::files::read_signing_key;
 use bailiwick_tests::clocks::Clocks;
 use bailiwick_tests::http::get;
 use bailiwick_tests::scrape::Scrape;

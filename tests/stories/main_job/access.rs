@@ -5,6 +5,8 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context, ensure};
 use bailiwick_api::desk::OrderPackage;
+use bailiwick_approver::config::ApproverConfig;
+use bailiwick_casework::entry::sign_order;
 use bailiwick_cli::dev::ceremony::wait_ready;
 use bailiwick_cli::dev::console::{clerk, example};
 use bailiwick_cli::dev::layout::{AUDITOR, CONSOLE_SOCKET, INTAKE, RECIPIENT};
@@ -12,8 +14,6 @@ use bailiwick_client::auditor::read_log;
 use bailiwick_client::intake::Intake;
 use bailiwick_envelope::SigningKey;
 use bailiwick_envelope::leaf::LeafContent;
-use bailiwick_node::config::ApproverConfig;
-use bailiwick_node::desk::entry::sign_order;
 use bailiwick_service::access::{ACCESS_LOG, AccessLog, AccessRole, Table, table};
 use bailiwick_tests::socket::call_as;
 use bailiwick_tests::{Group, PATIENCE, Running, ending, eventually, failed};

@@ -5,11 +5,11 @@ use std::time::Duration;
 
 use anyhow::{Context, ensure};
 use bailiwick_api::request::{RequestState, RequestView};
+use bailiwick_casework::entry::sign_order;
 use bailiwick_cli::dev::console::example;
 use bailiwick_cli::dev::layout::{BACKEND, INTAKE, RECIPIENT};
 use bailiwick_client::intake::read_request;
-use bailiwick_node::desk::entry::sign_order;
-use bailiwick_node::files::read_signing_key;
+use bailiwick_service::files::read_signing_key;
 use bailiwick_tests::desk::start_desk;
 use bailiwick_tests::https::HttpsClient;
 use bailiwick_tests::pages::page;

@@ -7,7 +7,7 @@ use std::process::{Child, Command, Stdio};
 
 use anyhow::{Context, ensure};
 use bailiwick_cli::dev::ceremony::wait_ready;
-use bailiwick_node::files::write_secret;
+use bailiwick_service::files::write_secret;
 use bailiwick_tests::http::get;
 use bailiwick_tests::{PATIENCE, eventually, failed};
 use bailiwick_tlog::{LogPolicy, NoteVerifier};

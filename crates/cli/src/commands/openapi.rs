@@ -1,7 +1,6 @@
 //! `bailiwick openapi`: prints the OpenAPI document of a service's HTTP API.
 
 use bailiwick_commands::output::{Output, OutputForm};
-use bailiwick_gateway::openapi::{Documented, openapi};
 use bailiwick_service::failure::Failure;
 use clap::ValueEnum;
 
@@ -16,10 +15,10 @@ pub enum HttpService {
 
 /// Prints the OpenAPI document as JSON, regardless of `--output`.
 pub(super) fn run(service: HttpService) -> Result<(), Failure> {
-    let documented = match service {
-        HttpService::Edge => Documented::Edge,
-        HttpService::Desk => Documented::Desk,
+    let document = match service {
+        HttpService::Edge => bailiwick_edge::openapi(),
+        HttpService::Desk => bailiwick_desk::openapi(),
     };
-    Output::new(OutputForm::Json).document(&openapi(documented), String::new);
+    Output::new(OutputForm::Json).document(&document, String::new);
     Ok(())
 }

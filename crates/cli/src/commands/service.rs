@@ -3,14 +3,13 @@
 use bailiwick_approver::ApproverOptions;
 use bailiwick_approver::config::ApproverConfig;
 use bailiwick_commands::serving::{load, run};
-use bailiwick_gateway::desk::DeskConfig;
-use bailiwick_gateway::edge::config::EdgeConfig;
-use bailiwick_gateway::witness::WitnessConfig;
-use bailiwick_node as node;
+use bailiwick_desk::DeskConfig;
+use bailiwick_edge::config::EdgeConfig;
 use bailiwick_service::config::VaultConfig;
 use bailiwick_service::failure::Failure;
 use bailiwick_types::Role;
 use bailiwick_vault::VaultOptions;
+use bailiwick_witness::WitnessConfig;
 
 pub use bailiwick_commands::serving::{ServiceOptions, check_exit};
 
@@ -29,7 +28,7 @@ pub fn vault(options: &ServiceOptions) -> Result<(), Failure> {
 pub fn vault_with(options: &ServiceOptions, build: VaultOptions) -> Result<(), Failure> {
     let config = load(options, VaultConfig::load)?;
     run("vault", options, |stop| {
-        node::vault::run(config, build, stop)
+        bailiwick_vault::run(config, build, stop)
     })
 }
 
@@ -51,7 +50,7 @@ pub fn approver(options: &ServiceOptions, role: Option<Role>) -> Result<(), Fail
         ));
     }
     run("approver", options, |stop| {
-        node::approver::run(config, ApproverOptions::default(), stop)
+        bailiwick_approver::run(config, ApproverOptions::default(), stop)
     })
 }
 
@@ -61,7 +60,7 @@ pub fn approver(options: &ServiceOptions, role: Option<Role>) -> Result<(), Fail
 /// [`Failure`] when its configuration or the edge itself fails.
 pub fn edge(options: &ServiceOptions) -> Result<(), Failure> {
     let config = load(options, EdgeConfig::load)?;
-    run("edge", options, |stop| node::edge::run(config, stop))
+    run("edge", options, |stop| bailiwick_edge::run(config, stop))
 }
 
 /// Runs an intake desk.
@@ -70,7 +69,7 @@ pub fn edge(options: &ServiceOptions) -> Result<(), Failure> {
 /// [`Failure`] when its configuration or the desk itself fails.
 pub fn desk(options: &ServiceOptions) -> Result<(), Failure> {
     let config = load(options, DeskConfig::load)?;
-    run("desk", options, |stop| node::desk::run(config, stop))
+    run("desk", options, |stop| bailiwick_desk::run(config, stop))
 }
 
 /// Runs an outside witness.
@@ -79,5 +78,7 @@ pub fn desk(options: &ServiceOptions) -> Result<(), Failure> {
 /// [`Failure`] when its configuration or the witness itself fails.
 pub fn witness(options: &ServiceOptions) -> Result<(), Failure> {
     let config = load(options, WitnessConfig::load)?;
-    run("witness", options, |stop| node::witness::run(config, stop))
+    run("witness", options, |stop| {
+        bailiwick_witness::run(config, stop)
+    })
 }

@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use bailiwick_approver::config::ApproverConfig;
-use bailiwick_gateway::desk::DeskConfig;
-use bailiwick_gateway::edge::config::EdgeConfig;
+use bailiwick_desk::DeskConfig;
+use bailiwick_edge::config::EdgeConfig;
 use bailiwick_service::config::VaultConfig;
 use bailiwick_service::failure::chain;
 use bailiwick_service::health::ServiceKind;

@@ -8,10 +8,10 @@ use std::path::Path;
 use bailiwick_approver::config::ApproverConfig;
 use bailiwick_casework::profile::Profile;
 use bailiwick_console::ConsoleConfig;
-use bailiwick_gateway::desk::DeskConfig;
-use bailiwick_gateway::edge::config::EdgeConfig;
-use bailiwick_gateway::witness::WitnessConfig;
+use bailiwick_desk::DeskConfig;
+use bailiwick_edge::config::EdgeConfig;
 use bailiwick_service::config::VaultConfig;
+use bailiwick_witness::WitnessConfig;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use toml::{Table, Value};
@@ -31,13 +31,15 @@ all required keys. A key that you add to such a file replaces the generated valu
 ";
 
 /// The crates that declare configuration structs.
-const CRATES: [&str; 6] = [
+const CRATES: [&str; 8] = [
     "approver",
     "casework",
     "console",
-    "gateway",
+    "desk",
+    "edge",
     "service",
     "transport",
+    "witness",
 ];
 
 /// One key of a configuration file.

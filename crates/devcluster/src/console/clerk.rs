@@ -15,7 +15,7 @@ use bailiwick_commands::caller::Caller;
 use bailiwick_commands::disclose::serve::{self, ServeOptions};
 use bailiwick_commands::output;
 use bailiwick_console::Serves;
-use bailiwick_gateway::desk::DeskConfig;
+use bailiwick_desk::DeskConfig;
 use bailiwick_service::failure::Failure;
 use bailiwick_service::{CancellationToken, files};
 use futures::future::LocalBoxFuture;

@@ -11,7 +11,7 @@ use std::path::{Path, PathBuf};
 
 use anyhow::Context;
 use bailiwick_casework::keys::draw;
-use bailiwick_gateway::desk::DeskConfig;
+use bailiwick_desk::DeskConfig;
 use bailiwick_service::config::{ConsoleSection, LogFormat, LogSection};
 use bailiwick_transport::TlsFiles;
 use bailiwick_types::{
@@ -256,8 +256,8 @@ mod tests {
     #![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
     use bailiwick_approver::config::ApproverConfig;
     use bailiwick_casework::profile::Profile;
+    use bailiwick_edge::config::EdgeConfig;
     use bailiwick_envelope::IdentityKey;
-    use bailiwick_gateway::edge::config::EdgeConfig;
     use bailiwick_service::config::VaultConfig;
 
     use super::*;

@@ -8,7 +8,7 @@ use bailiwick_approver::config::ApproverConfig;
 use bailiwick_casework::profile::Profile;
 use bailiwick_ceremony::configuration::{Generator, Paths};
 use bailiwick_ceremony::{Bundle, Kind, Member};
-use bailiwick_gateway::edge::config::EdgeConfig;
+use bailiwick_edge::config::EdgeConfig;
 use bailiwick_service::config::{PublicSection, VaultConfig};
 use serde::de::DeserializeOwned;
 

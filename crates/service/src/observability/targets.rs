@@ -11,15 +11,24 @@ use tracing_subscriber::fmt::MakeWriter;
 
 /// Maps module paths to the names (`tracing` targets) that their log messages carry, which stay the
 /// same when code moves. The first match counts.
-const TARGETS: [(&str, &str); 8] = [
+const TARGETS: [(&str, &str); 10] = [
     ("bailiwick_approver::wrapping", "bailiwick_node::wrapping"),
     ("bailiwick_approver", "bailiwick_node::approver"),
     ("bailiwick_vault", "bailiwick_node::vault"),
-    ("bailiwick_gateway", "bailiwick_node"),
+    ("bailiwick_edge", "bailiwick_node::edge"),
+    ("bailiwick_desk", "bailiwick_node::desk"),
+    ("bailiwick_witness", "bailiwick_node::witness"),
     ("bailiwick_service", "bailiwick_node"),
     ("bailiwick_commands::runtime", "bailiwick_cli::runtime"),
     ("bailiwick_commands", "bailiwick_cli::commands"),
     ("bailiwick_casework", "bailiwick_cli::commands"),
+];
+
+/// Maps module paths to the paths that they had in a later release, which a filter may also name.
+const FORMER_PATHS: [(&str, &str); 3] = [
+    ("bailiwick_edge", "bailiwick_gateway::edge"),
+    ("bailiwick_desk", "bailiwick_gateway::desk"),
+    ("bailiwick_witness", "bailiwick_gateway::witness"),
 ];
 
 /// Extends a log filter so that a directive for an old module path, which log messages still carry
@@ -30,7 +39,7 @@ pub(super) fn translate_filter(filter: &str) -> String {
     directives.sort_by_key(|(target, _)| target.len());
     let mut translated = Vec::new();
     for (target, rest) in directives {
-        for (module, stable) in TARGETS {
+        for (module, stable) in TARGETS.into_iter().chain(FORMER_PATHS) {
             if target.is_empty() {
                 if !rest.is_empty() && !rest.starts_with('[') {
                     translated.push(format!("{module}={rest}"));

@@ -152,7 +152,7 @@ mod tests {
                 .expect("reloads");
             tracing::debug!(target: "bailiwick_vault::cosigning::driver", "not bailiwick_vault");
             tracing::debug!(target: "bailiwick_approver::wrapping::pin", "a line");
-            tracing::debug!(target: "bailiwick_gateway::desk", "a line");
+            tracing::debug!(target: "bailiwick_desk::orders", "a line");
             tracing::debug!(target: "bailiwick_commands::runtime", "a line");
         });
         std::fs::read_to_string(file.path()).expect("the log")
@@ -162,7 +162,7 @@ mod tests {
     fn filters_and_lines_keep_the_targets_of_the_first_release() {
         let vault = "bailiwick_node::vault::cosigning::driver";
         let pin = "bailiwick_node::wrapping::pin";
-        let desk = "bailiwick_node::desk";
+        let desk = "bailiwick_node::desk::orders";
         let runtime = "bailiwick_cli::runtime";
         for (filter, expected) in [
             ("info", &[][..]),
@@ -179,6 +179,10 @@ mod tests {
                 &[vault, pin, desk, runtime],
             ),
             ("bailiwick_vault=debug,info", &[vault]),
+            ("bailiwick_node::desk=debug,info", &[desk]),
+            ("bailiwick_gateway=debug,info", &[desk]),
+            ("bailiwick_gateway::desk::orders=debug,info", &[desk]),
+            ("bailiwick_gateway::edge=debug,info", &[]),
         ] {
             let targets: Vec<serde_json::Value> = logged(filter, LogFormat::Json)
                 .lines()

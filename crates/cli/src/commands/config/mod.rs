@@ -13,15 +13,15 @@ use bailiwick_commands::runtime;
 use bailiwick_commands::setup::{NodesFile, check_retention};
 use bailiwick_commands::trust_check;
 use bailiwick_console::ConsoleConfig;
+use bailiwick_desk::DeskConfig;
 use bailiwick_devcluster::layout::Layout;
 use bailiwick_disclosure::TrustFile;
-use bailiwick_gateway::desk::DeskConfig;
-use bailiwick_gateway::edge::config::EdgeConfig;
-use bailiwick_gateway::witness::WitnessConfig;
+use bailiwick_edge::config::EdgeConfig;
 use bailiwick_policy::{Policy, Register};
 use bailiwick_service::config::VaultConfig;
 use bailiwick_service::failure::{Failure, ForFile, WithRemedy, chain};
 use bailiwick_service::joined::complete;
+use bailiwick_witness::WitnessConfig;
 use clap::{Subcommand, ValueEnum};
 
 use super::operator::diagnose;

@@ -15,7 +15,6 @@ use bailiwick_client::Cluster;
 use bailiwick_client::snapshot::{SnapshotFailure, cosigned, receive};
 use bailiwick_commands::options::GlobalOptions;
 use bailiwick_commands::output::{Output, listed, note};
-use bailiwick_node::backup::checkpoint::of_approver;
 use bailiwick_service::failure::{
     Failure, FailureKind, ForFile, OrFail, ToFailure, WithRemedy, chain,
 };
@@ -353,7 +352,7 @@ fn checkpoint(
     output: Output,
 ) -> Result<(), Failure> {
     let config = ApproverConfig::load(approver).for_file(approver)?;
-    let note = of_approver(&config.data, code)
+    let note = crate::read_approver_checkpoint(&config.data, code)
         .map_err(|error| checkpoint_file_failure("could not write a checkpoint", &error))?;
     write_new(out, note.as_bytes())?;
     let mut known = KnownCheckpoints::default();

@@ -1,8 +1,6 @@
 //! All services under one name. This crate re-exports `bailiwick-vault`, `bailiwick-approver`, `bailiwick-gateway` and the
 //! parts that they share, under the paths that earlier releases offered. New code should use those crates directly.
 
-mod approver_checkpoint;
-
 pub use bailiwick_approver as approver;
 pub use bailiwick_approver::wrapping::{self, keys_at_rest};
 pub use bailiwick_gateway::{edge, witness};
@@ -17,9 +15,8 @@ pub mod backup {
 
     /// Reads the last known cosigned checkpoints of an audit log.
     pub mod checkpoint {
+        pub use bailiwick_cli::read_approver_checkpoint as of_approver;
         pub use bailiwick_vault::backup::checkpoint::*;
-
-        pub use crate::approver_checkpoint::of_approver;
     }
 }
 

@@ -395,7 +395,7 @@ mod tests {
 
     #[test]
     fn the_deadline_is_the_shortest_that_fits_what_is_known() {
-        let european = include_str!("../../../../config/policies/EU.toml");
+        let european = include_str!("../../../config/policies/EU.toml");
         let hasty = european
             .replace("jurisdiction = \"DE\"", "jurisdiction = \"FR\"")
             .replace("deadline_hours = 240", "deadline_hours = 72")
@@ -421,7 +421,7 @@ mod tests {
         use bailiwick_casework::review::views;
         use bailiwick_testkit::views::view_about;
 
-        let policy = Policy::parse(include_str!("../../../../config/policies/EU.toml"));
+        let policy = Policy::parse(include_str!("../../../config/policies/EU.toml"));
         let policy = policy.expect("a policy");
         let mut view = view_about(&[]);
         view.state = RequestState::Refused;

@@ -448,7 +448,7 @@ mod tests {
 
     #[test]
     fn a_letter_is_addressed_to_the_authority_by_its_name() {
-        let sample = include_str!("../../../../config/register.toml");
+        let sample = include_str!("../../../config/register.toml");
         let register = Register::parse(sample).expect("the sample");
         for (id, name) in [
             ("tribunal-paris", "Tribunal judiciaire de Paris"),

@@ -12,7 +12,6 @@ use bailiwick_envelope::panel::PanelDecision;
 use bailiwick_envelope::people::{Caseworker, PanelMember};
 use bailiwick_envelope::statement::CaseStatement;
 use bailiwick_service::http::{Call, Problem};
-use bailiwick_shard::CommandVersion;
 use bailiwick_transport::Operation;
 use bailiwick_types::Jurisdiction;
 
@@ -20,7 +19,7 @@ use super::Desk;
 
 /// The first command version in which vaults accept passkey signatures on statements and panel
 /// decisions.
-const BY_PASSKEY: CommandVersion = CommandVersion(10);
+const BY_PASSKEY: u16 = 10;
 
 pub(super) async fn read(desk: Call<Desk>, asked: OfJurisdiction) -> Result<SignerDetail, Problem> {
     let code = asked.jurisdiction;
@@ -61,7 +60,7 @@ impl Desk {
         // support for passkey signatures.
         let asked: Result<VersionsInForce, CallFailure> =
             self.cluster.call(None, Operation::ReadVersions, &()).await;
-        let are_known = asked.is_ok_and(|versions| versions.commands >= BY_PASSKEY.0);
+        let are_known = asked.is_ok_and(|versions| versions.commands >= BY_PASSKEY);
         self.has_passkeys.store(are_known, Ordering::Relaxed);
         are_known
     }

@@ -120,7 +120,7 @@ pub fn run(config: EdgeConfig, stop: CancellationToken) -> BoxFuture<'static, an
 }
 
 /// Builds the edge's OpenAPI document.
-pub(crate) fn document() -> serde_json::Value {
+pub fn openapi() -> serde_json::Value {
     api::document()
 }
 

@@ -204,7 +204,7 @@ mod tests {
 
     #[test]
     fn every_route_of_the_desk_has_a_rule() {
-        let routed = crate::desk::routes::routes()
+        let routed = crate::routes::routes()
             .into_iter()
             .map(|route| route.action());
         let differences = table::DESK.differences(routed);
@@ -217,7 +217,7 @@ mod tests {
         use bailiwick_envelope::ticket::TicketPriority;
         use bailiwick_types::{Digest, Timestamp};
 
-        let sample = include_str!("../../../../config/register.toml");
+        let sample = include_str!("../../../config/register.toml");
         let register = Register::parse(sample).expect("the sample");
         let has_officers = |entry: &&AuthorityEntry| !entry.officers.is_empty();
         let mut entry = register

@@ -14,7 +14,7 @@ pub enum Documented {
 /// Builds the OpenAPI document of a service.
 pub fn openapi(service: Documented) -> Value {
     match service {
-        Documented::Edge => crate::edge::document(),
-        Documented::Desk => crate::desk::document(),
+        Documented::Edge => crate::edge::openapi(),
+        Documented::Desk => crate::desk::openapi(),
     }
 }

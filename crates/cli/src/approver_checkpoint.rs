@@ -14,8 +14,11 @@ use bailiwick_vault::backup::checkpoint::CheckpointsError;
 ///
 /// # Errors
 /// [`CheckpointsError`], which names the file.
-pub fn of_approver(data: &Path, of: Jurisdiction) -> Result<String, CheckpointsError> {
-    let folder = data.join(of.as_str());
+pub fn read_approver_checkpoint(
+    data: &Path,
+    jurisdiction: Jurisdiction,
+) -> Result<String, CheckpointsError> {
+    let folder = data.join(jurisdiction.as_str());
     let follower = read_followed(&folder).map_err(|error| match error {
         KeystoreError::Io { path, source } => CheckpointsError::Read { path, source },
         damaged => CheckpointsError::Form {
@@ -27,5 +30,5 @@ pub fn of_approver(data: &Path, of: Jurisdiction) -> Result<String, CheckpointsE
         .as_ref()
         .and_then(LogFollower::last_checkpoint)
         .map(SignedCheckpoint::to_text)
-        .ok_or(CheckpointsError::Blank(of))
+        .ok_or(CheckpointsError::Blank(jurisdiction))
 }

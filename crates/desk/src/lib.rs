@@ -230,7 +230,7 @@ pub fn run(config: DeskConfig, stop: CancellationToken) -> BoxFuture<'static, an
 }
 
 /// Builds the desk's OpenAPI document.
-pub(crate) fn document() -> serde_json::Value {
+pub fn openapi() -> serde_json::Value {
     let title = "Bailiwick intake desk";
     let description = "Orders, requests for disclosure, and what people decided about them. \
         Signed objects travel as their canonical bytes in hexadecimal.";

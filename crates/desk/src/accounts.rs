@@ -191,7 +191,7 @@ mod tests {
             .flat_map(|role| [(role, 1), (role, 2)])
             .collect();
         let key = |seat: usize| SigningKey::from_bytes(&[seat as u8; 32]);
-        let mut text = include_str!("../../../../config/trust.toml").to_owned();
+        let mut text = include_str!("../../../config/trust.toml").to_owned();
         let sample = check_trust(&text, &[]).unwrap().jurisdictions.remove(0);
         for (seat, (role, number)) in seats.iter().enumerate() {
             let member = sample

@@ -1,0 +1,8 @@
+//! Re-exports `bailiwick-edge`, `bailiwick-desk` and `bailiwick-witness` under the paths that earlier releases offered.
+//! New code should use those crates directly.
+
+pub mod openapi;
+
+pub use bailiwick_desk as desk;
+pub use bailiwick_edge as edge;
+pub use bailiwick_witness as witness;
