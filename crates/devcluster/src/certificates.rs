@@ -137,7 +137,7 @@ impl Authority {
             &identity,
             &["localhost", "127.0.0.1"],
             &signing_request(key, id.as_str())?,
-            bailiwick_random::bytes(),
+            u64::from_le_bytes(bailiwick_random::bytes()),
             self.validity.clone(),
         )?)
     }
