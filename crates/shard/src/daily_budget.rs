@@ -37,16 +37,33 @@ pub(crate) fn spend_of(
     times: u32,
     limit: u32,
 ) -> Result<bool, StoreError> {
-    let day = machine.stamp.seconds() / DAY_SECONDS;
-    let known: SpentRow = read(machine.reader(), table, key)?.unwrap_or_default();
-    let count = if known.day == day {
-        known.count.saturating_add(times)
-    } else {
-        times
-    };
+    let day = today(machine);
+    let count = spent_today(machine, table, key)?.saturating_add(times);
     if count > limit {
         return Ok(false);
     }
     write(machine.store, table, key, &SpentRow { day, count })?;
     Ok(true)
+}
+
+/// Returns how much is left today of the budget of `limit` that is stored under `key`.
+pub(crate) fn remaining(
+    machine: &Machine<'_>,
+    table: Table,
+    key: &[u8],
+    limit: u32,
+) -> Result<u32, StoreError> {
+    Ok(limit.saturating_sub(spent_today(machine, table, key)?))
+}
+
+/// Returns the current day of log time, counted from 1 January 1970.
+pub(crate) fn today(machine: &Machine<'_>) -> u64 {
+    machine.stamp.seconds() / DAY_SECONDS
+}
+
+fn spent_today(machine: &Machine<'_>, table: Table, key: &[u8]) -> Result<u32, StoreError> {
+    let row: Option<SpentRow> = read(machine.reader(), table, key)?;
+    Ok(row
+        .filter(|row| row.day == today(machine))
+        .map_or(0, |row| row.count))
 }

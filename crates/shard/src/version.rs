@@ -58,6 +58,9 @@ pub(crate) const OFFICE_PASSKEYS: CommandVersion = CommandVersion(16);
 
 /// The first command version in which a backdated phone number does not delete another at once.
 pub(crate) const DELAYED_NUMBER_DELETION: CommandVersion = CommandVersion(16);
+/// The first command version in which a backend can neither avoid nor raise the daily limits on
+/// removing records.
+pub(crate) const FIRM_BUDGETS: CommandVersion = CommandVersion(17);
 
 /// The version of a command. Every build applies all commands up to its newest version. The first
 /// release (8ef5708) has version 7. Later versions add:
@@ -112,6 +115,9 @@ pub(crate) const DELAYED_NUMBER_DELETION: CommandVersion = CommandVersion(16);
 ///   - The reason for an objection is stored, sealed to the rights panel.
 ///   - A phone number whose end is reported late is deleted only after a delay, and no request
 ///     selects it meanwhile.
+/// - **17**: The daily limits on removing records follow the group's size of a week earlier. An
+///   account's deletion counts whatever its date is, and deleting a number that a backdated one has
+///   replaced has a limit too.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct CommandVersion(pub u16);
 
@@ -119,7 +125,7 @@ impl CommandVersion {
     /// The first version, which every build supports.
     pub const FIRST: Self = Self(1);
     /// The newest version that this build supports.
-    pub const NEWEST: Self = Self(16);
+    pub const NEWEST: Self = Self(17);
 }
 
 impl fmt::Display for CommandVersion {

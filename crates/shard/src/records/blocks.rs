@@ -24,7 +24,7 @@ use crate::machine::{Machine, Stop};
 use crate::outcome::{BlockStored, CONFLICT, ERASED, INDEX_BITS, Outcome};
 use crate::partitions::check_subjects;
 use crate::rejection::BlockRejection;
-use crate::retention::tombstones;
+use crate::retention::{removal_budget, tombstones};
 use crate::state::rows::{ManifestRow, PeriodStatistics, SessionRow, demand, read, write};
 use crate::state::tables::{
     Position, STATISTICS, block_key, block_leaves as leaves_of_blocks, manifests, record_ids,
@@ -307,6 +307,7 @@ fn store_records(
         statistics.last_minute = statistics.last_minute.max(record.minute);
     }
     put_records(machine, period, &mut new)?;
+    removal_budget::note_size(machine)?;
     machine.state.records += statistics.records - records_before;
     machine.state.phones += statistics.phones - phones_before;
     write(

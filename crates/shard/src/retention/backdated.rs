@@ -1,9 +1,10 @@
 //! Delays the deletion of a phone number that a backdated record has replaced, and keeps it out of
 //! requests meanwhile (docs/cryptography.md section 16).
 //!
-//! A new number ends the previous one at the time that its sender states, and has no daily budget.
-//! Without the delay, one faulty import could delete every number before an operator notices. The
-//! arrival of a record is the log time at which its session was opened, which no edge can backdate.
+//! A new number ends the previous one at the time that its sender states, and is never refused for
+//! that. Without the delay, one faulty import could delete every number before an operator notices.
+//! After the delay, such deletions also have a daily budget. The arrival of a record is the log time
+//! at which its session was opened, which no edge can backdate.
 
 use std::collections::BTreeSet;
 
@@ -20,7 +21,7 @@ use crate::records::numbers::{Standing, periods, standings};
 use crate::state::clock_jump::deletion_time;
 use crate::state::rows::{SessionRow, demand};
 use crate::state::tables::sessions;
-use crate::version::{DELAYED_NUMBER_DELETION, adopted};
+use crate::version::{DELAYED_NUMBER_DELETION, FIRM_BUDGETS, adopted};
 
 /// The length of the delay. It is cut to the policy's `max_days`, so that it never postpones the
 /// deletion of a number whose end was reported at once.
@@ -41,18 +42,39 @@ pub(super) fn retention_start(
     if adopted(store)? < DELAYED_NUMBER_DELETION {
         return Ok(end);
     }
-    let arrival = |record: &Standing| -> Result<Timestamp, StoreError> {
-        let key = record.position.session.to_be_bytes();
-        let session: SessionRow = demand(store, sessions(record.period), &key)?;
-        Ok(session.committed_at)
-    };
-    // Only one record of that minute is read, so that the work stays linear in the history.
-    let replacement = history
-        .get(history.partition_point(|next| next.minute < end))
-        .filter(|next| next.minute == end);
-    let arrived = arrival(one)?.max(arrival(replacement.unwrap_or(one))?);
+    let replacement = replacement(history, end).unwrap_or(one);
+    let arrived = arrival(store, one)?.max(arrival(store, replacement)?);
     let passed = DAY * terms.phone.max.saturating_sub(DELAY_DAYS);
     Ok(end.max(arrived.minus(passed).minute()))
+}
+
+/// Returns whether a number that ended in the minute `end` was replaced by a record that arrived
+/// long after its date. Deleting that number counts against a daily budget.
+pub(super) fn has_backdated_replacement(
+    store: &dyn ReadStore,
+    history: &[Standing],
+    end: Minute,
+) -> Result<bool, StoreError> {
+    match replacement(history, end) {
+        Some(record) if adopted(store)? >= FIRM_BUDGETS => {
+            Ok(end.end().plus(DAY * DELAY_DAYS) < arrival(store, record)?)
+        }
+        _ => Ok(false),
+    }
+}
+
+/// Returns a record of the minute `end`. Only one is read, so that the work stays linear in the
+/// history.
+fn replacement(history: &[Standing], end: Minute) -> Option<&Standing> {
+    history
+        .get(history.partition_point(|next| next.minute < end))
+        .filter(|next| next.minute == end)
+}
+
+fn arrival(store: &dyn ReadStore, record: &Standing) -> Result<Timestamp, StoreError> {
+    let key = record.position.session.to_be_bytes();
+    let session: SessionRow = demand(store, sessions(record.period), &key)?;
+    Ok(session.committed_at)
 }
 
 /// Returns a subject's phone records that must not be disclosed at the log time `stamp`, because

@@ -20,6 +20,7 @@ pub(crate) mod ended_cases;
 pub(crate) mod numbers;
 pub(crate) mod partitioned;
 pub(crate) mod purge;
+pub(crate) mod removal_budget;
 pub(crate) mod subject_erasure;
 pub(crate) mod subject_records;
 pub(crate) mod tombstones;

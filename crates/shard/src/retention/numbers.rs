@@ -17,6 +17,7 @@ use bailiwick_envelope::schedule::DAY;
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Category, Minute, SubjectPseudonym};
 
+use super::removal_budget::Removal;
 use super::{Placed, RECHECK_HELD, backdated, count_deleted, erase};
 use crate::holds::guard::Guard;
 use crate::keys::certificates;
@@ -98,6 +99,8 @@ struct Findings {
     /// The later checks for former phone numbers to schedule, each with its minute and the record
     /// that it names.
     again: Vec<(Minute, Place)>,
+    /// The accounts that lose a number to a backdated one.
+    replaced: BTreeSet<SubjectPseudonym>,
 }
 
 /// Checks the next accounts that are scheduled to have their former phone numbers deleted. Returns
@@ -111,6 +114,9 @@ pub(super) fn check(
         return Ok(None);
     }
     let findings = examine(machine, terms, places)?;
+    if !findings.replaced.is_empty() {
+        Removal::BackdatedReplacement.charge(machine, findings.replaced.len() as u32)?;
+    }
     let mut deleted = 0;
     for (period, mut gone) in findings.gone {
         gone.sort_unstable_by_key(|(position, _)| *position);
@@ -140,6 +146,7 @@ fn examine(
     let periods = periods(store)?;
     let mut guard = Guard::new(store, now);
     let mut findings = Findings::default();
+    let budget = Removal::BackdatedReplacement.remaining(machine)? as usize;
     for subject in subjects {
         let history = standings(store, &periods, &subject)?;
         // Records of ordinary key periods are lost when their keys are destroyed. So always keep a
@@ -168,17 +175,25 @@ fn examine(
                 }
                 continue;
             }
+            let mut is_charged = false;
             if let Some(end) = end.filter(|_| has_ended) {
                 let start = backdated::retention_start(store, terms, &history, (one, end))?;
                 if !is_due(start) {
                     findings.again.push((start, place));
                     continue;
                 }
+                is_charged = backdated::has_backdated_replacement(store, &history, end)?;
             }
             let record = record_at(store, place)?.ok_or_else(|| corrupt(records(one.period)))?;
-            if guard.keeps(&record)? {
+            let is_over_budget = is_charged
+                && findings.replaced.len() >= budget
+                && !findings.replaced.contains(&subject);
+            if is_over_budget || guard.keeps(&record)? {
                 findings.again.push((tomorrow, place));
                 continue;
+            }
+            if is_charged {
+                findings.replaced.insert(subject);
             }
             if has_ended {
                 findings

@@ -20,10 +20,10 @@ use bailiwick_envelope::{HashTag, hash};
 use bailiwick_types::store::StoreError;
 use bailiwick_types::{Minute, ShardId, SubjectPseudonym};
 
+use super::removal_budget::Removal;
 use super::subject_records::{Lifetimes, known_terms, listed};
 use super::{Placed, SweepRow, check_terms, erase, tombstones};
 use crate::administration::enrolment::edge_key;
-use crate::daily_budget::spend_of;
 use crate::holds::guard::{Guard, note_requests};
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
@@ -34,20 +34,13 @@ use crate::records::numbers::endings;
 use crate::rejection::{BlockRejection, HoldRejection, Rejection, RetentionRejection};
 use crate::requests::entry::check_sender;
 use crate::state::rows::{read, statistics, write};
-use crate::state::tables::{ERASED_TODAY, SWEEP, subject_bound};
-use crate::version::{CommandVersion, adopted, has_version_8};
+use crate::state::tables::{SWEEP, subject_bound};
+use crate::version::{CommandVersion, FIRM_BUDGETS, adopted, has_version_8};
 
 /// The first command version in which erasing a subject leaves a marker (a tombstone) that keeps
 /// its old records from being stored again, has a daily limit, and needs no retention in the
 /// policy.
 pub const TOMBSTONES_SINCE: CommandVersion = CommandVersion(15);
-/// The number of subjects with records that may be erased per day in a small group. Backends and
-/// clerks each have this budget, so that a stolen backend certificate cannot block the clerks.
-pub const ERASURES_A_DAY: u32 = 1_000;
-/// A larger group allows one erasure per day for this many phone records, or for
-/// [`RECORDS_PER_ERASURE`] records of any kind. Both stand for about 1% of its accounts.
-const NUMBERS_PER_ERASURE: u64 = 100;
-const RECORDS_PER_ERASURE: u64 = 10_000;
 /// The maximum number of a subject's records that one command erases.
 const ERASED_PER_STEP: usize = 4096;
 /// How long the background deletion waits after a clerk starts to erase a subject, so that the
@@ -68,7 +61,7 @@ pub(crate) fn erase_subject(
         Some(check_terms(machine)?)
     } else {
         let terms = known_terms(machine.reader(), machine.stamp)??;
-        charge(machine, b"intake", (terms, subject), LAST_MINUTE)?;
+        charge(machine, Removal::Erasure, terms, subject, LAST_MINUTE)?;
         tombstones::place(machine, &subject, machine.stamp.minute(), CLERKS_HEAD_START)?;
         terms
     };
@@ -104,7 +97,7 @@ pub(crate) fn delete_account(
         return Err(Rejection::Malformed.into());
     }
     let terms = known_terms(machine.reader(), machine.stamp)??;
-    charge(machine, b"edge", (terms, subject), last)?;
+    charge(machine, Removal::Deletion, terms, subject, last)?;
     tombstones::place(machine, &subject, last, Duration::ZERO)?;
     // The minimum retention of a number may count from its end.
     endings::end_erased(machine, &subject, Minute(last.0.saturating_add(1)))?;
@@ -131,34 +124,33 @@ fn check_place(
     Ok(())
 }
 
-/// Counts the erasure of a subject's records up to the minute `last` against the daily limit
-/// `payer`, if it shortens the life of any record. An account's deletion is sent to every
-/// jurisdiction, so it must be free where there are no records. Records that only a hold keeps do
-/// not count, or the limit would reveal the hold.
+/// Counts the erasure of a subject's records up to the minute `last` against a daily budget, if the
+/// subject has records. An account's deletion is sent to every jurisdiction, so it must be free
+/// where there are none. Records that only a hold keeps do not count, or the limit would reveal the
+/// hold.
 fn charge(
     machine: &mut Machine<'_>,
-    payer: &[u8],
-    (terms, subject): (Option<RetentionTerms>, SubjectPseudonym),
+    removal: Removal,
+    terms: Option<RetentionTerms>,
+    subject: SubjectPseudonym,
     last: Minute,
 ) -> Result<(), Stop> {
-    if !has_live_records(machine, (terms, subject), last)? {
-        return Ok(());
+    if has_live_records(machine, terms, subject, last)? && !removal.charge(machine, 1)? {
+        return Err(Rejection::ErasuresSpent.into());
     }
-    let state = &machine.state;
-    let share = (state.phones / NUMBERS_PER_ERASURE).max(state.records / RECORDS_PER_ERASURE);
-    let limit = u32::try_from(share).unwrap_or(u32::MAX).max(ERASURES_A_DAY);
-    if spend_of(machine, (ERASED_TODAY, payer), 1, limit)? {
-        Ok(())
-    } else {
-        Err(Rejection::ErasuresSpent.into())
-    }
+    Ok(())
 }
 
-/// Returns whether the policy keeps a record of the subject up to the minute `last` that no earlier
-/// erasure covers.
+/// Returns whether an erasure up to the minute `last` is new, and the policy keeps a record of the
+/// subject that no earlier erasure covers.
+///
+/// # Security
+/// Records after `last` count too. A backdated false number makes the real one look past its
+/// retention, so a deletion that is dated between the two would otherwise be free.
 fn has_live_records(
     machine: &Machine<'_>,
-    (terms, subject): (Option<RetentionTerms>, SubjectPseudonym),
+    terms: Option<RetentionTerms>,
+    subject: SubjectPseudonym,
     last: Minute,
 ) -> Result<bool, StoreError> {
     let store = machine.reader();
@@ -166,6 +158,11 @@ fn has_live_records(
     if lifetimes.erased >= Some(last) {
         return Ok(false);
     }
+    let last = if adopted(store)? < FIRM_BUDGETS {
+        last
+    } else {
+        LAST_MINUTE
+    };
     let after = lifetimes.erased.map_or_else(Vec::new, |erased| {
         subject_bound(&subject, Minute(erased.0.saturating_add(1))).to_vec()
     });

@@ -104,7 +104,8 @@
 //! 110   -    TOMBSTONES        hash of subject 32                           the last erased minute
 //!                              (empty)                                      the latest of those minutes
 //! 111   -    PURGES            due u64 | subject 16                         PassRow
-//! 112   -    ERASED_TODAY      "edge" or "intake"                           SpentRow
+//! 112   -    ERASED_TODAY      "edge", "intake" or "replaced"               SpentRow
+//! 113   -    DAILY_SIZES       day u64                                      SizeRow
 //! 130   -    SIGNER_ROSTERS    role u8 | slot u8                            RosterRow
 //! 131   -    ROOT              (empty)                                      Root
 //! 132   -    USED_SIGNATURES   expiry u64 | hash of the signature 32        (empty)
@@ -213,6 +214,7 @@ pub(crate) const INDEXING: Table = Table::new(99);
 pub(crate) const TOMBSTONES: Table = Table::new(110);
 pub(crate) const PURGES: Table = Table::new(111);
 pub(crate) const ERASED_TODAY: Table = Table::new(112);
+pub(crate) const DAILY_SIZES: Table = Table::new(113);
 pub(crate) const SIGNER_ROSTERS: Table = Table::new(130);
 pub(crate) const ROOT: Table = Table::new(131);
 pub(crate) const USED_SIGNATURES: Table = Table::new(132);

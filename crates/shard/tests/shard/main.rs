@@ -50,6 +50,7 @@ mod searches;
 mod secret_case;
 mod sessions;
 mod signed;
+mod stolen_backend;
 mod tally;
 mod totals;
 mod world;

@@ -45,7 +45,8 @@ fn at_version(version: CommandVersion) -> World {
     world
 }
 
-fn ready() -> World {
+/// Creates a shard under that policy, whose new sessions belong to a lasting period.
+pub fn ready() -> World {
     let mut world = without_lasting_keys();
     lasting(&mut world);
     world
@@ -62,7 +63,7 @@ fn lasting_plan(world: &World) -> CertificatePlan {
 }
 
 /// Certifies a lasting period. New sessions then belong to it.
-fn lasting(world: &mut World) -> KeyId {
+pub fn lasting(world: &mut World) -> KeyId {
     let plan = lasting_plan(world);
     certify(world, plan, None)
 }

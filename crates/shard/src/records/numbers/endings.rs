@@ -15,26 +15,19 @@ use bailiwick_types::{Category, Minute, ShardId, SubjectPseudonym};
 use super::history::{Confirmation, History};
 use super::{NUMBER_STATES, NumberPeriod, NumberRow, change_row_count, checks, periods};
 use crate::administration::enrolment::edge_key;
-use crate::daily_budget::spend_of;
 use crate::holds::guard::{held_subjects, is_named};
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::partitions::count;
 use crate::rejection::{BlockRejection, HoldRejection, Rejection, RetentionRejection};
+use crate::retention::removal_budget::Removal;
 use crate::retention::{Placed, tombstones};
 use crate::state::rows::{read, write};
-use crate::state::tables::{ENDINGS, numbers, subject_key};
+use crate::state::tables::{numbers, subject_key};
 use crate::version::adopted;
 
 /// The maximum number of phone numbers that one command may end.
 const ENDINGS_PER_COMMAND: usize = 1_000;
-/// The number of phone numbers that may be ended per day in a group, or one per 100 phone records
-/// if that is more. An ended number is hidden from orders about later times, so a faulty or
-/// compromised backend must not be able to end all numbers at once.
-pub const ENDINGS_A_DAY: u32 = 1_000;
-/// The number of stored phone records for which one ending per day is allowed: see
-/// [`ENDINGS_A_DAY`].
-const NUMBERS_PER_ENDING: u64 = 100;
 
 /// The minutes of deleted phone records, by subject.
 pub(crate) type Deleted = BTreeMap<SubjectPseudonym, BTreeSet<Minute>>;
@@ -61,8 +54,6 @@ pub(crate) fn end(
     endings: &[(SubjectPseudonym, Minute)],
 ) -> Result<Outcome, Stop> {
     check(machine, shard, endings)?;
-    let share = u32::try_from(machine.state.phones / NUMBERS_PER_ENDING).unwrap_or(u32::MAX);
-    let budget = share.max(ENDINGS_A_DAY);
     let periods = periods(machine.reader())?;
     let mut outcomes = Vec::with_capacity(endings.len());
     for (subject, minute) in endings {
@@ -83,7 +74,7 @@ pub(crate) fn end(
             None => EndingOutcome::NoNumber,
             Some(end) if end == NumberEnd::At(*minute) => EndingOutcome::Repeated,
             Some(end) if end.minute().is_some_and(|end| end < *minute) => EndingOutcome::NoNumber,
-            Some(_) if !spend_of(machine, (ENDINGS, &[]), 1, budget)? => EndingOutcome::OverBudget,
+            Some(_) if !Removal::Ending.charge(machine, 1)? => EndingOutcome::OverBudget,
             Some(_) => {
                 record_end(machine, subject, records, NumberEnd::At(*minute))?;
                 EndingOutcome::Ended

@@ -1,0 +1,137 @@
+//! The daily limits on removing accounts' records (docs/threat-model.md, "A stolen backend
+//! certificate").
+//!
+//! Each kind of removal may affect about 1% of a group's accounts a day. The group's size is taken
+//! from a week earlier, so that a sender cannot raise its limit by storing invented records.
+
+use bailiwick_types::store::{StoreError, Table};
+use serde::{Deserialize, Serialize};
+
+use crate::daily_budget::{remaining, spend_of, today};
+use crate::machine::Machine;
+use crate::state::rows::{parse, rows_after, write};
+use crate::state::tables::{DAILY_SIZES, ENDINGS, ERASED_TODAY};
+use crate::version::{FIRM_BUDGETS, adopted};
+
+/// The number of subjects with records that may be erased per day in a small group. Backends and
+/// clerks each have this budget, so that a stolen backend certificate cannot block the clerks.
+pub const ERASURES_A_DAY: u32 = 1_000;
+/// The number of phone numbers that may be ended per day in a small group. An ended number is
+/// hidden from orders about later times, so a faulty or compromised backend must not be able to end
+/// all numbers at once.
+pub const ENDINGS_A_DAY: u32 = 1_000;
+/// A larger group allows one removal per day for this many phone records. This stands for about 1%
+/// of its accounts.
+const NUMBERS_PER_REMOVAL: u64 = 100;
+/// A group with few phone records allows one erasure per day for this many records of any kind.
+const RECORDS_PER_ERASURE: u64 = 10_000;
+/// The number of days after which new records raise the limits.
+const LAG_DAYS: u64 = 7;
+
+/// A way of removing an account's records. Each has its own daily budget.
+#[derive(Clone, Copy)]
+pub(crate) enum Removal {
+    /// A clerk erases a subject.
+    Erasure,
+    /// A backend reports an account as deleted.
+    Deletion,
+    /// A backend ends a phone number.
+    Ending,
+    /// The retention sweep deletes phone numbers that a backdated number has replaced.
+    BackdatedReplacement,
+}
+
+/// The numbers of records in a group.
+#[derive(Clone, Copy, Serialize, Deserialize)]
+struct SizeRow {
+    records: u64,
+    phones: u64,
+}
+
+impl Removal {
+    /// Charges removals from `accounts` accounts to today's budget. Returns false, and charges
+    /// nothing, if the budget is too small for them.
+    pub(crate) fn charge(
+        self,
+        machine: &mut Machine<'_>,
+        accounts: u32,
+    ) -> Result<bool, StoreError> {
+        let limit = self.limit(machine)?;
+        spend_of(machine, self.row(), accounts, limit)
+    }
+
+    /// Returns the number of accounts for which today's budget is still enough.
+    pub(crate) fn remaining(self, machine: &Machine<'_>) -> Result<u32, StoreError> {
+        let (table, key) = self.row();
+        remaining(machine, table, key, self.limit(machine)?)
+    }
+
+    fn row(self) -> (Table, &'static [u8]) {
+        match self {
+            Self::Erasure => (ERASED_TODAY, b"intake"),
+            Self::Deletion => (ERASED_TODAY, b"edge"),
+            Self::Ending => (ENDINGS, b""),
+            Self::BackdatedReplacement => (ERASED_TODAY, b"replaced"),
+        }
+    }
+
+    fn limit(self, machine: &Machine<'_>) -> Result<u32, StoreError> {
+        let size = established_size(machine)?;
+        let by_numbers = size.phones / NUMBERS_PER_REMOVAL;
+        let (share, least) = match self {
+            Self::Erasure | Self::Deletion => (
+                by_numbers.max(size.records / RECORDS_PER_ERASURE),
+                ERASURES_A_DAY,
+            ),
+            Self::Ending | Self::BackdatedReplacement => (by_numbers, ENDINGS_A_DAY),
+        };
+        Ok(u32::try_from(share).unwrap_or(u32::MAX).max(least))
+    }
+}
+
+fn current_size(machine: &Machine<'_>) -> SizeRow {
+    SizeRow {
+        records: machine.state.records,
+        phones: machine.state.phones,
+    }
+}
+
+/// Returns the smallest size that the group had before any day's first block in the last week, or
+/// its current size if that is smaller.
+fn established_size(machine: &Machine<'_>) -> Result<SizeRow, StoreError> {
+    let mut smallest = current_size(machine);
+    let before = today(machine).saturating_sub(LAG_DAYS + 1).to_be_bytes();
+    for (_, value) in rows_after(
+        machine.reader(),
+        DAILY_SIZES,
+        &before,
+        LAG_DAYS as usize + 1,
+    )? {
+        let size: SizeRow = parse(DAILY_SIZES, &value)?;
+        smallest.records = smallest.records.min(size.records);
+        smallest.phones = smallest.phones.min(size.phones);
+    }
+    Ok(smallest)
+}
+
+/// Remembers the group's size before the first block of each day is counted, and forgets the sizes
+/// that are no longer needed.
+pub(crate) fn note_size(machine: &mut Machine<'_>) -> Result<(), StoreError> {
+    let day = today(machine);
+    if machine
+        .store
+        .get(DAILY_SIZES, &day.to_be_bytes())?
+        .is_some()
+        || adopted(machine.reader())? < FIRM_BUDGETS
+    {
+        return Ok(());
+    }
+    let oldest = day.saturating_sub(LAG_DAYS).to_be_bytes();
+    for (key, _) in rows_after(machine.reader(), DAILY_SIZES, &[], LAG_DAYS as usize + 1)? {
+        if key[..] < oldest[..] {
+            machine.store.delete(DAILY_SIZES, &key)?;
+        }
+    }
+    let size = current_size(machine);
+    write(machine.store, DAILY_SIZES, &day.to_be_bytes(), &size)
+}

@@ -1,0 +1,188 @@
+//! Searches for a way in which a stolen backend certificate removes more real phone numbers than the
+//! daily budgets allow, or removes a held one.
+
+use bailiwick_envelope::block::SealedRecord;
+use bailiwick_envelope::hold::HoldAction;
+use bailiwick_envelope::numbers::NumberTag;
+use bailiwick_shard::{CommandBody, ERASURES_A_DAY, Outcome, Rejection, query};
+use bailiwick_types::{Category, Minute, SubjectPseudonym};
+use rand::rngs::StdRng;
+use rand::{RngExt, SeedableRng};
+
+use crate::deletions::purge;
+use crate::holds::{agree, order, place};
+use crate::numbers::ago;
+use crate::numbers_in_use::{lasting, ready};
+use crate::retention::sweep;
+use crate::world::*;
+
+/// The size of each daily budget in a small group.
+const BUDGET: usize = ERASURES_A_DAY as usize;
+/// The age in days of the real numbers.
+const REAL: u32 = 900;
+
+/// Returns the pseudonyms of some accounts. The first is that of the held account.
+fn accounts(range: std::ops::Range<usize>) -> Vec<SubjectPseudonym> {
+    let account = |number: usize| {
+        let mut bytes = [0xee; 16];
+        bytes[..8].copy_from_slice(&number.to_be_bytes());
+        if number == 0 {
+            subject(1)
+        } else {
+            SubjectPseudonym(bytes)
+        }
+    };
+    range.map(account).collect()
+}
+
+/// Stores, for each account, a number that differs from those of other minutes.
+fn store_numbers(world: &mut World, accounts: &[SubjectPseudonym], minute: Minute) {
+    let mut session = world.open("edge-1", world.history.len() as u8);
+    for accounts in accounts.chunks(4096) {
+        let records = accounts
+            .iter()
+            .map(|subject| SealedRecord {
+                subject: *subject,
+                category: Category::Phone,
+                ciphertext: vec![1; SealedRecord::ciphertext_length(Category::Phone)],
+                ..world.record(1, minute)
+            })
+            .collect();
+        let block = session.block(world.now, records);
+        let [.., high, low] = (minute.0 / 1440).to_be_bytes();
+        let body = CommandBody::AppendNumbers {
+            block: block.to_wire().into(),
+            contents: vec![0; 4 * accounts.len()].into(),
+            numbers: vec![NumberTag([1, 0, high, low]); accounts.len()],
+        };
+        let outcome = world.by("edge-1", body);
+        assert!(matches!(outcome, Outcome::BlockStored(_)), "{outcome:?}");
+        session.advance(&block);
+    }
+}
+
+/// Reports the accounts as deleted, and returns how many reports were accepted.
+fn delete(world: &mut World, accounts: &[SubjectPseudonym], last: Minute) -> usize {
+    let shard = world.shard;
+    let is_accepted = |&&subject: &&SubjectPseudonym| {
+        let body = CommandBody::DeleteAccount {
+            shard,
+            subject,
+            last,
+        };
+        match world.by("edge-1", body) {
+            Outcome::AccountDeleted { .. } => true,
+            Outcome::Rejected(Rejection::ErasuresSpent) => false,
+            other => panic!("{other:?}"),
+        }
+    };
+    accounts.iter().filter(is_accepted).count()
+}
+
+fn end(world: &mut World, accounts: &[SubjectPseudonym], minute: Minute) {
+    for accounts in accounts.chunks(1000) {
+        let body = CommandBody::EndNumbers {
+            shard: world.shard,
+            endings: accounts.iter().map(|subject| (*subject, minute)).collect(),
+        };
+        let outcome = world.by("edge-1", body);
+        assert!(matches!(outcome, Outcome::NumbersEnded(_)), "{outcome:?}");
+    }
+}
+
+/// Deletes what a leader would delete on `day`, and counts the accounts that lack their real number.
+fn lost_on(world: &mut World, day: u32, accounts: &[SubjectPseudonym]) -> usize {
+    world.now = START.plus(DAY * day + DAY / 12);
+    purge(world);
+    sweep(world);
+    let is_lost = |subject: &&SubjectPseudonym| {
+        let list = query::labels(&world.store, **subject, ago(REAL + 1), ago(REAL - 1), 1);
+        list.unwrap().labels.is_empty()
+    };
+    accounts.iter().filter(is_lost).count()
+}
+
+/// Returns a shard on day 10, whose accounts have had their real numbers since day 0.
+fn established(accounts: &[SubjectPseudonym]) -> World {
+    let mut world = ready();
+    store_numbers(&mut world, accounts, ago(REAL));
+    assert_eq!(lost_on(&mut world, 10, accounts), 0);
+    lasting(&mut world);
+    world
+}
+
+#[test]
+fn a_deletion_just_before_a_false_number_counts_against_the_budget() {
+    let victims = accounts(0..1200);
+    let mut world = established(&victims);
+    store_numbers(&mut world, &victims, ago(400));
+    assert_eq!(delete(&mut world, &victims, ago(401)), BUDGET);
+    assert_eq!(lost_on(&mut world, 10, &victims), BUDGET);
+}
+
+#[test]
+fn numbers_that_backdated_ones_replace_are_deleted_within_a_daily_budget() {
+    let victims = accounts(0..2200);
+    let mut world = established(&victims);
+    store_numbers(&mut world, &victims, ago(400));
+    let lost = [16, 18, 20, 22].map(|day| lost_on(&mut world, day, &victims));
+    assert_eq!(lost, [0, BUDGET, 2 * BUDGET, 2200]);
+}
+
+#[test]
+fn invented_records_raise_the_budget_only_after_a_week() {
+    let victims = accounts(0..2200);
+    let mut world = established(&victims);
+    store_numbers(&mut world, &accounts(2200..105_000), ago(0));
+    assert_eq!(delete(&mut world, &victims, ago(0)), BUDGET);
+    for (day, budget) in [(17, BUDGET), (18, 1050)] {
+        let mut world = world.clone();
+        world.now = START.plus(DAY * day);
+        world.catch_up();
+        assert_eq!(delete(&mut world, &victims[BUDGET..], ago(0)), budget);
+    }
+}
+
+/// On day 10, the backend makes a few kinds of calls for every account, with random dates. Each kind
+/// of removal that it uses may take one budget of real numbers a day.
+#[test]
+fn no_sequence_of_calls_removes_more_than_the_budgets_or_a_held_number() {
+    let victims = accounts(0..2100);
+    let mut start = established(&victims);
+    let mut hold = order(&start, 1, 1);
+    hold.scope[0].from = Minute(0);
+    place(&mut start, &hold);
+    agree(&mut start, hold.id(), HoldAction::Place, hold.expires_at);
+    for seed in 0..12 {
+        let mut rng = StdRng::seed_from_u64(seed);
+        let mut world = start.clone();
+        let (mut deletes, mut ends) = (false, false);
+        let mut calls = Vec::new();
+        for _ in 0..rng.random_range(2..5) {
+            let days = [0, 20, 58, 400, 401, 402, REAL - 2, REAL + 2][rng.random_range(0..8)];
+            let call = ["number", "number", "deletion", "ending"][rng.random_range(0..4)];
+            calls.push((call, days));
+            match call {
+                "number" => store_numbers(&mut world, &victims, ago(days)),
+                "deletion" => deletes |= delete(&mut world, &victims, ago(days)) > 0,
+                _ => {
+                    end(&mut world, &victims, ago(days));
+                    ends = true;
+                }
+            }
+        }
+        let at_once = BUDGET * (usize::from(deletes) + usize::from(ends));
+        for (day, allowed) in [(10, at_once), (16, at_once), (18, at_once + BUDGET)] {
+            let lost = lost_on(&mut world, day, &victims);
+            assert!(
+                lost <= allowed,
+                "seed {seed}: {calls:?} lost {lost} by day {day}"
+            );
+        }
+        assert_eq!(
+            lost_on(&mut world, 18, &victims[..1]),
+            0,
+            "seed {seed}: {calls:?}"
+        );
+    }
+}
