@@ -23,6 +23,7 @@ use crate::ceremony::PasskeyUse;
 use crate::guard::fetch_site;
 use crate::session::Session;
 use crate::trouble::Trouble;
+use crate::words::Text;
 use crate::{Console, Serves};
 
 /// How long a browser may take to send a form. The server never closes a connection with an
@@ -65,6 +66,11 @@ impl FromRequestParts<Arc<Console>> for Visit {
 }
 
 impl Visit {
+    /// Returns `text` in the user's language.
+    pub(crate) fn say(&self, text: Text) -> &'static str {
+        self.language.of(text)
+    }
+
     /// Returns whether the user may do a clerk's work, unlike a member of the rights panel.
     pub(crate) fn is_clerk(&self) -> bool {
         let Roles(roles) = &self.roles;

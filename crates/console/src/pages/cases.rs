@@ -15,9 +15,7 @@ use super::{Shell, of_places, page};
 use crate::moments;
 use crate::trouble::Trouble;
 use crate::visit::Visit;
-use crate::words::arrival::arrival_words;
-use crate::words::cases::{self, case_words};
-use crate::words::{codes, words};
+use crate::words::{self, arrival, cases, codes, queue};
 
 /// The names of the groups of states by which the list can be filtered. The first has all states.
 const GROUPS: [&str; 4] = ["", "open", "granted", "ended"];
@@ -161,7 +159,6 @@ pub(crate) async fn show(
 
 fn cases_page(visit: &Visit, asked: &Asked, list: &CaseList) -> CasesPage {
     let language = visit.language;
-    let w = case_words(language);
     let text = asked.q.trim();
     let link = |state: &str, cursor: (&str, &str)| {
         let fields = query(&[("q", text), ("state", state), cursor]);
@@ -183,8 +180,8 @@ fn cases_page(visit: &Visit, asked: &Asked, list: &CaseList) -> CasesPage {
     };
     // The cases in these states have several labels, and the filter's name must be true of all.
     let state_name = |state: RequestState| match state {
-        RequestState::Disclosed => w.released,
-        RequestState::Delivered => w.used,
+        RequestState::Disclosed => language.of(cases::RELEASED),
+        RequestState::Delivered => language.of(cases::USED),
         _ => codes::state(language, state).name,
     };
     let page_link = |name: &str, cursor: &Option<String>| -> Option<String> {
@@ -194,11 +191,16 @@ fn cases_page(visit: &Visit, asked: &Asked, list: &CaseList) -> CasesPage {
     let waiting = list.waiting_arrivals.iter().map(|one| (one, true));
     let closed = list.closed_arrivals.iter().map(|one| (one, false));
     CasesPage {
-        shell: Shell::of(visit, w.title),
+        shell: Shell::of(visit, language.of(cases::TITLE)),
         words: text.to_owned(),
         groups: GROUPS
             .into_iter()
-            .zip([w.all, w.open, w.granted, w.ended])
+            .zip([
+                language.of(cases::ALL),
+                language.of(cases::OPEN),
+                language.of(cases::GRANTED),
+                language.of(cases::ENDED),
+            ])
             .map(|(value, name)| filter(value, name))
             .collect(),
         states: RequestState::ALL
@@ -206,7 +208,7 @@ fn cases_page(visit: &Visit, asked: &Asked, list: &CaseList) -> CasesPage {
             .filter(|state| count(state.as_str()) > 0 || asked.state == state.as_str())
             .map(|state| filter(state.as_str(), state_name(state)))
             .collect(),
-        missing: of_places(&list.missing, words(language).queue.missing),
+        missing: of_places(language, &list.missing, queue::missing),
         counts: cases::shown(
             language,
             list.offset,
@@ -240,9 +242,9 @@ fn arrival_row(visit: &Visit, arrival: &ArrivalDetail, is_waiting: bool) -> Arri
         title: arrival.title.clone(),
         received: instant(language, arrival.received_at.0),
         state: match (is_waiting, arrival.notes.preservation) {
-            (true, true) => arrival_words(language).to_preserve,
-            (true, false) => arrival_words(language).to_enter,
-            (false, _) => case_words(language).closed_arrival,
+            (true, true) => language.of(arrival::TO_PRESERVE),
+            (true, false) => language.of(arrival::TO_ENTER),
+            (false, _) => language.of(cases::CLOSED_ARRIVAL),
         },
     }
 }

@@ -16,7 +16,8 @@ use super::sign::{SigningPrompt, Statement, path_of, to_sign};
 use crate::session::SignedAction;
 use crate::trouble::Trouble;
 use crate::visit::{Fields, OfCase, Visit};
-use crate::words::{DecideWords, DecisionSummary, codes, words};
+use crate::words::decide::DecisionSummary;
+use crate::words::{codes, decide};
 
 /// `POST /cases/{jurisdiction}/{request}/review`: shows the decision that is about to be signed. If
 /// input is missing, shows the case again instead.
@@ -32,11 +33,10 @@ pub(crate) async fn review(
         Err(open) => return Ok(incomplete(&visit, &of, &file, &open).await),
     };
     let statement = prepare(&visit, &of, decision, &text).await?;
-    let w = &words(visit.language).decide;
     let shown = SigningPrompt {
-        title: w.title,
+        title: visit.say(decide::TITLE),
         sentence: sentence(&visit, &file, decision),
-        consequences: consequences(w, &file, decision),
+        consequences: consequences(visit.language, &file, decision),
         answers: text,
     };
     Ok(to_sign(&visit, of, shown, Statement::Decision(statement)))
@@ -60,13 +60,12 @@ pub(crate) async fn take_back(visit: Visit, OfCase(of): OfCase) -> Result<Respon
                 && statement.challenge() == prepared.challenge
         })
         .ok_or_else(other_statement)?;
-    let w = &words(visit.language).decide;
     let request = &file.request;
     let authority = visit.console.authority(&request.authority);
     let shown = SigningPrompt {
-        title: w.take_back_title,
-        sentence: (w.take_back)(&authority, &request.reference),
-        consequences: vec![w.taken_back.to_owned()],
+        title: visit.say(decide::TAKE_BACK_TITLE),
+        sentence: decide::take_back(visit.language, &authority, &request.reference),
+        consequences: vec![visit.say(decide::TAKEN_BACK).to_owned()],
         answers: String::new(),
     };
     Ok(to_sign(&visit, of, shown, Statement::SecondLook(statement)))
@@ -125,24 +124,25 @@ pub(super) fn in_words(
     (decision, purpose): (Decision, Purpose),
     asked: &DecisionSummary<'_>,
 ) -> String {
-    let w = &words(language).decide;
     match decision {
-        Decision::Approve if purpose == Purpose::Search => (w.approve_search)(asked),
-        Decision::Approve => (w.approve)(asked),
-        Decision::Refuse(code) => (w.refuse)(asked, codes::refusal_of(language, code)),
+        Decision::Approve if purpose == Purpose::Search => decide::approve_search(language, asked),
+        Decision::Approve => decide::approve(language, asked),
+        Decision::Refuse(code) => {
+            decide::refuse(language, asked, codes::refusal_of(language, code))
+        }
     }
 }
 
 /// Lists the consequences of a decision, the most important first.
-fn consequences(w: &DecideWords, file: &CaseFile, decision: Decision) -> Vec<String> {
+fn consequences(language: Language, file: &CaseFile, decision: Decision) -> Vec<String> {
     let now = &file.now;
-    let mut lines = vec![w.is_final.to_owned()];
+    let mut lines = vec![language.of(decide::IS_FINAL).to_owned()];
     if decision != Decision::Approve {
         if now.panel {
-            lines.push(w.to_panel.to_owned());
+            lines.push(language.of(decide::TO_PANEL).to_owned());
         }
         if now.needed > 0 {
-            lines.push((w.others)(now.needed, now.left));
+            lines.push(decide::others(language, now.needed, now.left));
         }
     }
     lines

@@ -26,7 +26,7 @@ use crate::people::{EnrolledPasskey, EnrolledPerson};
 use crate::trouble::Trouble;
 use crate::visit::{Fields, language};
 use crate::words::enrolment::Failed;
-use crate::words::words;
+use crate::words::{self, enrol};
 use crate::{Console, Serves};
 
 /// The maximum length of a credential id, in bytes (Web Authentication Level 3, section 5.8.3).
@@ -91,8 +91,7 @@ struct Made {
 
 /// Builds an enrolment page that contains only `text`.
 fn empty(console: &Console, language: Language, text: &'static str) -> EnrolPage {
-    let w = &words(language).enrol;
-    let mut shell = Shell::outside(&console.site, language, w.title);
+    let mut shell = Shell::outside(&console.site, language, language.of(enrol::TITLE));
     shell.back = "/enrol".to_owned();
     EnrolPage {
         shell,
@@ -102,17 +101,16 @@ fn empty(console: &Console, language: Language, text: &'static str) -> EnrolPage
         ticket: String::new(),
         make: None,
         asked: None,
-        button: w.try_it,
+        button: language.of(enrol::TRY_IT),
         made: None,
         is_done: false,
     }
 }
 
 fn first_page(console: &Console, language: Language, problem: Option<&'static str>) -> Response {
-    let w = &words(language).enrol;
     let text = match console.config.serves {
-        Serves::Approver => w.begin,
-        Serves::Desk => w.begin_one,
+        Serves::Approver => language.of(enrol::BEGIN),
+        Serves::Desk => language.of(enrol::BEGIN_ONE),
     };
     page(&EnrolPage {
         is_first: true,
@@ -142,7 +140,7 @@ pub(crate) async fn begin(
 ) -> Result<Response, Trouble> {
     let language = language(&headers);
     let Some(invited) = console.people.invited(&form.code) else {
-        let problem = words(language).enrol.unknown_code;
+        let problem = language.of(enrol::UNKNOWN_CODE);
         return Ok(first_page(&console, language, Some(problem)));
     };
     let enrolment = Enrolment {
@@ -162,13 +160,13 @@ fn next_page(
     enrolment: Enrolment,
     problem: Option<&'static str>,
 ) -> Response {
-    let w = &words(language).enrol;
     let is_second = enrolment.sign_in.is_some();
     let [make, attempt] = match enrolment.decides {
-        false => w.only,
-        true if is_second => w.second,
-        true => w.first,
-    };
+        false => enrol::ONLY,
+        true if is_second => enrol::SECOND,
+        true => enrol::FIRST,
+    }
+    .map(|text| language.of(text));
     let shown = match &enrolment.step {
         Step::Make => EnrolPage {
             make: Some(console.make(&enrolment.person, is_second)),
@@ -318,8 +316,11 @@ pub(crate) async fn tried(
         tracing::error!(error, "nobody was enrolled");
         return Err(Trouble::Expired);
     }
-    let w = &words(language).enrol;
-    let text = if made.is_some() { w.made } else { w.made_one };
+    let text = if made.is_some() {
+        language.of(enrol::MADE)
+    } else {
+        language.of(enrol::MADE_ONE)
+    };
     Ok(page(&EnrolPage {
         made,
         is_done: true,

@@ -32,18 +32,13 @@ use crate::moments;
 use crate::site::Site;
 use crate::trouble::Trouble;
 use crate::visit::{Fields, Visit, own_path, parsed};
-use crate::words::arrival::{ArrivalWords, arrival_words};
-use crate::words::cases::{CaseListWords, case_words};
 use crate::words::errors::Explained;
-use crate::words::{Words, troubles, words};
+use crate::words::{self, Text, layout, troubles};
 use navigation::Tab;
 
 /// The data for `templates/layout.html`, which every page has in its field `shell`.
 pub(crate) struct Shell {
-    pub(crate) w: &'static Words,
-    pub(crate) arrival: ArrivalWords,
-    pub(crate) cases: CaseListWords,
-    pub(crate) language: &'static str,
+    pub(crate) language: Language,
     pub(crate) title: &'static str,
     /// The path prefix of every URL.
     pub(crate) base: String,
@@ -74,7 +69,7 @@ impl Shell {
         let person = visit.person.to_string();
         let now = moments::at(visit.language, clock::now());
         Self {
-            printed: (words(visit.language).shell.printed)(&person, &now),
+            printed: layout::printed(visit.language, &person, &now),
             person: Some(person),
             tabs: navigation::tabs(visit, section),
             back: visit.path.clone(),
@@ -87,10 +82,7 @@ impl Shell {
     pub(crate) fn outside(site: &Site, language: Language, title: &'static str) -> Self {
         let asset = |one: &assets::Asset| site.address(&format!("/assets/{}", one.name));
         Self {
-            w: words(language),
-            arrival: arrival_words(language),
-            cases: case_words(language),
-            language: language.as_str(),
+            language,
             title,
             base: site.base.clone(),
             home: site.address("/"),
@@ -104,13 +96,22 @@ impl Shell {
             printed: String::new(),
         }
     }
+
+    /// Returns `text` in the page's language.
+    pub(crate) fn say(&self, text: Text) -> &'static str {
+        self.language.of(text)
+    }
 }
 
 /// Formats a sentence about a list of jurisdictions with `say`, or returns `None` if the list is
 /// empty.
-pub(crate) fn of_places(codes: &[Jurisdiction], say: fn(&str) -> String) -> Option<String> {
+pub(crate) fn of_places(
+    language: Language,
+    codes: &[Jurisdiction],
+    say: fn(Language, &str) -> String,
+) -> Option<String> {
     let codes: Vec<&str> = codes.iter().map(|code| code.as_str()).collect();
-    (!codes.is_empty()).then(|| say(&codes.join(", ")))
+    (!codes.is_empty()).then(|| say(language, &codes.join(", ")))
 }
 
 /// Renders a page as an HTTP response.
@@ -196,15 +197,14 @@ mod tests {
             order.policies[0].rules = rules.cloned().collect();
         }
         for language in Language::ALL {
-            let w = words(language);
             let cookie = format!("{}; language={language}", world.cookie());
             for (path, text) in [
-                ("/", w.queue.title),
-                ("/?show=all", w.queue.title_all),
-                ("/cases", case_words(language).older),
-                (CASE, w.case.which),
-                ("/enrol", w.enrol.next),
-                ("/no/such/page", w.shell.home),
+                ("/", language.of(words::queue::TITLE)),
+                ("/?show=all", language.of(words::queue::TITLE_ALL)),
+                ("/cases", language.of(words::cases::OLDER)),
+                (CASE, language.of(words::case::WHICH)),
+                ("/enrol", language.of(words::enrol::NEXT)),
+                ("/no/such/page", language.of(layout::HOME)),
             ] {
                 let page = world.get(path, &cookie).await;
                 let is_whole = page.text.contains(text) && page.text.contains("</html>");

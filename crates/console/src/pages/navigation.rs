@@ -2,9 +2,8 @@
 
 use crate::Serves;
 use crate::visit::Visit;
-use crate::words::cases::case_words;
 use crate::words::office::{erasure, holds, register, report};
-use crate::words::words;
+use crate::words::{cases, desk, queue};
 
 /// A link to one section of a console.
 pub(crate) struct Tab {
@@ -31,24 +30,23 @@ pub(crate) fn section_of(path: &str) -> &'static str {
 /// Returns the sections, with the one at the path `here` marked.
 pub(crate) fn tabs(visit: &Visit, here: &str) -> Vec<Tab> {
     let console = &visit.console;
-    let w = words(visit.language);
-    let all_cases = case_words(visit.language).title;
+    let all_cases = visit.say(cases::TITLE);
     let is_clerk = visit.is_clerk();
     let sections = match console.config.serves {
         Serves::Approver => vec![
-            ("/", w.queue.mine, true),
-            ("/?show=all", w.queue.all, true),
+            ("/", visit.say(queue::MINE), true),
+            ("/?show=all", visit.say(queue::ALL), true),
             ("/cases", all_cases, true),
             ("/holds", visit.say(holds::HOLDS), true),
         ],
         Serves::Desk => vec![
-            ("/", w.desk.tasks, true),
-            ("/?show=panel", w.desk.panel, true),
+            ("/", visit.say(desk::TASKS), true),
+            ("/?show=panel", visit.say(desk::PANEL), true),
             ("/cases", all_cases, is_clerk),
-            ("/orders", w.desk.orders, is_clerk),
+            ("/orders", visit.say(desk::ORDERS), is_clerk),
             (
                 "/packages",
-                w.desk.answers,
+                visit.say(desk::ANSWERS),
                 is_clerk && console.packages.is_some(),
             ),
             ("/holds", visit.say(holds::HOLDS), is_clerk),

@@ -29,7 +29,7 @@ use super::{Shell, page};
 use crate::Console;
 use crate::trouble::Trouble;
 use crate::visit::{InAddress, Visit};
-use crate::words::arrival::arrival_words;
+use crate::words::{self, arrival};
 
 /// The content security policy of the page inside the frame.
 const FRAME_CSP: &str = "default-src 'none'; style-src 'self'; img-src 'self'; frame-src 'self'; form-action 'none'; \
@@ -181,19 +181,18 @@ struct Item {
 
 impl Item {
     fn of(visit: &Visit, contents: &[u8], mail: Option<Mail>) -> Self {
-        let w = arrival_words(visit.language);
         let mut item = Self::default();
         let text = match (&mail, shown_as(contents)) {
             (Some(mail), _) => {
                 item.facts = vec![
-                    fact(w.sender, mail.sender.as_str()),
-                    fact(w.subject, mail.subject.as_str()),
+                    fact(visit.say(arrival::SENDER), mail.sender.as_str()),
+                    fact(visit.say(arrival::SUBJECT), mail.subject.as_str()),
                 ];
                 item.facts.extend(
                     mail.sent_at
-                        .map(|at| fact(w.sent, instant(visit.language, at))),
+                        .map(|at| fact(visit.say(arrival::SENT), instant(visit.language, at))),
                 );
-                item.note = (mail.left_out > 0).then_some(w.shortened);
+                item.note = (mail.left_out > 0).then_some(visit.say(arrival::SHORTENED));
                 Some(Cow::Borrowed(mail.text.as_str()))
             }
             (None, Some((media_type, _))) => {
@@ -204,9 +203,9 @@ impl Item {
             (None, None) => as_text(contents),
         };
         match &text {
-            None => item.note = Some(w.not_shown),
+            None => item.note = Some(visit.say(arrival::NOT_SHOWN)),
             Some(text) if text.chars().nth(MAX_TEXT_CHARS).is_some() => {
-                item.note = Some(w.shortened)
+                item.note = Some(visit.say(arrival::SHORTENED))
             }
             Some(_) => {}
         }
@@ -234,9 +233,8 @@ fn name_the_unnamed(items: &mut [Item], word: &str) {
 
 /// `GET ../original`: shows all of an order's files, one below the other.
 async fn show(visit: Visit, InAddress(place): InAddress<Place>) -> Result<Response, Trouble> {
-    let w = arrival_words(visit.language);
     let path = place.upstream(&visit)?;
-    let shell = Shell::of(&visit, w.original);
+    let shell = Shell::of(&visit, visit.say(arrival::ORIGINAL));
     let mut items: Vec<Item> = Vec::new();
     let mut seen: BTreeMap<Digest, usize> = BTreeMap::new();
     for file in 0..ATTACHMENTS {
@@ -262,7 +260,7 @@ async fn show(visit: Visit, InAddress(place): InAddress<Place>) -> Result<Respon
             }
         } else if file < count {
             items.push(Item {
-                note: Some(w.not_kept),
+                note: Some(visit.say(arrival::NOT_KEPT)),
                 ..Item::default()
             });
         }
@@ -272,7 +270,7 @@ async fn show(visit: Visit, InAddress(place): InAddress<Place>) -> Result<Respon
     }
     // An e-mail comes before its attachments.
     items.sort_by_key(|item| item.facts.is_empty());
-    name_the_unnamed(&mut items, w.file);
+    name_the_unnamed(&mut items, visit.say(arrival::FILE));
     let mut shown = page(&OriginalPage { shell, items });
     shown
         .headers_mut()

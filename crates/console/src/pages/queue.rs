@@ -16,7 +16,7 @@ use super::standing::{Due, Duty, Reader, Standing};
 use super::{Shell, of_places, page};
 use crate::trouble::Trouble;
 use crate::visit::Visit;
-use crate::words::{codes, office, words};
+use crate::words::{self, codes, office, queue};
 
 /// The number of cases on one page.
 const PAGE: usize = 50;
@@ -78,24 +78,27 @@ pub(crate) async fn show(visit: Visit, Query(part): Query<Part>) -> Result<Respo
     let queue: QueueReply = visit.get(&address).await?;
     let now = clock::now();
     let home = visit.console.address("/");
-    let w = &words(visit.language).queue;
     let row = |entry: &QueueEntry| row(&visit, entry, now);
     let is_own = |entry: &&QueueEntry| entry.undecided.contains(&own);
     let show = if is_all { "show=all&" } else { "" };
     let (holds, incomplete) = reminders(&visit).await;
     Ok(page(&QueuePage {
         shell: if is_all {
-            Shell::in_section(&visit, w.title_all, "/?show=all")
+            Shell::in_section(&visit, visit.say(queue::TITLE_ALL), "/?show=all")
         } else {
-            Shell::of(&visit, w.title)
+            Shell::of(&visit, visit.say(queue::TITLE))
         },
-        notes: of_places(&queue.missing, w.missing)
+        notes: of_places(visit.language, &queue.missing, queue::missing)
             .into_iter()
             .chain(incomplete)
             .collect(),
         next: queue.requests.iter().find(is_own).map(row),
-        counts: (w.counts)(queue.open, queue.overdue),
-        empty: if is_all { w.none } else { w.none_own },
+        counts: queue::counts(visit.language, queue.open, queue.overdue),
+        empty: if is_all {
+            visit.say(queue::NONE)
+        } else {
+            visit.say(queue::NONE_OWN)
+        },
         rows: queue.requests.iter().take(PAGE).map(row).collect(),
         holds,
         holds_heading: visit.say(office::holds::HOLDS),
@@ -118,7 +121,7 @@ fn row(visit: &Visit, entry: &QueueEntry, now: Timestamp) -> Row {
         Purpose::Search => (codes::purpose(language, entry.purpose), "–".to_owned()),
         _ => (
             codes::category(language, entry.category),
-            (words(language).queue.records)(entry.count),
+            queue::records(language, entry.count),
         ),
     };
     Row {
@@ -148,8 +151,7 @@ mod tests {
     use bailiwick_types::RequestState;
 
     use crate::testing::World;
-    use crate::words::cases::case_words;
-    use crate::words::codes;
+    use crate::words::{self, codes};
 
     #[tokio::test]
     async fn the_most_urgent_case_stands_out() {
@@ -191,7 +193,7 @@ mod tests {
 
     #[tokio::test]
     async fn a_list_says_when_its_holds_could_not_be_read() {
-        let unread = case_words(Language::English).no_reminders;
+        let unread = Language::English.of(words::cases::NO_REMINDERS);
         for world in [World::new(), World::at(&Arc::default())] {
             let cookie = world.cookie();
             let page = world.get("/", &cookie).await.text;

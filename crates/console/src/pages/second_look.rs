@@ -35,7 +35,8 @@ use crate::site::Site;
 use crate::tickets::secret;
 use crate::trouble::Trouble;
 use crate::visit::{Fields, language};
-use crate::words::{DecisionSummary, capitalised, codes, words};
+use crate::words::decide::DecisionSummary;
+use crate::words::{self, capitalised, case, codes, second_look};
 
 /// A call from the page to the `review look` command.
 pub enum Call {
@@ -161,7 +162,7 @@ async fn show(
     let now = clock::now();
     let as_row = |one| row(language, one, now);
     Ok(page(&SecondLookPage {
-        shell: Shell::outside(&shared.site, language, words(language).second_look.title),
+        shell: Shell::outside(&shared.site, language, language.of(second_look::TITLE)),
         rows: shown.decisions.iter().map(as_row).collect(),
         is_sent: shown.is_sent,
         problems: shown.problems,
@@ -191,18 +192,16 @@ async fn sign(
 }
 
 fn row(language: Language, decided: &LoggedDecision, now: Timestamp) -> Row {
-    let all = words(language);
     let statement = &decided.approval.statement;
-    let w = &all.second_look;
     let view = decided.about.as_ref().ok();
     let (can_take_back, can_confirm) =
         allowed_actions(decided.standing, view.map(|view| view.state));
     let (standing, counts_from) = match decided.standing {
-        Standing::Final => (w.by_key_file, None),
-        Standing::TakenBack => (all.case.taken_back, None),
-        Standing::CountsFrom(at) => (all.case.counts_from, Some(at)),
-        Standing::Confirmed => (w.confirmed, None),
-        Standing::ByPasskey => (w.by_passkey, None),
+        Standing::Final => (language.of(second_look::BY_KEY_FILE), None),
+        Standing::TakenBack => (language.of(case::TAKEN_BACK), None),
+        Standing::CountsFrom(at) => (language.of(case::COUNTS_FROM), Some(at)),
+        Standing::Confirmed => (language.of(second_look::CONFIRMED), None),
+        Standing::ByPasskey => (language.of(second_look::BY_PASSKEY), None),
     };
     let request = statement.request.to_string();
     Row {
@@ -232,19 +231,22 @@ fn allowed_actions(standing: Standing, state: Option<RequestState>) -> (bool, bo
 
 /// Describes a decision in the same sentence that an honest console shows before signing.
 fn sentence(language: Language, decision: Decision, view: Option<&RequestView>) -> String {
-    let w = words(language);
     let Some(RequestView {
         request, selection, ..
     }) = view
     else {
         let word = match decision {
-            Decision::Approve => w.case.approved.to_owned(),
-            Decision::Refuse(code) => (w.case.refused)(codes::refusal_of(language, code)),
+            Decision::Approve => language.of(case::APPROVED).to_owned(),
+            Decision::Refuse(code) => case::refused(language, codes::refusal_of(language, code)),
         };
-        return format!("{}. {}", capitalised(&word), w.second_look.not_shown);
+        return format!(
+            "{}. {}",
+            capitalised(&word),
+            language.of(second_look::NOT_SHOWN)
+        );
     };
     let addresses = selection.count.saturating_sub(selection.phones);
-    let records = (w.case.records_of)(addresses, selection.phones);
+    let records = case::records_of(language, addresses, selection.phones);
     let subjects: BTreeSet<_> = request.scope.iter().map(|line| line.subject).collect();
     let asked = DecisionSummary {
         authority: request.authority.as_str(),

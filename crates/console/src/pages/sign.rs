@@ -25,7 +25,7 @@ use crate::ceremony::{PasskeyForm, PasskeyUse, SignedForm};
 use crate::session::SignedAction;
 use crate::trouble::Trouble;
 use crate::visit::{Fields, OfCase, Visit};
-use crate::words::words;
+use crate::words::{self, case, decide, desk};
 
 /// The maximum number of attempts to send a signed statement (`TIMES`), and the delay between
 /// attempts (`RETRY_DELAY`).
@@ -131,7 +131,7 @@ pub(super) fn to_sign(
             statement,
             answers,
         }),
-        button: words(visit.language).decide.sign,
+        button: visit.say(decide::SIGN),
     })
 }
 
@@ -214,15 +214,18 @@ pub(super) fn path_of(deed: SignedAction) -> &'static str {
 /// Returns the heading and text that confirm a statement that the visitor has just signed for
 /// `request`, if any.
 pub(super) fn logged(visit: &Visit, request: RequestId) -> Option<[&'static str; 2]> {
-    let all = words(visit.language);
-    let w = &all.case;
-    let desk = &all.desk;
     Some(match visit.session.just_done(request)? {
-        SignedAction::Decided => [w.logged, w.logged_hint],
-        SignedAction::ObjectedWithoutReason => [w.reason_unsent, w.reason_unsent_hint],
-        SignedAction::TakenBack => [w.taken_back, w.taken_back_hint],
-        SignedAction::DecidedForPanel => [w.logged, desk.look_again],
-        SignedAction::Stated => [desk.stated, desk.stated_hint],
+        SignedAction::Decided => [visit.say(case::LOGGED), visit.say(case::LOGGED_HINT)],
+        SignedAction::ObjectedWithoutReason => [
+            visit.say(case::REASON_UNSENT),
+            visit.say(case::REASON_UNSENT_HINT),
+        ],
+        SignedAction::TakenBack => [
+            visit.say(case::TAKEN_BACK),
+            visit.say(case::TAKEN_BACK_HINT),
+        ],
+        SignedAction::DecidedForPanel => [visit.say(case::LOGGED), visit.say(desk::LOOK_AGAIN)],
+        SignedAction::Stated => [visit.say(desk::STATED), visit.say(desk::STATED_HINT)],
     })
 }
 

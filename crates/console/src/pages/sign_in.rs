@@ -16,7 +16,7 @@ use crate::ceremony::{PasskeyForm, PasskeyUse, SignedForm};
 use crate::session::WORKDAY;
 use crate::trouble::Trouble;
 use crate::visit::{Fields, Visit, cookie, language, own_path};
-use crate::words::words;
+use crate::words::{self, sign_in};
 use crate::{Console, Serves};
 
 /// The lifetime of the session cookie, which equals the maximum length of a session.
@@ -54,14 +54,13 @@ pub(crate) async fn show(
         return Redirect::to(&console.address("/")).into_response();
     }
     let language = language(&headers);
-    let w = &words(language).sign_in;
     let (ticket, challenge) = console.sign_ins.issue(Instant::now());
     page(&SignInPage {
-        shell: Shell::outside(&console.site, language, w.title),
+        shell: Shell::outside(&console.site, language, language.of(sign_in::TITLE)),
         asked: console.ask_passkey(None, PasskeyUse::SignIn, &challenge),
         ticket,
         next: own_path(&wanted.next).to_owned(),
-        button: w.button,
+        button: language.of(sign_in::BUTTON),
         has_rule: console.config.serves == Serves::Approver,
     })
 }

@@ -14,9 +14,8 @@ use bailiwick_types::{Name, RequestState, Role, Slot, Timestamp};
 
 use crate::moments;
 use crate::visit::Visit;
-use crate::words::cases::{self, case_words};
 use crate::words::desk::tables;
-use crate::words::{codes, rules, words};
+use crate::words::{case, cases, codes, desk, rules};
 
 /// The person who reads a page, and the time at which they read it.
 #[derive(Clone, Copy)]
@@ -143,23 +142,21 @@ impl Duty {
     }
 
     fn name(self, language: Language) -> &'static str {
-        let desk = &words(language).desk;
-        let w = case_words(language);
         match self {
-            Self::Open => desk.open_answer,
-            Self::Find => desk.find,
-            Self::Send => desk.send_answer,
-            Self::EnterAgain => desk.enter_again,
-            Self::Missed => w.missed_task,
-            Self::Findings => desk.findings,
+            Self::Open => language.of(desk::OPEN_ANSWER),
+            Self::Find => language.of(desk::FIND),
+            Self::Send => language.of(desk::SEND_ANSWER),
+            Self::EnterAgain => language.of(desk::ENTER_AGAIN),
+            Self::Missed => language.of(cases::MISSED_TASK),
+            Self::Findings => language.of(desk::FINDINGS),
             Self::Task(kind) => tables::task(language, kind),
             Self::Decide => tables::panel_task(language, false),
             Self::Decided => tables::panel_task(language, true),
-            Self::Check => w.check_task,
-            Self::Approve(..) => w.approve_task,
-            Self::Release => w.release_task,
-            Self::Recipient => w.recipient_task,
-            Self::Notice => w.notice_task,
+            Self::Check => language.of(cases::CHECK_TASK),
+            Self::Approve(..) => language.of(cases::APPROVE_TASK),
+            Self::Release => language.of(cases::RELEASE_TASK),
+            Self::Recipient => language.of(cases::RECIPIENT_TASK),
+            Self::Notice => language.of(cases::NOTICE_TASK),
         }
     }
 }
@@ -215,7 +212,6 @@ impl Standing {
     pub(crate) fn of<'a>(reader: &Reader<'_>, request: impl Into<Known<'a>>) -> Self {
         let detail: &Known<'a> = &request.into();
         let language = reader.language;
-        let all = words(language);
         let deadline = detail.deadline;
         let remaining = duty_after_review(reader, detail);
         let is_waiting = detail.state.is_open() || remaining.is_some();
@@ -255,9 +251,9 @@ impl Standing {
             is_emergency: detail.is_emergency,
             due: is_waiting.then(|| Due::new(language, deadline, reader.now)),
             due_label: if detail.state.is_pending() {
-                all.case.due
+                language.of(case::DUE)
             } else {
-                all.desk.answer_due
+                language.of(desk::ANSWER_DUE)
             },
             steps,
         }
@@ -297,15 +293,24 @@ fn shown_state(detail: &Known<'_>) -> RequestState {
 }
 
 fn label(reader: &Reader<'_>, detail: &Known<'_>) -> codes::State {
-    let w = case_words(reader.language);
     let state = shown_state(detail);
     let is_sent = detail.unsent == Some(false) && detail.purpose != Purpose::Search;
     let (name, meaning, colour) = match state {
-        _ if is_missed(detail, reader.now) => (w.missed, w.missed_meaning, "no"),
-        RequestState::Refused if detail.is_wrongly_entered => {
-            (w.wrongly_entered, w.wrongly_entered_meaning, "no")
-        }
-        RequestState::Delivered if is_sent => (w.answer_sent, w.answer_sent_meaning, "yes"),
+        _ if is_missed(detail, reader.now) => (
+            reader.language.of(cases::MISSED),
+            reader.language.of(cases::MISSED_MEANING),
+            "no",
+        ),
+        RequestState::Refused if detail.is_wrongly_entered => (
+            reader.language.of(cases::WRONGLY_ENTERED),
+            reader.language.of(cases::WRONGLY_ENTERED_MEANING),
+            "no",
+        ),
+        RequestState::Delivered if is_sent => (
+            reader.language.of(cases::ANSWER_SENT),
+            reader.language.of(cases::ANSWER_SENT_MEANING),
+            "yes",
+        ),
         _ => return codes::state_of(reader.language, detail.purpose, state),
     };
     codes::State {
@@ -413,16 +418,15 @@ fn is_yours(reader: &Reader<'_>, duty: Duty) -> bool {
 
 fn in_charge(reader: &Reader<'_>, detail: &Known<'_>, duty: Duty) -> String {
     let language = reader.language;
-    let w = case_words(language);
     match (duty, detail.whole) {
-        (Duty::Task(TaskKind::Panel) | Duty::Decided, _) => words(language).desk.panel.to_owned(),
+        (Duty::Task(TaskKind::Panel) | Duty::Decided, _) => language.of(desk::PANEL).to_owned(),
         (Duty::Decide, _) => reader.person.to_string(),
-        (Duty::Check | Duty::Release, _) => w.servers.to_owned(),
+        (Duty::Check | Duty::Release, _) => language.of(cases::SERVERS).to_owned(),
         (Duty::Approve(role, more), _) => {
-            let needed = (words(language).case.needed)(codes::committee(language, role), more);
+            let needed = case::needed(language, codes::committee(language, role), more);
             needed.trim_end_matches('.').to_owned()
         }
-        (_, None) => w.any_clerk.to_owned(),
+        (_, None) => language.of(cases::ANY_CLERK).to_owned(),
         (Duty::Task(TaskKind::CallBack), Some(whole)) => {
             cases::colleague_of(language, &whole.entered_by)
         }

@@ -3,159 +3,278 @@
 use bailiwick_answer::Language;
 use bailiwick_types::{Category, Name};
 
-texts! {
-    CaseListWords, case_words:
-    title: ["All cases", "Tous les dossiers", "Alle Vorgänge"],
-    search: ["Search the cases", "Rechercher un dossier", "Vorgänge durchsuchen"],
-    search_hint: [
-        "Enter a case number, an authority, its reference or a clerk. Accounts cannot be searched.",
-        "Saisissez un numéro de dossier, une autorité, sa référence ou une personne responsable. Il n'y a pas de recherche par compte.",
-        "Geben Sie eine Vorgangsnummer, eine Behörde, ihr Aktenzeichen oder eine zuständige Person ein. Nach Konten lässt sich nicht suchen.",
-    ],
-    find: ["Search", "Rechercher", "Suchen"],
-    state: ["State", "État", "Stand"],
-    totals: ["Cases by state", "Dossiers par état", "Vorgänge nach Stand"],
-    all: ["All", "Tous", "Alle"],
-    open: ["In progress", "En cours", "Laufend"],
-    granted: ["Granted", "Accordés", "Stattgegeben"],
-    ended: ["Refused or ended", "Refusés ou terminés", "Abgelehnt oder beendet"],
-    one_state: ["One state", "Un seul état", "Einzelner Stand"],
-    released: ["Released", "Accès autorisé", "Freigegeben"],
-    used: ["Opened or searched", "Ouvert ou recherché", "Geöffnet oder gesucht"],
-    none_found: [
-        "No request matches. Check the spelling, use fewer words, or choose another state.",
-        "Aucune demande ne correspond. Vérifiez l'orthographe, utilisez moins de mots ou choisissez un autre état.",
-        "Kein Ersuchen passt. Prüfen Sie die Schreibweise, verwenden Sie weniger Wörter, oder wählen Sie einen anderen Stand.",
-    ],
-    pages: ["Pages", "Pagination", "Seiten"],
-    newer: ["Newer cases", "Dossiers plus récents", "Neuere Vorgänge"],
-    older: ["Older cases", "Dossiers plus anciens", "Ältere Vorgänge"],
-    received: ["Entered", "Saisi le", "Eingetragen"],
-    next_step: ["Next step", "Prochaine étape", "Nächster Schritt"],
-    in_charge: ["In charge", "Responsable", "Zuständig"],
-    number: ["Case number", "Numéro de dossier", "Vorgangsnummer"],
-    jurisdiction: ["Jurisdiction", "Juridiction", "Rechtsraum"],
-    arrivals: ["Files without a request", "Fichiers sans demande", "Dateien ohne Ersuchen"],
-    closed_arrival: ["Closed", "Clos", "Geschlossen"],
-    in_holds: ["Search the holds instead", "Rechercher plutôt parmi les conservations", "Stattdessen die Sicherungen durchsuchen"],
-    all_open: ["See all cases in progress", "Voir tous les dossiers en cours", "Alle laufenden Vorgänge ansehen"],
+use super::Text;
 
-    missed: ["Not opened in time", "Non ouvert à temps", "Nicht rechtzeitig geöffnet"],
-    missed_meaning: [
-        "The request was approved, but it expired before the recipient used it.",
-        "La demande a été approuvée, mais elle a expiré avant que le destinataire ne l'utilise.",
-        "Das Ersuchen wurde genehmigt, ist aber abgelaufen, bevor der Empfänger es genutzt hat.",
-    ],
-    wrongly_entered: ["Entered incorrectly", "Saisie incorrecte", "Falsch eingetragen"],
-    wrongly_entered_meaning: [
-        "The request was refused because of how it was entered. The order itself was not refused.",
-        "La demande a été refusée en raison de sa saisie. L'injonction elle-même n'a pas été refusée.",
-        "Das Ersuchen wurde wegen seiner Eintragung abgelehnt. Die Anordnung selbst wurde nicht abgelehnt.",
-    ],
-    answer_sent: ["Answer sent", "Réponse envoyée", "Antwort versandt"],
-    answer_sent_meaning: [
-        "The records were opened and sent to the authority.",
-        "Les données ont été ouvertes et envoyées à l'autorité.",
-        "Die Datensätze wurden geöffnet und an die Behörde gesandt.",
-    ],
+pub(crate) const TITLE: Text = ["All cases", "Tous les dossiers", "Alle Vorgänge"];
+pub(crate) const SEARCH: Text = [
+    "Search the cases",
+    "Rechercher un dossier",
+    "Vorgänge durchsuchen",
+];
+pub(crate) const SEARCH_HINT: Text = [
+    "Enter a case number, an authority, its reference or a clerk. Accounts cannot be searched.",
+    "Saisissez un numéro de dossier, une autorité, sa référence ou une personne responsable. Il n'y a pas de recherche par compte.",
+    "Geben Sie eine Vorgangsnummer, eine Behörde, ihr Aktenzeichen oder eine zuständige Person ein. Nach Konten lässt sich nicht suchen.",
+];
+pub(crate) const FIND: Text = ["Search", "Rechercher", "Suchen"];
+pub(crate) const STATE: Text = ["State", "État", "Stand"];
+pub(crate) const TOTALS: Text = ["Cases by state", "Dossiers par état", "Vorgänge nach Stand"];
+pub(crate) const ALL: Text = ["All", "Tous", "Alle"];
+pub(crate) const OPEN: Text = ["In progress", "En cours", "Laufend"];
+pub(crate) const GRANTED: Text = ["Granted", "Accordés", "Stattgegeben"];
+pub(crate) const ENDED: Text = [
+    "Refused or ended",
+    "Refusés ou terminés",
+    "Abgelehnt oder beendet",
+];
+pub(crate) const ONE_STATE: Text = ["One state", "Un seul état", "Einzelner Stand"];
+pub(crate) const RELEASED: Text = ["Released", "Accès autorisé", "Freigegeben"];
+pub(crate) const USED: Text = [
+    "Opened or searched",
+    "Ouvert ou recherché",
+    "Geöffnet oder gesucht",
+];
+pub(crate) const NONE_FOUND: Text = [
+    "No request matches. Check the spelling, use fewer words, or choose another state.",
+    "Aucune demande ne correspond. Vérifiez l'orthographe, utilisez moins de mots ou choisissez un autre état.",
+    "Kein Ersuchen passt. Prüfen Sie die Schreibweise, verwenden Sie weniger Wörter, oder wählen Sie einen anderen Stand.",
+];
+pub(crate) const PAGES: Text = ["Pages", "Pagination", "Seiten"];
+pub(crate) const NEWER: Text = ["Newer cases", "Dossiers plus récents", "Neuere Vorgänge"];
+pub(crate) const OLDER: Text = ["Older cases", "Dossiers plus anciens", "Ältere Vorgänge"];
+pub(crate) const RECEIVED: Text = ["Entered", "Saisi le", "Eingetragen"];
+pub(crate) const NEXT_STEP: Text = ["Next step", "Prochaine étape", "Nächster Schritt"];
+pub(crate) const IN_CHARGE: Text = ["In charge", "Responsable", "Zuständig"];
+pub(crate) const NUMBER: Text = ["Case number", "Numéro de dossier", "Vorgangsnummer"];
+pub(crate) const JURISDICTION: Text = ["Jurisdiction", "Juridiction", "Rechtsraum"];
+pub(crate) const ARRIVALS: Text = [
+    "Files without a request",
+    "Fichiers sans demande",
+    "Dateien ohne Ersuchen",
+];
+pub(crate) const CLOSED_ARRIVAL: Text = ["Closed", "Clos", "Geschlossen"];
+pub(crate) const IN_HOLDS: Text = [
+    "Search the holds instead",
+    "Rechercher plutôt parmi les conservations",
+    "Stattdessen die Sicherungen durchsuchen",
+];
+pub(crate) const ALL_OPEN: Text = [
+    "See all cases in progress",
+    "Voir tous les dossiers en cours",
+    "Alle laufenden Vorgänge ansehen",
+];
 
-    no_objection: [
-        "No rule stands against the request.",
-        "Aucune règle ne s'oppose à la demande.",
-        "Keine Regel steht dem Ersuchen entgegen.",
-    ],
-    waiting: ["Waiting for others", "En attente d'autres personnes", "Andere sind am Zug"],
-    missed_task: [
-        "Settle the expired request",
-        "Traiter la demande expirée",
-        "Abgelaufenes Ersuchen klären",
-    ],
-    missed_hint: [
-        "If the order is still valid, enter it again. Otherwise ask the authority for a new one. Then mark this request as done.",
-        "Si l'injonction est encore valable, saisissez-la de nouveau. Sinon, demandez-en une nouvelle à l'autorité. Marquez ensuite cette demande comme traitée.",
-        "Gilt die Anordnung noch, tragen Sie sie erneut ein. Bitten Sie sonst die Behörde um eine neue. Markieren Sie dieses Ersuchen dann als erledigt.",
-    ],
-    check_task: ["Automatic check of the order", "Vérification automatique de l'injonction", "Automatische Prüfung der Anordnung"],
-    approve_task: ["Decision of the reviewers", "Décision du comité", "Entscheidung des Ausschusses"],
-    release_task: ["Final check and release", "Dernière vérification et remise des parts", "Letzte Prüfung und Freigabe"],
-    recipient_task: ["Collection by the recipient", "Retrait par le destinataire", "Abruf durch den Empfänger"],
-    notice_task: ["Notice to the user", "Information de la personne concernée", "Unterrichtung der betroffenen Person"],
-    servers: ["The committees' servers", "Les serveurs des comités", "Die Server der Ausschüsse"],
-    any_clerk: ["Any clerk", "Toute l'équipe", "Das ganze Team"],
-    only_search: [
-        "This request only finds out whose number or address that is.",
-        "Cette demande sert seulement à savoir à qui appartient ce numéro ou cette adresse.",
-        "Dieses Ersuchen klärt nur, wem diese Nummer oder Adresse gehört.",
-    ],
-    expires_first: [
-        "The order expires before that, and no records open after",
-        "L'injonction expire avant cette date, et aucune donnée ne s'ouvre après le",
-        "Die Anordnung läuft vorher ab. Datensätze lassen sich nur öffnen bis",
-    ],
-    summary: ["The order in brief", "L'injonction en bref", "Die Anordnung in Kürze"],
-    requires: ["The rule requires:", "La règle exige :", "Die Regel verlangt:"],
+pub(crate) const MISSED: Text = [
+    "Not opened in time",
+    "Non ouvert à temps",
+    "Nicht rechtzeitig geöffnet",
+];
+pub(crate) const MISSED_MEANING: Text = [
+    "The request was approved, but it expired before the recipient used it.",
+    "La demande a été approuvée, mais elle a expiré avant que le destinataire ne l'utilise.",
+    "Das Ersuchen wurde genehmigt, ist aber abgelaufen, bevor der Empfänger es genutzt hat.",
+];
+pub(crate) const WRONGLY_ENTERED: Text = [
+    "Entered incorrectly",
+    "Saisie incorrecte",
+    "Falsch eingetragen",
+];
+pub(crate) const WRONGLY_ENTERED_MEANING: Text = [
+    "The request was refused because of how it was entered. The order itself was not refused.",
+    "La demande a été refusée en raison de sa saisie. L'injonction elle-même n'a pas été refusée.",
+    "Das Ersuchen wurde wegen seiner Eintragung abgelehnt. Die Anordnung selbst wurde nicht abgelehnt.",
+];
+pub(crate) const ANSWER_SENT: Text = ["Answer sent", "Réponse envoyée", "Antwort versandt"];
+pub(crate) const ANSWER_SENT_MEANING: Text = [
+    "The records were opened and sent to the authority.",
+    "Les données ont été ouvertes et envoyées à l'autorité.",
+    "Die Datensätze wurden geöffnet und an die Behörde gesandt.",
+];
 
-    timeline: ["Timeline", "Historique", "Verlauf"],
-    no_timeline: [
-        "The timeline cannot be read at the moment. Reload the page in a minute.",
-        "L'historique est illisible pour le moment. Rechargez la page dans une minute.",
-        "Der Verlauf ist derzeit nicht lesbar. Laden Sie die Seite in einer Minute neu.",
-    ],
-    arrived: ["The authority's files arrived", "Les fichiers de l'autorité sont arrivés", "Die Dateien der Behörde sind eingegangen"],
-    entered: ["entered the request", "a saisi la demande", "hat das Ersuchen eingetragen"],
-    approved: ["approved the request", "a approuvé la demande", "hat das Ersuchen genehmigt"],
-    cleared: ["let the request go on", "a laissé la demande suivre son cours", "hat die weitere Bearbeitung zugelassen"],
-    confirmed: ["confirmed the decision", "a confirmé sa décision", "hat die Entscheidung bestätigt"],
-    taken_back: ["took the decision back", "a retiré sa décision", "hat die Entscheidung zurückgenommen"],
-    not_released: ["did not release its share", "n'a pas remis sa part", "hat seinen Teil nicht freigegeben"],
-    was_refused: ["The request was refused", "La demande a été refusée", "Das Ersuchen wurde abgelehnt"],
-    replaced: [
-        "A corrected request replaced this one",
-        "Une demande corrigée a remplacé celle-ci",
-        "Ein berichtigtes Ersuchen hat dieses ersetzt",
-    ],
-    lapsed: ["The request's time ran out", "Le délai de la demande a expiré", "Die Frist des Ersuchens ist abgelaufen"],
-    stopped: ["stopped the request", "a arrêté la demande", "hat das Ersuchen gestoppt"],
-    searched: ["made the search", "a fait la recherche", "hat die Suche ausgeführt"],
-    opened: ["opened the records", "a ouvert les données", "hat die Datensätze geöffnet"],
-    sent: [
-        "marked the reply to the authority as sent",
-        "a marqué la réponse à l'autorité comme envoyée",
-        "hat die Antwort an die Behörde als versandt vermerkt",
-    ],
+pub(crate) const NO_OBJECTION: Text = [
+    "No rule stands against the request.",
+    "Aucune règle ne s'oppose à la demande.",
+    "Keine Regel steht dem Ersuchen entgegen.",
+];
+pub(crate) const WAITING: Text = [
+    "Waiting for others",
+    "En attente d'autres personnes",
+    "Andere sind am Zug",
+];
+pub(crate) const MISSED_TASK: Text = [
+    "Settle the expired request",
+    "Traiter la demande expirée",
+    "Abgelaufenes Ersuchen klären",
+];
+pub(crate) const MISSED_HINT: Text = [
+    "If the order is still valid, enter it again. Otherwise ask the authority for a new one. Then mark this request as done.",
+    "Si l'injonction est encore valable, saisissez-la de nouveau. Sinon, demandez-en une nouvelle à l'autorité. Marquez ensuite cette demande comme traitée.",
+    "Gilt die Anordnung noch, tragen Sie sie erneut ein. Bitten Sie sonst die Behörde um eine neue. Markieren Sie dieses Ersuchen dann als erledigt.",
+];
+pub(crate) const CHECK_TASK: Text = [
+    "Automatic check of the order",
+    "Vérification automatique de l'injonction",
+    "Automatische Prüfung der Anordnung",
+];
+pub(crate) const APPROVE_TASK: Text = [
+    "Decision of the reviewers",
+    "Décision du comité",
+    "Entscheidung des Ausschusses",
+];
+pub(crate) const RELEASE_TASK: Text = [
+    "Final check and release",
+    "Dernière vérification et remise des parts",
+    "Letzte Prüfung und Freigabe",
+];
+pub(crate) const RECIPIENT_TASK: Text = [
+    "Collection by the recipient",
+    "Retrait par le destinataire",
+    "Abruf durch den Empfänger",
+];
+pub(crate) const NOTICE_TASK: Text = [
+    "Notice to the user",
+    "Information de la personne concernée",
+    "Unterrichtung der betroffenen Person",
+];
+pub(crate) const SERVERS: Text = [
+    "The committees' servers",
+    "Les serveurs des comités",
+    "Die Server der Ausschüsse",
+];
+pub(crate) const ANY_CLERK: Text = ["Any clerk", "Toute l'équipe", "Das ganze Team"];
+pub(crate) const ONLY_SEARCH: Text = [
+    "This request only finds out whose number or address that is.",
+    "Cette demande sert seulement à savoir à qui appartient ce numéro ou cette adresse.",
+    "Dieses Ersuchen klärt nur, wem diese Nummer oder Adresse gehört.",
+];
+pub(crate) const EXPIRES_FIRST: Text = [
+    "The order expires before that, and no records open after",
+    "L'injonction expire avant cette date, et aucune donnée ne s'ouvre après le",
+    "Die Anordnung läuft vorher ab. Datensätze lassen sich nur öffnen bis",
+];
+pub(crate) const SUMMARY: Text = [
+    "The order in brief",
+    "L'injonction en bref",
+    "Die Anordnung in Kürze",
+];
+pub(crate) const REQUIRES: Text = [
+    "The rule requires:",
+    "La règle exige :",
+    "Die Regel verlangt:",
+];
 
-    details: ["Technical details", "Détails techniques (en anglais)", "Technische Einzelheiten (auf Englisch)"],
-    unreadable_order: [
-        "Do not approve this request. Reload the page in a minute, and tell the console's operator if this message stays.",
-        "N'approuvez pas cette demande. Rechargez la page dans une minute, et prévenez l'exploitant de la console si ce message reste.",
-        "Genehmigen Sie dieses Ersuchen nicht. Laden Sie die Seite in einer Minute neu, und informieren Sie den Betreiber der Konsole, wenn diese Meldung bleibt.",
-    ],
-    other_order: [
-        "The request asks for something that the order does not say. Refuse it.",
-        "La demande porte sur autre chose que l'injonction. Refusez-la.",
-        "Das Ersuchen verlangt etwas, das nicht in der Anordnung steht. Lehnen Sie es ab.",
-    ],
-    assumed: [
-        "This value was derived from the file. Compare it with the original.",
-        "Cette valeur a été déduite du fichier. Comparez-la à l'original.",
-        "Dieser Wert wurde aus der Datei abgeleitet. Vergleichen Sie ihn mit dem Original.",
-    ],
-    remarks: [
-        "Some parts of the file were unclear. Compare the order with the original.",
-        "Certaines parties du fichier sont ambiguës. Comparez l'injonction à l'original.",
-        "Einige Teile der Datei waren unklar. Vergleichen Sie die Anordnung mit dem Original.",
-    ],
-    no_reminders: [
-        "This list is incomplete: holds or changes to the register could not be read. Reload the page in a minute.",
-        "Cette liste est incomplète : des conservations ou des modifications du registre n'ont pas pu être lues. Rechargez la page dans une minute.",
-        "Diese Liste ist unvollständig: Sicherungen oder Änderungen des Registers konnten nicht gelesen werden. Laden Sie die Seite in einer Minute neu.",
-    ],
-    incomplete_look: [
-        "Something could not be read or sent, so this page may be incomplete. Reload it in a minute.",
-        "Une lecture ou un envoi a échoué, et cette page est peut-être incomplète. Rechargez-la dans une minute.",
-        "Etwas ließ sich nicht lesen oder senden, deshalb ist diese Seite vielleicht unvollständig. Laden Sie sie in einer Minute neu.",
-    ],
-}
+pub(crate) const TIMELINE: Text = ["Timeline", "Historique", "Verlauf"];
+pub(crate) const NO_TIMELINE: Text = [
+    "The timeline cannot be read at the moment. Reload the page in a minute.",
+    "L'historique est illisible pour le moment. Rechargez la page dans une minute.",
+    "Der Verlauf ist derzeit nicht lesbar. Laden Sie die Seite in einer Minute neu.",
+];
+pub(crate) const ARRIVED: Text = [
+    "The authority's files arrived",
+    "Les fichiers de l'autorité sont arrivés",
+    "Die Dateien der Behörde sind eingegangen",
+];
+pub(crate) const ENTERED: Text = [
+    "entered the request",
+    "a saisi la demande",
+    "hat das Ersuchen eingetragen",
+];
+pub(crate) const APPROVED: Text = [
+    "approved the request",
+    "a approuvé la demande",
+    "hat das Ersuchen genehmigt",
+];
+pub(crate) const CLEARED: Text = [
+    "let the request go on",
+    "a laissé la demande suivre son cours",
+    "hat die weitere Bearbeitung zugelassen",
+];
+pub(crate) const CONFIRMED: Text = [
+    "confirmed the decision",
+    "a confirmé sa décision",
+    "hat die Entscheidung bestätigt",
+];
+pub(crate) const TAKEN_BACK: Text = [
+    "took the decision back",
+    "a retiré sa décision",
+    "hat die Entscheidung zurückgenommen",
+];
+pub(crate) const NOT_RELEASED: Text = [
+    "did not release its share",
+    "n'a pas remis sa part",
+    "hat seinen Teil nicht freigegeben",
+];
+pub(crate) const WAS_REFUSED: Text = [
+    "The request was refused",
+    "La demande a été refusée",
+    "Das Ersuchen wurde abgelehnt",
+];
+pub(crate) const REPLACED: Text = [
+    "A corrected request replaced this one",
+    "Une demande corrigée a remplacé celle-ci",
+    "Ein berichtigtes Ersuchen hat dieses ersetzt",
+];
+pub(crate) const LAPSED: Text = [
+    "The request's time ran out",
+    "Le délai de la demande a expiré",
+    "Die Frist des Ersuchens ist abgelaufen",
+];
+pub(crate) const STOPPED: Text = [
+    "stopped the request",
+    "a arrêté la demande",
+    "hat das Ersuchen gestoppt",
+];
+pub(crate) const SEARCHED: Text = [
+    "made the search",
+    "a fait la recherche",
+    "hat die Suche ausgeführt",
+];
+pub(crate) const OPENED: Text = [
+    "opened the records",
+    "a ouvert les données",
+    "hat die Datensätze geöffnet",
+];
+pub(crate) const SENT: Text = [
+    "marked the reply to the authority as sent",
+    "a marqué la réponse à l'autorité comme envoyée",
+    "hat die Antwort an die Behörde als versandt vermerkt",
+];
+
+pub(crate) const DETAILS: Text = [
+    "Technical details",
+    "Détails techniques (en anglais)",
+    "Technische Einzelheiten (auf Englisch)",
+];
+pub(crate) const UNREADABLE_ORDER: Text = [
+    "Do not approve this request. Reload the page in a minute, and tell the console's operator if this message stays.",
+    "N'approuvez pas cette demande. Rechargez la page dans une minute, et prévenez l'exploitant de la console si ce message reste.",
+    "Genehmigen Sie dieses Ersuchen nicht. Laden Sie die Seite in einer Minute neu, und informieren Sie den Betreiber der Konsole, wenn diese Meldung bleibt.",
+];
+pub(crate) const OTHER_ORDER: Text = [
+    "The request asks for something that the order does not say. Refuse it.",
+    "La demande porte sur autre chose que l'injonction. Refusez-la.",
+    "Das Ersuchen verlangt etwas, das nicht in der Anordnung steht. Lehnen Sie es ab.",
+];
+pub(crate) const ASSUMED: Text = [
+    "This value was derived from the file. Compare it with the original.",
+    "Cette valeur a été déduite du fichier. Comparez-la à l'original.",
+    "Dieser Wert wurde aus der Datei abgeleitet. Vergleichen Sie ihn mit dem Original.",
+];
+pub(crate) const REMARKS: Text = [
+    "Some parts of the file were unclear. Compare the order with the original.",
+    "Certaines parties du fichier sont ambiguës. Comparez l'injonction à l'original.",
+    "Einige Teile der Datei waren unklar. Vergleichen Sie die Anordnung mit dem Original.",
+];
+pub(crate) const NO_REMINDERS: Text = [
+    "This list is incomplete: holds or changes to the register could not be read. Reload the page in a minute.",
+    "Cette liste est incomplète : des conservations ou des modifications du registre n'ont pas pu être lues. Rechargez la page dans une minute.",
+    "Diese Liste ist unvollständig: Sicherungen oder Änderungen des Registers konnten nicht gelesen werden. Laden Sie die Seite in einer Minute neu.",
+];
+pub(crate) const INCOMPLETE_LOOK: Text = [
+    "Something could not be read or sent, so this page may be incomplete. Reload it in a minute.",
+    "Une lecture ou un envoi a échoué, et cette page est peut-être incomplète. Rechargez-la dans une minute.",
+    "Etwas ließ sich nicht lesen oder senden, deshalb ist diese Seite vielleicht unvollständig. Laden Sie sie in einer Minute neu.",
+];
 
 /// Formats a whole number with separators between the thousands.
 pub(crate) fn number(language: Language, count: u32) -> String {

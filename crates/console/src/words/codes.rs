@@ -9,7 +9,7 @@ use bailiwick_envelope::request::Purpose;
 use bailiwick_policy::vocabulary::{CaseType, IssuerKind, Priority, SubjectRole, VictimClass};
 use bailiwick_types::{Name, RequestState, Role, Slot};
 
-use super::capitalised;
+use super::{Text, capitalised};
 
 /// A request's state, formatted for display.
 pub(crate) struct State {
@@ -80,7 +80,7 @@ pub(crate) fn state_of(language: Language, purpose: Purpose, state: RequestState
 }
 
 /// The CSS class of a state's label, and its name and explanation in each language.
-type StateTexts = (&'static str, [&'static str; 3], [&'static str; 3]);
+type StateTexts = (&'static str, Text, Text);
 
 #[allow(clippy::too_many_lines, reason = "a table of texts")]
 fn texts_of(state: RequestState) -> StateTexts {

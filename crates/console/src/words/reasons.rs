@@ -4,6 +4,8 @@
 use bailiwick_answer::Language;
 use bailiwick_policy::Reason;
 
+use super::Text;
+
 /// An approver's reason or a parser's remark, formatted for display.
 pub(crate) struct LocalisedReason {
     pub(crate) text: String,
@@ -31,7 +33,7 @@ pub(crate) fn reason(language: Language, reason: Reason) -> &'static str {
 }
 
 #[allow(clippy::too_many_lines, reason = "a table of texts")]
-fn texts_of(reason: Reason) -> [&'static str; 3] {
+fn texts_of(reason: Reason) -> Text {
     match reason {
         Reason::LookAlikeAuthority => [
             "The authority has almost the same name as an accepted one, but is a different authority.",

@@ -7,7 +7,7 @@ use bailiwick_envelope::approval::RefusalCode;
 use bailiwick_policy::RuleId;
 use bailiwick_types::RequestState;
 
-use super::codes;
+use super::{Text, codes};
 
 /// Describes the requirement of a rule. For an unknown rule, returns the approver's own
 /// description, `words`.
@@ -17,7 +17,7 @@ pub(crate) fn demand<'a>(language: Language, rule: &str, words: &'a str) -> &'a 
 }
 
 #[allow(clippy::too_many_lines, reason = "a table of texts")]
-fn demanded(rule: RuleId) -> [&'static str; 3] {
+fn demanded(rule: RuleId) -> Text {
     match rule {
         RuleId::R01 => [
             "We know the authority, and it may send us orders.",
@@ -195,7 +195,7 @@ fn refusal<'a>(language: Language, rule: Option<&str>, code: &'a str) -> &'a str
 }
 
 /// Describes a rule's failure, if the description of its code would be vague or untrue.
-fn failure(rule: RuleId, code: RefusalCode) -> Option<[&'static str; 3]> {
+fn failure(rule: RuleId, code: RefusalCode) -> Option<Text> {
     use RefusalCode as Code;
 
     Some(match (rule, code) {

@@ -4,6 +4,7 @@ use bailiwick_answer::Language;
 use bailiwick_envelope::passkey::AssertionError;
 
 use crate::trouble::Trouble;
+use crate::words::Text;
 use crate::words::errors::{self, Explained};
 
 /// Returns the title and the explanation of the error page for `trouble`. `origin` is the console's
@@ -24,7 +25,7 @@ pub(crate) fn of_page(
 }
 
 #[allow(clippy::too_many_lines, reason = "a table of texts")]
-fn texts_of(trouble: &Trouble) -> ([&'static str; 3], [&'static str; 3]) {
+fn texts_of(trouble: &Trouble) -> (Text, Text) {
     match trouble {
         // The text depends on the service's error.
         Trouble::Refused { .. } => (

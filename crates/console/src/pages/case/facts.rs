@@ -14,8 +14,7 @@ use bailiwick_types::{Name, Timestamp};
 
 use crate::moments;
 use crate::visit::Visit;
-use crate::words::arrival::arrival_words;
-use crate::words::{CaseWords, codes, offences, words};
+use crate::words::{arrival, case, codes, offences};
 
 /// The value of `officer` for an order whose signatory is not in the register.
 pub(in crate::pages) const NOT_LISTED: &str = "not-listed";
@@ -68,18 +67,20 @@ pub(in crate::pages) fn fact(name: &'static str, value: impl Into<Value>) -> Fac
 /// Lists the subjects that an order names, with account ids separate from phone numbers and IP
 /// addresses.
 pub(in crate::pages) fn named(language: Language, subjects: &[String]) -> Vec<Fact> {
-    let w = &words(language).case;
     let (numbers, accounts): (Vec<&String>, Vec<&String>) = subjects
         .iter()
         .partition(|subject| number_or_address(subject).is_some());
-    [(w.accounts, accounts), (w.numbers, numbers)]
-        .into_iter()
-        .filter(|(_, people)| !people.is_empty())
-        .map(|(name, people)| Fact {
-            name,
-            values: people.into_iter().map(|one| one.as_str().into()).collect(),
-        })
-        .collect()
+    [
+        (language.of(case::ACCOUNTS), accounts),
+        (language.of(case::NUMBERS), numbers),
+    ]
+    .into_iter()
+    .filter(|(_, people)| !people.is_empty())
+    .map(|(name, people)| Fact {
+        name,
+        values: people.into_iter().map(|one| one.as_str().into()).collect(),
+    })
+    .collect()
 }
 
 /// Creates the display value for a time.
@@ -99,19 +100,26 @@ pub(in crate::pages) fn order(file: &CaseFile) -> Option<Order> {
 /// Builds all sections of facts for a case.
 pub(in crate::pages) fn sections(visit: &Visit, file: &CaseFile) -> Vec<Section> {
     let language = visit.language;
-    let w = &words(language).case;
     let order = order(file);
     let order = order.as_ref();
     let section = |id, heading, facts| Section { id, heading, facts };
     vec![
-        section("who", w.who, who(visit, w, file, order)),
-        section("whom", w.whom, whom(language, w, file, order)),
-        section("purpose", w.what_for, what_for(language, w, file, order)),
-        section("records", w.which, which(language, w, file, order)),
+        section("who", language.of(case::WHO), who(visit, file, order)),
+        section("whom", language.of(case::WHOM), whom(language, file, order)),
+        section(
+            "purpose",
+            language.of(case::WHAT_FOR),
+            what_for(language, file, order),
+        ),
+        section(
+            "records",
+            language.of(case::WHICH),
+            which(language, file, order),
+        ),
     ]
 }
 
-fn who(visit: &Visit, w: &CaseWords, file: &CaseFile, order: Option<&Order>) -> Vec<Fact> {
+fn who(visit: &Visit, file: &CaseFile, order: Option<&Order>) -> Vec<Fact> {
     let language = visit.language;
     let request = &file.request;
     let authority = format!(
@@ -120,50 +128,62 @@ fn who(visit: &Visit, w: &CaseWords, file: &CaseFile, order: Option<&Order>) -> 
         request.forum
     );
     let mut facts = vec![
-        fact(w.authority, authority),
-        fact(w.reference, request.reference.as_str()),
-        fact(w.legal_basis, request.legal_basis.as_str()),
+        fact(visit.say(case::AUTHORITY), authority),
+        fact(visit.say(case::REFERENCE), request.reference.as_str()),
+        fact(visit.say(case::LEGAL_BASIS), request.legal_basis.as_str()),
     ];
     match &request.case {
         Some(case) => {
             let kind = codes::instrument(language, &case.instrument);
-            facts.push(fact(w.instrument, kind));
+            facts.push(fact(visit.say(case::INSTRUMENT), kind));
             facts.push(officer(language, &case.officer));
         }
-        None => facts.push(fact(w.signature, w.unsigned)),
+        None => facts.push(fact(visit.say(case::SIGNATURE), visit.say(case::UNSIGNED))),
     }
     let Some(order) = order else {
         return facts;
     };
-    facts.push(fact(w.issued_by, codes::issuer(language, order.issuer)));
+    facts.push(fact(
+        visit.say(case::ISSUED_BY),
+        codes::issuer(language, order.issuer),
+    ));
     if let Some(validator) = &order.validator {
         let kind = codes::issuer(language, validator.kind);
         let by = format!("{} ({kind})", visit.console.authority(&validator.authority));
-        facts.push(fact(w.validated_by, by));
+        facts.push(fact(visit.say(case::VALIDATED_BY), by));
     }
-    facts.push(fact(w.issued_at, instant(language, order.issued_at)));
-    facts.push(fact(w.valid_until, instant(language, order.valid_until)));
+    facts.push(fact(
+        visit.say(case::ISSUED_AT),
+        instant(language, order.issued_at),
+    ));
+    facts.push(fact(
+        visit.say(case::VALID_UNTIL),
+        instant(language, order.valid_until),
+    ));
     facts
 }
 
-fn whom(language: Language, w: &CaseWords, file: &CaseFile, order: Option<&Order>) -> Vec<Fact> {
+fn whom(language: Language, file: &CaseFile, order: Option<&Order>) -> Vec<Fact> {
     let accounts = file.order.as_ref().map(|order| order.accounts.as_slice());
     let mut facts = named(language, accounts.unwrap_or_default());
     if facts.is_empty() {
-        facts.push(fact(w.accounts, w.not_shown));
+        facts.push(fact(
+            language.of(case::ACCOUNTS),
+            language.of(case::NOT_SHOWN),
+        ));
     }
-    facts.extend(order.map(|order| fact(w.part, codes::subject(language, order.subject_role))));
+    facts.extend(order.map(|order| {
+        fact(
+            language.of(case::PART),
+            codes::subject(language, order.subject_role),
+        )
+    }));
     facts
 }
 
-fn what_for(
-    language: Language,
-    w: &CaseWords,
-    file: &CaseFile,
-    order: Option<&Order>,
-) -> Vec<Fact> {
+fn what_for(language: Language, file: &CaseFile, order: Option<&Order>) -> Vec<Fact> {
     let mut facts = vec![fact(
-        w.purpose,
+        language.of(case::PURPOSE),
         codes::purpose(language, file.request.purpose),
     )];
     if let Some(order) = order {
@@ -171,31 +191,40 @@ fn what_for(
             let code = offence.code.as_str();
             let code = offences::translated(language, code).unwrap_or(code);
             let years = offence.maximum_years;
-            facts.push(fact(w.offence, (w.offence_of)(&offence.label, code, years)));
+            facts.push(fact(
+                language.of(case::OFFENCE),
+                case::offence_of(language, &offence.label, code, years),
+            ));
         }
         let kind = codes::case_type(language, order.case_type);
-        facts.push(fact(w.case_type, kind));
-        facts.push(fact(w.urgency, codes::priority(language, order.priority)));
+        facts.push(fact(language.of(case::CASE_TYPE), kind));
+        facts.push(fact(
+            language.of(case::URGENCY),
+            codes::priority(language, order.priority),
+        ));
         if let Some(threat) = &order.threat {
             let victim = codes::victim(language, threat.victim);
             let text = format!("{victim}: {}", threat.statement);
-            facts.push(fact(w.threat, text));
+            facts.push(fact(language.of(case::THREAT), text));
         }
     }
     if let Some(until) = file.secret_until {
         facts.push(Fact {
-            name: w.secret,
-            values: vec![instant(language, until.0), w.secret_hint.into()],
+            name: language.of(case::SECRET),
+            values: vec![
+                instant(language, until.0),
+                language.of(case::SECRET_HINT).into(),
+            ],
         });
     }
     facts
 }
 
-fn which(language: Language, w: &CaseWords, file: &CaseFile, order: Option<&Order>) -> Vec<Fact> {
+fn which(language: Language, file: &CaseFile, order: Option<&Order>) -> Vec<Fact> {
     let request = &file.request;
     let mut facts = vec![
-        fact(w.found, found(language, request)),
-        fact(w.recipient, request.recipient.as_str()),
+        fact(language.of(case::FOUND), found(language, request)),
+        fact(language.of(case::RECIPIENT), request.recipient.as_str()),
     ];
     facts.extend(order.into_iter().flat_map(|order| period(language, order)));
     facts
@@ -204,13 +233,14 @@ fn which(language: Language, w: &CaseWords, file: &CaseFile, order: Option<&Orde
 /// Returns the facts about the time window that an order covers.
 pub(in crate::pages) fn period(language: Language, order: &Order) -> Vec<Fact> {
     if order.scope.is_current {
-        let w = arrival_words(language);
-        return vec![fact(w.period, w.current_number)];
+        return vec![fact(
+            language.of(arrival::PERIOD),
+            language.of(arrival::CURRENT_NUMBER),
+        )];
     }
-    let w = &words(language).case;
     vec![
-        fact(w.from, instant(language, order.scope.from)),
-        fact(w.to, instant(language, order.scope.to)),
+        fact(language.of(case::FROM), instant(language, order.scope.from)),
+        fact(language.of(case::TO), instant(language, order.scope.to)),
     ]
 }
 
@@ -220,7 +250,7 @@ pub(in crate::pages) fn found(language: Language, request: &RequestDetail) -> St
     match request.purpose {
         Purpose::Search => codes::no_records(language).to_owned(),
         Purpose::Identify | Purpose::History => {
-            (words(language).case.records_of)(addresses, request.phones)
+            case::records_of(language, addresses, request.phones)
         }
     }
 }
@@ -249,7 +279,6 @@ pub(super) fn bars(language: Language, days: &[FoundDay]) -> Vec<Bar> {
     }
     let length = |[addresses, phones]: &[u32; 2]| u64::from(*addresses) + u64::from(*phones);
     let longest = groups.values().map(length).max().unwrap_or_default().max(1);
-    let w = &words(language).case;
     let day = |number: u64| moments::day(language, Timestamp(number * DAY));
     let bar = |(group, records): (&u64, &[u32; 2])| {
         let begin = first + group * together;
@@ -259,7 +288,7 @@ pub(super) fn bars(language: Language, days: &[FoundDay]) -> Vec<Bar> {
                 _ => format!("{} – {}", day(begin), day(begin + together - 1)),
             },
             width: (length(records) * WIDTH / longest).max(2),
-            records: (w.records_of)(records[0], records[1]),
+            records: case::records_of(language, records[0], records[1]),
         }
     };
     groups.iter().map(bar).collect()
@@ -268,10 +297,10 @@ pub(super) fn bars(language: Language, days: &[FoundDay]) -> Vec<Bar> {
 /// Builds the fact that names an order's officer.
 pub(in crate::pages) fn officer(language: Language, officer: &Name) -> Fact {
     let name = match officer.as_str() {
-        NOT_LISTED => arrival_words(language).other_officer,
+        NOT_LISTED => language.of(arrival::OTHER_OFFICER),
         name => name,
     };
-    fact(words(language).case.officer, name)
+    fact(language.of(case::OFFICER), name)
 }
 
 #[cfg(test)]

@@ -8,8 +8,7 @@ use bailiwick_policy::Reason;
 use bailiwick_types::RequestState;
 
 use crate::Console;
-use crate::words::cases::case_words;
-use crate::words::{codes, limits, reasons, rules, words};
+use crate::words::{case, cases, codes, limits, reasons, rules};
 
 /// The results of checking an order against one policy.
 pub(super) struct Policy {
@@ -45,14 +44,13 @@ pub(super) fn policies(language: Language, file: &CaseFile) -> Vec<Policy> {
 }
 
 fn policy(language: Language, state: RequestState, sheet: &PolicySheet) -> Policy {
-    let w = &words(language).case;
     let passes = |rule: &&RuleSheet| rules::lets_pass(&rule.outcome);
     let (passed, open): (Vec<&RuleSheet>, Vec<&RuleSheet>) = sheet.rules.iter().partition(passes);
     let lines = |sheets: &[&RuleSheet]| -> Vec<Rule> {
         sheets.iter().map(|one| rule(language, one)).collect()
     };
     Policy {
-        heading: (w.policy_of)(sheet.jurisdiction.as_str()),
+        heading: case::policy_of(language, sheet.jurisdiction.as_str()),
         follows: match (state, sheet.follows.as_str()) {
             // This policy's rules let the request pass, but a reviewer or another policy has
             // escalated it to the rights panel.
@@ -60,13 +58,13 @@ fn policy(language: Language, state: RequestState, sheet: &PolicySheet) -> Polic
                 rules::disposition(language, "escalate", None, None)
             }
             (_, "review") if state != RequestState::InReview => {
-                case_words(language).no_objection.to_owned()
+                language.of(cases::NO_OBJECTION).to_owned()
             }
             // The request has moved on, so the rules no longer say what comes next.
             (_, follows) if !state.is_pending() && !follows.starts_with("refuse") => String::new(),
             (_, follows) => rules::follows(language, follows),
         },
-        met: (w.met)(passed.len()),
+        met: case::met(language, passed.len()),
         open: lines(&open),
         passed: lines(&passed),
     }

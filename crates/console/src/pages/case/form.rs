@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use bailiwick_answer::Language;
 use bailiwick_api::console::Possible;
 use bailiwick_envelope::approval::{Decision, RefusalCode};
 use bailiwick_policy::checklist::{self, OBJECTION_CHARS, QUESTIONS};
@@ -9,7 +10,7 @@ use serde::Deserialize;
 
 use crate::trouble::Trouble;
 use crate::visit::Visit;
-use crate::words::{CaseWords, capitalised, codes, words};
+use crate::words::{capitalised, case, codes};
 
 /// The display data of a case's decision form.
 pub(in crate::pages) struct Form {
@@ -138,16 +139,15 @@ pub(in crate::pages) fn form(
     draft: &str,
     open: Option<&Open>,
 ) -> Form {
-    let w = &words(visit.language).case;
     let question = |at: usize| {
         let answer = checklist::answer(draft, QUESTIONS[at]).unwrap_or_default();
         let verdict = checklist::verdict(answer);
-        let error = verdict.map_or(Some(w.unanswered), |is_yes| {
-            (!is_yes).then_some(w.contradicts)
+        let error = verdict.map_or(Some(visit.say(case::UNANSWERED)), |is_yes| {
+            (!is_yes).then_some(visit.say(case::CONTRADICTS))
         });
         Question {
             number: at + 1,
-            text: w.questions[at],
+            text: visit.say(case::QUESTIONS[at]),
             is_yes: verdict == Some(true),
             is_no: verdict == Some(false),
             note: checklist::note(answer).to_owned(),
@@ -156,15 +156,15 @@ pub(in crate::pages) fn form(
     };
     let questions: Vec<Question> = (0..QUESTIONS.len()).map(question).collect();
     Form {
-        problem: open.and_then(|open| problem(w, open, &questions)),
+        problem: open.and_then(|open| problem(visit.language, open, &questions)),
         questions,
-        approve: w.approve,
+        approve: visit.say(case::APPROVE),
         can_approve: now.approve,
         can_refuse: now.refuse,
         refusal_hint: if now.panel {
-            w.refusal_to_panel
+            visit.say(case::REFUSAL_TO_PANEL)
         } else {
-            w.refusal_final
+            visit.say(case::REFUSAL_FINAL)
         },
         lacks_reason: matches!(open, Some(Open::Reason)),
         reasons: reasons(visit),
@@ -179,16 +179,25 @@ pub(in crate::pages) fn form(
 
 /// Returns the id of the first field to correct, and the message about it. A no comes first,
 /// because answering the other questions would not help.
-fn problem(w: &CaseWords, open: &Open, questions: &[Question]) -> Option<(String, String)> {
+fn problem(language: Language, open: &Open, questions: &[Question]) -> Option<(String, String)> {
     let id = |question: &Question| format!("q{}", question.number);
     Some(match open {
-        Open::Reason => ("reason".to_owned(), w.choose_error.to_owned()),
-        Open::Objection(_) => ("objection".to_owned(), w.objection_error.to_owned()),
+        Open::Reason => (
+            "reason".to_owned(),
+            language.of(case::CHOOSE_ERROR).to_owned(),
+        ),
+        Open::Objection(_) => (
+            "objection".to_owned(),
+            language.of(case::OBJECTION_ERROR).to_owned(),
+        ),
         Open::Questions => match questions.iter().find(|one| one.is_no) {
-            Some(first) => (id(first), w.contradicted.to_owned()),
+            Some(first) => (id(first), language.of(case::CONTRADICTED).to_owned()),
             None => {
                 let mut missing = questions.iter().filter(|one| !one.is_yes);
-                (id(missing.next()?), (w.open_questions)(1 + missing.count()))
+                (
+                    id(missing.next()?),
+                    case::open_questions(language, 1 + missing.count()),
+                )
             }
         },
     })

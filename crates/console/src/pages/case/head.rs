@@ -83,7 +83,7 @@ fn summary(language: Language, authority: &str, purpose: Purpose, order: &Order)
             .offence
             .as_ref()
             .map(|offence| cases::conduct(language, &offence.label)),
-        (purpose == Purpose::Search).then(|| cases::case_words(language).only_search.to_owned()),
+        (purpose == Purpose::Search).then(|| language.of(cases::ONLY_SEARCH).to_owned()),
     ]
     .into_iter()
     .flatten()

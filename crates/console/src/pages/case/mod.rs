@@ -17,9 +17,8 @@ use bailiwick_api::desk::OfRequest;
 use super::{Shell, page};
 use crate::trouble::Trouble;
 use crate::visit::{Fields, OfCase, Visit};
-use crate::words::cases::case_words;
 use crate::words::errors::Explained;
-use crate::words::{codes, words};
+use crate::words::{self, case, cases, codes};
 use facts::{Bar, Section, Value};
 use findings::{ListedRequest, Policy};
 use head::Head;
@@ -101,13 +100,12 @@ fn case_page(
     open: Option<&Open>,
 ) -> CasePage {
     let language = visit.language;
-    let w = &words(language).case;
     let obstacle = obstacle(visit, file);
     let own = file.own.as_ref();
     let draft = visit.session.draft(of.request);
     let has_decided = file.now.obstacle.as_deref() == Some("decided");
     CasePage {
-        shell: Shell::of(visit, w.title),
+        shell: Shell::of(visit, language.of(case::TITLE)),
         head: Head::new(visit, file, None),
         warning: warning(language, file),
         sections: facts::sections(visit, file),
@@ -152,17 +150,15 @@ fn obstacle(visit: &Visit, file: &CaseFile) -> Option<&'static str> {
 }
 
 fn warning(language: Language, file: &CaseFile) -> Option<(&'static str, Explained)> {
-    let w = &words(language).case;
-    let advice = case_words(language);
     let refusal = file.order.as_ref().and_then(|order| order.refusal.as_ref());
     match (&file.order_fault, refusal) {
         (_, Some(reason)) => Some((
-            w.other_order,
-            Explained::with_detail(advice.other_order, reason),
+            language.of(case::OTHER_ORDER),
+            Explained::with_detail(language.of(cases::OTHER_ORDER), reason),
         )),
         (Some(reason), None) => Some((
-            w.order_fault,
-            Explained::with_detail(advice.unreadable_order, reason),
+            language.of(case::ORDER_FAULT),
+            Explained::with_detail(language.of(cases::UNREADABLE_ORDER), reason),
         )),
         (None, None) => None,
     }

@@ -9,8 +9,7 @@ use bailiwick_service::clock;
 
 use super::facts::{Value, instant};
 use crate::visit::Visit;
-use crate::words::cases::{self, case_words};
-use crate::words::{codes, rules, words};
+use crate::words::{case, cases, codes, rules};
 
 /// One entry of a timeline.
 pub(in crate::pages) struct Event {
@@ -40,7 +39,7 @@ pub(in crate::pages) async fn timeline(
     let objections: Vec<CaseEvent> = file.objections.iter().map(objected).collect();
     let notice = Event {
         who: String::new(),
-        what: case_words(language).no_timeline.to_owned(),
+        what: language.of(cases::NO_TIMELINE).to_owned(),
         note: None,
         at: instant(language, clock::now()),
         colour: "open",
@@ -77,16 +76,15 @@ fn entries(language: Language, about: About<'_>, events: &[CaseEvent]) -> Vec<Ev
 
 fn entry(language: Language, about: About<'_>, event: &CaseEvent, times: usize) -> Option<Event> {
     let (purpose, reason) = about;
-    let w = case_words(language);
     let outcome = event.outcome.as_deref().unwrap_or_default();
     let refusal = || codes::refusal(language, outcome);
     let mut note = event.note.clone();
     let (mut what, colour) = match event.what.as_str() {
-        "arrived" => (w.arrived.to_owned(), ""),
-        "entered" => (w.entered.to_owned(), ""),
+        "arrived" => (language.of(cases::ARRIVED).to_owned(), ""),
+        "entered" => (language.of(cases::ENTERED).to_owned(), ""),
         "assessed" => {
             note = Some(match outcome {
-                "review" => w.no_objection.to_owned(),
+                "review" => language.of(cases::NO_OBJECTION).to_owned(),
                 _ => rules::disposition(language, outcome, event.rule.as_deref(), None),
             });
             let colour = match outcome {
@@ -97,23 +95,23 @@ fn entry(language: Language, about: About<'_>, event: &CaseEvent, times: usize) 
             (cases::checked(language, times), colour)
         }
         "stated" => (codes::statement(language, outcome).to_owned(), ""),
-        "panel-decided" if outcome == "approve" => (w.cleared.to_owned(), "yes"),
-        "decided" if outcome == "approve" => (w.approved.to_owned(), "yes"),
+        "panel-decided" if outcome == "approve" => (language.of(cases::CLEARED).to_owned(), "yes"),
+        "decided" if outcome == "approve" => (language.of(cases::APPROVED).to_owned(), "yes"),
         "decided" | "panel-decided" => (cases::refused_by(language, refusal()), "no"),
-        "confirmed" => (w.confirmed.to_owned(), ""),
-        "taken-back" => (w.taken_back.to_owned(), "open"),
+        "confirmed" => (language.of(cases::CONFIRMED).to_owned(), ""),
+        "taken-back" => (language.of(cases::TAKEN_BACK).to_owned(), "open"),
         "released" => (cases::released(language, times), "yes"),
-        "not-released" => (w.not_released.to_owned(), "no"),
+        "not-released" => (language.of(cases::NOT_RELEASED).to_owned(), "no"),
         "refused" => {
             note = Some(cases::refusal_reason(language, reason.unwrap_or(refusal())));
-            (w.was_refused.to_owned(), "no")
+            (language.of(cases::WAS_REFUSED).to_owned(), "no")
         }
-        "replaced" => (w.replaced.to_owned(), "no"),
-        "lapsed" => (w.lapsed.to_owned(), "no"),
-        "stopped" => (w.stopped.to_owned(), "no"),
-        "opened" if purpose == Purpose::Search => (w.searched.to_owned(), "yes"),
-        "opened" => (w.opened.to_owned(), "yes"),
-        "sent" => (w.sent.to_owned(), "yes"),
+        "replaced" => (language.of(cases::REPLACED).to_owned(), "no"),
+        "lapsed" => (language.of(cases::LAPSED).to_owned(), "no"),
+        "stopped" => (language.of(cases::STOPPED).to_owned(), "no"),
+        "opened" if purpose == Purpose::Search => (language.of(cases::SEARCHED).to_owned(), "yes"),
+        "opened" => (language.of(cases::OPENED).to_owned(), "yes"),
+        "sent" => (language.of(cases::SENT).to_owned(), "yes"),
         _ => return None,
     };
     let mut who = actor(language, event);
@@ -145,7 +143,7 @@ fn actor(language: Language, event: &CaseEvent) -> String {
     let seat = match (event.what.as_str(), event.role, event.slot) {
         ("assessed" | "released", ..) | (_, _, None) => None,
         (_, Some(role), Some(slot)) => Some(codes::seat(language, role, slot)),
-        (_, None, Some(seat)) => Some((words(language).case.panel_seat)(seat.number())),
+        (_, None, Some(seat)) => Some(case::panel_seat(language, seat.number())),
     };
     match (&event.by, seat) {
         (Some(person), Some(seat)) => format!("{person} ({seat})"),

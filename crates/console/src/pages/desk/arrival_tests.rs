@@ -13,7 +13,7 @@ use base64::prelude::{BASE64_STANDARD, Engine};
 use super::tests::{assert_says, dropped, signed};
 use crate::testing::desk::Desk;
 use crate::testing::{Page, World};
-use crate::words::arrival::arrival_words;
+use crate::words::arrival;
 
 const ORDER: &str = include_str!("../../../../../config/order.json");
 const SCAN: &[u8] = b"%PDF-1.7";
@@ -119,8 +119,13 @@ async fn a_clerk_chooses_from_lists_and_types_only_what_the_order_needs() {
     }
 
     let page = type_in(&world, &order, &[], &mila).await;
-    let w = arrival_words(Language::English);
-    assert_says(&page, &[w.by_call, &format!("<dd>{}", w.other_officer)]);
+    assert_says(
+        &page,
+        &[
+            Language::English.of(arrival::BY_CALL),
+            &format!("<dd>{}", Language::English.of(arrival::OTHER_OFFICER)),
+        ],
+    );
     assert!(!page.text.contains("order sign"), "{}", page.text);
 
     // A freshly started console has nothing in memory, and continues from the desk's inbox.
@@ -150,7 +155,6 @@ async fn a_clerk_chooses_from_lists_and_types_only_what_the_order_needs() {
 
 #[tokio::test]
 async fn a_scan_cannot_be_entered_without_evidence_that_the_policy_accepts() {
-    let w = arrival_words(Language::English);
     let urgent = [
         ("priority", "emergency"),
         ("threat.victim", "child"),
@@ -159,7 +163,11 @@ async fn a_scan_cannot_be_entered_without_evidence_that_the_policy_accepts() {
     for (accepts, more, text) in [
         ("", &[][..], "officer has not signed it"),
         ("accepts_seals = true", &[], "officer has not signed it"),
-        ("accepts_call_backs = true", &urgent, &w.emergency[..20]),
+        (
+            "accepts_call_backs = true",
+            &urgent,
+            &Language::English.of(arrival::EMERGENCY)[..20],
+        ),
     ] {
         let desk = desk(accepts);
         let world = World::at(&desk);
@@ -184,8 +192,10 @@ async fn a_preservation_needs_no_offence_and_no_period() {
     let page = world.get(&order, &mila).await;
     assert_says(&page, &["5 details are missing"]);
     assert!(!asks_for(&page, "offence.label") && !asks_for(&page, "scope.from"));
-    let w = arrival_words(Language::English);
-    assert_says(&world.get("/", &mila).await, &[w.to_preserve]);
+    assert_says(
+        &world.get("/", &mila).await,
+        &[Language::English.of(arrival::TO_PRESERVE)],
+    );
 
     let more = [
         ("officer", "judge-weber"),
@@ -197,9 +207,18 @@ async fn a_preservation_needs_no_offence_and_no_period() {
     world
         .post(&order, &[&fields[..], &more].concat(), &mila)
         .await;
-    assert_says(&world.get(&order, &mila).await, &[w.preservation_ready]);
+    assert_says(
+        &world.get(&order, &mila).await,
+        &[Language::English.of(arrival::PRESERVATION_READY)],
+    );
     let page = world.post(&format!("{order}/preserve"), &[], &mila).await;
-    assert_says(&page, &[w.preserved, "href=\"/holds/DE/0707"]);
+    assert_says(
+        &page,
+        &[
+            Language::English.of(arrival::PRESERVED),
+            "href=\"/holds/DE/0707",
+        ],
+    );
     let hold = desk
         .holds
         .lock()
@@ -208,7 +227,13 @@ async fn a_preservation_needs_no_offence_and_no_period() {
         .expect("a hold");
     assert_eq!(hold.subjects, ["Иван"]);
     assert_eq!((hold.basis.as_str(), hold.days), ("Article 6 (P-1)", 60));
-    assert!(!world.get("/", &mila).await.text.contains(w.to_preserve));
+    assert!(
+        !world
+            .get("/", &mila)
+            .await
+            .text
+            .contains(Language::English.of(arrival::TO_PRESERVE))
+    );
 }
 
 #[tokio::test]
@@ -219,7 +244,7 @@ async fn an_order_that_asks_for_too_much_has_one_verdict_with_the_limit() {
     assert_says(
         &page,
         &[
-            arrival_words(Language::English).would_fail,
+            Language::English.of(arrival::WOULD_FAIL),
             "Would be refused</b> The period is longer than the policy allows. It covers",
             "days, and the limit is 182.5 days.",
         ],
@@ -302,7 +327,6 @@ async fn an_e_mailed_preservation_stays_a_task_until_its_hold_exists() {
     let desk = desk("accepts_call_backs = true");
     let world = World::at(&desk);
     let mila = world.cookie();
-    let w = arrival_words(Language::English);
     let (order, _) = dropped(&world, &[MAIL], &mila).await;
     let fields = [
         ("aim", "preserve"),
@@ -315,18 +339,34 @@ async fn an_e_mailed_preservation_stays_a_task_until_its_hold_exists() {
     ];
     world.post(&order, &fields, &mila).await;
     let page = world.get(&order, &mila).await;
-    assert_says(&page, &[w.preservation_ready, "2020-12-21T09:30:00Z"]);
+    assert_says(
+        &page,
+        &[
+            Language::English.of(arrival::PRESERVATION_READY),
+            "2020-12-21T09:30:00Z",
+        ],
+    );
 
     // The second code means that the hold exists, because an earlier attempt got through.
     for (code, title, is_task) in [
-        ("frozen", w.not_preserved, true),
-        ("hold-replayed", w.preserved, false),
+        ("frozen", Language::English.of(arrival::NOT_PRESERVED), true),
+        (
+            "hold-replayed",
+            Language::English.of(arrival::PRESERVED),
+            false,
+        ),
     ] {
         *desk.hold_refusal.lock().expect("unpoisoned") = Some(code);
         let page = world.post(&format!("{order}/preserve"), &[], &mila).await;
         assert_says(&page, &[title]);
         let tasks = world.get("/", &mila).await;
-        assert_eq!(tasks.text.contains(w.to_preserve), is_task, "{code}");
+        assert_eq!(
+            tasks
+                .text
+                .contains(Language::English.of(arrival::TO_PRESERVE)),
+            is_task,
+            "{code}"
+        );
     }
 }
 
@@ -337,7 +377,6 @@ async fn a_sealed_original_is_entered_without_a_call() {
     const CERTIFICATE: &[u8] =
         include_bytes!("../../../../disclosure/src/tests/case/seals/certificate.der");
     const FORM: &[u8] = b"account-1, please";
-    let w = arrival_words(Language::English);
     let mail = mail_with(&[FORM, SEAL]);
     for (files, is_registered, is_sealed) in [
         (&[FORM, SEAL][..], true, true),
@@ -353,7 +392,8 @@ async fn a_sealed_original_is_entered_without_a_call() {
         let (order, _) = dropped(&world, files, &mila).await;
         let page = type_in(&world, &order, &[], &mila).await;
         assert_eq!(
-            page.text.contains(&w.sealed[..20]),
+            page.text
+                .contains(&Language::English.of(arrival::SEALED)[..20]),
             is_sealed,
             "{}",
             page.text

@@ -22,9 +22,8 @@ use super::upload::{is_form, receive};
 use crate::pages::{Shell, page};
 use crate::trouble::Trouble;
 use crate::visit::{Visit, parsed};
-use crate::words::arrival::arrival_words;
 use crate::words::errors::{self, Explained};
-use crate::words::words;
+use crate::words::{self, desk};
 
 #[derive(Template)]
 #[template(path = "desk/drop.html")]
@@ -45,12 +44,11 @@ pub(crate) struct Replacing {
 }
 
 fn drop_page(visit: &Visit, replaced: Option<OfRequest>, problem: Option<Explained>) -> DropPage {
-    let w = &words(visit.language).desk;
     DropPage {
-        shell: Shell::of(visit, w.orders),
+        shell: Shell::of(visit, visit.say(desk::ORDERS)),
         text: match replaced {
-            None => w.drop,
-            Some(_) => w.drop_again,
+            None => visit.say(desk::DROP),
+            Some(_) => visit.say(desk::DROP_AGAIN),
         },
         problem,
         withdrawal: None,
@@ -93,12 +91,11 @@ pub(crate) async fn read(
     let id = match arrival::add(&visit, files, sent.name.unwrap_or_default(), received_at).await? {
         Ok(id) => id,
         Err(ReadError::Withdrawal { is_whole, .. }) => {
-            let w = arrival_words(visit.language);
             return Ok(page(&DropPage {
                 withdrawal: Some(if is_whole {
-                    w.withdraws_order
+                    visit.say(words::arrival::WITHDRAWS_ORDER)
                 } else {
-                    w.withdraws_tasks
+                    visit.say(words::arrival::WITHDRAWS_TASKS)
                 }),
                 ..drop_page(&visit, None, None)
             }));

@@ -29,7 +29,7 @@ use crate::trouble::Trouble;
 use crate::visit::{Fields, InAddress, Visit, parsed};
 use crate::words::desk::tables;
 use crate::words::errors::Explained;
-use crate::words::{troubles, words};
+use crate::words::{self, case, desk, troubles};
 
 /// The default limit on the number of records that a request may disclose. It matches the intake
 /// desk's default.
@@ -71,23 +71,22 @@ pub(super) fn entry_form(
     office: &OfficeDetail,
     entering: &Entering<'_>,
 ) -> EntryForm {
-    let w = &words(language).desk;
     let mut fields = Vec::new();
     let mut less = less(language, order);
     if order.scope.is_current {
         less.retain(|field| !["from", "to"].contains(&field.name.as_str()));
     }
     let (kind, title, likely) = match entering {
-        Entering::Accounts(places) => (None, w.enter, places.found.clone()),
+        Entering::Accounts(places) => (None, language.of(desk::ENTER), places.found.clone()),
         Entering::Search(codes) => {
             // A search covers all kinds of identifier in the order and opens no records, so it
             // needs no kinds and no record limit.
             less.retain(|field| !["kind", "cap"].contains(&field.name.as_str()));
-            (Some(SEARCH), w.search, codes.to_vec())
+            (Some(SEARCH), language.of(desk::SEARCH), codes.to_vec())
         }
         Entering::Found(people) => {
             fields.extend(choices(language, people));
-            (Some(FOUND), w.enter, places_of(people))
+            (Some(FOUND), language.of(desk::ENTER), places_of(people))
         }
     };
     // Preselect the likely jurisdictions, or else the authority's own state, or else the first one
@@ -107,13 +106,19 @@ pub(super) fn entry_form(
             Entering::Accounts(_) => &office.jurisdictions,
         };
         let place = |code: &Jurisdiction| Choice::new(code, code, likely.contains(code));
-        let texts = (w.place, w.place_hint);
+        let texts = (language.of(desk::PLACE), language.of(desk::PLACE_HINT));
         let options = places.iter().map(place);
         fields.push(Field::chosen("place", texts, options, true));
     }
     let texts = match entering {
-        Entering::Search(_) => (w.searcher, w.searcher_hint),
-        Entering::Accounts(_) | Entering::Found(_) => (w.recipient, w.recipient_hint),
+        Entering::Search(_) => (
+            language.of(desk::SEARCHER),
+            language.of(desk::SEARCHER_HINT),
+        ),
+        Entering::Accounts(_) | Entering::Found(_) => (
+            language.of(desk::RECIPIENT),
+            language.of(desk::RECIPIENT_HINT),
+        ),
     };
     let recipient = |(at, name): (usize, _)| Choice::new(name, name, at == 0);
     let recipients = office.recipients.iter().enumerate().map(recipient);
@@ -138,7 +143,6 @@ fn places_of(people: &[FoundIn]) -> Vec<Jurisdiction> {
 
 /// Builds the fields for the clerk's findings about an order. [`Given::findings`] reads them back.
 fn findings(language: Language) -> [Field; 3] {
-    let w = &words(language).desk;
     let dual = tables::DUAL.map(|(answer, word)| {
         let text = tables::dual(language, answer);
         Choice::new(word, text, false)
@@ -153,27 +157,35 @@ fn findings(language: Language) -> [Field; 3] {
         Choice::new(one, text, false)
     });
     let protected = [nobody].into_iter().chain(protected);
-    let hint = w.unchecked_hint;
+    let hint = language.of(desk::UNCHECKED_HINT);
     [
-        Field::chosen("dual", (w.dual, hint), dual, false),
-        Field::chosen("conflict", (w.conflict, hint), conflicts, false),
-        Field::chosen("protected", (w.protected, hint), protected, true),
+        Field::chosen("dual", (language.of(desk::DUAL), hint), dual, false),
+        Field::chosen(
+            "conflict",
+            (language.of(desk::CONFLICT), hint),
+            conflicts,
+            false,
+        ),
+        Field::chosen(
+            "protected",
+            (language.of(desk::PROTECTED), hint),
+            protected,
+            true,
+        ),
     ]
 }
 
 fn less(language: Language, order: &Order) -> Vec<Field> {
-    let all = words(language);
     let scope = &order.scope;
-    let w = &all.desk;
     let accounts = scope
         .subjects
         .iter()
         .map(|account| Choice::new(account, account, true));
     let is_number = |subject: &String| number_or_address(subject).is_some();
     let whom = if scope.subjects.iter().any(is_number) {
-        all.case.whom
+        language.of(case::WHOM)
     } else {
-        all.case.accounts
+        language.of(case::ACCOUNTS)
     };
     let kinds = scope.kinds.iter().map(|kind| {
         let text = tables::kind(language, *kind);
@@ -182,14 +194,28 @@ fn less(language: Language, order: &Order) -> Vec<Field> {
     let field = |name| tables::field(language, name).unwrap_or_default();
     let instant = |name, label, at: Timestamp| {
         let value = ("datetime-local", local(&at.to_string()));
-        Field::typed(name, (label, w.less_hint), value)
+        Field::typed(name, (label, language.of(desk::LESS_HINT)), value)
     };
     vec![
-        Field::chosen("account", (whom, w.less_hint), accounts, true),
-        Field::chosen("kind", (field("scope.kinds"), w.less_hint), kinds, true),
+        Field::chosen(
+            "account",
+            (whom, language.of(desk::LESS_HINT)),
+            accounts,
+            true,
+        ),
+        Field::chosen(
+            "kind",
+            (field("scope.kinds"), language.of(desk::LESS_HINT)),
+            kinds,
+            true,
+        ),
         instant("from", field("scope.from"), scope.from),
         instant("to", field("scope.to"), scope.to),
-        Field::typed("cap", (w.cap, w.cap_hint), ("number", CAP.to_owned())),
+        Field::typed(
+            "cap",
+            (language.of(desk::CAP), language.of(desk::CAP_HINT)),
+            ("number", CAP.to_owned()),
+        ),
     ]
 }
 
@@ -338,16 +364,18 @@ pub(crate) async fn enter(
         .into_iter()
         .map(|code| enter_in(&visit, code, (id, &draft), &ask, about(code)));
     let requests: Vec<Entered> = join_all(entries).await;
-    let w = &words(visit.language).desk;
     let is_entered = requests.iter().any(|one| one.link.is_some());
     let (entered, again) = match ask.search {
-        Some(true) => (w.search_entered, w.search_entered_again),
-        _ => (w.entered, w.entered_again),
+        Some(true) => (
+            visit.say(desk::SEARCH_ENTERED),
+            visit.say(desk::SEARCH_ENTERED_AGAIN),
+        ),
+        _ => (visit.say(desk::ENTERED), visit.say(desk::ENTERED_AGAIN)),
     };
     let title = match requests.iter().any(|one| one.is_new) {
         true => entered,
         false if is_entered => again,
-        false => w.not_ready,
+        false => visit.say(desk::NOT_READY),
     };
     Ok(entered_page(&visit, title, requests))
 }
@@ -388,28 +416,31 @@ async fn enter_in(
 
 fn done(visit: &Visit, detail: &RequestDetail) -> Entered {
     let language = visit.language;
-    let all = words(visit.language);
-    let w = &all.desk;
     let standing = Standing::of(&Reader::new(visit, None), detail);
     let state = &standing.state;
     let records = found(language, detail);
     let is_search = detail.purpose == Purpose::Search;
     let before = match detail.entered_by == visit.person {
-        false => Some((w.entered_before)(detail.entered_by.as_str())),
-        true if detail.entered_before == Some(true) => Some(w.entered_yourself.to_owned()),
+        false => Some(desk::entered_before(
+            visit.language,
+            detail.entered_by.as_str(),
+        )),
+        true if detail.entered_before == Some(true) => {
+            Some(visit.say(desk::ENTERED_YOURSELF).to_owned())
+        }
         true => None,
     };
     let elsewhere = detail
         .elsewhere
         .as_ref()
         .map_or(0, |one| one.requests.len());
-    let elsewhere = (elsewhere > 0).then(|| (w.asked_elsewhere)(elsewhere));
+    let elsewhere = (elsewhere > 0).then(|| desk::asked_elsewhere(visit.language, elsewhere));
     let places = detail
         .records
         .as_ref()
-        .map(|places| place_lines(w, Some(places)));
+        .map(|places| place_lines(visit.language, Some(places)));
     let first = [
-        format!("{}: {records}", all.case.found),
+        format!("{}: {records}", visit.say(case::FOUND)),
         format!("{}: {}", state.name, state.meaning),
     ];
     let link = format!("/requests/{}/{}", detail.jurisdiction, detail.id);
@@ -419,24 +450,23 @@ fn done(visit: &Visit, detail: &RequestDetail) -> Entered {
         colour: standing.banner(),
         lines: first
             .into_iter()
-            .chain(is_search.then(|| w.search_hint.to_owned()))
+            .chain(is_search.then(|| visit.say(desk::SEARCH_HINT).to_owned()))
             .chain(before)
             .chain(elsewhere)
             .chain(places.into_iter().flatten())
             .collect(),
         reason: None,
         link: Some(visit.console.address(&link)),
-        link_text: w.see_request,
+        link_text: visit.say(desk::SEE_REQUEST),
     }
 }
 
 pub(super) fn not_done(visit: &Visit, code: Jurisdiction, trouble: Trouble) -> Entered {
     let (_, why) = troubles::of_page(visit.language, &trouble, &visit.console.config.origin);
-    let w = &words(visit.language).desk;
     Entered {
         jurisdiction: code.to_string(),
         colour: "problem",
-        lines: vec![w.not_entered.to_owned()],
+        lines: vec![visit.say(desk::NOT_ENTERED).to_owned()],
         reason: Some(why),
         link: None,
         link_text: "",

@@ -14,10 +14,8 @@ use super::lists::asks_for_numbers_only;
 use super::preservation;
 use crate::capitalised;
 use crate::pages::case::facts::NOT_LISTED;
-use crate::words::arrival::arrival_words;
-use crate::words::cases::case_words;
 use crate::words::desk::tables;
-use crate::words::{codes, errors, offences};
+use crate::words::{arrival, cases, codes, errors, offences};
 
 /// The data for one form field, as `templates/desk/field.html` renders it.
 pub(super) struct Field {
@@ -157,14 +155,14 @@ impl OrderForm<'_> {
         if self.stand.stated.is_none() {
             return Vec::new();
         }
-        let w = arrival_words(self.language);
         let preserves = self.draft.is_preservation();
         let aims = [
-            Choice::new("disclose", w.disclose, !preserves),
-            Choice::new(PRESERVE, w.preserve, preserves),
+            Choice::new("disclose", self.language.of(arrival::DISCLOSE), !preserves),
+            Choice::new(PRESERVE, self.language.of(arrival::PRESERVE), preserves),
         ];
         let is_paper = matches!(*self.draft.source, Source::Paper);
-        let aim = is_paper.then(|| Field::chosen(AIM, (w.aim, ""), aims, false));
+        let aim =
+            is_paper.then(|| Field::chosen(AIM, (self.language.of(arrival::AIM), ""), aims, false));
         let asked = ASKED
             .into_iter()
             .chain([GAG])
@@ -253,7 +251,6 @@ impl OrderForm<'_> {
     /// Returns the options that the register or the policy offers for a field, as pairs of value
     /// and label.
     fn listed(&self, key: &str) -> Vec<(String, String)> {
-        let w = arrival_words(self.language);
         let lists = &self.draft.lists;
         let order = &self.stand.filled;
         let in_words = |name: &Name| {
@@ -274,7 +271,10 @@ impl OrderForm<'_> {
                 })
                 .collect(),
             ("officer", Some(card), _) => {
-                let other = (NOT_LISTED.to_owned(), w.other_officer.to_owned());
+                let other = (
+                    NOT_LISTED.to_owned(),
+                    self.language.of(arrival::OTHER_OFFICER).to_owned(),
+                );
                 card.officers.iter().map(in_words).chain([other]).collect()
             }
             ("instrument", ..) => lists
@@ -291,7 +291,10 @@ impl OrderForm<'_> {
                     .chain(&law.safeguards.speech_offences)
                     .chain(law.safeguards.refused_offences.keys())
                     .collect();
-                let other = (OTHER_OFFENCE.to_owned(), w.other_offence.to_owned());
+                let other = (
+                    OTHER_OFFENCE.to_owned(),
+                    self.language.of(arrival::OTHER_OFFENCE).to_owned(),
+                );
                 let offence = |code: &Name| match offences::translated(self.language, code.as_str())
                 {
                     Some(name) => (code.to_string(), capitalised(name)),
@@ -305,18 +308,17 @@ impl OrderForm<'_> {
 
     fn field(&self, key: &str) -> Option<Field> {
         let language = self.language;
-        let w = arrival_words(language);
         let label = if key == GAG {
-            w.gag
+            language.of(arrival::GAG)
         } else {
             tables::field(language, key)?
         };
         let hint = match key {
-            "authority" => w.authority_hint,
-            "legal_basis" => w.legal_basis_hint,
-            "offence.code" => w.offence_hint,
-            "scope.from" | "scope.to" => w.period_hint,
-            "validator.authority" | "valid_until" | GAG => w.optional,
+            "authority" => language.of(arrival::AUTHORITY_HINT),
+            "legal_basis" => language.of(arrival::LEGAL_BASIS_HINT),
+            "offence.code" => language.of(arrival::OFFENCE_HINT),
+            "scope.from" | "scope.to" => language.of(arrival::PERIOD_HINT),
+            "validator.authority" | "valid_until" | GAG => language.of(arrival::OPTIONAL),
             _ => "",
         };
         let typed = self.typed(key);
@@ -376,7 +378,7 @@ impl OrderForm<'_> {
             // The file parser gives its reasons in English only.
             field.hint = match language {
                 Language::English => capitalised(&format!("{why}.")),
-                _ => case_words(language).assumed.to_owned(),
+                _ => language.of(cases::ASSUMED).to_owned(),
             };
         }
         Some(field)

@@ -16,7 +16,7 @@ use super::fields::{Choice, Field};
 use crate::moments;
 use crate::trouble::Trouble;
 use crate::visit::Visit;
-use crate::words::words;
+use crate::words::desk;
 
 /// The name prefix of the form fields in which the clerk chooses a subject.
 const PERSON: &str = "person-";
@@ -77,10 +77,10 @@ pub(super) fn letter_commands(draft: &OrderDraft) -> impl Iterator<Item = String
 
 /// Describes how many people were found for each number or address.
 pub(super) fn lines(language: Language, people: &[FoundIn]) -> Vec<String> {
-    let w = &words(language).desk;
     let of_place = |place: &FoundIn| -> Vec<String> {
         let code = place.jurisdiction.as_str();
-        let line = |one: &FoundBy| (w.people_found)(&one.subject, code, one.people.len());
+        let line =
+            |one: &FoundBy| desk::people_found(language, &one.subject, code, one.people.len());
         place.searched.iter().map(line).collect()
     };
     people.iter().flat_map(of_place).collect()
@@ -88,7 +88,6 @@ pub(super) fn lines(language: Language, people: &[FoundIn]) -> Vec<String> {
 
 /// Builds a selection field for each number or address that several people used.
 pub(super) fn choices(language: Language, people: &[FoundIn]) -> Vec<Field> {
-    let w = &words(language).desk;
     people
         .iter()
         .flat_map(|place| &place.searched)
@@ -98,8 +97,8 @@ pub(super) fn choices(language: Language, people: &[FoundIn]) -> Vec<Field> {
             let name = format!("{PERSON}{at}");
             let people = one.people.iter().map(|person| choice(language, person));
             Field {
-                hint: (w.meant_hint)(&one.subject),
-                ..Field::chosen(&name, (w.meant, ""), people, true)
+                hint: desk::meant_hint(language, &one.subject),
+                ..Field::chosen(&name, (language.of(desk::MEANT), ""), people, true)
             }
         })
         .collect()
@@ -108,7 +107,7 @@ pub(super) fn choices(language: Language, people: &[FoundIn]) -> Vec<Field> {
 /// Builds the option for one person, labelled with when they used the number or address.
 fn choice(language: Language, found: &PersonFound) -> Choice {
     let [first, last] = [found.first, found.last].map(|at| moments::at(language, at.0));
-    let records = (words(language).desk.records_from)(found.records, &first, &last);
+    let records = desk::records_from(language, found.records, &first, &last);
     let digits = found.person.get(..DIGITS).unwrap_or(&found.person);
     Choice::new(&found.person, format!("{records} ({digits})"), false)
 }

@@ -13,7 +13,7 @@ use serde::Deserialize;
 use crate::pages::{Shell, page};
 use crate::trouble::Trouble;
 use crate::visit::{Fields, OfCase, Visit, own_path};
-use crate::words::words;
+use crate::words::{self, desk};
 
 /// The maximum number of unprintable characters that a warning lists.
 const LISTED: usize = 8;
@@ -78,7 +78,7 @@ pub(crate) async fn write(
     let path = format!("/v1/letters/{}/{}{reason}", of.jurisdiction, of.request);
     let letter: LetterText = visit.post(&path, &part).await?;
     Ok(page(&LetterPage {
-        shell: Shell::of(&visit, words(visit.language).desk.letter),
+        shell: Shell::of(&visit, visit.say(desk::LETTER)),
         letter: Editor::new(letter.text, language),
         is_of_request: true,
     }))
@@ -125,7 +125,7 @@ pub(crate) async fn download(
         shell: Shell {
             here: visit.console.address(back),
             back: back.to_owned(),
-            ..Shell::of(&visit, words(visit.language).desk.letter)
+            ..Shell::of(&visit, visit.say(desk::LETTER))
         },
         letter: Editor {
             unprintable,

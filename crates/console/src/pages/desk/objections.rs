@@ -12,7 +12,7 @@ use bailiwick_types::RequestState;
 
 use crate::trouble::Trouble;
 use crate::visit::Visit;
-use crate::words::{cases, codes, words};
+use crate::words::{case, cases, codes};
 
 /// A reviewer's objection, formatted for display.
 pub(super) struct Objection {
@@ -68,7 +68,6 @@ fn sheet(order: String) -> Option<OrderSheet> {
 }
 
 fn objection(language: Language, opened: &OpenedObjection) -> Objection {
-    let w = &words(language).case;
     let seat = codes::seat(language, opened.role, opened.slot);
     let text = opened.answers.as_deref().unwrap_or_default();
     let doubt = |(question, shown): (&str, &'static str)| {
@@ -76,8 +75,8 @@ fn objection(language: Language, opened: &OpenedObjection) -> Objection {
         let note = checklist::note(answer);
         let said = match checklist::verdict(answer) {
             Some(true) if note.is_empty() => return None,
-            Some(true) => format!("{}. {note}", w.yes),
-            Some(false) => format!("{}. {note}", w.no),
+            Some(true) => format!("{}. {note}", language.of(case::YES)),
+            Some(false) => format!("{}. {note}", language.of(case::NO)),
             None => note.to_owned(),
         };
         Some((shown, said))
@@ -94,7 +93,7 @@ fn objection(language: Language, opened: &OpenedObjection) -> Objection {
             .collect(),
         doubts: QUESTIONS
             .into_iter()
-            .zip(w.questions)
+            .zip(case::QUESTIONS.map(|question| language.of(question)))
             .filter_map(doubt)
             .collect(),
     }

@@ -6,6 +6,7 @@ use askama::Template;
 use axum::http::StatusCode;
 use axum::http::header::{CONTENT_DISPOSITION, CONTENT_TYPE};
 use axum::response::{IntoResponse, Redirect, Response};
+use bailiwick_answer::Language;
 use bailiwick_api::desk::{AskedHoldings, OfficeDetail, OrderSummary, RecordPlaces};
 use bailiwick_envelope::order::attachments_digest;
 use bailiwick_intake::input;
@@ -28,11 +29,9 @@ use crate::pages::case::facts::{Fact, Value, instant};
 use crate::pages::{Shell, of_places, page};
 use crate::trouble::Trouble;
 use crate::visit::{Fields, InAddress, Visit};
-use crate::words::arrival::arrival_words;
-use crate::words::desk::DeskWords;
 use crate::words::errors::{self, Explained};
 use crate::words::reasons::LocalisedReason;
-use crate::words::words;
+use crate::words::{self, case, desk};
 
 /// The HTTP status with which the desk rejects an invalid order.
 const INVALID_ORDER_STATUS: StatusCode = StatusCode::UNPROCESSABLE_ENTITY;
@@ -143,8 +142,6 @@ pub(crate) async fn show(
     let draft = arrival::load(&visit, id).await?;
     let stand = draft.stand();
     let (evidence, search) = evidence(&visit, &draft, &stand).await?;
-    let w = &words(visit.language).desk;
-    let arrived = arrival_words(visit.language);
     let title = |name: &Name| visit.console.authority(name);
     let form = OrderForm {
         language: visit.language,
@@ -156,13 +153,13 @@ pub(crate) async fn show(
     let mut problems = if stand.order.is_none() && form.lacks_authority() {
         vec![Problem {
             is_typed: true,
-            ..problem(arrived.choose_authority)
+            ..problem(visit.say(words::arrival::CHOOSE_AUTHORITY))
         }]
     } else {
         problems(&visit, &draft, &stand, &evidence)
     };
     let rules = rules::tried(&visit, &draft, &stand, !search.is_empty()).unwrap_or_else(|code| {
-        problems.push(problem((w.no_policy)(code.as_str())));
+        problems.push(problem(desk::no_policy(visit.language, code.as_str())));
         None
     });
     let people = if search.is_empty() || !problems.is_empty() {
@@ -201,12 +198,20 @@ pub(crate) async fn show(
     Ok(page(&OrderPage {
         headline: headline(&visit, &draft, &facts, &stand),
         ready: match evidence {
-            _ if draft.is_preservation() => [arrived.preservation_ready, arrived.preservation_hint],
-            _ if would_fail => [arrived.would_fail, arrived.would_fail_hint],
-            _ if !search.is_empty() && people.is_empty() => [w.search, w.search_hint],
-            Evidence::Seal => [w.ready, arrived.sealed],
-            Evidence::CallBack => [w.ready, arrived.by_call],
-            _ => [w.ready, w.ready_hint],
+            _ if draft.is_preservation() => [
+                visit.say(words::arrival::PRESERVATION_READY),
+                visit.say(words::arrival::PRESERVATION_HINT),
+            ],
+            _ if would_fail => [
+                visit.say(words::arrival::WOULD_FAIL),
+                visit.say(words::arrival::WOULD_FAIL_HINT),
+            ],
+            _ if !search.is_empty() && people.is_empty() => {
+                [visit.say(desk::SEARCH), visit.say(desk::SEARCH_HINT)]
+            }
+            Evidence::Seal => [visit.say(desk::READY), visit.say(words::arrival::SEALED)],
+            Evidence::CallBack => [visit.say(desk::READY), visit.say(words::arrival::BY_CALL)],
+            _ => [visit.say(desk::READY), visit.say(desk::READY_HINT)],
         },
         would_fail,
         deadline: draft.arrival.as_ref().map(|arrival| {
@@ -230,7 +235,7 @@ pub(crate) async fn show(
         places: if people.is_empty() && !search.is_empty() {
             Vec::new()
         } else if people.is_empty() {
-            place_lines(w, places.as_ref())
+            place_lines(visit.language, places.as_ref())
         } else {
             found::lines(visit.language, &people)
         },
@@ -238,7 +243,7 @@ pub(crate) async fn show(
         fields,
         is_to_sign: matches!(&stand.order, Some(Ok(_))) && evidence == Evidence::Missing,
         entry,
-        shell: Shell::of(&visit, w.an_order),
+        shell: Shell::of(&visit, visit.say(desk::AN_ORDER)),
     }))
 }
 
@@ -249,7 +254,6 @@ async fn people(
     draft: &OrderDraft,
     problems: &mut Vec<Problem>,
 ) -> Result<Vec<FoundIn>, Trouble> {
-    let w = &words(visit.language).desk;
     let people = match found::people(visit, draft).await {
         Err(Trouble::Refused { status, error }) if status == INVALID_ORDER_STATUS => {
             problems.push(refused(errors::explain(visit.language, &error)));
@@ -260,7 +264,7 @@ async fn people(
     if !people.is_empty() && !people.iter().any(FoundIn::has_people) {
         problems.extend(found::letter_commands(draft).map(|command| Problem {
             command: Some(command),
-            ..problem(w.nobody_found)
+            ..problem(visit.say(desk::NOBODY_FOUND))
         }));
     }
     Ok(people)
@@ -301,7 +305,6 @@ fn problems(
     stand: &DraftStatus,
     evidence: &Evidence,
 ) -> Vec<Problem> {
-    let w = &words(visit.language).desk;
     if let Evidence::Refused(reason) = evidence {
         return vec![refused(reason.clone())];
     }
@@ -316,12 +319,12 @@ fn problems(
             let lacks_paper = missing.iter().any(|one| !is_typed(one.field));
             let to_type = || Problem {
                 is_typed: true,
-                ..problem((w.missing)(open))
+                ..problem(desk::missing(visit.language, open))
             };
             (open > 0)
                 .then(to_type)
                 .into_iter()
-                .chain(lacks_paper.then(|| problem(w.no_paper)))
+                .chain(lacks_paper.then(|| problem(visit.say(desk::NO_PAPER))))
                 .collect()
         }
     }
@@ -334,16 +337,18 @@ fn problems_of(
     order: &Order,
     evidence: &Evidence,
 ) -> Vec<Problem> {
-    let w = &words(visit.language).desk;
     let unsigned = match order.priority {
-        Priority::Emergency => arrival_words(visit.language).emergency,
-        Priority::Routine | Priority::High => w.unsigned,
+        Priority::Emergency => visit.say(words::arrival::EMERGENCY),
+        Priority::Routine | Priority::High => visit.say(desk::UNSIGNED),
     };
     let has_files = attachments_digest(&draft.files) == order.documents;
     let is_same = |earlier: &Replaced| is_same_reference(&earlier.reference, &order.reference);
     [
-        (!has_files, w.other_files),
-        (!draft.replaces.as_ref().is_none_or(is_same), w.other_case),
+        (!has_files, visit.say(desk::OTHER_FILES)),
+        (
+            !draft.replaces.as_ref().is_none_or(is_same),
+            visit.say(desk::OTHER_CASE),
+        ),
         (*evidence == Evidence::Missing, unsigned),
     ]
     .into_iter()
@@ -357,17 +362,18 @@ fn headline(visit: &Visit, draft: &OrderDraft, facts: &[Fact], stand: &DraftStat
         let authority = visit.console.authority(&order.authority);
         return format!("{authority} ({}), {}", order.forum, order.reference);
     }
-    let w = words(visit.language);
     let known: Vec<&str> = facts
         .iter()
-        .filter(|fact| [w.case.authority, w.case.reference].contains(&fact.name))
+        .filter(|fact| {
+            [visit.say(case::AUTHORITY), visit.say(case::REFERENCE)].contains(&fact.name)
+        })
         .flat_map(|fact| &fact.values)
         .map(|value| value.text.as_str())
         .collect();
     match &draft.arrival {
         _ if !known.is_empty() => known.join(", "),
         Some(arrival) if !arrival.title.is_empty() => arrival.title.clone(),
-        _ => w.desk.an_order.to_owned(),
+        _ => visit.say(desk::AN_ORDER).to_owned(),
     }
 }
 
@@ -430,14 +436,14 @@ async fn look(visit: &Visit, code: Jurisdiction, ask: &AskedHoldings) -> RecordP
 }
 
 /// Describes which jurisdictions have records, have none, or could not be checked.
-pub(super) fn place_lines(w: &DeskWords, places: Option<&RecordPlaces>) -> Vec<String> {
+pub(super) fn place_lines(language: Language, places: Option<&RecordPlaces>) -> Vec<String> {
     let Some(places) = places else {
-        return vec![w.not_looked.to_owned()];
+        return vec![language.of(desk::NOT_LOOKED).to_owned()];
     };
     [
-        of_places(&places.found, w.found_in),
-        of_places(&places.empty, w.none_in),
-        of_places(&places.unknown, w.unknown_in),
+        of_places(language, &places.found, desk::found_in),
+        of_places(language, &places.empty, desk::none_in),
+        of_places(language, &places.unknown, desk::unknown_in),
     ]
     .into_iter()
     .flatten()

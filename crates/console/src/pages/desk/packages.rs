@@ -18,7 +18,7 @@ use crate::pages::{Shell, page};
 use crate::trouble::Trouble;
 use crate::upstream::Upstream;
 use crate::visit::{InAddress, OfCase, Visit};
-use crate::words::words;
+use crate::words::{self, desk};
 
 /// The prefix of the format name in a file that `bailiwick request accounts` writes. Other uploaded
 /// text files are treated as orders.
@@ -77,7 +77,7 @@ pub(crate) async fn show(visit: Visit) -> Result<Response, Trouble> {
         ..row(&visit.console, language, line)
     });
     Ok(page(&PackagesPage {
-        shell: Shell::of(&visit, words(language).desk.answers),
+        shell: Shell::of(&visit, language.of(desk::ANSWERS)),
         rows: rows.collect(),
     }))
 }

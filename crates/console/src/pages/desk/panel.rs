@@ -17,7 +17,7 @@ use crate::pages::case::{Answers, Form, Open, form};
 use crate::pages::sign::{SigningPrompt, Statement, to_sign};
 use crate::trouble::Trouble;
 use crate::visit::{Fields, OfCase, Visit};
-use crate::words::{codes, words};
+use crate::words::{codes, decide, desk};
 
 /// Builds the checklist and decision form, if the visitor can decide for the panel now.
 pub(super) fn panel_form(
@@ -34,7 +34,7 @@ pub(super) fn panel_form(
     };
     let draft = visit.session.draft(detail.id);
     Some(Form {
-        approve: words(visit.language).desk.clear,
+        approve: visit.say(desk::CLEAR),
         ..form(visit, &now, &draft, open)
     })
 }
@@ -99,7 +99,7 @@ pub(crate) async fn review(
         signature: DecisionSignature::MISSING,
     };
     let shown = SigningPrompt {
-        title: words(visit.language).decide.title,
+        title: visit.say(decide::TITLE),
         sentence: sentence(&visit, &detail, decision),
         consequences: consequences(&visit, decision),
         answers: text,
@@ -121,22 +121,20 @@ fn selection(of: &OfRequest, detail: &RequestDetail) -> Result<Selection, Troubl
 
 fn sentence(visit: &Visit, detail: &RequestDetail, decision: Decision) -> String {
     let language = visit.language;
-    let w = &words(visit.language).desk;
     let authority = visit.console.authority(&detail.authority);
     let reference = &detail.reference;
     match decision {
-        Decision::Approve => (w.panel_clears)(&authority, reference),
+        Decision::Approve => desk::panel_clears(visit.language, &authority, reference),
         Decision::Refuse(code) => {
             let reason = codes::refusal_of(language, code);
-            (w.panel_refuses)(&authority, reference, reason)
+            desk::panel_refuses(visit.language, &authority, reference, reason)
         }
     }
 }
 
 fn consequences(visit: &Visit, decision: Decision) -> Vec<String> {
-    let w = &words(visit.language).desk;
-    let again = (decision == Decision::Approve).then_some(w.look_again);
-    [w.panel_final]
+    let again = (decision == Decision::Approve).then_some(visit.say(desk::LOOK_AGAIN));
+    [visit.say(desk::PANEL_FINAL)]
         .into_iter()
         .chain(again)
         .map(str::to_owned)

@@ -16,7 +16,7 @@ use super::office::holds;
 use super::{arrival, lists};
 use crate::trouble::Trouble;
 use crate::visit::{InAddress, Visit, parsed};
-use crate::words::arrival::arrival_words;
+use crate::words;
 use crate::words::office::holds::{SEE_HOLD, SEE_HOLDS};
 
 /// The fields that an order needs if it only asks for records to be preserved.
@@ -85,12 +85,19 @@ pub(crate) async fn enter(
     let stand = arrival::load(&visit, id).await?.stand();
     let ask = hold(&stand.filled, stand.stated.as_ref(), id)?;
     let (results, is_taken) = place_everywhere(&visit, ask).await?;
-    let w = arrival_words(visit.language);
     if !is_taken {
-        return Ok(entered_page(&visit, w.not_preserved, results));
+        return Ok(entered_page(
+            &visit,
+            visit.say(words::arrival::NOT_PRESERVED),
+            results,
+        ));
     }
     arrival::settle(&visit, id).await?;
-    Ok(entered_page(&visit, w.preserved, results))
+    Ok(entered_page(
+        &visit,
+        visit.say(words::arrival::PRESERVED),
+        results,
+    ))
 }
 
 /// Enters a hold in each jurisdiction whose policy allows holds, for as many days as that policy
@@ -177,16 +184,15 @@ fn next_ticket(encoded: &str) -> Option<String> {
 }
 
 fn done(visit: &Visit, code: Jurisdiction, hold: &HoldDetail) -> Entered {
-    let w = arrival_words(visit.language);
     let has_records = hold.state != "not-available";
     Entered {
         jurisdiction: code.to_string(),
         colour: "done",
         lines: vec![
             if has_records {
-                w.to_agree
+                visit.say(words::arrival::TO_AGREE)
             } else {
-                w.nothing_to_keep
+                visit.say(words::arrival::NOTHING_TO_KEEP)
             }
             .to_owned(),
         ],
@@ -201,7 +207,7 @@ fn done_before(visit: &Visit, code: Jurisdiction) -> Entered {
     Entered {
         jurisdiction: code.to_string(),
         colour: "done",
-        lines: vec![arrival_words(visit.language).preserved_before.to_owned()],
+        lines: vec![visit.say(words::arrival::PRESERVED_BEFORE).to_owned()],
         reason: None,
         link: Some(visit.console.address("/holds")),
         link_text: visit.say(SEE_HOLDS),

@@ -34,7 +34,7 @@ use crate::visit::{Fields, OfCase, Visit};
 use crate::words::cases::{case_words, how_to_open};
 use crate::words::desk::tables;
 use crate::words::office::{accounts, search};
-use crate::words::words;
+use crate::words::{self, case, cases, desk};
 
 #[derive(Template)]
 #[template(path = "desk/request.html")]
@@ -155,7 +155,6 @@ async fn request_page(
     let events = timeline(visit, of, &file).await;
     let failed = rules::cited(visit, &file).await;
 
-    let w = case_words(visit.language);
     let detail = &file.request;
     let state = detail.state;
     let instrument = detail.case.as_ref().map(|case| &case.instrument);
@@ -181,8 +180,8 @@ async fn request_page(
             .collect()
     };
     let steps = vec![
-        (words(visit.language).desk.next, steps(true)),
-        (w.waiting, steps(false)),
+        (visit.say(desk::NEXT), steps(true)),
+        (visit.say(cases::WAITING), steps(false)),
     ];
     let needs_no_reply = |next: &&NextStep| match next.duty {
         Duty::EnterAgain | Duty::Missed => true,
@@ -196,7 +195,7 @@ async fn request_page(
         .find(needs_no_reply)
         .map(|next| next.name);
     Ok(RequestPage {
-        shell: Shell::of(visit, words(visit.language).case.title),
+        shell: Shell::of(visit, visit.say(case::TITLE)),
         has_own_step: standing.steps.iter().any(|next| next.is_yours),
         to_mark_done,
         steps,
@@ -256,7 +255,6 @@ fn step(
     (next, decides, can_search): (&NextStep, bool, bool),
 ) -> Step {
     let language = visit.language;
-    let w = &words(language).desk;
     let told = |how: &str| Step {
         how: how.to_owned(),
         ..Step::default()
@@ -276,10 +274,10 @@ fn step(
         )),
         Duty::Find if can_search => to_search(language, detail),
         Duty::Find => to_find(language, detail),
-        Duty::Send => told(w.send_answer_hint),
-        Duty::EnterAgain => told(w.enter_again_hint),
-        Duty::Missed => told(case_words(language).missed_hint),
-        Duty::Findings => told(w.findings_hint),
+        Duty::Send => told(language.of(desk::SEND_ANSWER_HINT)),
+        Duty::EnterAgain => told(language.of(desk::ENTER_AGAIN_HINT)),
+        Duty::Missed => told(language.of(cases::MISSED_HINT)),
+        Duty::Findings => told(language.of(desk::FINDINGS_HINT)),
         Duty::Check | Duty::Approve(..) | Duty::Release | Duty::Recipient | Duty::Notice => {
             Step::default()
         }
@@ -308,15 +306,18 @@ fn to_search(language: Language, detail: &RequestDetail) -> Step {
 /// Builds the instructions on a request's page for running an approved search, and then entering
 /// the order for the subjects found.
 fn to_find(language: Language, detail: &RequestDetail) -> Step {
-    let w = &words(language).desk;
     let of = format!("{} --jurisdiction {}", detail.id, detail.jurisdiction);
     let command = format!("bailiwick disclose search {of} --out found.json");
     // A search can be run only once.
     let is_made = matches!(detail.state, RequestState::Delivered | RequestState::Closed);
-    let hint = if is_made { w.found_hint } else { w.find_hint };
+    let hint = if is_made {
+        language.of(desk::FOUND_HINT)
+    } else {
+        language.of(desk::FIND_HINT)
+    };
     Step {
         how: hint.to_owned(),
-        commands: (!is_made).then(|| (w.by_recipient, vec![command])),
+        commands: (!is_made).then(|| (language.of(desk::BY_RECIPIENT), vec![command])),
         takes_found: true,
         ..Step::default()
     }
@@ -352,7 +353,7 @@ fn to_do(
         _ => false,
     };
     Step {
-        how: match contact.map(words(visit.language).desk.call) {
+        how: match contact.map(|contact| desk::call(visit.language, contact)) {
             Some(call) => format!("{call} {how}"),
             None => how.to_owned(),
         },
@@ -371,12 +372,11 @@ fn commands(
     signer: &SignerDetail,
     kind: TaskKind,
 ) -> Option<(&'static str, Vec<String>)> {
-    let w = &words(visit.language).desk;
     let of = format!("{} --jurisdiction {}", detail.id, detail.jurisdiction);
     let why = if signer.ready {
-        w.by_file
+        visit.say(desk::BY_FILE)
     } else {
-        w.by_file_yet
+        visit.say(desk::BY_FILE_YET)
     };
     let commands = tables::commands(kind, &of);
     (!commands.is_empty()).then_some((why, commands))

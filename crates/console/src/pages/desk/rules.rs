@@ -12,7 +12,7 @@ use bailiwick_types::{Jurisdiction, RequestState};
 use super::draft::{DraftStatus, OrderDraft};
 use super::lists::policy;
 use crate::visit::Visit;
-use crate::words::{limits, reasons, rules, words};
+use crate::words::{desk, limits, reasons, rules};
 
 /// The result of trying a policy's rules on an order before it is entered: a summary, and the rules
 /// that object.
@@ -46,7 +46,6 @@ pub(super) fn tried(
     stand: &DraftStatus,
     can_search: bool,
 ) -> Result<Option<Tried>, Jurisdiction> {
-    let w = &words(visit.language).desk;
     let Some(forum) = stand.forum().filter(|_| !draft.is_preservation()) else {
         return Ok(None);
     };
@@ -65,9 +64,11 @@ pub(super) fn tried(
         });
     }
     let text = match &objections {
-        None => w.untried.to_owned(),
-        Some(objections) if objections.is_empty() => (w.no_objection)(forum.as_str()),
-        Some(_) => (w.objections)(forum.as_str()),
+        None => visit.say(desk::UNTRIED).to_owned(),
+        Some(objections) if objections.is_empty() => {
+            desk::no_objection(visit.language, forum.as_str())
+        }
+        Some(_) => desk::objections(visit.language, forum.as_str()),
     };
     let objections = objections.unwrap_or_default();
     Ok(Some(Tried {
@@ -80,10 +81,9 @@ pub(super) fn tried(
 }
 
 fn objected(language: Language, objection: Objection) -> Objected {
-    let w = &words(language).desk;
     let (follows, colour) = match objection.code {
-        Some(_) => (w.would_refuse, "no"),
-        None => (w.would_ask, "open"),
+        Some(_) => (language.of(desk::WOULD_REFUSE), "no"),
+        None => (language.of(desk::WOULD_ASK), "open"),
     };
     Objected {
         demand: rules::demand(language, &objection.rule, "").to_owned(),

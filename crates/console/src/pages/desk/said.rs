@@ -11,7 +11,7 @@ use crate::pages::case::facts::{Fact, Value, fact, instant, named, officer, peri
 use crate::visit::Visit;
 use crate::words::desk::tables;
 use crate::words::reasons::LocalisedReason;
-use crate::words::{codes, errors, offences, remarks, words};
+use crate::words::{case, codes, desk, errors, offences, remarks};
 
 /// The maximum number of unrecognised values from an authority's file that the order's page shows.
 /// The command line shows all of them.
@@ -29,7 +29,6 @@ pub(super) fn facts(visit: &Visit, draft: &OrderDraft, stand: &DraftStatus) -> V
 
 /// Lists the fields that a clerk has typed in from a request to preserve records.
 fn of_preservation(visit: &Visit, stand: &DraftStatus) -> Vec<Fact> {
-    let w = &words(visit.language).case;
     let typed = |name, key: &str| texts(name, stand.filled.texts(key).to_vec());
     let authority = stand
         .filled
@@ -37,10 +36,10 @@ fn of_preservation(visit: &Visit, stand: &DraftStatus) -> Vec<Fact> {
         .and_then(|id| id.parse::<Name>().ok())
         .map(|id| visit.console.authority(&id));
     [
-        texts(w.authority, authority),
-        typed(w.reference, "reference"),
-        typed(w.legal_basis, "legal_basis"),
-        typed(w.accounts, "scope.subjects"),
+        texts(visit.say(case::AUTHORITY), authority),
+        typed(visit.say(case::REFERENCE), "reference"),
+        typed(visit.say(case::LEGAL_BASIS), "legal_basis"),
+        typed(visit.say(case::ACCOUNTS), "scope.subjects"),
     ]
     .into_iter()
     .filter(|fact| !fact.values.is_empty())
@@ -54,63 +53,86 @@ fn texts(name: &'static str, texts: impl IntoIterator<Item = String>) -> Fact {
 
 fn of_order(visit: &Visit, order: &Order) -> Vec<Fact> {
     let language = visit.language;
-    let all = words(language);
     let scope = &order.scope;
-    let w = &all.case;
     let mut facts = vec![
         fact(
-            w.authority,
+            language.of(case::AUTHORITY),
             format!(
                 "{} ({})",
                 visit.console.authority(&order.authority),
                 order.forum
             ),
         ),
-        fact(w.reference, order.reference.as_str()),
-        fact(w.legal_basis, order.legal_basis.as_str()),
+        fact(language.of(case::REFERENCE), order.reference.as_str()),
+        fact(language.of(case::LEGAL_BASIS), order.legal_basis.as_str()),
         officer(language, &order.officer),
-        fact(w.issued_by, codes::issuer(language, order.issuer)),
-        fact(w.issued_at, instant(language, order.issued_at)),
-        fact(w.valid_until, instant(language, order.valid_until)),
+        fact(
+            language.of(case::ISSUED_BY),
+            codes::issuer(language, order.issuer),
+        ),
+        fact(
+            language.of(case::ISSUED_AT),
+            instant(language, order.issued_at),
+        ),
+        fact(
+            language.of(case::VALID_UNTIL),
+            instant(language, order.valid_until),
+        ),
     ];
     facts.extend(named(language, &scope.subjects));
     facts.extend([
-        fact(w.part, codes::subject(language, order.subject_role)),
-        fact(w.purpose, codes::purpose(language, scope.purpose)),
+        fact(
+            language.of(case::PART),
+            codes::subject(language, order.subject_role),
+        ),
+        fact(
+            language.of(case::PURPOSE),
+            codes::purpose(language, scope.purpose),
+        ),
     ]);
     if let Some(offence) = &order.offence {
         let code = offence.code.as_str();
         let code = offences::translated(language, code).unwrap_or(code);
         let years = offence.maximum_years;
-        facts.push(fact(w.offence, (w.offence_of)(&offence.label, code, years)));
+        facts.push(fact(
+            language.of(case::OFFENCE),
+            case::offence_of(language, &offence.label, code, years),
+        ));
     }
-    facts.push(fact(w.urgency, codes::priority(language, order.priority)));
+    facts.push(fact(
+        language.of(case::URGENCY),
+        codes::priority(language, order.priority),
+    ));
     if let Some(threat) = &order.threat {
-        facts.push(fact(w.threat, threat.statement.as_str()));
+        facts.push(fact(language.of(case::THREAT), threat.statement.as_str()));
     }
     let kinds = scope.kinds.iter().map(|kind| tables::kind(language, *kind));
-    facts.push(texts(all.desk.asked_data, kinds.map(str::to_owned)));
+    facts.push(texts(
+        language.of(desk::ASKED_DATA),
+        kinds.map(str::to_owned),
+    ));
     facts.extend(period(language, order));
     facts
 }
 
 fn of_received(language: Language, received: &Received) -> Vec<Fact> {
-    let all = words(language);
-    let w = &all.case;
     let stated = |name, text: Option<&String>| Some(fact(name, text?.as_str()));
     let known = [
-        stated(w.authority, received.issuing.name.as_ref()),
-        stated(w.reference, received.reference.as_ref()),
-        stated(w.legal_basis, received.legal_basis.as_ref()),
+        stated(language.of(case::AUTHORITY), received.issuing.name.as_ref()),
+        stated(language.of(case::REFERENCE), received.reference.as_ref()),
+        stated(
+            language.of(case::LEGAL_BASIS),
+            received.legal_basis.as_ref(),
+        ),
         received
             .issued_at
-            .map(|at| fact(w.issued_at, instant(language, at))),
+            .map(|at| fact(language.of(case::ISSUED_AT), instant(language, at))),
         received
             .valid_until
-            .map(|at| fact(w.valid_until, instant(language, at))),
-        stated(w.offence, received.offence.as_ref()),
+            .map(|at| fact(language.of(case::VALID_UNTIL), instant(language, at))),
+        stated(language.of(case::OFFENCE), received.offence.as_ref()),
         Some(fact(
-            w.urgency,
+            language.of(case::URGENCY),
             codes::priority(language, received.priority),
         )),
     ];
@@ -124,14 +146,12 @@ fn of_received(language: Language, received: &Received) -> Vec<Fact> {
 }
 
 fn of_part(language: Language, part: &Part) -> Vec<Fact> {
-    let all = words(language);
-    let w = &all.case;
     let at = |name, at: Option<Timestamp>| Some(fact(name, instant(language, at?)));
     let is_account = |one: &Identifier| matches!(one, Identifier::Account(_));
     let whom = if part.identifiers.iter().all(is_account) {
-        w.accounts
+        language.of(case::ACCOUNTS)
     } else {
-        w.whom
+        language.of(case::WHOM)
     };
     let people = part
         .identifiers
@@ -143,9 +163,9 @@ fn of_part(language: Language, part: &Part) -> Vec<Fact> {
         .map(|one| remarks::data(language, *one).to_owned());
     [
         Some(texts(whom, people)),
-        Some(texts(all.desk.asked_data, data)),
-        at(w.from, part.from),
-        at(w.to, part.to),
+        Some(texts(language.of(desk::ASKED_DATA), data)),
+        at(language.of(case::FROM), part.from),
+        at(language.of(case::TO), part.to),
     ]
     .into_iter()
     .flatten()

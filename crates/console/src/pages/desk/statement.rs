@@ -18,8 +18,8 @@ use super::upload::{Sent, receive};
 use crate::pages::sign::{SigningPrompt, Statement, to_sign};
 use crate::trouble::Trouble;
 use crate::visit::{OfCase, Visit};
+use crate::words::desk;
 use crate::words::desk::facts::Fact;
-use crate::words::words;
 
 /// A form with one button for each fact that the visitor can state.
 pub(super) struct StateForm {
@@ -119,7 +119,7 @@ pub(crate) async fn review(
     let what = stated(fact, contact, &sent)?;
     let detail: RequestDetail = visit.read(&of).await?;
     let shown = SigningPrompt {
-        title: words(visit.language).desk.sign_statement,
+        title: visit.say(desk::SIGN_STATEMENT),
         sentence: sentence(&visit, &detail, &what, (fact, contact)),
         consequences: consequences(visit.language, fact, &detail),
         answers: String::new(),
@@ -185,12 +185,10 @@ fn sentence(
         _ => text.to_owned(),
     };
     let authority = visit.console.authority(&detail.authority);
-    let you_state = words(visit.language).desk.you_state;
-    you_state(&authority, &detail.reference, &text)
+    desk::you_state(visit.language, &authority, &detail.reference, &text)
 }
 
 fn consequences(language: Language, fact: Fact, detail: &RequestDetail) -> Vec<String> {
-    let w = &words(language).desk;
     // If a request has just ended without records, the approvers may not yet have logged how long
     // its order is secret.
     let is_unread = detail
@@ -198,9 +196,11 @@ fn consequences(language: Language, fact: Fact, detail: &RequestDetail) -> Vec<S
         .as_ref()
         .is_some_and(|case| case.assessments.is_empty());
     let line = match fact {
-        Fact::Denied | Fact::Objected | Fact::Annulled | Fact::Withdrawn => w.ends,
-        Fact::Confirmed | Fact::Notified | Fact::Cleared | Fact::Transcribed => w.look_again,
-        Fact::NoticeSettled if is_unread => w.unread,
+        Fact::Denied | Fact::Objected | Fact::Annulled | Fact::Withdrawn => language.of(desk::ENDS),
+        Fact::Confirmed | Fact::Notified | Fact::Cleared | Fact::Transcribed => {
+            language.of(desk::LOOK_AGAIN)
+        }
+        Fact::NoticeSettled if is_unread => language.of(desk::UNREAD),
         Fact::Validated | Fact::NoticeSettled => return Vec::new(),
     };
     vec![line.to_owned()]
@@ -315,7 +315,7 @@ mod tests {
         let mut detail = request();
         let told =
             |detail: &RequestDetail| consequences(Language::English, Fact::NoticeSettled, detail);
-        assert_eq!(told(&detail), [words(Language::English).desk.unread]);
+        assert_eq!(told(&detail), [Language::English.of(desk::UNREAD)]);
         detail.case = None;
         assert!(told(&detail).is_empty(), "it has no order");
     }

@@ -23,9 +23,7 @@ use crate::pages::standing::{Duty, NextStep, Reader, Standing};
 use crate::pages::{Shell, of_places, page};
 use crate::trouble::Trouble;
 use crate::visit::Visit;
-use crate::words::arrival::arrival_words;
-use crate::words::cases::case_words;
-use crate::words::words;
+use crate::words::{self, arrival, cases, desk, queue};
 
 /// The maximum number of entries that the clerks' to-do list shows. Further ones appear as these
 /// are done.
@@ -78,8 +76,6 @@ pub(super) struct Row {
 pub(crate) async fn show(visit: Visit, Query(part): Query<Part>) -> Result<Response, Trouble> {
     let list: TaskList = visit.get("/v1/tasks").await?;
     let is_panel = part.show == "panel";
-    let all = words(visit.language);
-    let w = &all.desk;
     let (wanted, is_cut) = wanted(&list, is_panel);
     let read: ReadRequests = visit.post("/v1/cases/read", &wanted).await?;
     let seats = seats(&visit, &list).await;
@@ -131,18 +127,26 @@ pub(crate) async fn show(visit: Visit, Query(part): Query<Part>) -> Result<Respo
     let is_cut = more || is_cut || rows.len() > ROWS;
     Ok(page(&TasksPage {
         shell: if is_panel {
-            Shell::in_section(&visit, w.panel, "/?show=panel")
+            Shell::in_section(&visit, visit.say(desk::PANEL), "/?show=panel")
         } else {
-            Shell::of(&visit, w.tasks)
+            Shell::of(&visit, visit.say(desk::TASKS))
         },
-        notes: of_places(&missing(&list, &wanted, &read), all.queue.missing)
-            .into_iter()
-            .chain(incomplete)
-            .chain(is_cut.then(|| w.more.to_owned()))
-            .collect(),
-        hint: is_panel.then_some(w.panel_hint),
-        empty: if is_panel { w.no_panel } else { w.no_tasks },
-        counts: (w.counts)(rows.len(), overdue),
+        notes: of_places(
+            visit.language,
+            &missing(&list, &wanted, &read),
+            queue::missing,
+        )
+        .into_iter()
+        .chain(incomplete)
+        .chain(is_cut.then(|| visit.say(desk::MORE).to_owned()))
+        .collect(),
+        hint: is_panel.then_some(visit.say(desk::PANEL_HINT)),
+        empty: if is_panel {
+            visit.say(desk::NO_PANEL)
+        } else {
+            visit.say(desk::NO_TASKS)
+        },
+        counts: desk::counts(visit.language, rows.len(), overdue),
         has_contacts: rows.iter().any(|row| !row.contact.is_empty()),
         rows: rows.into_iter().take(ROWS).collect(),
         cases,
@@ -258,7 +262,6 @@ fn reminder_row(visit: &Visit, reminder: Reminder, now: Timestamp) -> Row {
 /// Builds the row for an arrival that has yet to be entered.
 fn to_enter(visit: &Visit, arrival: &ArrivalDetail, now: Timestamp) -> Row {
     let language = visit.language;
-    let w = arrival_words(language);
     let due = arrival.due.0;
     Row {
         link: visit
@@ -268,11 +271,11 @@ fn to_enter(visit: &Visit, arrival: &ArrivalDetail, now: Timestamp) -> Row {
         reference: moments::at(language, arrival.received_at.0),
         jurisdiction: None,
         task: if arrival.notes.preservation {
-            w.to_preserve
+            language.of(arrival::TO_PRESERVE)
         } else {
-            w.to_enter
+            language.of(arrival::TO_ENTER)
         },
-        in_charge: case_words(language).any_clerk.to_owned(),
+        in_charge: language.of(cases::ANY_CLERK).to_owned(),
         contact: String::new(),
         left: moments::left(language, due, now),
         due: moments::at(language, due),

@@ -12,7 +12,7 @@ use serde_json::json;
 use super::upload::DISCARDED;
 use crate::testing::desk::Desk;
 use crate::testing::{CASE, Page, World};
-use crate::words::words;
+use crate::words::{case, desk, queue};
 
 const ORDER: &str = include_str!("../../../../../config/order.json");
 /// A European Production Order Certificate, as a clerk has typed it in from paper.
@@ -121,15 +121,27 @@ async fn an_order_about_a_phone_number_begins_with_a_search() {
     let number = "+33612345678";
     let order = signed(&ORDER.replace("account-4711", number));
     let (order, page) = dropped(&world, &[order.as_bytes()], &mila).await;
-    let w = &words(Language::English).desk;
-    let button = format!("{}</button>", w.search);
-    assert_says(&page, &[&button, w.search_hint, r#"value="DE" checked"#]);
-    assert!(!page.text.contains(w.cap) && !page.text.contains(w.ready));
+    let button = format!("{}</button>", Language::English.of(desk::SEARCH));
+    assert_says(
+        &page,
+        &[
+            &button,
+            Language::English.of(desk::SEARCH_HINT),
+            r#"value="DE" checked"#,
+        ],
+    );
+    assert!(
+        !page.text.contains(Language::English.of(desk::CAP))
+            && !page.text.contains(Language::English.of(desk::READY))
+    );
     let elsewhere = r#"value="FR""#;
     assert!(!page.text.contains(elsewhere), "no policy allows it there");
-    let all = &words(Language::English).case;
-    let [numbers, accounts] = [all.numbers, all.accounts].map(|name| format!("<dt>{name}</dt>"));
-    assert_says(&page, &[&numbers, w.searcher]);
+    let [numbers, accounts] = [
+        Language::English.of(case::NUMBERS),
+        Language::English.of(case::ACCOUNTS),
+    ]
+    .map(|name| format!("<dt>{name}</dt>"));
+    assert_says(&page, &[&numbers, Language::English.of(desk::SEARCHER)]);
     assert!(!page.text.contains(&accounts), "{}", page.text);
     assert!(desk.looked.lock().expect("unpoisoned").is_empty());
 
@@ -140,7 +152,10 @@ async fn an_order_about_a_phone_number_begins_with_a_search() {
         ("account", number),
     ];
     let page = world.post(&format!("{order}/enter"), &fields, &mila).await;
-    assert_says(&page, &[REQUEST, w.search_entered]);
+    assert_says(
+        &page,
+        &[REQUEST, Language::English.of(desk::SEARCH_ENTERED)],
+    );
     let entered = desk.entered.lock().expect("unpoisoned");
     let [(_, ask)] = &entered[..] else {
         panic!("{} were entered", entered.len());
@@ -154,16 +169,30 @@ async fn an_order_about_a_phone_number_begins_with_a_search() {
 async fn an_approved_search_says_what_comes_next() {
     let world = World::at(&Arc::default());
     let mila = world.cookie();
-    let w = &words(Language::English).desk;
     let page = world.get(SEARCHED, &mila).await;
     let of = SEARCHED.trim_start_matches("/requests/DE/");
     let command = format!("bailiwick disclose search {of} --jurisdiction DE --out found.json");
     let drop = r#"<form method="post" action="/orders" enctype="multipart/form-data">"#;
-    assert_says(&page, &[w.find, &command, drop, w.found_files]);
-    for text in [w.open_answer, "open the records", "Ready to open"] {
+    assert_says(
+        &page,
+        &[
+            Language::English.of(desk::FIND),
+            &command,
+            drop,
+            Language::English.of(desk::FOUND_FILES),
+        ],
+    );
+    for text in [
+        Language::English.of(desk::OPEN_ANSWER),
+        "open the records",
+        "Ready to open",
+    ] {
         assert!(!page.text.contains(text), "{text}: {}", page.text);
     }
-    assert_says(&world.get("/", &mila).await, &[w.find, SEARCHED]);
+    assert_says(
+        &world.get("/", &mila).await,
+        &[Language::English.of(desk::FIND), SEARCHED],
+    );
 }
 
 /// Builds a search result file for one phone number. Each entry of `people` is a digit for the
@@ -191,7 +220,6 @@ async fn clerk_chooses_a_found_subject_and_enters_the_order() {
     let desk = Arc::new(Desk::default());
     let world = World::at(&desk);
     let mila = world.cookie();
-    let w = &words(Language::English).desk;
     let number = "+33612345678";
     let order = signed(&ORDER.replace("account-4711", number));
     // The last person got the number only after the order's time window.
@@ -203,9 +231,19 @@ async fn clerk_chooses_a_found_subject_and_enters_the_order() {
     let files = [found(&people), order.clone()];
     let (path, page) = dropped(&world, &files.each_ref().map(String::as_bytes), &mila).await;
     let [first, second, third] = ["1", "2", "3"].map(|digit| digit.repeat(32));
-    let button = format!("{}</button>", w.enter);
-    let told = (w.people_found)(number, "DE", 2);
-    assert_says(&page, &[&button, w.ready, w.meant, &told, &first, &second]);
+    let button = format!("{}</button>", Language::English.of(desk::ENTER));
+    let told = desk::people_found(Language::English, number, "DE", 2);
+    assert_says(
+        &page,
+        &[
+            &button,
+            Language::English.of(desk::READY),
+            Language::English.of(desk::MEANT),
+            &told,
+            &first,
+            &second,
+        ],
+    );
     assert_says(&page, &["1 record, 20 Nov 2026, 18:30 UTC"]);
     assert!(!page.text.contains(&third), "{}", page.text);
     assert!(
@@ -222,7 +260,7 @@ async fn clerk_chooses_a_found_subject_and_enters_the_order() {
         ("kind", "ip"),
     ];
     let page = world.post(&format!("{path}/enter"), &fields, &mila).await;
-    assert_says(&page, &[REQUEST, w.entered]);
+    assert_says(&page, &[REQUEST, Language::English.of(desk::ENTERED)]);
     let entered = desk.found.lock().expect("unpoisoned").pop();
     let entered = entered.expect("one order");
     assert_eq!((entered.people, entered.found.len()), (vec![second], 1));
@@ -232,7 +270,7 @@ async fn clerk_chooses_a_found_subject_and_enters_the_order() {
     assert_says(
         &page,
         &[
-            w.nobody_found,
+            Language::English.of(desk::NOBODY_FOUND),
             "letter 04040404 --jurisdiction DE --code data_not_held",
         ],
     );
@@ -251,9 +289,17 @@ async fn missing_finding_becomes_a_task_for_the_clerk() {
     let mila = world.cookie();
     let request = format!("/requests/DE/{}", "05".repeat(32));
     let page = world.get(&request, &mila).await;
-    let w = &words(Language::English).desk;
-    assert_says(&page, &[w.findings, w.findings_hint]);
-    for text in [w.letter, "Ask the authority for a correction"] {
+    assert_says(
+        &page,
+        &[
+            Language::English.of(desk::FINDINGS),
+            Language::English.of(desk::FINDINGS_HINT),
+        ],
+    );
+    for text in [
+        Language::English.of(desk::LETTER),
+        "Ask the authority for a correction",
+    ] {
         assert!(!page.text.contains(text), "{text}: {}", page.text);
     }
 }
@@ -341,18 +387,17 @@ async fn every_page_of_the_desk_is_small_and_in_every_language() {
     let (paper, _) = dropped(&world, &[b"%PDF-1.7"], &mila).await;
     let replacing = format!("/orders?jurisdiction=DE&request={}", "01".repeat(32));
     for language in Language::ALL {
-        let w = &words(language).desk;
         let cookie = format!("{mila}; language={language}");
         for (path, text) in [
-            ("/", w.more),
-            ("/?show=panel", w.panel_hint),
-            ("/orders", w.drop),
-            (replacing.as_str(), w.drop_again),
-            (order.as_str(), w.ready),
-            (paper.as_str(), w.fill_in),
-            (REQUEST, w.replace_hint),
-            (SEARCHED, w.found_files),
-            ("/packages", w.answers_hint),
+            ("/", language.of(desk::MORE)),
+            ("/?show=panel", language.of(desk::PANEL_HINT)),
+            ("/orders", language.of(desk::DROP)),
+            (replacing.as_str(), language.of(desk::DROP_AGAIN)),
+            (order.as_str(), language.of(desk::READY)),
+            (paper.as_str(), language.of(desk::FILL_IN)),
+            (REQUEST, language.of(desk::REPLACE_HINT)),
+            (SEARCHED, language.of(desk::FOUND_FILES)),
+            ("/packages", language.of(desk::ANSWERS_HINT)),
         ] {
             let page = world.get(path, &cookie).await;
             // Templates escape apostrophes.
@@ -388,7 +433,7 @@ async fn a_clerk_is_told_that_records_wait_to_be_opened() {
     assert!(!panel.text.contains(to_open), "{}", panel.text);
 
     let page = world.get(DISCLOSED, &mila).await;
-    let secret = words(Language::English).case.secret_hint;
+    let secret = Language::English.of(case::SECRET_HINT);
     assert_says(
         &page,
         &[
@@ -398,7 +443,7 @@ async fn a_clerk_is_told_that_records_wait_to_be_opened() {
             secret,
         ],
     );
-    let idle = words(Language::English).desk.nothing_to_do;
+    let idle = Language::English.of(desk::NOTHING_TO_DO);
     assert!(!page.text.contains(idle), "{}", page.text);
 }
 
@@ -408,10 +453,20 @@ async fn a_clerk_is_told_that_records_wait_to_be_opened() {
 async fn wrongly_entered_request_offers_entering_again() {
     let world = World::at(&Arc::default());
     let page = world.get(WRONGLY_ENTERED, &world.cookie()).await;
-    let w = &words(Language::English).desk;
     let done = format!("action=\"{WRONGLY_ENTERED}/sent\"");
-    assert_says(&page, &[w.enter_again, w.enter_again_hint, &done]);
-    assert!(!page.text.contains(w.letter_kind), "{}", page.text);
+    assert_says(
+        &page,
+        &[
+            Language::English.of(desk::ENTER_AGAIN),
+            Language::English.of(desk::ENTER_AGAIN_HINT),
+            &done,
+        ],
+    );
+    assert!(
+        !page.text.contains(Language::English.of(desk::LETTER_KIND)),
+        "{}",
+        page.text
+    );
 }
 
 #[tokio::test]
@@ -459,7 +514,7 @@ async fn a_request_says_what_to_do_and_whom_to_call() {
     assert_eq!(asked.order.as_deref(), Some(ORDER));
     assert_eq!(asked.accounts.as_deref(), Some(accounts));
     assert_eq!(asked.certificate.as_deref(), Some("3082ff"));
-    let escapes = words(Language::English).desk.has_escapes;
+    let escapes = Language::English.of(desk::HAS_ESCAPES);
     assert_says(
         &world.get("/packages", &mila).await,
         &["CN=Registry", escapes],
@@ -489,7 +544,6 @@ async fn each_console_has_its_own_pages() {
 async fn an_emergency_keeps_its_mark_and_deadline_until_its_answer_is_sent() {
     let world = World::at(&Arc::default());
     let mila = world.cookie();
-    let w = words(Language::English);
     let opened = format!("/requests/DE/{}", "77".repeat(32));
     let deadline = "datetime=\"2026-12-04T17:00:00Z\"";
     let list = world.get("/", &mila).await.text;
@@ -498,20 +552,29 @@ async fn an_emergency_keeps_its_mark_and_deadline_until_its_answer_is_sent() {
         .iter()
         .position(|row| row.contains(&opened))
         .expect("a task");
-    for said in [deadline, w.queue.emergency, w.desk.send_answer] {
+    for said in [
+        deadline,
+        Language::English.of(queue::EMERGENCY),
+        Language::English.of(desk::SEND_ANSWER),
+    ] {
         assert!(rows[at].contains(said), "{said}: {}", rows[at]);
     }
     // Routine tasks come later, although they are due earlier.
     assert!(
         rows[2..at]
             .iter()
-            .all(|row| row.contains(w.queue.emergency))
+            .all(|row| row.contains(Language::English.of(queue::EMERGENCY)))
     );
     let mark = format!("action=\"{opened}/sent\"");
     let page = world.get(&opened, &mila).await;
     assert_says(
         &page,
-        &[deadline, w.queue.emergency, w.desk.send_answer, &mark],
+        &[
+            deadline,
+            Language::English.of(queue::EMERGENCY),
+            Language::English.of(desk::SEND_ANSWER),
+            &mark,
+        ],
     );
 }
 
@@ -519,13 +582,12 @@ async fn an_emergency_keeps_its_mark_and_deadline_until_its_answer_is_sent() {
 async fn a_task_is_the_next_step_on_its_requests_page() {
     let world = World::at(&Arc::default());
     let mila = world.cookie();
-    let w = &words(Language::English).desk;
     let duties = [
-        ("02", w.open_answer),
-        ("04", w.find),
-        ("77", w.send_answer),
+        ("02", Language::English.of(desk::OPEN_ANSWER)),
+        ("04", Language::English.of(desk::FIND)),
+        ("77", Language::English.of(desk::SEND_ANSWER)),
         ("08", "Tell the authority that it will receive nothing"),
-        ("06", w.enter_again),
+        ("06", Language::English.of(desk::ENTER_AGAIN)),
     ];
     for (role, is_clerk) in [(AccessRole::Clerk, true), (AccessRole::Panel, false)] {
         world.give_roles(&[role]);
@@ -545,7 +607,7 @@ async fn a_task_is_the_next_step_on_its_requests_page() {
                 "{role:?}: {duty}"
             );
             assert_eq!(
-                page.contains(w.nothing_to_do),
+                page.contains(Language::English.of(desk::NOTHING_TO_DO)),
                 !is_clerk,
                 "{role:?}: {duty}"
             );

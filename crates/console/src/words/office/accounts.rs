@@ -1,6 +1,6 @@
 //! The translated texts for the page that names the account behind a phone number or an IP address.
 
-use super::Text;
+use crate::words::Text;
 
 pub(crate) const LINK: Text = [
     "Name the account behind a number or address",

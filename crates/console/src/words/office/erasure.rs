@@ -1,6 +1,6 @@
 //! The translated texts for the pages that erase a user's records, and for the letter to the user.
 
-use super::Text;
+use crate::words::Text;
 
 pub(crate) const ERASURE: Text = ["Erasure", "Effacement", "Löschung"];
 pub(crate) const TITLE: Text = [

@@ -1,6 +1,6 @@
 //! The translated texts that several of the office's pages share.
 
-use super::Text;
+use crate::words::Text;
 
 pub(crate) const PROBLEM: Text = [
     "There is a problem",

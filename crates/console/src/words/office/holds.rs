@@ -1,6 +1,6 @@
 //! The translated texts for the pages about holds.
 
-use super::Text;
+use crate::words::Text;
 
 pub(crate) const HOLDS: Text = ["Holds", "Conservations", "Sicherungen"];
 pub(crate) const HOLD: Text = ["Hold", "Conservation", "Sicherung"];

@@ -7,6 +7,3 @@ pub(crate) mod holds;
 pub(crate) mod register;
 pub(crate) mod report;
 pub(crate) mod search;
-
-/// A text in English, French and German.
-pub(crate) type Text = [&'static str; 3];

@@ -1,6 +1,6 @@
 //! The translated texts for the pages about the register of authorities.
 
-use super::Text;
+use crate::words::Text;
 
 pub(crate) const AUTHORITIES: Text = ["Authorities", "Autorités", "Behörden"];
 pub(crate) const AUTHORITY: Text = ["Authority", "Autorité", "Behörde"];

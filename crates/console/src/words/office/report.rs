@@ -1,6 +1,6 @@
 //! The translated texts for the page of the quarterly transparency report.
 
-use super::Text;
+use crate::words::Text;
 
 pub(crate) const REPORT: Text = ["Report", "Rapport", "Bericht"];
 pub(crate) const TITLE: Text = [

@@ -1,6 +1,6 @@
 //! The translated texts for the page that runs an approved search.
 
-use super::Text;
+use crate::words::Text;
 
 pub(crate) const RUN: Text = ["Run the search", "Lancer la recherche", "Suche ausführen"];
 pub(crate) const RUN_HINT: Text = [

@@ -15,8 +15,9 @@ use crate::pages::desk::packages::{ACCOUNTS, have_opened};
 use crate::pages::desk::upload::{is_form, receive};
 use crate::trouble::Trouble;
 use crate::visit::{OfCase, Visit};
-use crate::words::office::{Text, accounts as w};
-use crate::words::words;
+use crate::words::Text;
+use crate::words::desk;
+use crate::words::office::accounts as w;
 
 /// Builds the page. `line` is the line at which the last list could not be read.
 fn form(visit: &Visit, typed: &Typed, line: Option<&str>) -> Response {
@@ -39,7 +40,7 @@ fn form(visit: &Visit, typed: &Typed, line: Option<&str>) -> Response {
         },
     ];
     let mut form = Form::new(visit, &format!("{}/accounts", visit.path), fields, NO_HINT);
-    form.buttons[0].text = words(visit.language).desk.open_answer;
+    form.buttons[0].text = visit.say(desk::OPEN_ANSWER);
     sheet.add(Part::Form(form));
     sheet.show()
 }

@@ -20,8 +20,9 @@ use crate::pages::case::facts::fact;
 use crate::pages::desk::fields::Field;
 use crate::trouble::Trouble;
 use crate::visit::{Fields, InAddress, Visit, parsed};
+use crate::words::Text;
 use crate::words::codes;
-use crate::words::office::{Text, forms, register as w};
+use crate::words::office::{forms, register as w};
 
 /// The maximum length of the contact and of the notes of the call, in characters.
 const TEXT_CHARS: usize = 250;

@@ -21,9 +21,10 @@ use crate::pages::desk::fields::Field;
 use crate::pages::of_places;
 use crate::trouble::Trouble;
 use crate::visit::{Fields, InAddress, Visit};
+use crate::words::Text;
 use crate::words::desk::tables;
-use crate::words::office::{Text, forms, holds as w};
-use crate::words::{codes, words};
+use crate::words::office::{forms, holds as w};
+use crate::words::{codes, queue};
 
 /// The maximum number of holds in the list.
 const ROWS: usize = 100;
@@ -114,7 +115,7 @@ pub(super) async fn list(
         method: "get",
         ..Form::new(&visit, "/holds", vec![search], w::SEARCH)
     }));
-    if let Some(missing) = of_places(&listed.missing, words(visit.language).queue.missing) {
+    if let Some(missing) = of_places(visit.language, &listed.missing, queue::missing) {
         sheet.note(missing);
     }
     if listed.holds.len() > ROWS {

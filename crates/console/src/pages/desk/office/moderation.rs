@@ -9,7 +9,7 @@ use crate::pages::desk::entry::entered_page;
 use crate::pages::desk::preservation::place_everywhere;
 use crate::trouble::Trouble;
 use crate::visit::{Fields, Visit};
-use crate::words::arrival::arrival_words;
+use crate::words::arrival;
 use crate::words::office::{forms, holds as w};
 
 /// The maximum number of accounts in a hold.
@@ -70,13 +70,12 @@ pub(super) async fn enter(
         accounts_as_written: None,
     };
     let (results, is_taken) = place_everywhere(&visit, hold).await?;
-    let w = arrival_words(visit.language);
     Ok(entered_page(
         &visit,
         if is_taken {
-            w.preserved
+            visit.say(arrival::PRESERVED)
         } else {
-            w.not_preserved
+            visit.say(arrival::NOT_PRESERVED)
         },
         results,
     ))

@@ -21,8 +21,9 @@ use crate::pages::case::facts::{Fact, Value, fact, instant};
 use crate::pages::of_places;
 use crate::trouble::Trouble;
 use crate::visit::{InAddress, Visit};
-use crate::words::office::{Text, forms, register as w};
-use crate::words::{codes, words};
+use crate::words::Text;
+use crate::words::office::{forms, register as w};
+use crate::words::{codes, queue};
 
 /// The comment with which a downloaded entry begins.
 const INSTRUCTIONS: &str = "\
@@ -221,8 +222,9 @@ pub(super) async fn list(visit: Visit) -> Result<Response, Trouble> {
         sheet.subheading(format!("{} {code}", visit.say(forms::JURISDICTION)));
         match Register::read(&visit, code).await {
             Ok(register) => add_register(&visit, code, &register, &mut sheet),
-            Err(_) => sheet
-                .note(of_places(&[code], words(visit.language).queue.missing).unwrap_or_default()),
+            Err(_) => {
+                sheet.note(of_places(visit.language, &[code], queue::missing).unwrap_or_default())
+            }
         }
     }
     Ok(sheet.show())

@@ -9,9 +9,9 @@ use bailiwick_types::{Jurisdiction, Timestamp};
 use super::holds::{WAITING, asked_by, is_active, offers, path};
 use crate::Serves;
 use crate::visit::Visit;
-use crate::words::cases::case_words;
-use crate::words::office::{Text, holds as w, register};
-use crate::words::words;
+use crate::words::Text;
+use crate::words::office::{holds as w, register};
+use crate::words::{cases, desk};
 
 /// How long before its end a hold is listed.
 const NOTICE: Duration = Duration::from_secs(7 * 24 * 3600);
@@ -60,7 +60,7 @@ fn task(serves: Serves, case: &HoldCase, now: Timestamp) -> Option<(Text, Timest
 /// Lists the user's reminders, most urgent first. If some could not be read, also returns a notice
 /// that says so. The page with the user's other work is then still shown.
 pub(crate) async fn reminders(visit: &Visit) -> (Vec<Reminder>, Option<String>) {
-    let unread = case_words(visit.language).no_reminders;
+    let unread = visit.say(cases::NO_REMINDERS);
     let Ok(pending) = visit.get::<Pending>("/v1/pending").await else {
         return (Vec::new(), Some(unread.to_owned()));
     };
@@ -74,7 +74,7 @@ pub(crate) async fn reminders(visit: &Visit) -> (Vec<Reminder>, Option<String>) 
             jurisdiction: case.hold.jurisdiction,
             task: visit.say(task),
             in_charge: if task == w::ENDING {
-                case_words(visit.language).any_clerk
+                visit.say(cases::ANY_CLERK)
             } else {
                 visit.say(w::FOR_REVIEWERS)
             },
@@ -92,7 +92,7 @@ pub(crate) async fn reminders(visit: &Visit) -> (Vec<Reminder>, Option<String>) 
                 reference: one.jurisdiction.to_string(),
                 jurisdiction: one.jurisdiction,
                 task: visit.say(register::TO_CONFIRM),
-                in_charge: words(visit.language).desk.panel,
+                in_charge: visit.say(desk::PANEL),
                 due: one.change.due.0,
             })
         });

@@ -18,7 +18,7 @@ use crate::pages::desk::{arrival, found};
 use crate::trouble::Trouble;
 use crate::visit::{OfCase, Visit};
 use crate::words::office::{forms, search as w};
-use crate::words::words;
+use crate::words::{desk, layout};
 
 /// `POST /requests/{jurisdiction}/{request}/search`: runs the search, or fetches its kept result.
 pub(super) async fn run(visit: Visit, OfCase(of): OfCase) -> Result<Response, Trouble> {
@@ -59,7 +59,6 @@ pub(super) async fn run(visit: Visit, OfCase(of): OfCase) -> Result<Response, Tr
 
 /// Builds the form for the letter which tells the authority that the search found nobody.
 fn letter_form(visit: &Visit, order: &Order) -> Form {
-    let all = words(visit.language);
     let kind = if Certificate::of(&order.instrument).is_some() {
         "annex-iii"
     } else {
@@ -68,7 +67,7 @@ fn letter_form(visit: &Visit, order: &Order) -> Form {
     let options = languages().map(|(code, name)| Choice::new(code, name, false));
     let language = Field::chosen(
         "language",
-        (all.shell.languages, visit.say(w::LANGUAGE_HINT)),
+        (visit.say(layout::LANGUAGES), visit.say(w::LANGUAGE_HINT)),
         options,
         false,
     );
@@ -82,6 +81,6 @@ fn letter_form(visit: &Visit, order: &Order) -> Form {
         ("kind", kind.to_owned()),
         ("nobody_found", true.to_string()),
     ];
-    form.buttons[0].text = all.desk.write;
+    form.buttons[0].text = visit.say(desk::WRITE);
     form
 }

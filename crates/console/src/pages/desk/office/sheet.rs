@@ -12,7 +12,8 @@ use crate::pages::desk::fields::{Choice, Field};
 use crate::pages::desk::letter::Editor;
 use crate::pages::{Shell, page};
 use crate::visit::Visit;
-use crate::words::office::{Text, forms};
+use crate::words::office::forms;
+use crate::words::{self, Text};
 
 /// The text of a field that has no hint.
 pub(super) const NO_HINT: Text = [""; 3];
@@ -115,13 +116,6 @@ impl Form {
 
     fn has_files(&self) -> bool {
         self.fields.iter().any(|field| field.kind == "file")
-    }
-}
-
-impl Visit {
-    /// Returns a text in the user's language.
-    pub(crate) fn say(&self, text: Text) -> &'static str {
-        self.language.of(text)
     }
 }
 

@@ -18,8 +18,9 @@ use crate::pages::sign::send;
 use crate::tickets::Tickets;
 use crate::trouble::Trouble;
 use crate::visit::{Fields, Visit};
-use crate::words::office::{Text, forms, holds, register};
-use crate::words::words;
+use crate::words::Text;
+use crate::words::decide;
+use crate::words::office::{forms, holds, register};
 
 /// The values that the console keeps between two of these pages.
 #[derive(Default)]
@@ -73,7 +74,7 @@ pub(super) fn ask(visit: &Visit, mut sheet: Sheet, unsigned: Unsigned) -> Respon
             path: visit.path.clone(),
             unsigned,
         }),
-        button: words(visit.language).decide.sign,
+        button: visit.say(decide::SIGN),
     });
     sheet.show()
 }

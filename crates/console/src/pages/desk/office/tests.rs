@@ -25,7 +25,8 @@ use bailiwick_types::{Digest, HoldId, Jurisdiction, RequestId, Role, SubjectPseu
 
 use super::signing::decoded;
 use crate::testing::{Page, World, name};
-use crate::words::office::{Text, accounts, erasure, forms, holds, register, report};
+use crate::words::Text;
+use crate::words::office::{accounts, erasure, forms, holds, register, report};
 
 const ID: HoldId = HoldId([7; 32]);
 const DAY: Duration = Duration::from_secs(24 * 3600);
