@@ -18,7 +18,7 @@ pub struct Cover {
     /// The jurisdiction whose records were searched.
     pub custody: Option<Jurisdiction>,
     /// The accounts, kinds and periods for which records were looked up.
-    pub asked: Vec<Asked>,
+    pub asked: Vec<Lookup>,
     /// The accounts, numbers and addresses that the order names and this answer does not cover.
     pub left_out: Vec<String>,
     /// The means by which the answer is delivered.
@@ -36,7 +36,7 @@ pub struct Period {
 
 /// One lookup that an answer reports: an account, a kind of record and a period.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Asked {
+pub struct Lookup {
     /// The account, exactly as its records name it.
     pub account: String,
     /// The kind of record.
@@ -44,3 +44,7 @@ pub struct Asked {
     /// The period that was searched.
     pub period: Period,
 }
+
+#[doc(hidden)]
+#[deprecated(note = "use `Lookup`")]
+pub type Asked = Lookup;

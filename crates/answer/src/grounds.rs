@@ -100,7 +100,7 @@ impl Grounds {
         language.of(text).replace("{}", &dated)
     }
 
-    fn failed(&self, code: RefusalCode) -> impl Iterator<Item = FailedRule> {
+    fn failed_rules(&self, code: RefusalCode) -> impl Iterator<Item = FailedRule> {
         self.rules
             .iter()
             .filter_map(move |rule| FailedRule::new(*rule, code))
@@ -127,8 +127,9 @@ impl Grounds {
         if code == RefusalCode::Expired && self.is_unfinished {
             return say(UNFINISHED);
         }
-        let details = self.failed(code).flat_map(|failed| {
-            std::iter::once(say(failed.why)).chain(self.limits.of_rule(failed.rule, language))
+        let details = self.failed_rules(code).flat_map(|failed| {
+            std::iter::once(say(failed.why))
+                .chain(self.limits.describe_limit(failed.rule, language))
         });
         let sentences: Vec<String> = self
             .is_general(code)
@@ -182,7 +183,7 @@ impl Grounds {
     pub(crate) fn remedy(&self, code: RefusalCode, language: Language) -> String {
         let general = reason(code).1;
         let mut remedies: Vec<&str> = self
-            .failed(code)
+            .failed_rules(code)
             .map(|failed| match failed.rule {
                 THRESHOLD_RULE if self.limits.allows_subscriber_data => SUBSCRIBER_DATA,
                 _ => failed.remedy.unwrap_or(general),
@@ -201,13 +202,13 @@ impl Grounds {
     pub(crate) fn legal_basis(&self, code: RefusalCode, language: Language) -> String {
         let label = language.of(["Legal basis:", "Base légale :", "Rechtsgrundlage:"]);
         let basis = match self.certificate {
-            Some(certificate) => european(certificate, code, self.is_listed(code), language),
-            None => self.national(language),
+            Some(certificate) => european_basis(certificate, code, self.is_listed(code), language),
+            None => self.national_basis(language),
         };
         format!("{label} {basis}")
     }
 
-    fn national(&self, language: Language) -> String {
+    fn national_basis(&self, language: Language) -> String {
         let provision = match self.custody.as_ref().map(|state| state.as_str()) {
             Some("US") => " (18 U.S.C. § 2702(a)(3))",
             Some("GB") => " (UK GDPR, Article 6(1))",
@@ -233,14 +234,14 @@ impl Grounds {
             "Nous avons examiné votre injonction au regard des dispositions qu'elle invoque :",
             "Geprüft haben wir Ihre Anordnung anhand der darin genannten Vorschriften:",
         ]);
-        let cited = translated(cited, language);
+        let cited = translate_citation(cited, language);
         format!("{duty} {examined} {}.", cited.trim_end_matches('.'))
     }
 }
 
 /// Translates the English citation of an EU regulation into `language`. Policies cite regulations in
 /// English, even for orders in other languages. Other citations are returned unchanged.
-pub(crate) fn translated(citation: &str, language: Language) -> String {
+pub(crate) fn translate_citation(citation: &str, language: Language) -> String {
     match citation.strip_prefix(REGULATION[0]) {
         Some(rest) => {
             let rest = rest.replace(ARTICLE[0], language.of(ARTICLE));
@@ -252,7 +253,7 @@ pub(crate) fn translated(citation: &str, language: Language) -> String {
 
 /// Cites the article of Regulation (EU) 2023/1543 under which an addressee reports this reason, and
 /// the article that the order does not meet if `is_listed` says that there is one.
-fn european(
+fn european_basis(
     certificate: Certificate,
     code: RefusalCode,
     is_listed: bool,
@@ -295,7 +296,8 @@ fn european(
     format!("{regulation} 2023/1543, {}.", articles.join(with))
 }
 
-fn cite((number, paragraph): Article, language: Language) -> String {
+fn cite(article: Article, language: Language) -> String {
+    let (number, paragraph) = article;
     let article = language.of(ARTICLE);
     let paragraph = paragraph.map_or_else(String::new, |paragraph| match language {
         Language::English => format!("({paragraph})"),

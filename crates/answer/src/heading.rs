@@ -58,8 +58,8 @@ impl Heading {
     }
 
     /// Returns the lines below a signature: the signatory, or a prompt to fill one in.
-    pub(crate) fn signed_by(&self, language: Language) -> Vec<String> {
-        signed_by(&self.signatory, language)
+    pub(crate) fn signature_lines(&self, language: Language) -> Vec<String> {
+        signature_lines(&self.signatory, language)
     }
 
     /// Formats a letter with this heading, a subject line, and a paragraph for each element of
@@ -104,11 +104,11 @@ impl PlainLetter<'_> {
     /// Formats the letter as plain text, with the marks that [`crate::pdf::print_letter`] lays out.
     pub fn write(&self, language: Language) -> String {
         let head = [
-            underlined(&self.sender.join("\n"), '-'),
+            underline(&self.sender.join("\n"), '-'),
             self.addressee.to_owned(),
             language.date(self.written_at),
             self.references.join("\n"),
-            underlined(self.subject, '='),
+            underline(self.subject, '='),
             language.of(GREETING).to_owned(),
         ];
         let mut body = self.body.to_vec();
@@ -126,7 +126,7 @@ impl PlainLetter<'_> {
             "{}\n\n\n{}\n{}\n",
             parts.join("\n\n"),
             BLANK.repeat(5),
-            signed_by(self.signatory, language).join("\n")
+            signature_lines(self.signatory, language).join("\n")
         )
     }
 }
@@ -143,14 +143,14 @@ fn after_german_greeting(paragraph: &str) -> String {
 }
 
 /// Adds a line of `sign` below a text, unless the text is empty.
-pub(crate) fn underlined(text: &str, sign: char) -> String {
+pub(crate) fn underline(text: &str, sign: char) -> String {
     match text.lines().map(|line| line.chars().count()).max() {
         Some(width) => format!("{text}\n{}", sign.to_string().repeat(width.clamp(3, 60))),
         None => String::new(),
     }
 }
 
-fn signed_by(signatory: &[String], language: Language) -> Vec<String> {
+fn signature_lines(signatory: &[String], language: Language) -> Vec<String> {
     if !signatory.is_empty() {
         return signatory.to_vec();
     }

@@ -133,7 +133,10 @@ impl Letter {
                     "Dans l'attente de votre réponse, nous conservons les données dans la mesure où nous pouvons les identifier.",
                     "Bis zu Ihrer Antwort sichern wir die Daten, soweit wir sie bestimmen können.",
                 ];
-                let listed: Vec<String> = questions.iter().map(|one| format!("- {one}")).collect();
+                let listed: Vec<String> = questions
+                    .iter()
+                    .map(|question| format!("- {question}"))
+                    .collect();
                 vec![say(asked), listed.join("\n"), say(kept)]
             }
             Self::NoData => vec![say([
@@ -153,7 +156,9 @@ impl Letter {
                     "Wir haben Ihre Anordnung ausgeführt und unsere Daten durchsucht. Den darin genannten Telefonnummern oder IP-Adressen ist für den betreffenden Zeitraum kein Konto zugeordnet.",
                 ]);
                 let covers = language.of(COVERED);
-                let place = grounds.custody.map(|code| format!("{covers} {code}."));
+                let place = grounds
+                    .custody
+                    .map(|jurisdiction| format!("{covers} {jurisdiction}."));
                 std::iter::once(searched).chain(place).collect()
             }
             Self::NotSearched(gaps) => unsearched::paragraphs(gaps, language),

@@ -17,7 +17,7 @@ pub struct Limits {
 
 impl Limits {
     /// Returns a sentence with the limit of the rule that has this number.
-    pub(crate) fn of_rule(&self, rule: u8, language: Language) -> Option<String> {
+    pub(crate) fn describe_limit(&self, rule: u8, language: Language) -> Option<String> {
         let (texts, value) = match rule {
             10 => (
                 [
@@ -25,7 +25,7 @@ impl Limits {
                     "Elle doit être punie d'une peine maximale d'au moins {}.",
                     "Das Höchstmaß der Freiheitsstrafe muss mindestens {} betragen.",
                 ],
-                counted(self.offence_years?, YEARS, language),
+                format_count(self.offence_years?, YEARS, language),
             ),
             15 => (
                 [
@@ -33,13 +33,13 @@ impl Limits {
                     "La limite est de {}.",
                     "Zulässig ist eine Dauer von höchstens {}.",
                 ],
-                length(self.window_minutes?, language),
+                format_duration(self.window_minutes?, language),
             ),
             16 => {
                 let (persons, records) = self.persons_and_records?;
                 let both = [
-                    counted(persons, PERSONS, language),
-                    counted(records, RECORDS, language),
+                    format_count(persons, PERSONS, language),
+                    format_count(records, RECORDS, language),
                 ];
                 (
                     [
@@ -75,15 +75,12 @@ const RECORDS: Unit = [
     ["records", "enregistrements", "Datensätzen"],
 ];
 
-fn counted(count: u32, [one, many]: Unit, language: Language) -> String {
-    format!(
-        "{count} {}",
-        language.of(if count == 1 { one } else { many })
-    )
+fn format_count(count: u32, unit: Unit, language: Language) -> String {
+    format!("{count} {}", language.of(unit[usize::from(count != 1)]))
 }
 
 /// Writes a length of time exactly, in days, hours and minutes.
-fn length(minutes: u32, language: Language) -> String {
+fn format_duration(minutes: u32, language: Language) -> String {
     let parts: Vec<String> = [
         (minutes / 1440, DAYS),
         (minutes % 1440 / 60, HOURS),
@@ -91,7 +88,7 @@ fn length(minutes: u32, language: Language) -> String {
     ]
     .into_iter()
     .filter(|(count, _)| *count > 0)
-    .map(|(count, unit)| counted(count, unit, language))
+    .map(|(count, unit)| format_count(count, unit, language))
     .collect();
     parts.join(language.of([" and ", " et ", " und "]))
 }

@@ -19,7 +19,7 @@ use serde::{Deserialize, Serialize};
 use crate::cover::Cover;
 use crate::heading::Heading;
 use crate::language::Language;
-use crate::readable::Readable;
+use crate::readable::AnswerDocument;
 
 /// The identifier of the package format that this version writes.
 pub const FORMAT: &str = "bailiwick-answer-1";
@@ -166,27 +166,34 @@ pub fn package(
     salt: &Digest,
     mut records: Vec<AnswerRecord>,
 ) -> Result<Package, PackageError> {
-    records.sort_by_cached_key(|one| (one.account.clone(), one.kind.clone(), one.at.clone()));
+    records.sort_by_cached_key(|record| {
+        (
+            record.account.clone(),
+            record.kind.clone(),
+            record.at.clone(),
+        )
+    });
     // A phone number has a record for each time that it was confirmed. List it only once.
     let mut numbers = BTreeSet::new();
-    records.retain(|one| {
-        let is_first =
-            |from: &String| numbers.insert([&one.account, &one.value, from].map(String::clone));
-        one.from.as_ref().is_none_or(is_first)
+    records.retain(|record| {
+        let is_first = |from: &String| {
+            numbers.insert([&record.account, &record.value, from].map(String::clone))
+        };
+        record.from.as_ref().is_none_or(is_first)
     });
     let file = |name, bytes| File { name, bytes };
     let mut files = vec![
-        file("records.csv", table(&records)?),
-        file("records.json", json(&records)?),
+        file("records.csv", to_csv(&records)?),
+        file("records.json", to_json(&records)?),
     ];
-    let certified: Vec<ListedFile> = files.iter().map(listed).collect();
-    let readable = Readable {
+    let certified: Vec<ListedFile> = files.iter().map(manifest_entry).collect();
+    let document = AnswerDocument {
         heading,
         cover,
         language,
         records: &records,
     };
-    let printed = readable.print(request, &certified);
+    let printed = document.print(request, &certified);
     files.push(file("answer.pdf", printed.bytes));
     let manifest = Manifest {
         format: FORMAT.to_owned(),
@@ -200,9 +207,9 @@ pub fn package(
             .clone()
             .unwrap_or_else(|| DELIVERY.to_owned()),
         salt: salt.to_string(),
-        files: files.iter().map(listed).collect(),
+        files: files.iter().map(manifest_entry).collect(),
     };
-    files.push(file(MANIFEST, json(&manifest)?));
+    files.push(file(MANIFEST, to_json(&manifest)?));
     Ok(Package {
         files,
         records: records.len(),
@@ -210,7 +217,7 @@ pub fn package(
     })
 }
 
-fn listed(file: &File) -> ListedFile {
+fn manifest_entry(file: &File) -> ListedFile {
     ListedFile {
         name: file.name.to_owned(),
         bytes: file.bytes.len() as u64,
@@ -218,14 +225,14 @@ fn listed(file: &File) -> ListedFile {
     }
 }
 
-fn json<T: Serialize + ?Sized>(value: &T) -> Result<Vec<u8>, serde_json::Error> {
+fn to_json<T: Serialize + ?Sized>(value: &T) -> Result<Vec<u8>, serde_json::Error> {
     let mut bytes = serde_json::to_vec_pretty(value)?;
     bytes.push(b'\n');
     Ok(bytes)
 }
 
 /// Escapes a CSV cell with an apostrophe if a spreadsheet would otherwise treat it as a formula.
-fn cell(text: &str) -> String {
+fn escape_cell(text: &str) -> String {
     if text.starts_with(['=', '+', '-', '@', '\t', '\r']) {
         format!("'{text}")
     } else {
@@ -233,7 +240,7 @@ fn cell(text: &str) -> String {
     }
 }
 
-fn table(records: &[AnswerRecord]) -> Result<Vec<u8>, PackageError> {
+fn to_csv(records: &[AnswerRecord]) -> Result<Vec<u8>, PackageError> {
     let mut writer = csv::Writer::from_writer(Vec::new());
     // Optional columns come last, so that the other columns have the same position in every answer.
     let is_found = records.iter().any(|record| record.found_by.is_some());
@@ -256,14 +263,14 @@ fn table(records: &[AnswerRecord]) -> Result<Vec<u8>, PackageError> {
         .chain(periods.into_iter().flatten());
     writer.write_record(heads.into_iter().chain(optional))?;
     for record in records {
-        let of = |text: &Option<String>| text.clone().unwrap_or_default();
+        let or_empty = |text: &Option<String>| text.clone().unwrap_or_default();
         let cells = [
-            cell(&record.account),
+            escape_cell(&record.account),
             record.kind.clone(),
-            cell(&record.value),
+            escape_cell(&record.value),
             record.port.map(|port| port.to_string()).unwrap_or_default(),
-            of(&record.transport),
-            of(&record.event),
+            or_empty(&record.transport),
+            or_empty(&record.event),
             record.at.clone(),
             record
                 .accuracy_ms
@@ -271,9 +278,9 @@ fn table(records: &[AnswerRecord]) -> Result<Vec<u8>, PackageError> {
                 .unwrap_or_default(),
             record.record.clone(),
         ];
-        let found_by = is_found.then(|| cell(&of(&record.found_by)));
-        let period =
-            has_periods.then(|| [&record.from, &record.until, &record.at_least_until].map(of));
+        let found_by = is_found.then(|| escape_cell(&or_empty(&record.found_by)));
+        let period = has_periods
+            .then(|| [&record.from, &record.until, &record.at_least_until].map(or_empty));
         let optional = found_by.into_iter().chain(period.into_iter().flatten());
         writer.write_record(cells.into_iter().chain(optional))?;
     }

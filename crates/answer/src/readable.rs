@@ -5,13 +5,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use bailiwick_types::{Category, Timestamp};
 
-use crate::cover::{Asked, Cover, Period};
-use crate::grounds::{Grounds, translated};
+use crate::cover::{Cover, Lookup, Period};
+use crate::grounds::{Grounds, translate_citation};
 use crate::heading::{BLANK, CLOSING, GREETING, Heading};
 use crate::language::Language;
 use crate::letter::Letter;
 use crate::package::{AnswerRecord, ListedFile, NOT_KNOWN};
-use crate::pdf::{Document, Printed};
+use crate::pdf::{Document, PrintedPdf};
 
 const ACCOUNT: [&str; 3] = ["Account", "Compte", "Konto"];
 const DATA: [&str; 3] = ["Data", "Données", "Daten"];
@@ -42,7 +42,7 @@ const CERTIFIED: [[&str; 3]; 4] = [
 ];
 
 /// The contents of `answer.pdf`.
-pub(crate) struct Readable<'a> {
+pub(crate) struct AnswerDocument<'a> {
     pub(crate) heading: &'a Heading,
     pub(crate) cover: &'a Cover,
     pub(crate) language: Language,
@@ -50,18 +50,18 @@ pub(crate) struct Readable<'a> {
     pub(crate) records: &'a [AnswerRecord],
 }
 
-impl Readable<'_> {
+impl AnswerDocument<'_> {
     /// Renders `answer.pdf` for `request`. The certificate of authenticity at its end lists
     /// `files`.
-    pub(crate) fn print(&self, request: &str, files: &[ListedFile]) -> Printed {
+    pub(crate) fn print(&self, request: &str, files: &[ListedFile]) -> PrintedPdf {
         let mut document = Document::new();
-        self.letter(&mut document);
+        self.add_letter(&mut document);
         if !self.records.is_empty() {
             document.new_page();
-            self.tables(&mut document);
+            self.add_record_tables(&mut document);
         }
         document.new_page();
-        self.certificate(&mut document, request, files);
+        self.add_certificate(&mut document, request, files);
         document.finish(&self.heading.reference)
     }
 
@@ -69,8 +69,8 @@ impl Readable<'_> {
         self.language.of(texts)
     }
 
-    fn letter(&self, document: &mut Document) {
-        let shared = self.records.iter().filter(|one| one.may_be_shared());
+    fn add_letter(&self, document: &mut Document) {
+        let shared = self.records.iter().filter(|record| record.may_be_shared());
         let letter = Letter::Answer {
             records: self.records.len(),
             without_port: shared.count(),
@@ -80,12 +80,12 @@ impl Readable<'_> {
         document.space(6.0);
         document.paragraph(&self.language.date(self.heading.written_at));
         document.title(letter.subject(self.language));
-        document.facts(&self.order());
+        document.facts(&self.order_facts());
         document.paragraph(self.say(GREETING));
-        let found = self.counts();
-        self.results(document, &found);
-        self.identifiers(document);
-        self.limits(document, &found);
+        let counts = self.count_records();
+        self.add_results(document, &counts);
+        self.add_identifiers(document);
+        self.add_limits(document, &counts);
         if !document.escaped().is_empty() {
             document.paragraph(self.say([
                 "Characters that this document cannot show are printed as Unicode code points in square brackets. The files records.csv and records.json contain the original characters.",
@@ -100,11 +100,11 @@ impl Readable<'_> {
             document.paragraph(paragraph);
         }
         document.text(self.say(CLOSING));
-        document.signature(&self.heading.signed_by(self.language));
+        document.signature(&self.heading.signature_lines(self.language));
     }
 
     /// Returns the order's facts, each with its label.
-    fn order(&self) -> Vec<(&'static str, String)> {
+    fn order_facts(&self) -> Vec<(&'static str, String)> {
         let cover = self.cover;
         let optional = [
             (
@@ -120,7 +120,7 @@ impl Readable<'_> {
                 cover
                     .legal_basis
                     .as_deref()
-                    .map(|cited| translated(cited, self.language)),
+                    .map(|cited| translate_citation(cited, self.language)),
             ),
             (
                 [
@@ -128,7 +128,7 @@ impl Readable<'_> {
                     "Période demandée (UTC) :",
                     "Verlangter Zeitraum (UTC):",
                 ],
-                cover.ordered.map(period),
+                cover.ordered.map(format_period),
             ),
         ];
         let known = optional
@@ -139,7 +139,7 @@ impl Readable<'_> {
     }
 
     /// Counts the records of each account and kind.
-    fn counts(&self) -> Counts<'_> {
+    fn count_records(&self) -> Counts<'_> {
         let mut counts = Counts::new();
         for record in self.records {
             let key = (record.account.as_str(), record.kind.as_str());
@@ -150,7 +150,7 @@ impl Readable<'_> {
 
     /// Adds a table of the accounts, kinds and periods that were looked up, with the number of
     /// records found.
-    fn results(&self, document: &mut Document, found: &Counts<'_>) {
+    fn add_results(&self, document: &mut Document, counts: &Counts<'_>) {
         let mut periods: BTreeMap<(&str, Category), BTreeSet<Period>> = BTreeMap::new();
         for asked in &self.cover.asked {
             let key = (asked.account.as_str(), asked.kind);
@@ -175,19 +175,19 @@ impl Readable<'_> {
         };
         let write = |searched: Period| {
             if self.cover.is_current {
-                short(searched.from)
+                format_minute(searched.from)
             } else {
-                period(searched)
+                format_period(searched)
             }
         };
         let heads = [ACCOUNT, DATA, when, ["Records", "Résultats", "Datensätze"]];
         let none = self.say(["none", "aucun", "keine"]);
         let rows = periods.into_iter().map(|((account, kind), periods)| {
             let periods: Vec<String> = periods.into_iter().map(write).collect();
-            let count = found.get(&(account, kind.as_str()));
+            let count = counts.get(&(account, kind.as_str()));
             [
-                self.account(account),
-                self.kind(kind).to_owned(),
+                self.format_account(account),
+                self.kind_label(kind).to_owned(),
                 periods.join("; "),
                 count.map_or(none.to_owned(), usize::to_string),
             ]
@@ -198,13 +198,13 @@ impl Readable<'_> {
 
     /// Adds a table of the order's phone numbers and IP addresses, each with the account that it
     /// led to. An order that names accounts has no such table.
-    fn identifiers(&self, document: &mut Document) {
-        let found: BTreeSet<(&str, &str)> = self
+    fn add_identifiers(&self, document: &mut Document) {
+        let matches: BTreeSet<(&str, &str)> = self
             .records
             .iter()
-            .filter_map(|one| Some((one.found_by.as_deref()?, one.account.as_str())))
+            .filter_map(|record| Some((record.found_by.as_deref()?, record.account.as_str())))
             .collect();
-        if found.is_empty() {
+        if matches.is_empty() {
             return;
         }
         let named = [
@@ -213,16 +213,17 @@ impl Readable<'_> {
             "Telefonnummer oder IP-Adresse in Ihrer Anordnung",
         ];
         let account = ["Account found", "Compte trouvé", "Gefundenes Konto"];
-        let rows = found
+        let rows = matches
             .into_iter()
-            .map(|(named, account)| [named.to_owned(), self.account(account)]);
+            .map(|(named, account)| [named.to_owned(), self.format_account(account)]);
         document.table([300.0, 175.0], [self.say(named), self.say(account)], rows);
     }
 
     /// Adds paragraphs that explain empty results and the limits of the answer's coverage.
-    fn limits(&self, document: &mut Document, found: &Counts<'_>) {
-        let is_missing =
-            |one: &Asked| !found.contains_key(&(one.account.as_str(), one.kind.as_str()));
+    fn add_limits(&self, document: &mut Document, counts: &Counts<'_>) {
+        let is_missing = |lookup: &Lookup| {
+            !counts.contains_key(&(lookup.account.as_str(), lookup.kind.as_str()))
+        };
         if self.cover.asked.iter().any(is_missing) {
             document.paragraph(self.say([
                 "Where the table says \"none\", we found no such records of that account for that period.",
@@ -240,31 +241,31 @@ impl Readable<'_> {
                 "Votre injonction désigne aussi les éléments suivants, sur lesquels cette réponse ne porte pas :",
                 "Ihre Anordnung nennt außerdem Folgendes, das diese Antwort nicht umfasst:",
             ]));
-            let indented = |one: &String| format!("    {one}");
+            let indented = |name: &String| format!("    {name}");
             let names: Vec<String> = self.cover.left_out.iter().map(indented).collect();
             document.paragraph(&names.join("\n"));
         }
     }
 
-    fn tables(&self, document: &mut Document) {
+    fn add_record_tables(&self, document: &mut Document) {
         document.title(self.say(["Records", "Données communiquées", "Datensätze"]));
-        for of_account in self.records.chunk_by(|a, b| a.account == b.account) {
-            document.heading(&self.account(&of_account[0].account));
-            if let Some(found_by) = &of_account[0].found_by {
-                let found = self.say(["Found by:", "Trouvé par :", "Gefunden über:"]);
-                document.text(&format!("{found} {found_by}"));
+        for account_records in self.records.chunk_by(|a, b| a.account == b.account) {
+            document.heading(&self.format_account(&account_records[0].account));
+            if let Some(found_by) = &account_records[0].found_by {
+                let label = self.say(["Found by:", "Trouvé par :", "Gefunden über:"]);
+                document.text(&format!("{label} {found_by}"));
             }
-            for of_kind in of_account.chunk_by(|a, b| a.kind == b.kind).rev() {
-                if of_kind[0].kind == Category::Ip.as_str() {
-                    self.addresses(document, of_kind);
+            for kind_records in account_records.chunk_by(|a, b| a.kind == b.kind).rev() {
+                if kind_records[0].kind == Category::Ip.as_str() {
+                    self.add_addresses(document, kind_records);
                 } else {
-                    self.numbers(document, of_kind);
+                    self.add_numbers(document, kind_records);
                 }
             }
         }
     }
 
-    fn numbers(&self, document: &mut Document, records: &[AnswerRecord]) {
+    fn add_numbers(&self, document: &mut Document, records: &[AnswerRecord]) {
         let heads = [
             self.say(["Phone number", "Numéro de téléphone", "Telefonnummer"]),
             self.say(["From (UTC)", "Depuis (UTC)", "Von (UTC)"]),
@@ -272,18 +273,22 @@ impl Readable<'_> {
         ];
         let rows = records.iter().map(|record| {
             let from = record.from.as_ref().unwrap_or(&record.at);
-            [record.value.clone(), instant(from), self.end(record)]
+            [
+                record.value.clone(),
+                format_instant(from),
+                self.format_end(record),
+            ]
         });
         document.table([125.0, 160.0, 190.0], heads, rows);
     }
 
     /// Formats the time until which the account had a phone number.
-    fn end(&self, record: &AnswerRecord) -> String {
+    fn format_end(&self, record: &AnswerRecord) -> String {
         match (&record.until, &record.at_least_until, &record.from) {
-            (Some(until), ..) => instant(until),
+            (Some(until), ..) => format_instant(until),
             (None, Some(until), _) => {
                 let at_least = self.say(["at least", "au moins", "mindestens"]);
-                format!("{at_least} {}", instant(until))
+                format!("{at_least} {}", format_instant(until))
             }
             (None, None, Some(_)) => self
                 .say(["still in use", "toujours utilisé", "weiterhin in Gebrauch"])
@@ -292,7 +297,7 @@ impl Readable<'_> {
         }
     }
 
-    fn addresses(&self, document: &mut Document, records: &[AnswerRecord]) {
+    fn add_addresses(&self, document: &mut Document, records: &[AnswerRecord]) {
         let heads = [
             self.say(["IP address", "Adresse IP", "IP-Adresse"]),
             self.say(["Time (UTC)", "Heure (UTC)", "Zeit (UTC)"]),
@@ -304,7 +309,7 @@ impl Readable<'_> {
             let port = record.port.map(|port| port.to_string());
             [
                 record.value.clone(),
-                instant(&record.at),
+                format_instant(&record.at),
                 port.unwrap_or_else(|| unknown.to_owned()),
                 record.transport.as_deref().unwrap_or(unknown).to_owned(),
             ]
@@ -312,7 +317,7 @@ impl Readable<'_> {
         document.table([205.0, 140.0, 70.0, 60.0], heads, rows);
     }
 
-    fn certificate(&self, document: &mut Document, request: &str, files: &[ListedFile]) {
+    fn add_certificate(&self, document: &mut Document, request: &str, files: &[ListedFile]) {
         document.letterhead(&self.heading.sender);
         document.title(self.say([
             "Certificate of authenticity",
@@ -349,11 +354,11 @@ impl Readable<'_> {
         let place = self.say(["Place and date:", "Lieu et date :", "Ort und Datum:"]);
         document.space(14.0);
         document.text(&format!("{place} {}", BLANK.repeat(5)));
-        document.signature(&self.heading.signed_by(self.language));
+        document.signature(&self.heading.signature_lines(self.language));
     }
 
     /// Formats an account for the letter. An unknown account is described in the letter's language.
-    fn account(&self, account: &str) -> String {
+    fn format_account(&self, account: &str) -> String {
         let unknown = self.say(["Account not known", "Compte inconnu", "Konto nicht bekannt"]);
         match account.strip_prefix(NOT_KNOWN) {
             Some(person) if person.starts_with(" (") => format!("{unknown}{person}"),
@@ -361,7 +366,7 @@ impl Readable<'_> {
         }
     }
 
-    fn kind(&self, kind: Category) -> &'static str {
+    fn kind_label(&self, kind: Category) -> &'static str {
         self.say(match kind {
             Category::Ip => ["IP addresses", "Adresses IP", "IP-Adressen"],
             Category::Phone if self.cover.is_current => {
@@ -376,16 +381,20 @@ impl Readable<'_> {
 type Counts<'a> = BTreeMap<(&'a str, &'a str), usize>;
 
 /// Formats an RFC 3339 time in UTC for people, without the `T` and the `Z`.
-fn instant(text: &str) -> String {
+fn format_instant(text: &str) -> String {
     text.trim_end_matches('Z').replacen('T', " ", 1)
 }
 
 /// Formats a time for people, without its seconds if they are zero.
-fn short(at: Timestamp) -> String {
-    let text = instant(&at.to_string());
+fn format_minute(at: Timestamp) -> String {
+    let text = format_instant(&at.to_string());
     text.strip_suffix(":00").unwrap_or(&text).to_owned()
 }
 
-fn period(period: Period) -> String {
-    format!("{} – {}", short(period.from), short(period.to))
+fn format_period(period: Period) -> String {
+    format!(
+        "{} – {}",
+        format_minute(period.from),
+        format_minute(period.to)
+    )
 }

@@ -46,7 +46,7 @@ impl Reply {
             }
             RequestState::NoData => Some(because(RefusalCode::DataNotHeld)),
             RequestState::Incomplete => {
-                let questions = missing(view, language);
+                let questions = open_questions(view, language);
                 let code = RefusalCode::Incomplete;
                 (!questions.is_empty()).then_some(Self { code, questions })
             }
@@ -97,12 +97,12 @@ pub fn is_wrongly_entered(view: &RequestView) -> bool {
     let by_people = view
         .decisions
         .iter()
-        .map(|one| one.statement.decision)
+        .map(|approval| approval.statement.decision)
         .chain(
             view.case
                 .iter()
                 .flat_map(|case| &case.panel)
-                .map(|one| one.decision),
+                .map(|vote| vote.decision),
         )
         .any(refuses);
     let rules: BTreeSet<u8> = view
@@ -123,7 +123,7 @@ pub fn is_wrongly_entered(view: &RequestView) -> bool {
 
 /// Returns a question for each rule that approvers found incomplete and that only the authority can
 /// satisfy.
-fn missing(view: &RequestView, language: Language) -> Vec<String> {
+fn open_questions(view: &RequestView, language: Language) -> Vec<String> {
     let rules: BTreeSet<u8> = view
         .case
         .iter()

@@ -43,7 +43,7 @@ pub fn describe(gap: &SearchGap, language: Language) -> String {
 
 /// Returns the paragraphs that replace the "no data" statement when a search was incomplete.
 pub fn paragraphs(gaps: &[SearchGap], language: Language) -> Vec<String> {
-    let found = language.of([
+    let introduction = language.of([
         "We found nobody in the records that we could search. We cannot say that we hold no such data, because we could not search some or all of the following records:",
         "Nous n'avons trouvé personne dans les données que nous avons pu examiner. Nous ne pouvons pas affirmer que nous ne détenons pas ces données, car nous n'avons pas pu examiner tout ou partie des données suivantes :",
         "In den Daten, die wir durchsuchen konnten, haben wir niemanden gefunden. Wir können nicht erklären, dass uns keine solchen Daten vorliegen, weil wir folgende Daten ganz oder teilweise nicht durchsuchen konnten:",
@@ -57,5 +57,9 @@ pub fn paragraphs(gaps: &[SearchGap], language: Language) -> Vec<String> {
         .iter()
         .map(|gap| format!("- {}", describe(gap, language)))
         .collect();
-    vec![found.to_owned(), listed.join("\n"), remedy.to_owned()]
+    vec![
+        introduction.to_owned(),
+        listed.join("\n"),
+        remedy.to_owned(),
+    ]
 }

@@ -2,7 +2,7 @@
 //! form, and the answer package.
 #![allow(clippy::unwrap_used, reason = "a failed unwrap is a failed test")]
 
-use bailiwick_answer::cover::{Asked, Cover, Period};
+use bailiwick_answer::cover::{Cover, Lookup, Period};
 use bailiwick_answer::grounds::Grounds;
 use bailiwick_answer::impossibility::{Certificate, Impossibility};
 use bailiwick_answer::letter::Letter;
@@ -163,11 +163,11 @@ fn the_european_form_has_every_section_and_a_reason_for_every_code() {
     for code in RefusalCode::ALL {
         let text = form(code).write(&heading(), Language::English);
         let sections: Vec<&str> = text.split("\nSECTION ").skip(1).collect();
-        let letters: String = sections.iter().map(|one| &one[..1]).collect();
+        let letters: String = sections.iter().map(|section| &section[..1]).collect();
         assert_eq!(letters, "ABCDEFGH");
         let ticks: Vec<usize> = sections
             .iter()
-            .map(|one| one.matches("[x]").count())
+            .map(|section| section.matches("[x]").count())
             .collect();
         assert_eq!(ticks, [1, 0, 0, 1, 0, 0, 1, 0], "{text}");
         assert!(sections[1].contains("Date of issue of the EPOC/EPOC-PR: 19 December 2026"));
@@ -374,7 +374,7 @@ fn an_answer_restates_its_order_and_says_what_was_not_found() {
         to: at("2026-12-02T18:30:00Z"),
     };
     let asked = |account: &str| {
-        Category::ALL.map(|kind| Asked {
+        Category::ALL.map(|kind| Lookup {
             account: account.to_owned(),
             kind,
             period,
@@ -602,7 +602,7 @@ fn the_first_page_of_an_answer_names_the_number_and_the_time_that_were_asked_abo
     let cover = Cover {
         legal_basis: Some("Regulation (EU) 2023/1543".to_owned()),
         is_current: true,
-        asked: vec![Asked {
+        asked: vec![Lookup {
             account: "zoe".to_owned(),
             kind: Category::Phone,
             period: Period {

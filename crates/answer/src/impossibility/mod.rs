@@ -11,7 +11,7 @@ use bailiwick_envelope::approval::RefusalCode;
 use bailiwick_types::{Name, Timestamp};
 
 use crate::grounds::Grounds;
-use crate::heading::{BLANK, Heading, underlined};
+use crate::heading::{BLANK, Heading, underline};
 use crate::language::Language;
 use wording::Text;
 
@@ -77,32 +77,32 @@ impl Impossibility {
             heading.case.clone(),
         ];
         let sections = [
-            lines.either(
+            lines.checkbox_pair(
                 wording::CERTIFICATES,
                 Some(self.certificate == Certificate::Production),
             ),
-            self.authorities(heading, lines),
+            self.authorities_section(heading, lines),
             lines.fields(wording::ADDRESSEE, addressee),
             self.reasons(lines),
-            self.conflict(lines),
+            self.conflict_section(lines),
             self.further_information(lines),
-            lines.either(wording::PRESERVATION, self.is_preserved),
-            contact(heading, lines),
+            lines.checkbox_pair(wording::PRESERVATION, self.is_preserved),
+            contact_section(heading, lines),
         ];
         let mut text = format!(
             "{}\n{}\n",
-            underlined(language.of(wording::TITLE), '='),
+            underline(language.of(wording::TITLE), '='),
             language.of(wording::ANNEX)
         );
         for (title, section) in wording::SECTIONS.into_iter().zip(sections) {
-            let title = underlined(language.of(title), '=');
+            let title = underline(language.of(title), '=');
             text += &format!("\n{title}\n{}\n", section.join("\n"));
         }
         text
     }
 
     /// Fills in Section B.
-    fn authorities(&self, heading: &Heading, lines: Lines) -> Vec<String> {
+    fn authorities_section(&self, heading: &Heading, lines: Lines) -> Vec<String> {
         let Lines(language) = lines;
         let optional = |value: &Option<String>| value.clone().unwrap_or_else(|| "–".to_owned());
         let values = [
@@ -126,10 +126,10 @@ impl Impossibility {
         let boxes =
             wording::REASONS.map(|(codes, text)| (has_box && codes.contains(&self.code), text));
         let mut section = vec![listed];
-        section.extend(boxes.map(|(is_so, text)| lines.choice(is_so, text)));
+        section.extend(boxes.map(|(is_ticked, text)| lines.checkbox(is_ticked, text)));
         section.extend([String::new(), explained]);
-        if boxes.iter().all(|(is_so, _)| !is_so) {
-            section.push(lines.choice(true, wording::OTHER_REASON));
+        if boxes.iter().all(|(is_ticked, _)| !is_ticked) {
+            section.push(lines.checkbox(true, wording::OTHER_REASON));
         }
         let grounds = Grounds {
             certificate: Some(self.certificate),
@@ -152,7 +152,7 @@ impl Impossibility {
     }
 
     /// Writes Section E, with blanks if there is a conflict of laws.
-    fn conflict(&self, lines: Lines) -> Vec<String> {
+    fn conflict_section(&self, lines: Lines) -> Vec<String> {
         let value = if self.code == RefusalCode::ConflictOfLaw {
             BLANK.to_owned()
         } else {
@@ -176,7 +176,7 @@ impl Impossibility {
         let answers: Vec<String> = if !self.questions.is_empty() {
             self.questions
                 .iter()
-                .map(|one| format!("- {one}"))
+                .map(|question| format!("- {question}"))
                 .collect()
         } else if remedy.is_empty() {
             vec![lines.say(wording::NOT_APPLICABLE)]
@@ -192,7 +192,7 @@ impl Impossibility {
 
 /// Fills in Section H from the letterhead and the signatory. A line of the letterhead that begins
 /// with "Tel" or "Fax", or contains an @, fills that field. The other lines are the address.
-fn contact(heading: &Heading, lines: Lines) -> Vec<String> {
+fn contact_section(heading: &Heading, lines: Lines) -> Vec<String> {
     let mut address: Vec<&str> = heading.sender.iter().skip(1).map(String::as_str).collect();
     let mut take = |is_it: fn(&str) -> bool| {
         let line = address.remove(address.iter().position(|line| is_it(line))?);
@@ -225,7 +225,10 @@ fn contact(heading: &Heading, lines: Lines) -> Vec<String> {
 
 /// Returns whether a line begins with one of the lowercase `words`, followed by a number.
 fn begins_with_word(line: &str, words: &[&str]) -> bool {
-    let (label, rest) = line.split_at(line.find(|one: char| !one.is_alphabetic()).unwrap_or(0));
+    let (label, rest) = line.split_at(
+        line.find(|character: char| !character.is_alphabetic())
+            .unwrap_or(0),
+    );
     words.contains(&label.to_lowercase().as_str()) && !rest.contains(char::is_alphabetic)
 }
 
@@ -257,12 +260,16 @@ impl Lines {
             .collect()
     }
 
-    fn choice(self, is_so: bool, text: Text) -> String {
-        format!("[{}] {}", if is_so { 'x' } else { ' ' }, self.0.of(text))
+    fn checkbox(self, is_ticked: bool, text: Text) -> String {
+        format!(
+            "[{}] {}",
+            if is_ticked { 'x' } else { ' ' },
+            self.0.of(text)
+        )
     }
 
     /// Formats an introduction with two boxes. One is ticked if the answer is known.
-    fn either(
+    fn checkbox_pair(
         self,
         [introduction, first, second]: [Text; 3],
         is_first: Option<bool>,
@@ -273,8 +280,8 @@ impl Lines {
         };
         vec![
             introduction,
-            self.choice(is_first == Some(true), first),
-            self.choice(is_first == Some(false), second),
+            self.checkbox(is_first == Some(true), first),
+            self.checkbox(is_first == Some(false), second),
         ]
     }
 }

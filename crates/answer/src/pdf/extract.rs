@@ -17,7 +17,7 @@ pub fn text_of(pdf: &[u8]) -> Option<String> {
     let maps: Vec<BTreeMap<u16, String>> = streams
         .iter()
         .filter(|stream| stream.contains("begincmap"))
-        .map(|stream| stream.lines().filter_map(mapping).collect())
+        .map(|stream| stream.lines().filter_map(parse_mapping).collect())
         .collect();
     let mut map = maps.first()?;
     let mut text = String::new();
@@ -25,7 +25,7 @@ pub fn text_of(pdf: &[u8]) -> Option<String> {
         if let Some(font) = line.strip_prefix("/F") {
             map = maps.get(font.split(' ').next()?.parse::<usize>().ok()?)?;
         } else if let Some(shown) = line.strip_suffix(" Tj") {
-            let bytes = string(shown)?;
+            let bytes = parse_string(shown)?;
             let codes = bytes.as_chunks().0.iter().copied().map(u16::from_be_bytes);
             text.extend(codes.filter_map(|code| map.get(&code)).map(String::as_str));
         } else if line == "ET" {
@@ -44,21 +44,21 @@ fn inflate(stream: &[u8]) -> Option<String> {
 
 /// Parses a line of a PDF font's Unicode map, such as `<0001> <0418>`, into a character code and
 /// its text.
-fn mapping(line: &str) -> Option<(u16, String)> {
+fn parse_mapping(line: &str) -> Option<(u16, String)> {
     let (code, text) = line.split_once(' ')?;
-    let units: Vec<u16> = string(text)?
+    let units: Vec<u16> = parse_string(text)?
         .as_chunks()
         .0
         .iter()
         .copied()
         .map(u16::from_be_bytes)
         .collect();
-    let code = u16::from_be_bytes(string(code)?.try_into().ok()?);
+    let code = u16::from_be_bytes(parse_string(code)?.try_into().ok()?);
     Some((code, String::from_utf16(&units).ok()?))
 }
 
 /// Reads a hexadecimal or a literal string (ISO 32000-1, section 7.3.4).
-fn string(written: &str) -> Option<Vec<u8>> {
+fn parse_string(written: &str) -> Option<Vec<u8>> {
     if let Some(digits) = written.strip_prefix('<') {
         let digits = digits.strip_suffix('>')?;
         return (0..digits.len())

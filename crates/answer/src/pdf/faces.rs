@@ -133,7 +133,7 @@ fn is_in_dejavu(character: char) -> bool {
         .all(|weight| weight.font().glyph(character).is_some())
 }
 
-fn fallback(character: char) -> Option<Font> {
+fn fallback_font(character: char) -> Option<Font> {
     (Weight::ALL.len()..COUNT)
         .map(Font)
         .find(|font| character >= FIRST_FALLBACK && font.glyph(character).is_some())
@@ -141,18 +141,18 @@ fn fallback(character: char) -> Option<Font> {
 
 /// Returns whether a character can be drawn in both weights.
 pub(super) fn has_glyph(character: char) -> bool {
-    is_in_dejavu(character) || fallback(character).is_some()
+    is_in_dejavu(character) || fallback_font(character).is_some()
 }
 
 /// Splits a text into pieces that each have one font.
 ///
 /// A fallback font that the text needs also draws the characters that it shares with DejaVu Sans.
 /// Letters only join within a font, and DejaVu Sans has just part of the Urdu alphabet.
-pub(super) fn by_font(text: &str, weight: Weight) -> Vec<(Font, String)> {
+pub(super) fn split_by_font(text: &str, weight: Weight) -> Vec<(Font, String)> {
     let mut needed: Vec<Font> = Vec::new();
-    for character in text.chars().filter(|one| !is_in_dejavu(*one)) {
+    for character in text.chars().filter(|character| !is_in_dejavu(*character)) {
         if needed.iter().all(|font| font.glyph(character).is_none()) {
-            needed.extend(fallback(character));
+            needed.extend(fallback_font(character));
         }
     }
     let mut pieces: Vec<(Font, String)> = Vec::new();
@@ -178,7 +178,7 @@ mod tests {
 
     #[test]
     fn an_urdu_word_is_drawn_in_one_font() {
-        let pieces = by_font("ہائی کورٹ", Weight::Regular);
+        let pieces = split_by_font("ہائی کورٹ", Weight::Regular);
         let fonts: Vec<&str> = pieces.iter().map(|(font, _)| font.name()).collect();
         let arabic = "NotoSansArabic-Regular";
         assert_eq!(fonts, [arabic, "DejaVuSans", arabic]);

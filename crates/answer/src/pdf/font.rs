@@ -9,7 +9,7 @@ use harfrust::{Direction, Feature, ShapeOptions, UnicodeBuffer, script};
 use read_fonts::types::Tag;
 use unicode_bidi::{BidiClass, Level, ParagraphBidiInfo, bidi_class};
 
-use super::faces::{Font, Weight, by_font};
+use super::faces::{Font, Weight, split_by_font};
 
 /// The first combining mark. The characters before it are Latin, and need no shaping.
 const FIRST_SHAPED: char = '\u{300}';
@@ -47,12 +47,17 @@ pub(super) struct Line {
 impl Line {
     /// Shapes a line that runs from left to right.
     pub(super) fn new(text: &str, weight: Weight) -> Self {
-        Self::directed(text, weight, Level::ltr())
+        Self::with_direction(text, weight, Level::ltr())
     }
 
-    fn directed(text: &str, weight: Weight, level: Level) -> Self {
-        if text.is_empty() || (level.is_ltr() && text.chars().all(|one| one < FIRST_SHAPED)) {
-            let glyphs = text.chars().map(|one| latin(one, weight)).collect();
+    fn with_direction(text: &str, weight: Weight, level: Level) -> Self {
+        if text.is_empty()
+            || (level.is_ltr() && text.chars().all(|character| character < FIRST_SHAPED))
+        {
+            let glyphs = text
+                .chars()
+                .map(|character| latin_glyph(character, weight))
+                .collect();
             return Self { glyphs };
         }
         let (levels, runs) = ParagraphBidiInfo::new(text, Some(level)).visual_runs(0..text.len());
@@ -74,7 +79,7 @@ pub(super) fn break_lines(text: &str, weight: Weight, room: f32) -> Vec<Line> {
         unicode_bidi::Direction::Rtl => Level::rtl(),
         _ => Level::ltr(),
     };
-    let whole = Line::directed(text, weight, level);
+    let whole = Line::with_direction(text, weight, level);
     if whole.width() <= room {
         return vec![whole];
     }
@@ -82,16 +87,20 @@ pub(super) fn break_lines(text: &str, weight: Weight, room: f32) -> Vec<Line> {
     let mut lines = Vec::new();
     let mut line = String::new();
     let mut used = 0.0;
-    for word in words(text) {
+    for word in split_words(text) {
         let pieces = if measure(word.trim_end_matches(' ')) <= room {
             vec![word]
         } else {
-            letters(word)
+            split_letters(word)
         };
         for piece in pieces {
             let needed = measure(piece.trim_end_matches(' '));
             if needed > 0.0 && used + needed > room && !line.is_empty() {
-                lines.push(Line::directed(line.trim_end_matches(' '), weight, level));
+                lines.push(Line::with_direction(
+                    line.trim_end_matches(' '),
+                    weight,
+                    level,
+                ));
                 line.clear();
                 used = 0.0;
             }
@@ -99,13 +108,17 @@ pub(super) fn break_lines(text: &str, weight: Weight, room: f32) -> Vec<Line> {
             used += measure(piece);
         }
     }
-    lines.push(Line::directed(line.trim_end_matches(' '), weight, level));
+    lines.push(Line::with_direction(
+        line.trim_end_matches(' '),
+        weight,
+        level,
+    ));
     lines
 }
 
 /// Splits a text after each space, except after a section sign, and before the signs that French
 /// sets off with a space.
-fn words(text: &str) -> Vec<&str> {
+fn split_words(text: &str) -> Vec<&str> {
     let mut words = Vec::new();
     let mut start = 0;
     for (at, _) in text.match_indices(' ') {
@@ -119,7 +132,7 @@ fn words(text: &str) -> Vec<&str> {
 }
 
 /// Splits a word into letters, each with the marks that belong to it.
-fn letters(word: &str) -> Vec<&str> {
+fn split_letters(word: &str) -> Vec<&str> {
     let mut letters = Vec::new();
     let mut start = 0;
     for (at, character) in word.char_indices().skip(1) {
@@ -132,7 +145,7 @@ fn letters(word: &str) -> Vec<&str> {
     letters
 }
 
-fn latin(character: char, weight: Weight) -> Glyph {
+fn latin_glyph(character: char, weight: Weight) -> Glyph {
     let (id, advance) = LATIN[weight as usize][character as usize];
     Glyph {
         font: weight.font(),
@@ -146,7 +159,7 @@ fn latin(character: char, weight: Weight) -> Glyph {
 
 /// Converts text with a single writing direction into positioned glyphs.
 fn shape_run(text: &str, weight: Weight, level: Level) -> Vec<Glyph> {
-    let mut pieces = by_font(text, weight);
+    let mut pieces = split_by_font(text, weight);
     if level.is_rtl() {
         pieces.reverse();
     }
@@ -165,7 +178,10 @@ fn shape(text: &str, font: Font, level: Level) -> Vec<Glyph> {
         Direction::LeftToRight
     });
     // The shaper would guess the script from the first letter, which may be Hebrew.
-    if text.chars().any(|one| bidi_class(one) == BidiClass::AL) {
+    if text
+        .chars()
+        .any(|character| bidi_class(character) == BidiClass::AL)
+    {
         buffer.set_script(script::ARABIC);
     }
     buffer.guess_segment_properties();
@@ -212,8 +228,11 @@ mod tests {
         break_lines(text, Weight::Regular, room)
     }
 
-    fn visible(line: &Line) -> String {
-        line.glyphs.iter().map(|one| one.text.as_str()).collect()
+    fn visible_text(line: &Line) -> String {
+        line.glyphs
+            .iter()
+            .map(|glyph| glyph.text.as_str())
+            .collect()
     }
 
     /// The expected glyphs are Unicode's presentation forms: final dal, medial meem, medial hah, initial meem.
@@ -229,13 +248,16 @@ mod tests {
 
     #[test]
     fn digits_and_latin_letters_keep_their_order_beside_arabic() {
-        assert_eq!(visible(&lines("No. قضية 12 x", 50.0)[0]), "No. 12 ةيضق x");
-        assert_eq!(visible(&lines("قضية 12 ab", 50.0)[0]), "ab 12 ةيضق");
+        assert_eq!(
+            visible_text(&lines("No. قضية 12 x", 50.0)[0]),
+            "No. 12 ةيضق x"
+        );
+        assert_eq!(visible_text(&lines("قضية 12 ab", 50.0)[0]), "ab 12 ةيضق");
     }
 
     #[test]
     fn a_right_to_left_paragraph_begins_in_its_first_line() {
-        let broken: Vec<String> = lines("محمد قضية", 3.0).iter().map(visible).collect();
+        let broken: Vec<String> = lines("محمد قضية", 3.0).iter().map(visible_text).collect();
         assert_eq!(broken, ["دمحم", "ةيضق"]);
     }
 
@@ -244,6 +266,6 @@ mod tests {
         let word = "Щw".repeat(64);
         let broken = lines(&word, 20.0);
         assert!(broken.iter().all(|line| line.width() <= 20.0));
-        assert_eq!(broken.iter().map(visible).collect::<String>(), word);
+        assert_eq!(broken.iter().map(visible_text).collect::<String>(), word);
     }
 }

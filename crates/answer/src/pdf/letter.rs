@@ -14,7 +14,7 @@ use std::ops::Range;
 
 use unicode_bidi::{Direction, get_base_direction};
 
-use super::{BODY, Cell, Document, Printed, WIDTH};
+use super::{BODY, Cell, Document, PrintedPdf, WIDTH};
 
 /// The marks that begin an item of a list, each with the sign that is printed for it.
 const MARKS: [(&str, &str); 4] = [("- ", "–"), ("[x] ", "☒"), ("[X] ", "☒"), ("[ ] ", "☐")];
@@ -32,7 +32,7 @@ const LAST_LINES: usize = 12;
 const SIGNATURE_LINE: usize = 10;
 
 /// Prints the text of a letter or a form. Its first heading is repeated at the foot of each page.
-pub fn print_letter(text: &str) -> Printed {
+pub fn print_letter(text: &str) -> PrintedPdf {
     // Text that was pasted from a word processor has tabs and invisible hints for line breaks.
     let text = text
         .replace('\t', "    ")
@@ -48,7 +48,7 @@ pub fn print_letter(text: &str) -> Printed {
     let sender: Vec<String> = sender.iter().map(|line| (*line).to_owned()).collect();
     document.letterhead(&sender);
 
-    let ending = ending(body);
+    let ending = closing_lines(body);
     let mut title = None;
     for (at, line) in body.iter().copied().enumerate() {
         if at == ending.start && !ending.is_empty() {
@@ -73,12 +73,12 @@ pub fn print_letter(text: &str) -> Printed {
 }
 
 fn is_rule(line: &str, sign: char, length: usize) -> bool {
-    line.len() >= length && line.chars().all(|one| one == sign)
+    line.len() >= length && line.chars().all(|character| character == sign)
 }
 
 /// Returns the lines that stay on one page with the signature, so that it does not stand alone:
 /// the last two that have text, with the start of their paragraph unless it is very long.
-fn ending(lines: &[&str]) -> Range<usize> {
+fn closing_lines(lines: &[&str]) -> Range<usize> {
     let signature = lines
         .iter()
         .rposition(|line| is_rule(line, '_', SIGNATURE_LINE))

@@ -48,7 +48,7 @@ const SMALL_BOLD: Style = Style::new(Weight::Bold, 8.5);
 
 /// A finished PDF.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Printed {
+pub struct PrintedPdf {
     /// The file.
     pub bytes: Vec<u8>,
     /// The characters that the PDF cannot show, and prints as Unicode code points instead; see
@@ -56,8 +56,12 @@ pub struct Printed {
     pub escaped: BTreeSet<char>,
 }
 
+#[doc(hidden)]
+#[deprecated(note = "use `PrintedPdf`")]
+pub type Printed = PrintedPdf;
+
 /// Prints plain text. Indented lines stay indented when they are broken.
-pub fn print(text: &str, title: &str) -> Printed {
+pub fn print(text: &str, title: &str) -> PrintedPdf {
     let mut document = Document::new();
     document.text(text);
     document.finish(title)
@@ -223,7 +227,7 @@ impl Document {
     }
 
     /// Writes the file. The foot of every page has the title and the page's number.
-    pub(crate) fn finish(mut self, title: &str) -> Printed {
+    pub(crate) fn finish(mut self, title: &str) -> PrintedPdf {
         let mut pages = std::mem::take(&mut self.full_pages);
         pages.push(std::mem::replace(&mut self.page, Content::new()));
         let count = pages.len();
@@ -233,10 +237,10 @@ impl Document {
         let [catalog, tree, info] = [(); 3].map(|()| next.bump());
         // Every page lists all fonts, including those that only the foot uses.
         for glyph in &foot[0].glyphs {
-            self.place_of(glyph.font);
+            self.font_index(glyph.font);
         }
         let fonts: Vec<Ref> = self.glyphs.iter().map(|_| next.bump()).collect();
-        let names: Vec<String> = (0..fonts.len()).map(resource).collect();
+        let names: Vec<String> = (0..fonts.len()).map(font_resource_name).collect();
         let mut ids = Vec::new();
         for (number, page) in (1..).zip(pages) {
             self.page = page;
@@ -267,7 +271,7 @@ impl Document {
         pdf.pages(tree).count(count as i32).kids(ids);
         pdf.catalog(catalog).pages(tree);
         pdf.document_info(info).title(TextStr(title));
-        Printed {
+        PrintedPdf {
             bytes: pdf.finish(),
             escaped: self.escaped,
         }
@@ -328,7 +332,7 @@ impl Document {
     }
 
     /// Returns the position of a font among those in use, and adds the font if it is new.
-    fn place_of(&mut self, font: Font) -> usize {
+    fn font_index(&mut self, font: Font) -> usize {
         let known = self.glyphs.iter().position(|used| used.font == font);
         known.unwrap_or_else(|| {
             self.glyphs.push(UsedGlyphs::new(font));
@@ -338,8 +342,9 @@ impl Document {
 
     /// Draws the following text in `font`, and returns its position among the fonts in use.
     fn set_font(&mut self, font: Font, size: f32) -> usize {
-        let place = self.place_of(font);
-        self.page.set_font(Name(resource(place).as_bytes()), size);
+        let place = self.font_index(font);
+        self.page
+            .set_font(Name(font_resource_name(place).as_bytes()), size);
         place
     }
 
@@ -371,7 +376,7 @@ impl Document {
 }
 
 /// Returns the name by which pages refer to the font at this position.
-fn resource(place: usize) -> String {
+fn font_resource_name(place: usize) -> String {
     format!("F{place}")
 }
 

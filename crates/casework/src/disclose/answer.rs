@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
-use bailiwick_answer::cover::{Asked, Cover, Period};
+use bailiwick_answer::cover::{Cover, Lookup, Period};
 use bailiwick_answer::package::{AnswerRecord, File, MANIFEST, NOT_KNOWN, package};
 use bailiwick_answer::{Heading, Language, pdf};
 use bailiwick_api::Refusal;
@@ -269,14 +269,14 @@ impl Answer {
 
     /// Lists the accounts, kinds and periods that were looked up, using the same account names as
     /// the records.
-    fn asked(&self, records: &[AnswerRecord]) -> Vec<Asked> {
+    fn asked(&self, records: &[AnswerRecord]) -> Vec<Lookup> {
         let mut asked = Vec::new();
         for line in &self.scope {
             let period = Period {
                 from: line.from.start(),
                 to: line.to.start(),
             };
-            asked.extend(line.categories.iter().map(|kind| Asked {
+            asked.extend(line.categories.iter().map(|kind| Lookup {
                 account: self.shown(&unnamed(&line.subject), false),
                 kind: *kind,
                 period,
