@@ -4,6 +4,7 @@
 //! ```text
 //! order_file      reading the file of an order
 //! entry           turning an order into a request
+//! submission      entering that request at the vaults
 //! entered_before  recognising an order that was entered already
 //! search, found   orders that name a phone number or an IP address
 //! custody         choosing the jurisdictions that have records of an account
@@ -39,6 +40,7 @@ pub mod register;
 pub mod report;
 pub mod review;
 pub mod search;
+pub mod submission;
 mod summary;
 
 pub use summary::summary as order_summary;

@@ -6,7 +6,7 @@
 //! ```text
 //! options, confirmation   options that commands share
 //! caller, connect         the profile's connection to its cluster
-//! lookup, repeated        finding a request by name, and detecting duplicate requests
+//! lookup                  finding a request by name
 //! output, display         tables and JSON; how a request is shown
 //! proposals               changes that take two people
 //! setup, trust_check      the files with which a cluster is set up, and their checks
@@ -38,7 +38,9 @@ pub mod policy;
 pub mod proposals;
 pub mod receipt;
 pub mod record;
-pub mod repeated;
+#[doc(hidden)]
+#[deprecated(note = "this module has no public items")]
+pub mod repeated {}
 pub mod report;
 pub mod request;
 pub mod review;

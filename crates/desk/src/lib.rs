@@ -11,6 +11,7 @@ mod arrivals;
 mod authorities;
 mod cases;
 pub mod config;
+mod entry_reply;
 mod erasures;
 mod holds;
 mod inbox;

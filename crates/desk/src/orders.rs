@@ -1,6 +1,7 @@
 //! The desk's HTTP handlers that check an order, enter it as a request, and read the policies that
 //! apply to orders.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use axum::http::StatusCode;
@@ -10,32 +11,26 @@ use bailiwick_api::desk::{
     RecordPlaces, RequestDetail,
 };
 use bailiwick_api::request::{RequestState, RequestView};
-use bailiwick_casework::cover_note::CoverNote;
-use bailiwick_casework::custody::check_marks;
-use bailiwick_casework::entered_before::{EnteredBefore, complete, withdraw_unsigned};
 use bailiwick_casework::entry::{Entered, Entry, read_package};
 use bailiwick_casework::found::{FoundError, FoundFile, FoundPerson, accounts_of};
 use bailiwick_casework::order_summary;
 use bailiwick_casework::review::views;
 use bailiwick_casework::search::{check_recipient, needs_search, search_places};
-use bailiwick_client::CallFailure;
+use bailiwick_casework::submission::{Duplicates, NamesakeCheck, Options, submit};
 use bailiwick_client::holdings::{AskedAccounts, look_for_records};
-use bailiwick_client::intake::{
-    Intake, find_requests, seal_files, seal_files_and_proofs, seal_large_files,
-};
-use bailiwick_client::large_files::submit_large_file;
+use bailiwick_client::intake::find_requests;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_policy::{OrderRefusal, Policy};
 use bailiwick_service::clock;
-use bailiwick_service::failure::FailureKind;
 use bailiwick_service::http::{Call, Problem};
-use bailiwick_threshold::named_pseudonym;
+use bailiwick_threshold::{PseudonymKey, named_pseudonym};
 use bailiwick_types::{Digest, Identity, Jurisdiction, Timestamp};
 use hmac::{Hmac, KeyInit, Mac};
 use serde::Serialize;
 use sha2::Sha256;
 
 use super::access::attributed;
+use super::entry_reply::{EntryReply, submission_problem, warning_lines};
 use super::inbox::EnteredOrder;
 use super::{Custody, Desk};
 
@@ -119,7 +114,7 @@ pub(super) async fn enter(
     desk: Call<Desk>,
     asked: EnterIn,
     ask: EnterRequest,
-) -> Result<RequestDetail, Problem> {
+) -> Result<EntryReply, Problem> {
     let code = asked.jurisdiction;
     desk.home_shard(code).await?;
     let is_search = ask.search == Some(true);
@@ -158,7 +153,7 @@ pub(super) async fn enter_found(
     desk: Call<Desk>,
     asked: EnterIn,
     ask: EnterFound,
-) -> Result<RequestDetail, Problem> {
+) -> Result<EntryReply, Problem> {
     let code = asked.jurisdiction;
     let enter = &ask.enter;
     desk.home_shard(code).await?;
@@ -175,7 +170,7 @@ pub(super) async fn enter_found(
     let entered = desk.prepare(asked, &desk.caller, (enter, &ask), |entry| {
         entry.prepare_found(enter, found)
     })?;
-    let detail = desk
+    let reply = desk
         .enter(&desk.caller, entered, enter, asked.arrival)
         .await?;
     // The new request now has the order's deadline, so the searches that preceded it need no reply
@@ -183,7 +178,7 @@ pub(super) async fn enter_found(
     for search in searches {
         desk.letters.settle(code, search.request);
     }
-    Ok(detail)
+    Ok(reply)
 }
 
 /// Parses the result files of searches, and checks that they belong to this jurisdiction.
@@ -262,33 +257,11 @@ impl Desk {
         entered: Entered,
         ask: &EnterRequest,
         arrival: Option<Digest>,
-    ) -> Result<RequestDetail, Problem> {
+    ) -> Result<EntryReply, Problem> {
         let code = entered.request.jurisdiction;
         let names_accounts = entered.request.purpose != Purpose::Search && entered.found.is_none();
         let digest = entered.ticket.as_ref().map(|ticket| ticket.order);
         let accounts = entered.document.accounts.clone();
-        let keys = self
-            .custodies
-            .iter()
-            .map(|(code, custody)| (*code, &custody.pseudonyms))
-            .collect();
-        let case = attributed(&entered.request.reference, &caller.id);
-        check_marks(&self.cluster, &keys, &entered, &case)
-            .await
-            .map_err(|failure| {
-                let reason = format!("{}: {}", failure.why, failure.remedy);
-                let field = "order.scope.subjects";
-                if failure.kind == FailureKind::Unreachable {
-                    Problem::new(
-                        StatusCode::SERVICE_UNAVAILABLE,
-                        field,
-                        "unavailable",
-                        &reason,
-                    )
-                } else {
-                    Problem::input(field, "ambiguous", &reason)
-                }
-            })?;
         let document = entered.document.digest();
         let files = match arrival {
             None => Vec::new(),
@@ -298,10 +271,25 @@ impl Desk {
                     .await?
             }
         };
-        let received_at = arrival.and_then(|id| Some(self.inbox.get(id)?.received_at));
-        let (view, is_known) = self
-            .submit(entered, (&files, received_at), ask.again == Some(true))
-            .await?;
+        let case = attributed(&entered.request.reference, &caller.id);
+        let forum = self.policies.get(&entered.request.forum);
+        let options = Options {
+            trust: &self.trust,
+            pseudonyms: &self.custody(code)?.pseudonyms,
+            forum_policy: forum.map(|file| &file.policy),
+            files: &files,
+            received_at: arrival.and_then(|id| Some(self.inbox.get(id)?.received_at)),
+            duplicates: Duplicates::from_again(ask.again == Some(true)),
+            namesake_check: Some(NamesakeCheck {
+                keys: self.pseudonym_keys(),
+                case: &case,
+            }),
+        };
+        let submission = submit(&self.cluster, entered, options)
+            .await
+            .map_err(submission_problem)?;
+        let warnings = warning_lines(&submission.warnings)?;
+        let view = submission.view;
         if let Some(id) = arrival {
             // If an earlier call created the request, its order may have different text. Do not
             // keep this text as that request's order.
@@ -328,76 +316,21 @@ impl Desk {
             }
             _ => None,
         };
-        Ok(RequestDetail {
+        let detail = RequestDetail {
             elsewhere: Some(elsewhere),
             records,
-            entered_before: Some(is_known),
+            entered_before: Some(submission.was_entered_before),
             ..views::detail(&view)
-        })
+        };
+        Ok(EntryReply { detail, warnings })
     }
 
-    /// Encrypts an order to the approvers, and submits its request. An order that any caller has
-    /// already entered is not entered a second time, unless `again` is true. Also returns whether
-    /// the request already existed.
-    async fn submit(
-        &self,
-        mut entered: Entered,
-        (files, received_at): (&[Vec<u8>], Option<Timestamp>),
-        again: bool,
-    ) -> Result<(RequestView, bool), Problem> {
-        let key = &self.custody(entered.request.jurisdiction)?.pseudonyms;
-        let note = CoverNote::attach(&mut entered, key, files, received_at);
-        let own = entered.request.id();
-        let is_signed = entered.ticket.is_some();
-        let before = EnteredBefore::find(&self.cluster, &entered.request, is_signed).await?;
-        let is_known = before.same.as_ref().is_some_and(|view| view.id == own);
-        let same = before.same.filter(|view| !again && view.id != own);
-        if let Some(view) = same
-            && !complete(&mut entered, &view)
-        {
-            return Ok((view, true));
-        }
-        let intake = Intake::new(self.cluster.clone());
-        let code = entered.request.jurisdiction;
-        let sealed = intake
-            .seal(&self.trust, code, &entered.document)
-            .await
-            .map_err(|error| {
-                let status = StatusCode::SERVICE_UNAVAILABLE;
-                Problem::new(status, "certificate", "not_sealed", &error.to_string())
-            })?;
-        let small = match &entered.found {
-            None => seal_files(&entered.document, files),
-            Some(found) => {
-                seal_files_and_proofs(&entered.document, files, found).ok_or_else(|| {
-                    let reason = "the proofs of whom the order means do not fit into 1 MiB: enter it several times, \
-                                  each time for some of its numbers and addresses";
-                    Problem::input("enter.subjects", "length", reason)
-                })?
-            }
-        };
-        let large = seal_large_files(&entered.document, files, &small);
-        let (view, _) = intake
-            .submit_with_files(entered.request, entered.ticket, sealed, small)
-            .await?;
-        if let Some(note) = note
-            && let Some(warning) = note.submit(&self.cluster, &view).await
-        {
-            tracing::warn!("{warning}");
-        }
-        for file in large.iter().filter(|_| view.state.is_open()) {
-            match submit_large_file(&self.cluster, code, view.id, file).await {
-                // The request has just ended, or a vault runs an earlier release. Reviewers will be
-                // told that the file is missing.
-                Err(CallFailure::Refused(refusal)) => {
-                    tracing::warn!(%refusal, "a large file is not kept with its request")
-                }
-                sent => sent?,
-            }
-        }
-        intake.recall_earlier(&view.request).await?;
-        withdraw_unsigned(&intake, code, &before.unsigned).await?;
-        Ok((view, is_known))
+    /// Returns the pseudonym key of each jurisdiction in which the desk enters requests.
+    fn pseudonym_keys(&self) -> BTreeMap<Jurisdiction, &PseudonymKey> {
+        self.custodies
+            .iter()
+            .map(|(code, custody)| (*code, &custody.pseudonyms))
+            .collect()
     }
 
     /// Looks up where the accounts have records, after their request found none. Only jurisdictions
@@ -408,17 +341,13 @@ impl Desk {
         accounts: &[String],
         view: &RequestView,
     ) -> Option<RecordPlaces> {
-        let keys = self
-            .custodies
-            .iter()
-            .map(|(code, custody)| (*code, &custody.pseudonyms));
         let case = attributed(&view.request.reference, &caller.id);
         let asked = AskedAccounts {
             accounts,
             line: view.request.scope.first()?,
             case: &case,
         };
-        let keys = keys.collect();
+        let keys = self.pseudonym_keys();
         let holdings = look_for_records(&self.cluster, &keys, asked)
             .await
             .ok()?

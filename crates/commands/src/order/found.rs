@@ -19,7 +19,8 @@ use bailiwick_service::failure::Failure;
 use bailiwick_threshold::Identifier;
 use bailiwick_types::{Jurisdiction, Name};
 
-use super::{EnterOptions, enter_once, prepare};
+use super::submission::enter_once;
+use super::{EnterOptions, prepare};
 use crate::caller::Caller;
 use crate::display::show;
 use crate::output::note;

@@ -8,6 +8,7 @@
 pub(crate) mod found;
 pub mod read;
 pub mod received;
+pub(crate) mod submission;
 pub mod verify;
 
 use std::path::{Path, PathBuf};
@@ -15,26 +16,21 @@ use std::path::{Path, PathBuf};
 use bailiwick_api::desk::{EnterRequest, OrderPackage, OrderSummary};
 use bailiwick_api::moment::Moment;
 use bailiwick_api::request::RequestView;
-use bailiwick_casework::cover_note::CoverNote;
-use bailiwick_casework::custody::{check_marks, custodies, own_keys};
-use bailiwick_casework::entered_before::{complete, withdraw_unsigned};
+use bailiwick_casework::custody::custodies;
 use bailiwick_casework::entry::{Entered, Entry, read_package, sign_order, validate_order};
 use bailiwick_casework::keys::{RecipientCard, draw};
 use bailiwick_casework::order_file::{attachment, read_text};
 use bailiwick_casework::order_summary;
 use bailiwick_casework::profile::{Profile, pseudonym_key};
 use bailiwick_casework::search::needs_search;
+use bailiwick_casework::submission::Duplicates;
 use bailiwick_client::holdings::AskedAccounts;
-use bailiwick_client::intake::{Intake, seal_files, seal_files_and_proofs, seal_large_files};
-use bailiwick_client::large_files::submit_large_file;
 use bailiwick_client::named::RequestName;
 use bailiwick_envelope::order::attachments_digest;
 use bailiwick_envelope::request::Recipient;
-use bailiwick_envelope::ticket::OrderTicket;
 use bailiwick_envelope::{SigningKey, sha256};
 use bailiwick_policy::OrderRefusal;
-use bailiwick_service::failure::calls::verification_failure;
-use bailiwick_service::failure::{Failure, ForFile, OrFail};
+use bailiwick_service::failure::{Failure, ForFile};
 use bailiwick_service::files::read_signing_key;
 use bailiwick_types::{Category, Jurisdiction, Name};
 use clap::{Args, Subcommand};
@@ -45,10 +41,10 @@ use crate::caller::Caller;
 use crate::display::show_entered;
 use crate::options::{GlobalOptions, instant};
 use crate::output::{self, Output, counted};
-use crate::repeated::{look_before, note_same};
 use crate::runtime;
 use read::ReadOptions;
 use received::{ConvertOptions, Readable, TemplateOptions};
+use submission::{enter_once, submit_request};
 use verify::VerifyOptions;
 
 pub use bailiwick_casework::order_file::{load, order_failure};
@@ -306,55 +302,6 @@ pub fn enter<'a>(
     })
 }
 
-/// Submits an order's request, unless a request for the same order exists. A signed order replaces
-/// an unsigned one, and a request with the clerk's findings replaces one without.
-pub(super) async fn enter_once(
-    caller: &Caller,
-    mut entered: Entered,
-    files: &[PathBuf],
-    again: bool,
-) -> Result<RequestView, Failure> {
-    let is_signed = entered.ticket.is_some();
-    let before = look_before(&caller.cluster, &entered.request, is_signed, again).await?;
-    if let Some(view) = before.same {
-        if !complete(&mut entered, &view) {
-            note_same(&view);
-            return Ok(view);
-        }
-        let earlier = &view.id.to_string()[..8];
-        output::note(&format!(
-            "the request below replaces {earlier}, which lacks intake's findings"
-        ));
-    }
-    let code = entered.request.jurisdiction;
-    let own_keys = own_keys(&caller.profile);
-    let keys = own_keys.iter().map(|(code, key)| (*code, key)).collect();
-    let case = &entered.request.reference;
-    check_marks(&caller.cluster, &keys, &entered, case).await?;
-    let recipient = &entered.request.recipient.name;
-    let authority = &entered.request.authority;
-    if !caller
-        .profile
-        .trust_of(code)?
-        .may_receive_for(recipient, authority)
-    {
-        output::note(&format!(
-            "the trust file does not allow {recipient} to receive records for {authority} in \
-             {code}. Members whose trust files say the same will refuse the request: name another \
-             recipient, or have {authority} added to the recipient's `authorities` in these files"
-        ));
-    }
-    let view = seal_and_submit(caller, entered, files).await?;
-    let intake = Intake::new(caller.cluster.clone());
-    withdraw_unsigned(&intake, code, &before.unsigned)
-        .await
-        .or_fail(format!(
-            "{} was entered, but its unsigned version is still open",
-            view.id
-        ))?;
-    Ok(view)
-}
-
 /// Builds the request for an order from the command line options, without sending anything.
 pub(super) fn prepare(
     profile: &Profile,
@@ -453,7 +400,7 @@ pub fn submit<'a>(
         let entered = build_request(&caller.profile, code, (ask, file), recipient, |entry| {
             entry.prepare(ask)
         })?;
-        seal_and_submit(caller, entered, &[]).await
+        submit_request(caller, entered, &[], Duplicates::Ignore, None).await
     })
 }
 
@@ -511,100 +458,8 @@ pub async fn submit_transcribed(
             entry.prepare(&ask)
         },
     )?;
-    seal_and_submit(caller, entered, &[original.to_owned()]).await
-}
-
-/// Returns whether the forum's policy accepts a call-back as proof that the order is genuine, in
-/// which case the order needs no electronic signature from the authority.
-fn accepts_call_back(caller: &Caller, ticket: Option<&OrderTicket>) -> Result<bool, Failure> {
-    let Some(ticket) = ticket else {
-        return Ok(false);
-    };
-    let policy = caller.profile.policy(ticket.forum, None)?;
-    let instrument = policy
-        .law()
-        .and_then(|law| law.instruments.get(&ticket.instrument));
-    Ok(instrument.is_some_and(|one| one.accepts_call_backs))
-}
-
-/// Encrypts a request's order and attachments to the approvers, and submits the request.
-pub(super) async fn seal_and_submit(
-    caller: &Caller,
-    mut entered: Entered,
-    attachments: &[PathBuf],
-) -> Result<RequestView, Failure> {
-    let contents = attachments
-        .iter()
-        .map(|path| std::fs::read(path).for_file(path))
-        .collect::<Result<Vec<_>, _>>()?;
-    let key = pseudonym_key(&caller.profile, entered.request.jurisdiction)?;
-    let note = CoverNote::attach(&mut entered, &key, &contents, None);
-    let files = match &entered.found {
-        None => seal_files(&entered.document, &contents),
-        Some(found) => {
-            seal_files_and_proofs(&entered.document, &contents, found).ok_or_else(|| {
-                Failure::refused(
-                    "nothing was entered",
-                    "the proofs of who used the order's phone numbers and IP addresses are larger \
-                 than 1 MiB",
-                    "enter the order in parts, each for some of its phone numbers and IP addresses \
-                 (--subject)",
-                )
-            })?
-        }
-    };
-    let proofs = usize::from(entered.found.is_some());
-    let large = seal_large_files(&entered.document, &contents, &files);
-    if !accepts_call_back(caller, entered.ticket.as_ref())? {
-        check_is_verifiable(entered.ticket.as_ref(), files.len() - proofs)?;
-    }
-    let intake = Intake::new(caller.cluster.clone());
-    let code = entered.request.jurisdiction;
-    let sealed = intake
-        .seal(&caller.profile.trust_file()?, code, &entered.document)
-        .await
-        .map_err(|error| verification_failure("could not seal the order to the members", &error))?;
-    let (view, mut kept) = intake
-        .submit_with_files(entered.request, entered.ticket, sealed, files)
-        .await
-        .or_fail("could not submit the request")?;
-    if let Some(note) = note
-        && let Some(warning) = note.submit(&caller.cluster, &view).await
-    {
-        output::note(&warning);
-    }
-    for file in &large {
-        let sent = submit_large_file(&caller.cluster, code, view.id, file).await;
-        kept += usize::from(sent.is_ok());
-    }
-    let kept = kept.saturating_sub(proofs);
-    let all = attachments.len();
-    if kept < all {
-        output::note(&format!(
-            "only {kept} of the order's {all} files are kept with the request, which has room for \
-             32 MiB while it is open: keep the others yourself"
-        ));
-    }
-    intake.recall_earlier(&view.request).await.or_fail(format!(
-        "{} was entered, but an earlier generation may still be released",
-        view.id
-    ))?;
-    Ok(view)
-}
-
-/// Checks that the approvers can authenticate an order. They permanently refuse an order that has
-/// neither an officer's signature nor an attached file with the authority's electronic seal (an
-/// organisation's digital signature).
-fn check_is_verifiable(ticket: Option<&OrderTicket>, files: usize) -> Result<(), Failure> {
-    if files > 0 || ticket.is_none_or(|ticket| ticket.signature.is_some()) {
-        return Ok(());
-    }
-    Err(Failure::refused(
-        "nothing was entered",
-        "no officer signed the order, and the files with the authority's seal are larger than 1 \
-         MiB",
-        "ask the authority for a smaller file, or for the order signed by its officer",
-    ))
+    let files = [original.to_owned()];
+    submit_request(caller, entered, &files, Duplicates::Ignore, None).await
 }
 
 fn describe(order: &OrderSummary) -> String {
@@ -652,7 +507,7 @@ fn describe(order: &OrderSummary) -> String {
 mod tests {
     #![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
     use bailiwick_casework::order_file::signed_part;
-    use bailiwick_envelope::ticket::OrderValidation;
+    use bailiwick_envelope::ticket::{OrderTicket, OrderValidation};
     use bailiwick_types::Timestamp;
 
     use super::*;
@@ -705,13 +560,6 @@ mod tests {
         let found = ticket().unwrap();
         keep(&format!("{}\n", signed.ticket.clone().unwrap()));
         assert_eq!(ticket().unwrap(), found);
-        let sealed = OrderTicket {
-            signature: None,
-            ..found.clone()
-        };
-        let verifiable = |ticket, files| check_is_verifiable(ticket, files).is_ok();
-        assert!(verifiable(None, 0) && verifiable(Some(&found), 0) && verifiable(Some(&sealed), 1));
-        assert!(!verifiable(Some(&sealed), 0), "nobody could see the seal");
 
         let validate = |authority: &str| {
             validate_order(signed.clone(), authority.parse().unwrap(), &court, now)

@@ -5,6 +5,7 @@
 //! new request is sent.
 
 use bailiwick_api::request::RequestState;
+use bailiwick_casework::submission::Duplicates;
 use bailiwick_client::intake::Intake;
 use bailiwick_client::named::RequestName;
 use bailiwick_envelope::request::{DisclosureRequest, Purpose};
@@ -14,7 +15,8 @@ use bailiwick_service::failure::{Failure, OrFail};
 use crate::caller::Caller;
 use crate::display::show;
 use crate::lookup::{locate, read};
-use crate::order::{EnterOptions, prepare, prepare_search, seal_and_submit};
+use crate::order::submission::submit_request;
+use crate::order::{EnterOptions, prepare, prepare_search};
 
 /// Enters a request for a smaller scope of the same order, and makes sure that the earlier request
 /// has ended.
@@ -55,7 +57,8 @@ pub(super) async fn run(
             "ask for less of the same order; to ask for anything else, use `bailiwick order enter`",
         ));
     }
-    let later = seal_and_submit(caller, entered, &options.attachments).await?;
+    let files = &options.attachments;
+    let later = submit_request(caller, entered, files, Duplicates::Ignore, None).await?;
     let mut earlier = read(&caller.cluster, code, request).await?;
     if earlier.state.is_open() {
         let intake = Intake::new(caller.cluster.clone());

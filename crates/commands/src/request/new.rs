@@ -4,17 +4,18 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use bailiwick_api::request::{RequestState, RequestView};
-use bailiwick_casework::cover_note::CoverNote;
 use bailiwick_casework::custody::{check_is_account, custodies};
+use bailiwick_casework::entry::Entered;
 use bailiwick_casework::keys::{RecipientCard, draw};
 use bailiwick_casework::order_file::attachment;
 use bailiwick_casework::profile::{Profile, pseudonym_key};
+use bailiwick_casework::submission::Duplicates;
 use bailiwick_client::holdings::AskedAccounts;
-use bailiwick_client::intake::{Intake, SealOrderError, scope_line};
+use bailiwick_client::intake::scope_line;
 use bailiwick_client::normalise::may_be_phone;
 use bailiwick_envelope::order::OrderDocument;
 use bailiwick_envelope::request::{DisclosureRequest, Purpose};
-use bailiwick_service::failure::{Failure, OrFail, ToFailure};
+use bailiwick_service::failure::Failure;
 use bailiwick_threshold::named_pseudonym;
 use bailiwick_types::account::{has_mark, marked, named, unmarked};
 use bailiwick_types::limits::ACCOUNT_BYTES;
@@ -25,7 +26,7 @@ use futures::future::LocalBoxFuture;
 use crate::caller::Caller;
 use crate::display::show_entered;
 use crate::options::instant;
-use crate::repeated::{look_before, note_same};
+use crate::order::submission::submit_request;
 
 /// `bailiwick request new`.
 #[derive(Clone, Debug, Args)]
@@ -193,39 +194,24 @@ pub fn enter<'a>(
     options: &'a NewRequestOptions,
     code: Jurisdiction,
 ) -> LocalBoxFuture<'a, Result<RequestView, Failure>> {
-    Box::pin(async move {
-        let (request, document) = make(&caller.profile, options, code)?;
-        seal_and_submit(caller, request, &document).await
-    })
+    Box::pin(make_and_submit(caller, options, code, Duplicates::Ignore))
 }
 
-async fn seal_and_submit(
+async fn make_and_submit(
     caller: &Caller,
-    mut request: DisclosureRequest,
-    document: &OrderDocument,
+    options: &NewRequestOptions,
+    jurisdiction: Jurisdiction,
+    duplicates: Duplicates,
 ) -> Result<RequestView, Failure> {
-    let key = pseudonym_key(&caller.profile, request.jurisdiction)?;
-    let note = CoverNote::of_document(document, &key).bind(&mut request);
-    let intake = Intake::new(caller.cluster.clone());
-    let trust = caller.profile.trust_file()?;
-    let code = request.jurisdiction;
-    let sealed = intake.seal(&trust, code, document).await;
-    let what = "could not seal the order to the members";
-    let sealed = sealed.map_err(|error| match error {
-        SealOrderError::Certificate(error) => error.to_failure(what),
-        SealOrderError::Key { .. } => {
-            let remedy = "have an operator certify new keys with `bailiwick key certify`";
-            Failure::refused(what, error.to_string(), remedy)
-        }
-    })?;
-    let view = intake
-        .submit(request, None, sealed)
-        .await
-        .or_fail("could not submit the request")?;
-    if let Some(warning) = note.submit(&caller.cluster, &view).await {
-        crate::output::note(&warning);
-    }
-    Ok(view)
+    let (request, document) = make(&caller.profile, options, jurisdiction)?;
+    let entered = Entered {
+        request,
+        document,
+        ticket: None,
+        found: None,
+    };
+    // The approvers get only the digest of `--document`, and `run` has its own check of `--subject`.
+    submit_request(caller, entered, &[], duplicates, None).await
 }
 
 pub(super) async fn run(caller: &Caller, options: &NewRequestOptions) -> Result<(), Failure> {
@@ -263,15 +249,8 @@ pub(super) async fn run(caller: &Caller, options: &NewRequestOptions) -> Result<
     let as_written = options.accounts_as_written || options.jurisdiction.is_some();
     let custodies = custodies(&caller.profile, &caller.cluster, &named, asked, as_written).await?;
     for code in &custodies.codes {
-        let (request, document) = make(&caller.profile, options, *code)?;
-        let before = look_before(&caller.cluster, &request, false, options.again).await?;
-        let view = match before.same {
-            Some(view) => {
-                note_same(&view);
-                view
-            }
-            None => seal_and_submit(caller, request, &document).await?,
-        };
+        let duplicates = Duplicates::from_again(options.again);
+        let view = make_and_submit(caller, options, *code, duplicates).await?;
         show_entered(caller, &custodies, asked, &view).await;
         if is_doubtful && as_written && view.state == RequestState::NoData {
             crate::output::note(

@@ -19,7 +19,8 @@ use clap::Args;
 use crate::caller::Caller;
 use crate::display::details;
 use crate::order::found::given_again;
-use crate::order::{EnterOptions, enter_once, prepare_search};
+use crate::order::submission::enter_once;
+use crate::order::{EnterOptions, prepare_search};
 use crate::output;
 
 /// `bailiwick request search`.

@@ -1,0 +1,89 @@
+//! The reasons why a request could not be entered, and their form for the command line.
+
+use bailiwick_client::CallFailure;
+use bailiwick_client::intake::SealOrderError;
+use bailiwick_service::failure::{Failure, ToFailure};
+use bailiwick_types::RequestId;
+
+use super::warning::Warning;
+
+/// The reason why [`submit`](super::submit) failed.
+#[derive(Debug)]
+pub enum SubmissionError {
+    /// The vaults did not say whether the order was entered before.
+    Lookup(CallFailure),
+    /// A subject could mean two accounts, or the lookup that would rule this out failed.
+    Namesake(Failure),
+    /// The proofs of who used the order's phone numbers and IP addresses are larger than 1 MiB.
+    ProofsTooLarge,
+    /// The order has no officer's signature, the policy accepts no call-back, and no file is small enough for the
+    /// approvers to verify its seal. They would refuse the order permanently.
+    Unverifiable,
+    /// The order could not be encrypted to the approvers.
+    Seal(SealOrderError),
+    /// The vaults refused the request, or did not answer.
+    Submit(CallFailure),
+    /// The request was entered, but a request that it replaces may still be open.
+    Unfinished {
+        /// The request that was entered.
+        request: RequestId,
+        /// The step that failed.
+        step: ClosingStep,
+        /// The cause.
+        failure: CallFailure,
+        /// The warnings about the request that was entered.
+        warnings: Vec<Warning>,
+    },
+}
+
+/// A step that ends the requests which a new one replaces.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ClosingStep {
+    /// Recalling earlier generations that the approvers are releasing.
+    RecallEarlier,
+    /// Withdrawing the requests that were entered before the order was signed.
+    WithdrawUnsigned,
+}
+
+impl From<SubmissionError> for Failure {
+    fn from(error: SubmissionError) -> Self {
+        let not_sealed = "could not seal the order to the members";
+        match error {
+            SubmissionError::Lookup(failure) => {
+                failure.to_failure("could not find out whether the order was entered before")
+            }
+            SubmissionError::Namesake(failure) => failure,
+            SubmissionError::ProofsTooLarge => Self::refused(
+                "nothing was entered",
+                "the proofs of who used the order's phone numbers and IP addresses are larger than 1 MiB",
+                "enter the order in parts, each for some of its phone numbers and IP addresses (--subject)",
+            ),
+            SubmissionError::Unverifiable => Self::refused(
+                "nothing was entered",
+                "no officer signed the order, and the files with the authority's seal are larger than 1 MiB",
+                "ask the authority for a smaller file, or for the order signed by its officer",
+            ),
+            SubmissionError::Seal(SealOrderError::Certificate(error)) => {
+                error.to_failure(not_sealed)
+            }
+            SubmissionError::Seal(error @ SealOrderError::Key { .. }) => Self::refused(
+                not_sealed,
+                error.to_string(),
+                "have an operator certify new keys with `bailiwick key certify`",
+            ),
+            SubmissionError::Submit(failure) => failure.to_failure("could not submit the request"),
+            SubmissionError::Unfinished {
+                request,
+                step,
+                failure,
+                ..
+            } => {
+                let rest = match step {
+                    ClosingStep::RecallEarlier => "an earlier generation may still be released",
+                    ClosingStep::WithdrawUnsigned => "its unsigned version is still open",
+                };
+                failure.to_failure(&format!("{request} was entered, but {rest}"))
+            }
+        }
+    }
+}

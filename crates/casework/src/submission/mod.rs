@@ -1,0 +1,234 @@
+//! Enters a prepared request at the vaults. The desk and all commands call [`submit`], and differ only in their
+//! [`Options`]. The steps are:
+//!
+//! 1. Bind the cover note to the request.
+//! 2. Look for a request that was already entered for the same order.
+//! 3. Check that the order is unambiguous, and that the approvers can authenticate it.
+//! 4. Encrypt the order to the approvers, and submit it with the request and the small files.
+//! 5. Upload the cover note and the large files.
+//! 6. End the requests that the new one replaces.
+
+mod attachments;
+mod error;
+#[cfg(test)]
+mod tests;
+mod warning;
+
+use std::collections::BTreeMap;
+
+use bailiwick_api::request::RequestView;
+use bailiwick_client::intake::Intake;
+use bailiwick_client::large_files::submit_large_file;
+use bailiwick_client::{Cluster, TrustFile};
+use bailiwick_envelope::request::DisclosureRequest;
+use bailiwick_policy::Policy;
+use bailiwick_threshold::PseudonymKey;
+use bailiwick_types::{Jurisdiction, RequestId, Timestamp};
+use futures::future::BoxFuture;
+
+use crate::cover_note::CoverNote;
+use crate::custody::check_marks;
+use crate::entered_before::{EnteredBefore, complete, withdraw_unsigned};
+use crate::entry::Entered;
+use attachments::{SealedAttachments, missing_files_warning};
+
+pub use error::{ClosingStep, SubmissionError};
+pub use warning::{MissingFilesCause, Warning};
+
+/// The caller's keys and choices for one call of [`submit`].
+pub struct Options<'a> {
+    /// The caller's trust file, against which the approvers' keys are verified.
+    pub trust: &'a TrustFile,
+    /// The custody jurisdiction's pseudonym key.
+    pub pseudonyms: &'a PseudonymKey,
+    /// The forum's policy. Without it, a call-back does not count as proof that an unsigned order is genuine.
+    pub forum_policy: Option<&'a Policy>,
+    /// The contents of the files that came with the order, in the sequence in which its document lists them.
+    pub files: &'a [Vec<u8>],
+    /// When the order arrived, if that was recorded.
+    pub received_at: Option<Timestamp>,
+    /// What to do if the order was entered before.
+    pub duplicates: Duplicates,
+    /// The lookup that rejects ambiguous subjects. A caller leaves it out if it has checked the subjects itself.
+    pub namesake_check: Option<NamesakeCheck<'a>>,
+}
+
+/// What [`submit`] does about an open request for the same order.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Duplicates {
+    /// Return that request. Replace it instead if it lacks the order's signature or findings, and the new one has them.
+    Reuse,
+    /// Enter a second request. A signed order still replaces its unsigned version.
+    EnterAgain,
+    /// Do not look for one. This is for callers that replace a known request, or make up their own order.
+    Ignore,
+}
+
+impl Duplicates {
+    /// Returns the choice that the option `again` of a command or an HTTP call stands for.
+    pub fn from_again(again: bool) -> Self {
+        if again { Self::EnterAgain } else { Self::Reuse }
+    }
+}
+
+/// The arguments of [`check_marks`] that depend on the caller.
+pub struct NamesakeCheck<'a> {
+    /// The pseudonym key of each jurisdiction to search.
+    pub keys: BTreeMap<Jurisdiction, &'a PseudonymKey>,
+    /// The case that the audit log records for the lookup.
+    pub case: &'a str,
+}
+
+/// The result of [`submit`].
+#[derive(Debug)]
+pub struct Submission {
+    /// The new request, or the existing one for the same order.
+    pub view: RequestView,
+    /// Whether the request existed before this call.
+    pub was_entered_before: bool,
+    /// What the clerk should know about the request.
+    pub warnings: Vec<Warning>,
+}
+
+/// Enters a request with its order, files and cover note.
+///
+/// # Errors
+/// Returns a [`SubmissionError`]. After [`SubmissionError::Unfinished`], the request is entered.
+pub fn submit<'a>(
+    cluster: &'a Cluster,
+    mut entered: Entered,
+    options: Options<'a>,
+) -> BoxFuture<'a, Result<Submission, SubmissionError>> {
+    Box::pin(async move {
+        let files = options.files;
+        let note = CoverNote::attach(&mut entered, options.pseudonyms, files, options.received_at);
+        let before = if options.duplicates == Duplicates::Ignore {
+            EnteredBefore::default()
+        } else {
+            EnteredBefore::find(cluster, &entered.request, entered.ticket.is_some())
+                .await
+                .map_err(SubmissionError::Lookup)?
+        };
+        let mut warnings = Vec::new();
+        let plan = choose_plan(&mut entered, before.same, options.duplicates);
+        let was_entered_before = match plan {
+            Plan::Reuse(view) => {
+                return Ok(Submission {
+                    view: *view,
+                    was_entered_before: true,
+                    warnings,
+                });
+            }
+            Plan::Repeat => true,
+            Plan::Replace(earlier) => {
+                warnings.push(Warning::ReplacesIncomplete(earlier));
+                false
+            }
+            Plan::Enter => false,
+        };
+        if let Some(check) = &options.namesake_check {
+            check_marks(cluster, &check.keys, &entered, check.case)
+                .await
+                .map_err(SubmissionError::Namesake)?;
+        }
+        warnings.extend(recipient_warning(options.trust, &entered.request));
+        let attachments = SealedAttachments::seal(&entered, files, options.forum_policy)?;
+
+        let intake = Intake::new(cluster.clone());
+        let jurisdiction = entered.request.jurisdiction;
+        let documents = intake
+            .seal(options.trust, jurisdiction, &entered.document)
+            .await
+            .map_err(SubmissionError::Seal)?;
+        let proofs = usize::from(entered.found.is_some());
+        let small_count = attachments.small.len() - proofs;
+        let (view, stored) = intake
+            .submit_with_files(
+                entered.request,
+                entered.ticket,
+                documents,
+                attachments.small,
+            )
+            .await
+            .map_err(SubmissionError::Submit)?;
+
+        if let Some(note) = note {
+            warnings.extend(note.submit(cluster, &view).await.map(Warning::CoverNote));
+        }
+        let mut uploads = Vec::new();
+        if view.state.is_open() {
+            for file in &attachments.large {
+                uploads.push(submit_large_file(cluster, jurisdiction, view.id, file).await);
+            }
+        }
+        let counts = attachments::FileCounts {
+            total: files.len(),
+            small: small_count,
+            small_stored: stored.saturating_sub(proofs),
+            large: attachments.large.len(),
+        };
+        warnings.extend(missing_files_warning(&counts, &uploads));
+
+        let closed = match intake.recall_earlier(&view.request).await {
+            Ok(()) => withdraw_unsigned(&intake, jurisdiction, &before.unsigned)
+                .await
+                .map_err(|failure| (ClosingStep::WithdrawUnsigned, failure)),
+            Err(failure) => Err((ClosingStep::RecallEarlier, failure)),
+        };
+        match closed {
+            Ok(()) => Ok(Submission {
+                view,
+                was_entered_before,
+                warnings,
+            }),
+            Err((step, failure)) => Err(SubmissionError::Unfinished {
+                request: view.id,
+                step,
+                failure,
+                warnings,
+            }),
+        }
+    })
+}
+
+/// How a new request relates to the open request for the same order.
+#[derive(Debug, PartialEq, Eq)]
+enum Plan {
+    /// Enter the request.
+    Enter,
+    /// This very request exists. Send it again, because the first call may have been cut short.
+    Repeat,
+    /// Enter the request as a correction of this one.
+    Replace(RequestId),
+    /// Enter nothing, and return this request.
+    Reuse(Box<RequestView>),
+}
+
+/// Decides what to do about the open request for the same order. For [`Plan::Replace`], this raises the generation of
+/// `entered`.
+fn choose_plan(entered: &mut Entered, same: Option<RequestView>, duplicates: Duplicates) -> Plan {
+    match same {
+        Some(earlier) if earlier.id == entered.request.id() => Plan::Repeat,
+        Some(earlier) if duplicates == Duplicates::Reuse => {
+            if complete(entered, &earlier) {
+                Plan::Replace(earlier.id)
+            } else {
+                Plan::Reuse(Box::new(earlier))
+            }
+        }
+        _ => Plan::Enter,
+    }
+}
+
+/// Warns if the trust file does not allow the request's recipient to receive records for its authority.
+fn recipient_warning(trust: &TrustFile, request: &DisclosureRequest) -> Option<Warning> {
+    let recipient = &request.recipient.name;
+    let is_allowed = trust
+        .jurisdiction(request.jurisdiction)?
+        .may_receive_for(recipient, &request.authority);
+    (!is_allowed).then(|| Warning::RecipientNotAllowed {
+        recipient: recipient.clone(),
+        authority: request.authority.clone(),
+        jurisdiction: request.jurisdiction,
+    })
+}

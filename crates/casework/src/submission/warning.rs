@@ -1,0 +1,73 @@
+//! What a clerk should know about a request that was entered successfully.
+
+use bailiwick_client::CallFailure;
+use bailiwick_types::{Jurisdiction, Name, RequestId};
+
+/// A fact about an entered request that may need the clerk's attention.
+#[derive(Clone, Debug, thiserror::Error)]
+pub enum Warning {
+    /// The request replaces this one, which the approvers sent back because it lacked findings.
+    #[error("the new request replaces {}, which lacks intake's findings", &.0.to_string()[..8])]
+    ReplacesIncomplete(RequestId),
+    /// The caller's trust file does not allow the recipient to receive records for the authority.
+    #[error(
+        "the trust file does not allow {recipient} to receive records for {authority} in {jurisdiction}. Members \
+         whose trust files say the same will refuse the request: name another recipient, or have {authority} added \
+         to the recipient's `authorities` in these files"
+    )]
+    RecipientNotAllowed {
+        /// The request's recipient.
+        recipient: Name,
+        /// The authority that issued the order.
+        authority: Name,
+        /// The custody jurisdiction.
+        jurisdiction: Jurisdiction,
+    },
+    /// The vaults did not keep the cover note. The text gives the cause and the remedy.
+    #[error("{0}")]
+    CoverNote(String),
+    /// The vaults keep only some of the files that came with the order.
+    #[error(
+        "only {kept} of the order's {total} files are kept with the request, {cause}: keep the others yourself"
+    )]
+    MissingFiles {
+        /// The number of files that the vaults keep.
+        kept: usize,
+        /// The number of files that came with the order.
+        total: usize,
+        /// Why the others are missing.
+        cause: MissingFilesCause,
+    },
+}
+
+impl Warning {
+    /// Returns the stable word by which programs recognise the warning.
+    pub fn code(&self) -> &'static str {
+        match self {
+            Self::ReplacesIncomplete(_) => "replaces_incomplete",
+            Self::RecipientNotAllowed { .. } => "recipient_not_allowed",
+            Self::CoverNote(_) => "cover_note_missing",
+            Self::MissingFiles { .. } => "files_missing",
+        }
+    }
+}
+
+/// The reason why the vaults do not keep all files of an order.
+#[derive(Clone, Debug, thiserror::Error)]
+pub enum MissingFilesCause {
+    /// The files are larger than a request's room.
+    #[error("which has room for 32 MiB while it is open")]
+    NoRoom,
+    /// The request ended as soon as it was entered, so its large files were not sent.
+    #[error("which has already ended")]
+    RequestEnded,
+    /// The vaults run a release that keeps no files.
+    #[error("because the vaults have not been upgraded yet")]
+    OldVaults,
+    /// The vaults refused a large file. The request has just ended, or they run an earlier release.
+    #[error("because a large file was not accepted ({0})")]
+    UploadRefused(CallFailure),
+    /// A large file did not reach the vaults.
+    #[error("because a large file could not be sent ({0})")]
+    UploadFailed(CallFailure),
+}

@@ -1,0 +1,99 @@
+//! Submits a prepared request with the keys of the caller's profile, and prints the warnings.
+
+use std::path::PathBuf;
+
+use bailiwick_api::request::RequestView;
+use bailiwick_casework::custody::own_keys;
+use bailiwick_casework::entry::Entered;
+use bailiwick_casework::profile::pseudonym_key;
+use bailiwick_casework::submission::{
+    Duplicates, NamesakeCheck, Options, SubmissionError, Warning, submit,
+};
+use bailiwick_envelope::request::Purpose;
+use bailiwick_service::failure::{Failure, ForFile};
+
+use crate::caller::Caller;
+use crate::output::note;
+
+/// Submits an order's request, unless there is one for the same order and `again` is false.
+pub(crate) async fn enter_once(
+    caller: &Caller,
+    entered: Entered,
+    files: &[PathBuf],
+    again: bool,
+) -> Result<RequestView, Failure> {
+    let own_keys = own_keys(&caller.profile);
+    let case = entered.request.reference.clone();
+    let check = NamesakeCheck {
+        keys: own_keys.iter().map(|(place, key)| (*place, key)).collect(),
+        case: &case,
+    };
+    let duplicates = Duplicates::from_again(again);
+    submit_request(caller, entered, files, duplicates, Some(check)).await
+}
+
+/// Submits a request with the files that came with its order. Returns the new request, or the existing one.
+pub(crate) async fn submit_request(
+    caller: &Caller,
+    entered: Entered,
+    files: &[PathBuf],
+    duplicates: Duplicates,
+    namesake_check: Option<NamesakeCheck<'_>>,
+) -> Result<RequestView, Failure> {
+    let profile = &caller.profile;
+    let files = files
+        .iter()
+        .map(|path| std::fs::read(path).for_file(path))
+        .collect::<Result<Vec<_>, _>>()?;
+    let forum_policy = entered
+        .ticket
+        .as_ref()
+        .map(|ticket| profile.policy(ticket.forum, None))
+        .transpose()?;
+    let options = Options {
+        trust: &profile.trust_file()?,
+        pseudonyms: &pseudonym_key(profile, entered.request.jurisdiction)?,
+        forum_policy: forum_policy.as_ref(),
+        files: &files,
+        received_at: None,
+        duplicates,
+        namesake_check,
+    };
+    let submission = submit(&caller.cluster, entered, options)
+        .await
+        .inspect_err(|error| {
+            if let SubmissionError::Unfinished { warnings, .. } = error {
+                print_warnings(warnings);
+            }
+        })?;
+    print_warnings(&submission.warnings);
+    if submission.was_entered_before {
+        print_entered_before(&submission.view);
+    }
+    Ok(submission.view)
+}
+
+fn print_warnings(warnings: &[Warning]) {
+    for warning in warnings {
+        note(&match warning {
+            Warning::ReplacesIncomplete(earlier) => format!(
+                "the request below replaces {}, which lacks intake's findings",
+                &earlier.to_string()[..8]
+            ),
+            other => other.to_string(),
+        });
+    }
+}
+
+fn print_entered_before(view: &RequestView) {
+    let by = &view.request.entered_by;
+    let at = view.logged_at;
+    let what = match view.request.purpose {
+        Purpose::Search => "search",
+        Purpose::Identify | Purpose::History => "order",
+    };
+    note(&format!(
+        "{by} already entered this {what} at {at}: see the request below. Nothing was entered \
+         now; --again enters a second request"
+    ));
+}

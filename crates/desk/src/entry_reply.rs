@@ -1,0 +1,165 @@
+//! Converts the result of entering an order into the desk's reply: the request with its warnings, or a problem.
+
+use axum::http::StatusCode;
+use bailiwick_api::desk::RequestDetail;
+use bailiwick_api::schema::{Described, Object, Schemas};
+use bailiwick_casework::submission::{MissingFilesCause, SubmissionError, Warning};
+use bailiwick_service::failure::FailureKind;
+use bailiwick_service::http::Problem;
+use serde::Serialize;
+use serde_json::{Value, json};
+
+/// The reply to entering a request.
+#[derive(Serialize)]
+pub(super) struct EntryReply {
+    #[serde(flatten)]
+    pub(super) detail: RequestDetail,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(super) warnings: Vec<WarningLine>,
+}
+
+impl Described for EntryReply {
+    /// Refers to `RequestDetail` and adds a property, so that generated clients keep the type of this reply.
+    fn schema(schemas: &mut Schemas) -> Value {
+        let mut warnings = schemas.of::<Vec<WarningLine>>();
+        warnings["description"] =
+            "What may need the clerk's attention. Absent if there is nothing.".into();
+        let mut schema = schemas.of::<RequestDetail>();
+        schema["properties"] = json!({ "warnings": warnings });
+        schema
+    }
+}
+
+/// A warning in the desk's reply.
+#[derive(Debug, Serialize)]
+pub(super) struct WarningLine {
+    code: &'static str,
+    message: String,
+}
+
+impl Described for WarningLine {
+    const NAME: Option<&'static str> = Some("EntryWarning");
+
+    fn schema(schemas: &mut Schemas) -> Value {
+        Object::new("A fact about an entered request that may need the clerk's attention.")
+            .field::<String>(schemas, "code", "The kind of warning, for programs.", false)
+            .field::<String>(schemas, "message", "The warning in English.", false)
+            .finish(false)
+    }
+}
+
+/// Logs the warnings, and converts them for the reply.
+///
+/// A failed upload becomes an error. Repeating the call gives the same request and sends its files again, so the
+/// caller should retry.
+pub(super) fn warning_lines(warnings: &[Warning]) -> Result<Vec<WarningLine>, Problem> {
+    log_warnings(warnings);
+    warnings
+        .iter()
+        .map(|warning| match warning {
+            Warning::MissingFiles {
+                cause: MissingFilesCause::UploadFailed(failure),
+                ..
+            } => Err(failure.clone().into()),
+            _ => Ok(WarningLine {
+                code: warning.code(),
+                message: warning.to_string(),
+            }),
+        })
+        .collect()
+}
+
+/// Logs the warnings about data that the vaults did not keep. The others concern only the clerk, and name parties to
+/// the case.
+fn log_warnings(warnings: &[Warning]) {
+    for warning in warnings {
+        if matches!(
+            warning,
+            Warning::CoverNote(_) | Warning::MissingFiles { .. }
+        ) {
+            tracing::warn!(target: "bailiwick_desk::orders", "{warning}");
+        }
+    }
+}
+
+/// Converts the reason why an order was not entered into an HTTP problem.
+pub(super) fn submission_problem(error: SubmissionError) -> Problem {
+    let unavailable = StatusCode::SERVICE_UNAVAILABLE;
+    match error {
+        SubmissionError::Lookup(failure) | SubmissionError::Submit(failure) => failure.into(),
+        SubmissionError::Unfinished {
+            failure, warnings, ..
+        } => {
+            log_warnings(&warnings);
+            failure.into()
+        }
+        SubmissionError::Namesake(failure) => {
+            let reason = format!("{}: {}", failure.why, failure.remedy);
+            let field = "order.scope.subjects";
+            if failure.kind == FailureKind::Unreachable {
+                Problem::new(unavailable, field, "unavailable", &reason)
+            } else {
+                Problem::input(field, "ambiguous", &reason)
+            }
+        }
+        SubmissionError::ProofsTooLarge => {
+            let reason = "the proofs of whom the order means do not fit into 1 MiB: enter it several times, \
+                          each time for some of its numbers and addresses";
+            Problem::input("enter.subjects", "length", reason)
+        }
+        SubmissionError::Unverifiable => {
+            let reason = "no officer signed the order, and the files with the authority's seal are larger than \
+                          1 MiB: ask the authority for a smaller file, or for the order signed by its officer";
+            Problem::input("attachments", "unverifiable", reason)
+        }
+        SubmissionError::Seal(error) => {
+            Problem::new(unavailable, "certificate", "not_sealed", &error.to_string())
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use axum::response::IntoResponse;
+    use bailiwick_casework::review::views;
+    use bailiwick_client::CallFailure;
+    use bailiwick_envelope::case::Awaited;
+    use bailiwick_testkit::requests::{in_review, request};
+
+    use super::*;
+
+    fn missing_files(cause: MissingFilesCause) -> [Warning; 1] {
+        [Warning::MissingFiles {
+            kept: 1,
+            total: 2,
+            cause,
+        }]
+    }
+
+    #[test]
+    fn warnings_are_added_to_the_request_that_older_callers_read() {
+        let detail = views::detail(&in_review(request("DE"), Awaited::Recipient));
+        let reply = |warnings: &[Warning]| {
+            json!(EntryReply {
+                detail: detail.clone(),
+                warnings: warning_lines(warnings).expect("no failed upload"),
+            })
+        };
+        assert_eq!(reply(&[]), json!(detail));
+        let warned = reply(&missing_files(MissingFilesCause::NoRoom));
+        assert_eq!(warned["warnings"][0]["code"], "files_missing");
+        assert!(Schemas::fault::<EntryReply>(&warned).is_none());
+        let read: RequestDetail = serde_json::from_value(warned).expect("a request");
+        assert_eq!(read, detail);
+    }
+
+    #[test]
+    fn a_failed_upload_tells_the_caller_to_retry() {
+        let cause = MissingFilesCause::UploadFailed(CallFailure::Deadline {
+            outcome_unknown: true,
+            last: "timed out".to_owned(),
+        });
+        let problem = warning_lines(&missing_files(cause)).expect_err("an error");
+        assert_eq!(problem.into_response().status(), StatusCode::SERVICE_UNAVAILABLE);
+    }
+}
