@@ -25,6 +25,7 @@ const PURE: &[&str] = &[
     "report",
     "answer",
     "signature",
+    "topology",
     "shard",
     "disclosure",
 ];
@@ -170,6 +171,7 @@ fn few_crates_use_the_vault_and_none_uses_a_test_crate() {
             .collect()
     };
     assert_eq!(users("vault"), ["cli", "node"]);
+    assert_eq!(users("shard"), ["cli", "consensus", "node", "vault"]);
     for name in ["features", "testkit"] {
         assert!(users(name).is_empty(), "{name} is only for tests");
     }

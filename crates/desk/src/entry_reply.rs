@@ -160,6 +160,9 @@ mod tests {
             last: "timed out".to_owned(),
         });
         let problem = warning_lines(&missing_files(cause)).expect_err("an error");
-        assert_eq!(problem.into_response().status(), StatusCode::SERVICE_UNAVAILABLE);
+        assert_eq!(
+            problem.into_response().status(),
+            StatusCode::SERVICE_UNAVAILABLE
+        );
     }
 }

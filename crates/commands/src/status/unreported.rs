@@ -9,7 +9,7 @@ use bailiwick_api::cluster::{ClusterDescription, NodeStatus};
 use bailiwick_api::services::Services;
 use bailiwick_client::operator::Operator;
 use bailiwick_client::{CallFailure, Cluster};
-use bailiwick_shard::directory::{ClusterView, JurisdictionState};
+use bailiwick_topology::{ClusterView, JurisdictionState};
 use bailiwick_transport::Operation;
 use bailiwick_types::{Jurisdiction, Timestamp};
 use serde::Serialize;

@@ -1,6 +1,7 @@
 //! The commands, outcomes and rejections of the directory, the Raft group that lists a cluster's
 //! vaults, jurisdictions and groups.
 
+use bailiwick_topology::{Autopilot, DiskId, JurisdictionState};
 use bailiwick_types::codec::{self, CodecError};
 use bailiwick_types::{
     ClusterId, CommandKey, Digest, GroupId, Jurisdiction, Name, NodeId, Region, ShardId, Timestamp,
@@ -8,8 +9,7 @@ use bailiwick_types::{
 };
 use serde::{Deserialize, Serialize};
 
-use super::jurisdictions::{ChangeJurisdiction, JurisdictionState};
-use super::standing::{Autopilot, DiskId};
+use super::jurisdictions::ChangeJurisdiction;
 use super::state::REMOVED_LIMIT;
 use crate::rejection::reasons;
 use crate::version::CommandVersion;

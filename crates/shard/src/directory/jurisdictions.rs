@@ -1,14 +1,13 @@
 //! Directory commands that create, change, retire and delete jurisdictions while the cluster is
 //! running.
 
-use std::fmt;
-
+use bailiwick_topology::{GroupEntry, JurisdictionEntry, JurisdictionState};
 use bailiwick_types::{Digest, GroupId, Jurisdiction, NodeId, Region, ShardId};
 use serde::{Deserialize, Serialize};
 
 use super::command::{CreateJurisdiction, DirectoryRejection};
 use super::placement::place;
-use super::state::{DirectoryState, GroupEntry};
+use super::state::DirectoryState;
 
 /// The maximum number of groups in a jurisdiction.
 const PARTITION_LIMIT: u16 = 64;
@@ -16,48 +15,6 @@ const PARTITION_LIMIT: u16 = 64;
 const REPLICA_LIMIT: u8 = 7;
 /// The maximum number of regions that a jurisdiction may allow.
 const REGION_LIMIT: usize = 64;
-
-/// A jurisdiction's entry in the directory.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct JurisdictionEntry {
-    /// The jurisdiction.
-    pub jurisdiction: Jurisdiction,
-    /// The regions whose nodes may store the jurisdiction's records, ascending.
-    pub allowed_regions: Vec<Region>,
-    /// The number of voters in each group.
-    pub replicas: u8,
-    /// The number of groups.
-    pub partitions: u16,
-    /// The digest of the policy that the jurisdiction's groups start with.
-    pub policy: Digest,
-    /// Regions that are no longer allowed but still have replicas that are being moved out.
-    pub leaving_regions: Vec<Region>,
-    /// The jurisdiction's state.
-    pub state: JurisdictionState,
-    /// The directory's version when this entry last changed. A change must name this version.
-    pub version: u64,
-}
-
-/// The stage of a jurisdiction's life.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum JurisdictionState {
-    /// The jurisdiction accepts records and requests.
-    Serving,
-    /// The jurisdiction accepts no new records or requests, but its data can be read.
-    Retired,
-    /// The jurisdiction's groups are gone, and its code cannot be used again.
-    Deleted,
-}
-
-impl fmt::Display for JurisdictionState {
-    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        formatter.write_str(match self {
-            Self::Serving => "serving",
-            Self::Retired => "retired",
-            Self::Deleted => "deleted",
-        })
-    }
-}
 
 /// A change to a jurisdiction's rules. Fields that are `None` stay unchanged.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

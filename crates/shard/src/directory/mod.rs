@@ -12,6 +12,9 @@ mod standing;
 mod state;
 mod versions;
 
+pub use bailiwick_topology::{
+    Autopilot, ClusterView, DiskId, GroupEntry, JurisdictionEntry, JurisdictionState, NodeStanding,
+};
 #[doc(hidden)]
 // Earlier releases used this name.
 pub use bailiwick_types::VaultNode as NodeEntry;
@@ -19,8 +22,7 @@ pub use command::{
     CreateJurisdiction, DirectoryCommand, DirectoryCommandBody, DirectoryOutcome,
     DirectoryRejection,
 };
-pub use jurisdictions::{ChangeJurisdiction, JurisdictionEntry, JurisdictionState};
+pub use jurisdictions::ChangeJurisdiction;
 pub use restore::{RelocateError, relocate};
-pub use standing::{Autopilot, DiskId, NodeStanding};
-pub use state::{ClusterView, GroupEntry, NODE_LIMIT, apply, description};
+pub use state::{NODE_LIMIT, apply, description};
 pub use versions::{CommandVersions, command_versions};

@@ -5,12 +5,14 @@
 //! numbers and rules are kept, and all groups are placed again. The result depends only on the
 //! directory's state and the list of nodes, so every restored node computes the same one.
 
+use bailiwick_topology::placement::directory_voters;
+use bailiwick_topology::{ClusterView, GroupEntry};
 use bailiwick_types::VaultNode;
 use bailiwick_types::store::{StoreError, WriteStore};
 
 use super::command::DirectoryRejection;
-use super::placement::{directory_voters, place};
-use super::state::{ClusterView, DirectoryState, GroupEntry};
+use super::placement::place;
+use super::state::DirectoryState;
 use crate::state::rows::{read, write};
 use crate::state::tables::DIRECTORY;
 

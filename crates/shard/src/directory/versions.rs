@@ -5,12 +5,12 @@
 //! nodes that join later must be able to read the commands already in the Raft logs. The whole
 //! cluster has one version, because a group's replicas may move to any node.
 
+use bailiwick_topology::ClusterView;
 use bailiwick_types::store::{ReadStore, StoreError, WriteStore};
 use bailiwick_types::{NodeId, VaultNode};
 use serde::{Deserialize, Serialize};
 
 use super::command::DirectoryRejection;
-use super::state::ClusterView;
 use crate::state::rows::{read, write};
 use crate::state::tables::COMMAND_VERSIONS;
 use crate::version::CommandVersion;
