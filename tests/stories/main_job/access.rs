@@ -121,30 +121,14 @@ async fn start_answers(cluster: &Running, folder: &Path) -> anyhow::Result<(Sock
         path: folder.join("answers.sock"),
         log: folder.join("answers").join(ACCESS_LOG),
     };
-    let start = |people: &[&str]| {
-        let mut command = ending(BINARY);
-        command
-            .arg("--profile")
-            .arg(cluster.stage.layout.profile(RECIPIENT))
-            .args([
-                "disclose",
-                "serve",
-                "--socket",
-                "answers.sock",
-                "--folder",
-                "answers",
-            ])
-            .args(people)
-            .current_dir(folder);
-        Group::start(command, &folder.join(format!("said-{}", people.len())))
-    };
-    let _without_people = start(&[])?;
-    eventually("the refusal to start", PATIENCE, || async {
-        let said = std::fs::read_to_string(folder.join("said-0"))?;
-        Ok(said.contains("give --person").then_some(()))
-    })
-    .await?;
-    let process = start(&["--person", "mila", "--person", "zoe"])?;
+    let mut command = ending(BINARY);
+    command
+        .arg("--profile")
+        .arg(cluster.stage.layout.profile(RECIPIENT))
+        .args(["disclose", "serve", "--socket", "answers.sock"])
+        .args(["--folder", "answers", "--person", "mila", "--person", "zoe"])
+        .current_dir(folder);
+    let process = Group::start(command, &folder.join("said"))?;
     eventually("the socket for answers", PATIENCE, || async {
         Ok(socket.path.exists().then_some(()))
     })

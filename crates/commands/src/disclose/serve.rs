@@ -45,8 +45,8 @@ use bailiwick_client::intake::read_request;
 use bailiwick_client::recipient::acknowledge_later;
 use bailiwick_client::{CallFailure, Cluster, ClusterOptions};
 use bailiwick_service::access::{
-    ACCESS_LOG, Access, AccessLog, AccessRole, Post, Service, Table, TrustedPeople, forbidden,
-    guard, table,
+    ACCESS_LOG, Access, AccessLog, AccessRole, People, Post, Service, Table, TrustedPeople,
+    forbidden, guard, table,
 };
 use bailiwick_service::config::ConsoleSection;
 use bailiwick_service::failure::{Failure, FailureKind, ForFile};
@@ -93,8 +93,8 @@ pub struct ServeOptions {
     /// The console's system user, by number: nobody else is answered. Left out, it is this command's own user.
     #[arg(long, value_name = "NUMBER")]
     pub user: Option<u32>,
-    /// A person who may have answers; give it at least once. The profile's trust file must also list the person as a clerk
-    /// or caseworker.
+    /// Give answers only to this person; may be repeated. By default every clerk and caseworker in the profile's trust file
+    /// may have answers. A person who is named here must also be in that file.
     #[arg(long = "person", value_name = "NAME")]
     pub people: Vec<Name>,
     /// Where packages are written and kept.
@@ -118,6 +118,7 @@ type SearchJob = (OfRequest, oneshot::Sender<Result<SearchOutcome, Failure>>);
 struct ServerState {
     folder: PathBuf,
     kept: Duration,
+    /// The people named with `--person`.
     people: Vec<Name>,
     trusted: TrustedPeople,
     access_log: AccessLog,
@@ -129,19 +130,12 @@ struct ServerState {
 /// Serves the console until `stop`.
 ///
 /// # Errors
-/// [`Failure`] when no person is named, or the profile, the folder or the socket cannot be used.
+/// [`Failure`] when the profile, the folder or the socket cannot be used.
 pub async fn run(
     caller: &Caller,
     options: &ServeOptions,
     stop: CancellationToken,
 ) -> Result<(), Failure> {
-    if options.people.is_empty() {
-        return Err(Failure::usage(
-            "no person may have answers",
-            "answers go only to the clerks that are named with --person",
-            "give --person NAME for each of them",
-        ));
-    }
     let profile = caller.profile.clone();
     let trust = profile
         .trust
@@ -289,25 +283,35 @@ impl Service for ServerState {
         caller: &Identity,
         place: Option<Jurisdiction>,
     ) -> Result<Vec<AccessRole>, Problem> {
-        if !self.people.contains(&caller.id) {
-            let reason = format!(
-                "{} may not have answers: the operator of `bailiwick disclose serve` can allow it \
-                 with --person",
-                caller.id
-            );
-            let status = StatusCode::FORBIDDEN;
-            return Err(Problem::new(status, "person", "not_a_caller", &reason));
-        }
-        let mut roles = vec![AccessRole::SignedIn];
-        if self.trusted.now()?.has(&caller.id, Post::Clerk, place) {
-            roles.push(AccessRole::AnswerClerk);
-        }
-        Ok(roles)
+        caller_roles(&self.people, &*self.trusted.now()?, &caller.id, place)
     }
 
     fn access_log(&self) -> Option<&AccessLog> {
         Some(&self.access_log)
     }
+}
+
+/// Returns a person's roles. Only the trust file makes somebody a clerk. If `named` is not empty, all other people are
+/// refused.
+fn caller_roles(
+    named: &[Name],
+    trusted: &People,
+    person: &Name,
+    place: Option<Jurisdiction>,
+) -> Result<Vec<AccessRole>, Problem> {
+    if !named.is_empty() && !named.contains(person) {
+        let reason = format!(
+            "{person} may not have answers: the operator of `bailiwick disclose serve` can allow it \
+             with --person"
+        );
+        let status = StatusCode::FORBIDDEN;
+        return Err(Problem::new(status, "person", "not_a_caller", &reason));
+    }
+    let mut roles = vec![AccessRole::SignedIn];
+    if trusted.has(person, Post::Clerk, place) {
+        roles.push(AccessRole::AnswerClerk);
+    }
+    Ok(roles)
 }
 
 impl ServerState {
@@ -465,5 +469,28 @@ async fn download(
     match tokio::task::spawn_blocking(move || zipped(&package)).await {
         Ok(Ok(bytes)) => Ok(([(CONTENT_TYPE, "application/zip")], bytes).into_response()),
         _ => Err(no_answer()),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_testkit::parties::name;
+
+    use super::*;
+
+    #[test]
+    fn the_trust_files_clerks_have_answers_unless_some_are_named() {
+        let trusted: People =
+            toml::from_str("[[jurisdictions]]\njurisdiction = 'DE'\nclerks = ['mila', 'noah']")
+                .expect("a trust file");
+        let has_answers = |named: &[Name], person: &str, place: &str| {
+            caller_roles(named, &trusted, &name(person), place.parse().ok())
+                .is_ok_and(|roles| roles.contains(&AccessRole::AnswerClerk))
+        };
+        assert!(has_answers(&[], "mila", "DE") && has_answers(&[], "noah", "DE"));
+        assert!(!has_answers(&[], "zoe", "DE") && !has_answers(&[], "mila", "FR"));
+        let named = [name("mila"), name("zoe")];
+        assert!(has_answers(&named, "mila", "DE"));
+        assert!(!has_answers(&named, "noah", "DE") && !has_answers(&named, "zoe", "DE"));
     }
 }

@@ -25,7 +25,7 @@ worded_enum! {
         Panel => "panel",
         /// A person whom an approver's trust file lists as a reviewer of that approver.
         Reviewer => "reviewer",
-        /// A clerk or caseworker of the recipient's trust file, whom `disclose serve` names.
+        /// A clerk or caseworker of the recipient's trust file, unless `disclose serve` names only others.
         AnswerClerk => "answer-clerk",
     }
 }
