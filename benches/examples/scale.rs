@@ -189,7 +189,7 @@ async fn idle() -> anyhow::Result<()> {
         let share = (seconds(node) - before) / IDLE.as_secs_f64() * 100.0;
         println!(
             "idle: process {node}: {share:.1} % of a core (at most 3 % are wanted), {:.0} MB resident (at most 200 MB), {} threads",
-            status(node, "VmRSS:") / 1024.0,
+            status(node, "VmRSS:") * 1024.0 / 1e6,
             status(node, "Threads:"),
         );
     }

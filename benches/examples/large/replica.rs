@@ -231,7 +231,7 @@ async fn with_progress<T>(folder: &Path, work: impl Future<Output = T>) -> T {
             () = tokio::time::sleep(PROGRESS_INTERVAL) => {
                 let bytes = folder_bytes(folder);
                 let seconds = begun.elapsed().as_secs();
-                println!("  {} MB on its disk after {seconds} s", bytes >> 20);
+                println!("  {} MB on its disk after {seconds} s", bytes / 1_000_000);
             }
         }
     }
