@@ -5,8 +5,8 @@
 //! log -> openings -> counts -> tables -> report.csv, report.json, short.csv, index.html
 //!           ^ checked against a checkpoint         ^ verify: rebuilt and compared cell by cell
 //! ```
-//! `bailiwick-client` reads logs and verifies checkpoints. `bailiwick-cli` has the commands and
-//! writes the files.
+//! `bailiwick-client` reads logs and verifies checkpoints. `bailiwick-commands` has the commands
+//! and writes the files.
 
 pub mod countries;
 pub mod counts;

@@ -1,7 +1,7 @@
 //! Recovery operations on the files of a stopped node: inspecting its groups, restoring a group
 //! from a snapshot, and making the node a group's only voter when the others are lost.
 //!
-//! This module does not check whether an operation is advisable. `bailiwick-node` checks
+//! This module does not check whether an operation is advisable. `bailiwick-vault` checks
 //! checkpoints and placement, and the command line asks for confirmation. The caller must ensure
 //! that no process is using the folder before it opens an [`OfflineNode`].
 
