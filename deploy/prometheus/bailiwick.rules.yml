@@ -178,6 +178,12 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} refuses calls because its queue is full"
           runbook_url: docs/runbooks.md#alert-BailiwickEdgeOverloaded
+      - alert: BailiwickUnusualAccountChanges
+        expr: sum by (kind) (increase(bailiwick_edge_account_changes_total[1h])) > 200 unless sum by (kind) (increase(bailiwick_edge_account_changes_total[1h])) < 5 * sum by (kind) (increase(bailiwick_edge_account_changes_total[7d] offset 1h)) / 168
+        labels: {severity: page}
+        annotations:
+          summary: "backends send far more changes of the kind {{ $labels.kind }} than they did in the last week"
+          runbook_url: docs/runbooks.md#alert-BailiwickUnusualAccountChanges
       - alert: BailiwickRecordsContradicted
         expr: increase(bailiwick_edge_contradictions_total[1h]) > 0
         labels: {severity: page}

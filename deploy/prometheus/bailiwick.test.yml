@@ -572,6 +572,32 @@ tests:
       - alertname: BailiwickEdgeOverloaded
         eval_time: 70m
         exp_alerts: []
+  - name: UnusualAccountChanges fires
+    interval: 1m
+    input_series:
+      - series: 'bailiwick_edge_account_changes_total{instance="edge-1:7481",job="bailiwick-edge",kind="backdated_number"}'
+        values: '0x10 1200x10'
+    alert_rule_test:
+      - alertname: BailiwickUnusualAccountChanges
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels:
+              kind: 'backdated_number'
+              severity: 'page'
+            exp_annotations:
+              summary: 'backends send far more changes of the kind backdated_number than they did in the last week'
+              runbook_url: docs/runbooks.md#alert-BailiwickUnusualAccountChanges
+  - name: UnusualAccountChanges is quiet at a steady rate, and for a few changes
+    interval: 5m
+    input_series:
+      - series: 'bailiwick_edge_account_changes_total{instance="edge-1:7481",job="bailiwick-edge",kind="number"}'
+        values: '0+100x600'
+      - series: 'bailiwick_edge_account_changes_total{instance="edge-1:7481",job="bailiwick-edge",kind="deletion"}'
+        values: '0x570 150x30'
+    alert_rule_test:
+      - alertname: BailiwickUnusualAccountChanges
+        eval_time: 48h
+        exp_alerts: []
   - name: RecordsContradicted fires
     interval: 1m
     input_series:

@@ -28,10 +28,11 @@ use bailiwick_service::access::{AccessRole, Service, Table, table};
 use bailiwick_service::clock;
 use bailiwick_service::http::{self, Problem, Route, refuse};
 use bailiwick_threshold::{Identifier, RecordToSeal};
-use bailiwick_types::{Identity, Jurisdiction, PeerRole, ShardId, SubjectPseudonym};
+use bailiwick_types::{Category, Identity, Jurisdiction, PeerRole, ShardId, SubjectPseudonym};
 use tokio::task::JoinError;
 
 use super::Edge;
+use super::metrics::AccountChange;
 use super::refusals::Tally;
 
 /// The `Retry-After` value, in seconds, when the edge is overloaded.
@@ -428,12 +429,18 @@ impl Edge {
     fn prepare(&self, inputs: Vec<Admitted>) -> (Vec<RecordResult>, BTreeMap<ShardId, Group>) {
         let mut groups: BTreeMap<ShardId, Group> = BTreeMap::new();
         let mut results = Vec::with_capacity(inputs.len());
+        let now = clock::now();
         for (place, normalised) in inputs.into_iter().enumerate() {
             match normalised {
                 Ok((record, content)) => {
                     let custody = record.custody;
                     if record.is_unplanned {
                         self.metrics.unplanned(RecordStatus::Stored);
+                    }
+                    if record.plaintext.category() == Category::Phone {
+                        let confirmed_at = record.plaintext.observed_at();
+                        self.metrics
+                            .account_change(AccountChange::for_number(confirmed_at, now));
                     }
                     results.push(RecordResult {
                         id: Some(format_record_id(&record.id)),

@@ -25,6 +25,7 @@ use bailiwick_types::{Jurisdiction, Minute, RejectionCode, SubjectPseudonym, Tim
 use futures::future::{join_all, try_join_all};
 
 use super::Edge;
+use super::metrics::AccountChange;
 
 /// The `Retry-After` value, in seconds, when a jurisdiction is down or frozen.
 const RETRY_SECONDS: u64 = 10;
@@ -92,6 +93,7 @@ fn is_over_budget(code: &FieldErrorCode) -> bool {
 impl Edge {
     /// Returns one result for each jurisdiction that this edge serves or the cluster has.
     async fn delete_everywhere(&self, deletion: &NormalisedDeletion) -> Vec<DeletionResult> {
+        self.metrics.account_change(AccountChange::Deletion);
         let served = self.custodies.keys().copied();
         let described = match self.cluster.describe().await {
             Ok(described) => described,

@@ -18,6 +18,7 @@ use bailiwick_transport::Operation;
 use bailiwick_types::{Minute, RejectionCode, ShardId, SubjectPseudonym};
 
 use super::Edge;
+use super::metrics::AccountChange;
 
 /// The reports that accounts no longer have their phone numbers, for one shard, each with its index
 /// in the HTTP call.
@@ -45,6 +46,7 @@ impl Edge {
             match input.and_then(|input| normalise_ending(input, &self.rules, now)) {
                 Err(error) => (result.status, result.error) = (RecordStatus::Refused, Some(error)),
                 Ok(ending) => {
+                    self.metrics.account_change(AccountChange::Ending);
                     (result.custody, result.basis) = (Some(ending.custody), Some(ending.basis));
                     // Until the edge knows the number of partitions, it cannot tell which one has
                     // the subject. The result then stays `Unknown`.

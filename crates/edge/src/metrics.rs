@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use bailiwick_api::edge::{CustodyBasis, RecordResult, RecordStatus};
 use bailiwick_service::exposition::{OfJurisdiction, WordLabel, measured, registered};
+use bailiwick_types::Timestamp;
 use prometheus_client::metrics::counter::Counter;
 use prometheus_client::metrics::family::Family;
 use prometheus_client::metrics::gauge::Gauge;
@@ -24,11 +25,52 @@ fn by_basis(basis: CustodyBasis) -> WordLabel {
     [("basis", basis.as_str())]
 }
 
+/// The age from which a phone number counts as backdated when it arrives.
+const BACKDATED_AFTER: Duration = Duration::from_secs(7 * 24 * 3600);
+
+/// A report from a backend that can end or remove an account's stored records.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum AccountChange {
+    Number,
+    BackdatedNumber,
+    Ending,
+    Deletion,
+}
+
+impl AccountChange {
+    const ALL: [Self; 4] = [
+        Self::Number,
+        Self::BackdatedNumber,
+        Self::Ending,
+        Self::Deletion,
+    ];
+
+    /// Classifies a phone number that arrives at `now`.
+    pub(super) fn for_number(confirmed_at: Timestamp, now: Timestamp) -> Self {
+        if confirmed_at.plus(BACKDATED_AFTER) < now {
+            Self::BackdatedNumber
+        } else {
+            Self::Number
+        }
+    }
+
+    fn label(self) -> WordLabel {
+        let kind = match self {
+            Self::Number => "number",
+            Self::BackdatedNumber => "backdated_number",
+            Self::Ending => "ending",
+            Self::Deletion => "deletion",
+        };
+        [("kind", kind)]
+    }
+}
+
 /// All metrics of an edge.
 pub(super) struct EdgeMetrics {
     records: Family<WordLabel, Counter>,
     custody: Family<WordLabel, Counter>,
     unplanned: Family<WordLabel, Counter>,
+    account_changes: Family<WordLabel, Counter>,
     /// The number of batches of records that wait to be sealed by a lane.
     pub(super) queued: Family<OfJurisdiction, Gauge>,
     /// Whether there is a session to seal under.
@@ -60,6 +102,11 @@ impl EdgeMetrics {
                 own,
                 "unplanned_numbers",
                 "Phone numbers whose range is in no numbering plan, by result",
+            ),
+            account_changes: registered(
+                own,
+                "account_changes",
+                "Valid phone numbers, endings and deletions that backends have sent, by kind",
             ),
             queued: registered(own, "queued_jobs", "Jobs waiting for a lane"),
             sessions: registered(
@@ -110,7 +157,16 @@ impl EdgeMetrics {
         for status in [RecordStatus::Stored, RecordStatus::Refused] {
             drop(metrics.unplanned.get_or_create(&by_status(status)));
         }
+        for change in AccountChange::ALL {
+            drop(metrics.account_changes.get_or_create(&change.label()));
+        }
         metrics
+    }
+
+    /// Counts a change to an account before it is sent to the vaults, so that a backend cannot
+    /// avoid the count by closing its connection.
+    pub(super) fn account_change(&self, change: AccountChange) {
+        self.account_changes.get_or_create(&change.label()).inc();
     }
 
     /// Counts a call's records by their status.
@@ -142,5 +198,27 @@ impl EdgeMetrics {
     /// Records the duration of a call.
     pub(super) fn put(&self, took: Duration) {
         self.put.observe(took.as_secs_f64());
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_number_that_is_over_a_week_old_is_counted_as_backdated() {
+        let mut registry = Registry::default();
+        let metrics = EdgeMetrics::register(&mut registry);
+        let now = Timestamp::from_seconds(1_800_000_000);
+        for hours in [0, 168, 169] {
+            let confirmed_at = now.minus(Duration::from_secs(hours * 3600));
+            metrics.account_change(AccountChange::for_number(confirmed_at, now));
+        }
+        let mut page = String::new();
+        prometheus_client::encoding::text::encode(&mut page, &registry).expect("a page");
+        for (kind, count) in [("number", 2), ("backdated_number", 1), ("deletion", 0)] {
+            let line = format!("bailiwick_edge_account_changes_total{{kind=\"{kind}\"}} {count}");
+            assert!(page.contains(&line), "{line} is missing in {page}");
+        }
     }
 }
