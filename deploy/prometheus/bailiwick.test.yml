@@ -587,16 +587,16 @@ tests:
             exp_annotations:
               summary: 'backends send far more changes of the kind backdated_number than they did in the last week'
               runbook_url: docs/runbooks.md#alert-BailiwickUnusualAccountChanges
-  - name: UnusualAccountChanges is quiet at a steady rate, and for a few changes
-    interval: 5m
+  - name: UnusualAccountChanges is quiet after busier hours, and for a few changes
+    interval: 1m
     input_series:
       - series: 'bailiwick_edge_account_changes_total{instance="edge-1:7481",job="bailiwick-edge",kind="number"}'
-        values: '0+100x600'
+        values: '0+1000x60 60005+5x70'
       - series: 'bailiwick_edge_account_changes_total{instance="edge-1:7481",job="bailiwick-edge",kind="deletion"}'
-        values: '0x570 150x30'
+        values: '0x100 150x30'
     alert_rule_test:
       - alertname: BailiwickUnusualAccountChanges
-        eval_time: 48h
+        eval_time: 2h
         exp_alerts: []
   - name: RecordsContradicted fires
     interval: 1m
