@@ -31,7 +31,6 @@ use crate::pages::standing::{Due, Duty, NextStep, open_rules};
 use crate::pages::{Shell, page};
 use crate::trouble::Trouble;
 use crate::visit::{Fields, OfCase, Visit};
-use crate::words::cases::{case_words, how_to_open};
 use crate::words::desk::tables;
 use crate::words::office::{accounts, search};
 use crate::words::{self, case, cases, desk};
@@ -268,7 +267,7 @@ fn step(
             ..told(tables::panel_how(language, false))
         },
         Duty::Task(kind) => to_do(visit, detail, signer, kind, &next.awaited),
-        Duty::Open => told(&how_to_open(
+        Duty::Open => told(&cases::how_to_open(
             language,
             &moments::at(language, detail.lapses.0),
         )),
