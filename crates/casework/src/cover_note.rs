@@ -98,7 +98,7 @@ impl CoverNote {
                 Some(mail) => mail
                     .attachments
                     .iter()
-                    .for_each(|one| note.read_file(&one.contents)),
+                    .for_each(|attachment| note.read_file(&attachment.contents)),
                 None => note.read_file(file),
             }
         }
@@ -123,15 +123,15 @@ impl CoverNote {
             let asked: Vec<String> = document
                 .accounts
                 .iter()
-                .map(|one| one_spelling(one))
+                .map(|account| one_spelling(account))
                 .collect();
             note.left_out = order
                 .scope
                 .subjects
                 .iter()
-                .map(|one| one_spelling(one))
+                .map(|subject| one_spelling(subject))
                 .collect();
-            note.left_out.retain(|one| !asked.contains(one));
+            note.left_out.retain(|subject| !asked.contains(subject));
             note.left_out.sort();
             note.left_out.dedup();
             note.issued_at = Some(order.issued_at);
@@ -301,7 +301,10 @@ mod tests {
         OrderDocument {
             reference: "2026/4711".to_owned(),
             pseudonym_version: 1,
-            accounts: accounts.iter().map(|one| (*one).to_owned()).collect(),
+            accounts: accounts
+                .iter()
+                .map(|account| (*account).to_owned())
+                .collect(),
             attachments: Vec::new(),
             salt: [1; 32],
             case: None,

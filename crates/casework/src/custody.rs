@@ -36,7 +36,11 @@ impl Custodies {
     pub fn all(self, can_act: impl Fn(Jurisdiction) -> bool) -> Vec<Jurisdiction> {
         let unknown = self.holdings.unwrap_or_default().unknown;
         let mut codes = self.codes;
-        codes.extend(unknown.into_keys().filter(|code| can_act(*code)));
+        codes.extend(
+            unknown
+                .into_keys()
+                .filter(|jurisdiction| can_act(*jurisdiction)),
+        );
         codes.sort();
         codes.dedup();
         codes
@@ -159,15 +163,19 @@ pub async fn check_marks(
         line: &line,
         case,
     };
-    let code = entered.request.jurisdiction;
+    let jurisdiction = entered.request.jurisdiction;
     let holdings = look_for_records(cluster, keys, asked)
         .await
         .unwrap_or_else(|error| Holdings {
-            unknown: [(code, error.to_string())].into(),
+            unknown: [(jurisdiction, error.to_string())].into(),
             ..Holdings::default()
         });
     let priority = entered.ticket.as_ref().map(|ticket| ticket.priority);
-    check_no_namesake(&holdings, code, priority == Some(TicketPriority::Emergency))
+    check_no_namesake(
+        &holdings,
+        jurisdiction,
+        priority == Some(TicketPriority::Emergency),
+    )
 }
 
 /// Returns the names of the accounts whose whole id is one of an order's marked subjects.
@@ -181,7 +189,7 @@ fn namesakes(subjects: &[String]) -> Vec<String> {
 
 fn check_no_namesake(
     holdings: &Holdings,
-    code: Jurisdiction,
+    jurisdiction: Jurisdiction,
     is_emergency: bool,
 ) -> Result<(), Failure> {
     const WHAT: &str = "the order was not entered";
@@ -193,10 +201,14 @@ fn check_no_namesake(
         ));
     }
     // A spent budget of lookups must not stop an emergency for the rest of the day.
-    let unchecked = holdings.unknown.get(&code).filter(|_| !is_emergency);
+    let unchecked = holdings
+        .unknown
+        .get(&jurisdiction)
+        .filter(|_| !is_emergency);
     unchecked.map_or(Ok(()), |why| {
-        let why =
-            format!("could not check in {code} that account(ID) names only one account: {why}");
+        let why = format!(
+            "could not check in {jurisdiction} that account(ID) names only one account: {why}"
+        );
         Err(Failure::new(
             FailureKind::Unreachable,
             WHAT,
@@ -210,7 +222,7 @@ fn check_no_namesake(
 pub fn own_keys(profile: &Profile) -> BTreeMap<Jurisdiction, PseudonymKey> {
     profile
         .keyed_jurisdictions()
-        .filter_map(|code| Some((code, pseudonym_key(profile, code).ok()?)))
+        .filter_map(|jurisdiction| Some((jurisdiction, pseudonym_key(profile, jurisdiction).ok()?)))
         .collect()
 }
 
@@ -225,7 +237,10 @@ pub async fn look(
     asked: AskedAccounts<'_>,
 ) -> Result<Holdings, Failure> {
     let own_keys = own_keys(profile);
-    let keys = own_keys.iter().map(|(code, key)| (*code, key)).collect();
+    let keys = own_keys
+        .iter()
+        .map(|(jurisdiction, key)| (*jurisdiction, key))
+        .collect();
     look_for_records(cluster, &keys, asked)
         .await
         .or_fail("could not find out which jurisdictions have records")
@@ -268,7 +283,9 @@ pub fn fields(holdings: &Holdings) -> Vec<(&'static str, String)> {
         }
     }
     let unknown = holdings.unknown.iter();
-    fields.extend(unknown.map(|(code, why)| ("not looked in", format!("{code}: {why}"))));
+    fields.extend(
+        unknown.map(|(jurisdiction, why)| ("not looked in", format!("{jurisdiction}: {why}"))),
+    );
     fields
 }
 
@@ -298,7 +315,7 @@ mod tests {
             codes: vec![fr],
             holdings: Some(holdings),
         };
-        assert_eq!(found.all(|code| code != us), [de, fr]);
+        assert_eq!(found.all(|jurisdiction| jurisdiction != us), [de, fr]);
         let named = Custodies {
             codes: vec![us],
             holdings: None,
@@ -314,7 +331,8 @@ mod tests {
             ["account(account(who?))"]
         );
 
-        let [de, fr]: [Jurisdiction; 2] = ["DE", "FR"].map(|code| code.parse().expect("a state"));
+        let [de, fr]: [Jurisdiction; 2] =
+            ["DE", "FR"].map(|jurisdiction| jurisdiction.parse().expect("a state"));
         let mut holdings = Holdings {
             looked: [(fr, [].into())].into(),
             unknown: [(de, "it did not answer".to_owned())].into(),

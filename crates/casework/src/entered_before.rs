@@ -40,13 +40,17 @@ impl EnteredBefore {
         is_signed: bool,
     ) -> BoxFuture<'a, Result<Self, CallFailure>> {
         Box::pin(async move {
-            let code = request.jurisdiction;
+            let jurisdiction = request.jurisdiction;
             let scope = request.scope.iter();
             let subjects = scope.map(|line| line.subject).collect();
-            let found = find_requests(cluster, code, subjects, None).await?;
+            let found = find_requests(cluster, jurisdiction, subjects, None).await?;
             let mut before = Self::default();
-            for one in found.requests.iter().filter(|one| is_alive(one, request)) {
-                let view = read_request(cluster, code, one.id).await?;
+            for summary in found
+                .requests
+                .iter()
+                .filter(|summary| is_alive(summary, request))
+            {
+                let view = read_request(cluster, jurisdiction, summary.id).await?;
                 before.note(view, request, is_signed);
             }
             Ok(before)
@@ -97,13 +101,13 @@ pub fn complete(entered: &mut Entered, earlier: &RequestView) -> bool {
 /// Returns [`CallFailure`] if a call fails. A request that has already ended is not an error.
 pub fn withdraw_unsigned<'a>(
     intake: &'a Intake,
-    code: Jurisdiction,
+    jurisdiction: Jurisdiction,
     unsigned: &'a [RequestId],
 ) -> BoxFuture<'a, Result<(), CallFailure>> {
     Box::pin(async move {
         for request in unsigned {
             let reason = "the signed order was entered in its place";
-            match intake.recall(code, *request, reason).await {
+            match intake.recall(jurisdiction, *request, reason).await {
                 Ok(_) | Err(CallFailure::Refused(_)) => {}
                 Err(failure) => return Err(failure),
             }
@@ -112,11 +116,11 @@ pub fn withdraw_unsigned<'a>(
     })
 }
 
-/// Returns whether `one` belongs to the same case as `request` and has not ended.
-fn is_alive(one: &RequestSummary, request: &DisclosureRequest) -> bool {
-    !one.state.is_end()
-        && (one.forum, &one.authority) == (request.forum, &request.authority)
-        && is_same_reference(&one.reference, &request.reference)
+/// Returns whether `summary` belongs to the same case as `request` and has not ended.
+fn is_alive(summary: &RequestSummary, request: &DisclosureRequest) -> bool {
+    !summary.state.is_end()
+        && (summary.forum, &summary.authority) == (request.forum, &request.authority)
+        && is_same_reference(&summary.reference, &request.reference)
 }
 
 /// Returns whether the scope of `request` covers the whole scope of `other`.

@@ -27,12 +27,12 @@ pub const CASE: &str = "erasure at the subject's request";
 /// [`CallFailure`] when the cluster refuses or does not answer.
 pub async fn erase(
     cluster: &Cluster,
-    (code, key): (Jurisdiction, &PseudonymKey),
+    (jurisdiction, key): (Jurisdiction, &PseudonymKey),
     account: &str,
     receipts: &mut Vec<ErasureReceipt>,
 ) -> Result<(), CallFailure> {
     for spelling in spellings(account) {
-        receipts.extend(erase_subject(cluster, code, pseudonym(key, &spelling)).await?);
+        receipts.extend(erase_subject(cluster, jurisdiction, pseudonym(key, &spelling)).await?);
     }
     Ok(())
 }
@@ -56,13 +56,13 @@ pub fn challenge(request: &SignedErasure) -> Digest {
 /// `code`, and the signature is valid in the log with origin line `log` and is recent at `now`.
 pub fn signer(
     request: &SignedErasure,
-    (code, log): (Jurisdiction, &str),
+    (jurisdiction, log): (Jurisdiction, &str),
     now: Timestamp,
 ) -> Option<IdentityKey> {
     let assertion = Assertion::from_bytes(&hex::decode(&request.assertion).ok()?).ok()?;
     // The time is that of the page that asked for the signature, which may have been open for a while.
     let at = Minute(request.signed_at).start();
-    let is_valid = request.jurisdictions.contains(&code)
+    let is_valid = request.jurisdictions.contains(&jurisdiction)
         && at <= now.plus(VALID_FOR)
         && now <= at.plus(VALID_FOR * 2)
         && assertion.credential().counts_in(log)

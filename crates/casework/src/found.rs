@@ -126,8 +126,8 @@ impl FoundFile {
                 let records = result
                     .findings
                     .iter()
-                    .filter(|one| one.identifier == line.subject)
-                    .map(|one| &one.record)
+                    .filter(|finding| finding.identifier == line.subject)
+                    .map(|finding| &finding.record)
                     .filter(|record| record.label.category == *kind);
                 searched.push(Searched {
                     identifier: line.subject,
@@ -150,25 +150,29 @@ impl FoundFile {
         for searched in self
             .searched
             .iter_mut()
-            .filter(|one| one.kind == Category::Phone)
+            .filter(|entry| entry.kind == Category::Phone)
         {
             let is_reused = searched.people.len() > 1;
             for person in &mut searched.people {
                 let confirmations: Vec<Confirmation> = result
                     .findings
                     .iter()
-                    .filter(|one| {
-                        one.identifier == searched.identifier
-                            && one.record.label.subject == person.subject
+                    .filter(|finding| {
+                        finding.identifier == searched.identifier
+                            && finding.record.label.subject == person.subject
                     })
-                    .map(|one| Confirmation {
-                        at: one.record.label.minute.0,
+                    .map(|finding| Confirmation {
+                        at: finding.record.label.minute.0,
                         until: spans
-                            .of(&one.record.label)
+                            .of(&finding.record.label)
                             .and_then(|span| Some(span.end.minute()?.0)),
                     })
                     .collect();
-                if is_reused || confirmations.iter().any(|one| one.until.is_some()) {
+                if is_reused
+                    || confirmations
+                        .iter()
+                        .any(|confirmation| confirmation.until.is_some())
+                {
                     person.confirmations = confirmations;
                 }
             }
@@ -194,12 +198,16 @@ impl FoundFile {
     /// Returns whether any number or address matched several subjects, so that the user may have to
     /// choose.
     pub fn has_choice(&self) -> bool {
-        self.searched.iter().any(|one| one.people.len() > 1)
+        self.searched
+            .iter()
+            .any(|searched| searched.people.len() > 1)
     }
 
     /// Returns whether the search found any subject.
     pub fn has_people(&self) -> bool {
-        self.searched.iter().any(|one| !one.people.is_empty())
+        self.searched
+            .iter()
+            .any(|searched| !searched.people.is_empty())
     }
 
     /// Returns a proof for each subject behind the order's phone numbers and IP addresses, or
@@ -216,8 +224,12 @@ impl FoundFile {
         key: &PseudonymKey,
         chosen: &[String],
     ) -> Result<Vec<(String, FoundRecord)>, FoundError> {
-        let asked: Option<Vec<_>> =
-            asked.map(|asked| asked.iter().map(|one| Identifier::named(one)).collect());
+        let asked: Option<Vec<_>> = asked.map(|asked| {
+            asked
+                .iter()
+                .map(|subject| Identifier::named(subject))
+                .collect()
+        });
         let is_asked = |subject: &str| {
             let named = Identifier::named(subject);
             asked.as_ref().is_none_or(|asked| asked.contains(&named))
@@ -251,7 +263,12 @@ impl FoundFile {
             .scope
             .subjects
             .iter()
-            .filter_map(|one| Some((one.clone(), self.searched_for(one, key)?.during(window))))
+            .filter_map(|subject| {
+                Some((
+                    subject.clone(),
+                    self.searched_for(subject, key)?.during(window),
+                ))
+            })
             .collect();
         if people.is_empty() {
             Err(FoundError::OtherOrder)
@@ -292,7 +309,7 @@ impl FoundFile {
             for person in self
                 .searched_for(subject, key)
                 .into_iter()
-                .flat_map(|one| one.people)
+                .flat_map(|searched| searched.people)
             {
                 found
                     .entry(person.subject)
@@ -310,7 +327,7 @@ impl FoundFile {
             let identifier = form.pseudonym(key);
             self.searched
                 .iter()
-                .find(|one| one.identifier == identifier)
+                .find(|searched| searched.identifier == identifier)
         });
         let mut searched = forms.next()?.clone();
         for person in forms.flat_map(|form| &form.people) {
@@ -336,13 +353,14 @@ impl Searched {
             .people
             .iter()
             .flat_map(FoundPerson::confirmations)
-            .map(|one| one.at)
+            .map(|confirmation| confirmation.at)
             .filter(|at| *at <= start)
             .max();
-        let counts = |one: &Confirmation| {
-            let is_carried =
-                Some(one.at) == last_before && one.until.is_none_or(|until| start < until);
-            one.at < end && (self.kind == Category::Ip || start <= one.at || is_carried)
+        let counts = |confirmation: &Confirmation| {
+            let is_carried = Some(confirmation.at) == last_before
+                && confirmation.until.is_none_or(|until| start < until);
+            confirmation.at < end
+                && (self.kind == Category::Ip || start <= confirmation.at || is_carried)
         };
         let mut during = self.clone();
         during
@@ -354,7 +372,8 @@ impl Searched {
     fn chosen(self, chosen: &[String]) -> Result<Vec<FoundPerson>, FoundError> {
         let is_chosen = |person: &FoundPerson| {
             let digits = person.subject.to_string();
-            let means = |one: &String| one.len() >= DIGITS && digits.starts_with(one.as_str());
+            let means =
+                |prefix: &String| prefix.len() >= DIGITS && digits.starts_with(prefix.as_str());
             chosen.iter().any(means)
         };
         match self.people.len() {
@@ -573,12 +592,12 @@ mod tests {
     #[test]
     fn several_matches_require_an_explicit_choice() {
         let subjects = |searched: &Searched, chosen: &[&str]| {
-            let chosen: Vec<String> = chosen.iter().map(|one| (*one).to_owned()).collect();
+            let chosen: Vec<String> = chosen.iter().map(|prefix| (*prefix).to_owned()).collect();
             let people = searched.clone().chosen(&chosen);
             people.map(|people| {
                 people
                     .iter()
-                    .map(|one| one.subject.0[0])
+                    .map(|person| person.subject.0[0])
                     .collect::<Vec<_>>()
             })
         };
@@ -618,7 +637,11 @@ mod tests {
             ((80, 90), &[1]),
         ] {
             let during = number.during((Minute(window.0), Minute(window.1)));
-            let found: Vec<u8> = during.people.iter().map(|one| one.subject.0[0]).collect();
+            let found: Vec<u8> = during
+                .people
+                .iter()
+                .map(|person| person.subject.0[0])
+                .collect();
             assert_eq!(found, holders, "{window:?}");
         }
     }
@@ -630,7 +653,8 @@ mod tests {
         let number = "+33612345678";
         let key = PseudonymKey::new(1, [1; 32]);
         let order = |number| Order::parse(&ORDER.replace("account-4711", number));
-        let [other, order] = ["+33612345679", number].map(|one| order(one).expect("an order"));
+        let [other, order] =
+            ["+33612345679", number].map(|subject| order(subject).expect("an order"));
         let (_, Minute(end)) = order.scope.minutes();
         let [first, last, mut late] =
             [(end - 9, 1), (end - 1, 2), (end, 3)].map(|(minute, period)| record(minute, period));
@@ -709,7 +733,7 @@ mod tests {
             searched: vec![form("541123456789", &[1]), form("5491123456789", &[1, 2])],
         };
         let found = file.searched_for("+541123456789", &key).expect("searched");
-        let records: Vec<usize> = found.people.iter().map(|one| one.records).collect();
+        let records: Vec<usize> = found.people.iter().map(|person| person.records).collect();
         assert_eq!(records, [2, 1]);
         assert!(matches!(found.chosen(&[]), Err(FoundError::Choice(_))));
     }

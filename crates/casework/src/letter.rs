@@ -228,7 +228,7 @@ pub fn write(
     let policies: Vec<Policy> = view
         .into_iter()
         .flat_map(|view| [view.request.forum, view.request.jurisdiction])
-        .filter_map(|code| profile.policy(code, None).ok())
+        .filter_map(|jurisdiction| profile.policy(jurisdiction, None).ok())
         .collect();
     let policies: Vec<&Policy> = policies.iter().collect();
     let draft = Draft {
@@ -743,7 +743,7 @@ mod tests {
             };
             let text = write(&profile(), &options, &order(), Some(&view)).unwrap();
             let boxes = ["[x] werden gesichert", "[x] werden nicht gesichert"];
-            assert_eq!(boxes.map(|one| text.contains(one)), ticked, "{text}");
+            assert_eq!(boxes.map(|label| text.contains(label)), ticked, "{text}");
             assert_eq!(text.contains("ankreuzen"), ticked == [false; 2], "{text}");
         }
     }

@@ -17,7 +17,12 @@ pub(crate) struct Applied<'a> {
 impl<'a> Applied<'a> {
     /// Finds the request's two policies by their digests. Other versions may have other limits.
     pub(crate) fn find(request: &DisclosureRequest, policies: &[&'a Policy]) -> Option<Self> {
-        let with = |digest| policies.iter().copied().find(|one| one.digest() == digest);
+        let with = |digest| {
+            policies
+                .iter()
+                .copied()
+                .find(|policy| policy.digest() == digest)
+        };
         Some(Self {
             forum: with(request.forum_policy)?,
             custody: with(request.custody_policy)?,
@@ -55,7 +60,7 @@ impl<'a> Applied<'a> {
             .as_ref()
             .zip(self.forum.law())
             .and_then(|(case, law)| law.instruments.get(&case.ticket.instrument));
-        let terms = instrument.and_then(|one| one.terms(self.category(request)));
+        let terms = instrument.and_then(|instrument| instrument.terms(self.category(request)));
         let general = both.map(Policy::limits);
         let persons = general
             .iter()
@@ -69,7 +74,7 @@ impl<'a> Applied<'a> {
         Limits {
             offence_years: terms.and_then(|terms| terms.minimum_offence_years),
             allows_subscriber_data: instrument
-                .and_then(|one| one.terms(DataCategory::Subscriber))
+                .and_then(|instrument| instrument.terms(DataCategory::Subscriber))
                 .is_some_and(|terms| terms.minimum_offence_years.is_none()),
             window_minutes: general
                 .iter()

@@ -132,9 +132,10 @@ impl Profile {
     pub fn parse(text: &str, base: &Path) -> Result<Self, String> {
         let text = complete(text, base).map_err(|error| format!("bundle: {error:#}"))?;
         let mut profile: Self = toml::from_str(&text).map_err(|error| chain(&error))?;
-        for code in profile.pseudonym_keys.keys() {
-            code.parse::<Jurisdiction>()
-                .map_err(|error| format!("pseudonym_keys: {code}: {error}"))?;
+        for jurisdiction in profile.pseudonym_keys.keys() {
+            jurisdiction
+                .parse::<Jurisdiction>()
+                .map_err(|error| format!("pseudonym_keys: {jurisdiction}: {error}"))?;
         }
         profile.rebase(base);
         Ok(profile)
@@ -202,9 +203,9 @@ impl Profile {
     ///
     /// # Errors
     /// Returns a usage [`Failure`] if the file does not list the jurisdiction.
-    pub fn trust_of(&self, code: Jurisdiction) -> Result<JurisdictionTrust, Failure> {
+    pub fn trust_of(&self, jurisdiction: Jurisdiction) -> Result<JurisdictionTrust, Failure> {
         let trust = self.trust_file()?;
-        trusted(&trust, code).cloned()
+        trusted(&trust, jurisdiction).cloned()
     }
 
     /// Reads a jurisdiction's policy from the `named` file, or by default from the profile's policy
@@ -212,13 +213,17 @@ impl Profile {
     ///
     /// # Errors
     /// Returns a usage [`Failure`] that names the file and the problem.
-    pub fn policy(&self, code: Jurisdiction, named: Option<&Path>) -> Result<Policy, Failure> {
+    pub fn policy(
+        &self,
+        jurisdiction: Jurisdiction,
+        named: Option<&Path>,
+    ) -> Result<Policy, Failure> {
         let path = match (named, &self.policies) {
             (Some(path), _) => path.to_owned(),
-            (None, Some(folder)) => folder.join(format!("{code}.toml")),
+            (None, Some(folder)) => folder.join(format!("{jurisdiction}.toml")),
             (None, None) => return Err(missing("policies", "a folder of policies")),
         };
-        read_policy(&path, code)
+        read_policy(&path, jurisdiction)
     }
 
     /// Looks up an authority's title for use in letters, given its id. Returns `named` unchanged if
@@ -297,11 +302,11 @@ impl Profile {
 ///
 /// # Errors
 /// [`Failure`] (usage) names the file and what is wrong with it.
-pub fn read_policy(path: &Path, code: Jurisdiction) -> Result<Policy, Failure> {
+pub fn read_policy(path: &Path, jurisdiction: Jurisdiction) -> Result<Policy, Failure> {
     let policy = files::parse(path, Policy::parse)?;
-    if policy.jurisdiction() != code {
+    if policy.jurisdiction() != jurisdiction {
         let why = format!("it is the policy for {}", policy.jurisdiction());
-        let what = format!("{} is not {code}'s policy", path.display());
+        let what = format!("{} is not {jurisdiction}'s policy", path.display());
         return Err(Failure::usage(
             what,
             why,
@@ -324,10 +329,13 @@ pub fn read_trust(path: &Path) -> Result<TrustFile, Failure> {
 ///
 /// # Errors
 /// Returns a usage [`Failure`] if the file does not list the jurisdiction.
-pub fn trusted(trust: &TrustFile, code: Jurisdiction) -> Result<&JurisdictionTrust, Failure> {
-    trust.jurisdiction(code).ok_or_else(|| {
+pub fn trusted(
+    trust: &TrustFile,
+    jurisdiction: Jurisdiction,
+) -> Result<&JurisdictionTrust, Failure> {
+    trust.jurisdiction(jurisdiction).ok_or_else(|| {
         Failure::usage(
-            format!("the trust file does not list {code}"),
+            format!("the trust file does not list {jurisdiction}"),
             "without it, this program does not know which members to trust there",
             "add the jurisdiction, with the keys that its members gave you in person",
         )
@@ -348,11 +356,19 @@ pub fn missing(key: &str, what: &str) -> Failure {
 ///
 /// # Errors
 /// [`Failure`] (usage) when the profile has none.
-pub fn pseudonym_key(profile: &Profile, code: Jurisdiction) -> Result<PseudonymKey, Failure> {
+pub fn pseudonym_key(
+    profile: &Profile,
+    jurisdiction: Jurisdiction,
+) -> Result<PseudonymKey, Failure> {
     let path = profile
         .pseudonym_keys
-        .get(code.as_str())
-        .ok_or_else(|| missing("pseudonym_keys", &format!("the pseudonym key of {code}")))?;
+        .get(jurisdiction.as_str())
+        .ok_or_else(|| {
+            missing(
+                "pseudonym_keys",
+                &format!("the pseudonym key of {jurisdiction}"),
+            )
+        })?;
     let secret = read_secret(path).for_file(path)?;
     Ok(PseudonymKey::new(PSEUDONYM_VERSION, *secret))
 }
@@ -375,6 +391,6 @@ pub fn recipient_key(profile: &Profile) -> Result<DecapsulationKey, Failure> {
 pub fn policies(profile: &Profile) -> Vec<Policy> {
     profile
         .keyed_jurisdictions()
-        .filter_map(|code| profile.policy(code, None).ok())
+        .filter_map(|jurisdiction| profile.policy(jurisdiction, None).ok())
         .collect()
 }

@@ -39,7 +39,7 @@ pub fn file_section(entry: &AuthorityEntry) -> String {
             entry
                 .competences
                 .iter()
-                .map(|one| one.as_str().to_owned())
+                .map(|competence| competence.as_str().to_owned())
                 .collect()
         ),
         entry.status.as_str(),

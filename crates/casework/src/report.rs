@@ -24,10 +24,12 @@ pub const OPENINGS: &str = "openings";
 pub async fn leaves(
     cluster: &Cluster,
     trust: &TrustFile,
-    code: Jurisdiction,
+    jurisdiction: Jurisdiction,
 ) -> Result<(VerifiedCheckpoint, Vec<OpenedLeaf>), Failure> {
-    let what = format!("could not read the log of {code}");
-    let log = read_log(cluster, trust, code, 0).await.or_fail(what)?;
+    let what = format!("could not read the log of {jurisdiction}");
+    let log = read_log(cluster, trust, jurisdiction, 0)
+        .await
+        .or_fail(what)?;
     Ok((
         log.checkpoint,
         log.leaves.into_iter().map(|(_, leaf)| leaf).collect(),
@@ -47,12 +49,14 @@ pub fn open<'a>(
 ) -> BoxFuture<'a, Result<Vec<Openings>, Failure>> {
     Box::pin(async move {
         let mut openings = Vec::new();
-        for code in codes {
-            let opened = opened_in(cluster, trust, *code, period).await?.or_refused(
-                format!("cannot report {period} for {code}"),
-                "the cases of this quarter were not counted: counting starts with the first \
+        for jurisdiction in codes {
+            let opened = opened_in(cluster, trust, *jurisdiction, period)
+                .await?
+                .or_refused(
+                    format!("cannot report {period} for {jurisdiction}"),
+                    "the cases of this quarter were not counted: counting starts with the first \
                      request after all nodes were upgraded",
-            )?;
+                )?;
             openings.push(opened);
         }
         Ok(openings)
@@ -67,15 +71,15 @@ pub fn open<'a>(
 pub async fn opened_in(
     cluster: &Cluster,
     trust: &TrustFile,
-    code: Jurisdiction,
+    jurisdiction: Jurisdiction,
     period: Quarter,
 ) -> Result<Result<Openings, OpeningsError>, Failure> {
-    let (checkpoint, log) = leaves(cluster, trust, code).await?;
+    let (checkpoint, log) = leaves(cluster, trust, jurisdiction).await?;
     let origin = trust
-        .jurisdiction(code)
+        .jurisdiction(jurisdiction)
         .map_or("", |known| known.origin.as_str());
     Ok(Openings::of_log(
-        (code, period),
+        (jurisdiction, period),
         (origin, checkpoint.note()),
         &log,
     ))
@@ -133,10 +137,10 @@ pub fn display_rule(policy: &Policy) -> DisplayRule {
 /// [`Failure`] when the leaves do not verify.
 pub fn parts(trust: &TrustFile, openings: &[Openings]) -> Result<Vec<Part>, Failure> {
     let part = |opened: &Openings| {
-        let code = opened.heading.jurisdiction;
-        let what = format!("could not verify the opened leaves of {code}");
-        let known = trust.jurisdiction(code).ok_or_else(|| {
-            let why = format!("the trust file does not list {code}");
+        let jurisdiction = opened.heading.jurisdiction;
+        let what = format!("could not verify the opened leaves of {jurisdiction}");
+        let known = trust.jurisdiction(jurisdiction).ok_or_else(|| {
+            let why = format!("the trust file does not list {jurisdiction}");
             Failure::usage(
                 &what,
                 why,

@@ -96,11 +96,11 @@ pub fn run(verb: &AuthorityVerb, global: &GlobalOptions) -> Result<(), Failure> 
         match verb {
             AuthorityVerb::Propose(options) => propose_entry(caller, options).await,
             AuthorityVerb::Confirm {
-                code,
+                code: jurisdiction,
                 change,
                 confirm,
             } => {
-                let page = read(&caller.cluster, *code).await?;
+                let page = read(&caller.cluster, *jurisdiction).await?;
                 // Recompute the id of the proposed change of policy or register from the content
                 // that is displayed, so that the user cannot be made to confirm a different change.
                 let is_asked =
@@ -121,23 +121,26 @@ pub fn run(verb: &AuthorityVerb, global: &GlobalOptions) -> Result<(), Failure> 
                     waits.proposed_by
                 );
                 if confirm_or_fail(*confirm, &consequences, caller.output)? {
-                    confirm_change(caller, *code, *change).await?;
+                    confirm_change(caller, *jurisdiction, *change).await?;
                 }
                 Ok(())
             }
             AuthorityVerb::Suspend {
-                code,
+                code: jurisdiction,
                 name,
                 officer,
                 confirm,
-            } => suspend(caller, *code, (name, officer.as_ref()), *confirm).await,
-            AuthorityVerb::List { code } => {
-                let page = read(&caller.cluster, *code).await?;
+            } => suspend(caller, *jurisdiction, (name, officer.as_ref()), *confirm).await,
+            AuthorityVerb::List { code: jurisdiction } => {
+                let page = read(&caller.cluster, *jurisdiction).await?;
                 list(&page, caller.output);
                 Ok(())
             }
-            AuthorityVerb::Show { code, name } => {
-                let page = read(&caller.cluster, *code).await?;
+            AuthorityVerb::Show {
+                code: jurisdiction,
+                name,
+            } => {
+                let page = read(&caller.cluster, *jurisdiction).await?;
                 let (row, entry) = find(&page, name)?;
                 caller.output.fields(&fields(row, &entry));
                 Ok(())
@@ -146,8 +149,8 @@ pub fn run(verb: &AuthorityVerb, global: &GlobalOptions) -> Result<(), Failure> 
     })
 }
 
-async fn read(cluster: &Cluster, code: Jurisdiction) -> Result<RegisterPage, Failure> {
-    register::read_register(cluster, code)
+async fn read(cluster: &Cluster, jurisdiction: Jurisdiction) -> Result<RegisterPage, Failure> {
+    register::read_register(cluster, jurisdiction)
         .await
         .or_fail("could not read the register")
 }
@@ -224,11 +227,11 @@ async fn propose_entry(caller: &Caller, options: &ProposeAuthority) -> Result<()
 
 async fn suspend(
     caller: &Caller,
-    code: Jurisdiction,
+    jurisdiction: Jurisdiction,
     (name, officer): (&Name, Option<&Name>),
     confirm: ConfirmOptions,
 ) -> Result<(), Failure> {
-    let page = read(&caller.cluster, code).await?;
+    let page = read(&caller.cluster, jurisdiction).await?;
     let (_, mut entry) = find(&page, name)?;
     let before = entry.clone();
     let who = match officer {
@@ -250,7 +253,7 @@ async fn suspend(
     if !confirm_or_fail(confirm, &consequences, caller.output)? {
         return Ok(());
     }
-    propose(caller, code, change(&entry, Some(&before), None)).await
+    propose(caller, jurisdiction, change(&entry, Some(&before), None)).await
 }
 
 /// Describes the effect of a pending change to the policy or the register.

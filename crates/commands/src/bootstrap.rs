@@ -101,7 +101,7 @@ fn watch(
             if enrolled.len() > before {
                 let text: String = enrolled
                     .iter()
-                    .flat_map(|one| [one.as_str(), "\n"])
+                    .flat_map(|enrolment| [enrolment.as_str(), "\n"])
                     .collect();
                 files::replace(&path, text.as_bytes()).for_file(&path)?;
             }
@@ -204,16 +204,22 @@ pub async fn create(
     operator: &Operator,
     served: &Served,
 ) -> Result<bool, Failure> {
-    let code = served.code;
-    let what = format!("could not create {code}");
+    let jurisdiction = served.code;
+    let what = format!("could not create {jurisdiction}");
     let described = cluster.describe().await.or_fail(&what)?;
-    if described.group(ShardId::home(code)).is_some() {
+    if described.group(ShardId::home(jurisdiction)).is_some() {
         return Ok(false);
     }
     let policy = served.parsed_policy().map_err(refusal(&what))?.digest();
     let regions = served.regions.clone();
     operator
-        .create_partitioned(code, regions, served.replicas, served.partitions, policy)
+        .create_partitioned(
+            jurisdiction,
+            regions,
+            served.replicas,
+            served.partitions,
+            policy,
+        )
         .await
         .or_fail(&what)?;
     Ok(true)
@@ -226,31 +232,34 @@ async fn settle(
     served: &Served,
     enrolled: &mut Enrolled,
 ) -> Result<(), Failure> {
-    let code = served.code;
+    let jurisdiction = served.code;
     let operator = caller.operator();
-    let say = |line: String| caller.output.say(&format!("{code}: {line}"));
+    let say = |line: String| caller.output.say(&format!("{jurisdiction}: {line}"));
     if create(&caller.cluster, &operator, served).await? {
         say(format!("created in {}", listed(&served.regions, "")));
     }
-    let what = format!("could not set the policy of {code}");
+    let what = format!("could not set the policy of {jurisdiction}");
     // Once there are keys, a new policy takes two people and `bailiwick policy propose`.
     if operator
-        .certificates(code)
+        .certificates(jurisdiction)
         .await
         .or_fail(&what)?
         .valid
         .is_empty()
     {
         let policy = served.parsed_policy().map_err(refusal(&what))?;
-        (operator.change_policy(code, policy.statement()).await).or_fail(&what)?;
+        (operator
+            .change_policy(jurisdiction, policy.statement())
+            .await)
+            .or_fail(&what)?;
     }
     // Revoke first, so that a successor finds its seat on the rights panel free.
     for departed in &provider.departed {
         let name = &departed.name;
-        let successor = (provider.member(name)).and_then(|one| enrolment_kind(one.card.kind));
+        let successor = (provider.member(name)).and_then(|member| enrolment_kind(member.card.kind));
         let kind = enrolment_kind(departed.kind).filter(|kind| successor != Some(*kind));
         if let Some(kind) = kind
-            && revoke(&operator, code, kind, name).await?
+            && revoke(&operator, jurisdiction, kind, name).await?
         {
             say(format!("revoked {name}"));
         }
@@ -259,12 +268,13 @@ async fn settle(
     for member in &provider.members {
         let name = &member.card.name;
         for who in enrolments(provider, member) {
-            let mark = sha256(&serde_json::to_vec(&(code, &who)).unwrap_or_default()).to_string();
+            let mark =
+                sha256(&serde_json::to_vec(&(jurisdiction, &who)).unwrap_or_default()).to_string();
             // A clerk's or desk's enrolment has no key, so the mark also names the member's key.
             let mark = format!("{mark} {}", member.card.identity);
             if !enrolled.contains(&mark) {
-                let what = format!("could not enrol {name} in {code}");
-                operator.enrol(code, who).await.or_fail(what)?;
+                let what = format!("could not enrol {name} in {jurisdiction}");
+                operator.enrol(jurisdiction, who).await.or_fail(what)?;
                 enrolled.insert(mark);
                 names.insert(name);
             }
@@ -301,10 +311,10 @@ fn enrolments(provider: &Roster, member: &Member) -> Vec<Enrolment> {
         (Some(EnrolmentKind::Panel), _, Some(seat)) => {
             // The vaults keep one passkey for each person, so the newest is enrolled.
             let passkey =
-                (provider.passkeys_of(&card.name).last()).map(|one| Enrolment::PanelPasskey {
+                (provider.passkeys_of(&card.name).last()).map(|key| Enrolment::PanelPasskey {
                     name: name.clone(),
                     seat,
-                    key: one.passkey.identity(),
+                    key: key.passkey.identity(),
                 });
             std::iter::once(Enrolment::Panel { name, seat, key })
                 .chain(passkey)
@@ -317,17 +327,17 @@ fn enrolments(provider: &Roster, member: &Member) -> Vec<Enrolment> {
 /// Ends an enrolment, and returns whether there was one.
 async fn revoke(
     operator: &Operator,
-    code: Jurisdiction,
+    jurisdiction: Jurisdiction,
     kind: EnrolmentKind,
     name: &Name,
 ) -> Result<bool, Failure> {
-    match operator.revoke(code, kind, name.clone()).await {
+    match operator.revoke(jurisdiction, kind, name.clone()).await {
         Ok(()) => Ok(true),
         Err(CallFailure::Refused(Refusal::Rejected {
             code: RejectionCode::EnrolmentUnknown,
             ..
         })) => Ok(false),
-        Err(error) => Err(error.to_failure(&format!("could not revoke {name} in {code}"))),
+        Err(error) => Err(error.to_failure(&format!("could not revoke {name} in {jurisdiction}"))),
     }
 }
 
@@ -369,11 +379,11 @@ async fn wait_for_approvers(caller: &Caller, wait: Duration) -> Result<(), Failu
 /// [`Failure`] when the cluster does not answer, or the time is up.
 pub async fn wait_for_root(
     cluster: &Cluster,
-    code: Jurisdiction,
+    jurisdiction: Jurisdiction,
     wait: Duration,
 ) -> Result<(), Failure> {
     let until = Instant::now() + wait;
-    let what = format!("could not read the signers of {code}");
+    let what = format!("could not read the signers of {jurisdiction}");
     loop {
         let versions: VersionsInForce = cluster
             .call(None, Operation::ReadVersions, &())
@@ -383,7 +393,7 @@ pub async fn wait_for_root(
         if versions.nodes.iter().any(|(_, newest)| is_old(newest)) {
             return Ok(());
         }
-        let status = read_root(cluster, ShardId::home(code))
+        let status = read_root(cluster, ShardId::home(jurisdiction))
             .await
             .or_fail(&what)?;
         if status.root.is_some() {

@@ -164,11 +164,11 @@ fn judge(options: &JudgeOptions, output: Output) -> Result<(), Failure> {
     let dispute = &revelation.dispute;
     let secret = read_secret(&options.key).for_file(&options.key)?;
     let trust_file = files::parse(&options.trust, TrustFile::parse)?;
-    let code = dispute.label.jurisdiction;
-    let trust = trust_file.jurisdiction(code).ok_or_else(|| {
+    let jurisdiction = dispute.label.jurisdiction;
+    let trust = trust_file.jurisdiction(jurisdiction).ok_or_else(|| {
         Failure::usage(
             NOT_JUDGED,
-            format!("{} does not list {code}", options.trust.display()),
+            format!("{} does not list {jurisdiction}", options.trust.display()),
             "give a trust file that lists it",
         )
     })?;

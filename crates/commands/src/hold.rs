@@ -138,24 +138,27 @@ pub fn run(verb: &HoldVerb, global: &GlobalOptions) -> Result<(), Failure> {
         HoldVerb::Extend { hold, days } => sign(caller, hold, HoldAction::Extend, *days).await,
         HoldVerb::Release(hold) => sign(caller, hold, HoldAction::Release, None).await,
         HoldVerb::Link { hold, request } => {
-            let (code, id) = find(caller, hold).await?;
-            let (_, request) = locate(caller, request, Some(code)).await?;
+            let (jurisdiction, id) = find(caller, hold).await?;
+            let (_, request) = locate(caller, request, Some(jurisdiction)).await?;
             let step = HoldStep::Link { hold: id, request };
             let why = format!(
                 "the hold lasts at least until request {request} can no longer be \
                      released"
             );
-            confirm_step(caller, hold.confirm, code, step, &why).await
+            confirm_step(caller, hold.confirm, jurisdiction, step, &why).await
         }
         HoldVerb::Cancel(hold) => {
-            let (code, id) = find(caller, hold).await?;
+            let (jurisdiction, id) = find(caller, hold).await?;
             let step = HoldStep::Cancel { hold: id };
             let why = "it never preserves anything";
-            confirm_step(caller, hold.confirm, code, step, why).await
+            confirm_step(caller, hold.confirm, jurisdiction, step, why).await
         }
         HoldVerb::List { jurisdiction } => {
-            let code = caller.profile.jurisdiction_or(*jurisdiction)?;
-            list(&holds::list(&caller.cluster, code).await?, caller.output);
+            let jurisdiction = caller.profile.jurisdiction_or(*jurisdiction)?;
+            list(
+                &holds::list(&caller.cluster, jurisdiction).await?,
+                caller.output,
+            );
             Ok(())
         }
         HoldVerb::Show(hold) => {
@@ -167,16 +170,16 @@ pub fn run(verb: &HoldVerb, global: &GlobalOptions) -> Result<(), Failure> {
 
 /// Resolves the hold named on the command line to its custody jurisdiction and id.
 async fn find(caller: &Caller, options: &HoldOptions) -> Result<(Jurisdiction, HoldId), Failure> {
-    let code = caller.profile.jurisdiction_or(options.jurisdiction)?;
+    let jurisdiction = caller.profile.jurisdiction_or(options.jurisdiction)?;
     Ok((
-        code,
-        holds::find(&caller.cluster, code, &options.hold).await?,
+        jurisdiction,
+        holds::find(&caller.cluster, jurisdiction, &options.hold).await?,
     ))
 }
 
 async fn read(caller: &Caller, options: &HoldOptions) -> Result<HoldView, Failure> {
-    let (code, hold) = find(caller, options).await?;
-    holds::read(&caller.cluster, code, hold).await
+    let (jurisdiction, hold) = find(caller, options).await?;
+    holds::read(&caller.cluster, jurisdiction, hold).await
 }
 
 /// Places the hold in every jurisdiction that may have records of the subject, because records that
@@ -203,21 +206,29 @@ async fn place(caller: &Caller, options: &PlaceHold) -> Result<(), Failure> {
         .map(custody::fields)
         .unwrap_or_default();
     let mut orders = Vec::new();
-    for code in custodies.all(|code| pseudonym_key(&caller.profile, code).is_ok()) {
-        orders.extend(agreed(caller, options, code, &origin)?);
+    for jurisdiction in
+        custodies.all(|jurisdiction| pseudonym_key(&caller.profile, jurisdiction).is_ok())
+    {
+        orders.extend(agreed(caller, options, jurisdiction, &origin)?);
     }
     let wanted = orders.len();
     let mut missed = Vec::new();
     for order in orders {
-        let code = order.jurisdiction;
+        let jurisdiction = order.jurisdiction;
         let order = Box::new(order);
         let origin = origin.clone();
-        match holds::change(&caller.cluster, code, HoldStep::Place { order, origin }).await {
+        match holds::change(
+            &caller.cluster,
+            jurisdiction,
+            HoldStep::Place { order, origin },
+        )
+        .await
+        {
             Ok(view) => caller
                 .output
                 .fields(&[&fields(&view)[..], &looked].concat()),
             // A failure in one jurisdiction does not stop the hold from being placed in the others.
-            Err(failure) => missed.push((code, failure)),
+            Err(failure) => missed.push((jurisdiction, failure)),
         }
     }
     holds::placed(wanted, missed)
@@ -228,12 +239,12 @@ async fn place(caller: &Caller, options: &PlaceHold) -> Result<(), Failure> {
 fn agreed(
     caller: &Caller,
     options: &PlaceHold,
-    code: Jurisdiction,
+    jurisdiction: Jurisdiction,
     origin: &HoldOrigin,
 ) -> Result<Option<HoldOrder>, Failure> {
-    let order = order(caller, options, code, origin)?;
+    let order = order(caller, options, jurisdiction, origin)?;
     let consequences = format!(
-        "once enough people agree, the subject's records in {code} are kept until {}; the \
+        "once enough people agree, the subject's records in {jurisdiction} are kept until {}; the \
          hold discloses nothing",
         order.expires_at
     );
@@ -244,10 +255,10 @@ fn agreed(
 fn order(
     caller: &Caller,
     options: &PlaceHold,
-    code: Jurisdiction,
+    jurisdiction: Jurisdiction,
     origin: &HoldOrigin,
 ) -> Result<HoldOrder, Failure> {
-    let key = pseudonym_key(&caller.profile, code)?;
+    let key = pseudonym_key(&caller.profile, jurisdiction)?;
     let placed_at = now();
     let hold = NewHold {
         accounts: std::slice::from_ref(&options.subject),
@@ -267,18 +278,18 @@ fn order(
         placed_at,
         days: options.days,
     };
-    Ok(hold.order(code, &key, draw()?))
+    Ok(hold.order(jurisdiction, &key, draw()?))
 }
 
 async fn confirm_step(
     caller: &Caller,
     confirm: ConfirmOptions,
-    code: Jurisdiction,
+    jurisdiction: Jurisdiction,
     step: HoldStep,
     consequences: &str,
 ) -> Result<(), Failure> {
     if confirm_or_fail(confirm, consequences, caller.output)? {
-        let view = holds::change(&caller.cluster, code, step).await?;
+        let view = holds::change(&caller.cluster, jurisdiction, step).await?;
         caller.output.fields(&fields(&view));
     }
     Ok(())
@@ -313,8 +324,8 @@ async fn sign(
         return Ok(());
     }
     let decision = HoldDecision::sign(statement, section.role, section.slot, &key);
-    let code = view.order.jurisdiction;
-    let view = holds::decide(&caller.cluster, code, decision).await?;
+    let jurisdiction = view.order.jurisdiction;
+    let view = holds::decide(&caller.cluster, jurisdiction, decision).await?;
     caller.output.fields(&fields(&view));
     Ok(())
 }

@@ -44,8 +44,8 @@ pub fn read_named<'a>(
     jurisdiction: Option<Jurisdiction>,
 ) -> LocalBoxFuture<'a, Result<RequestView, Failure>> {
     Box::pin(async move {
-        let (code, request) = locate(caller, name, jurisdiction).await?;
-        read(&caller.cluster, code, request).await
+        let (jurisdiction, request) = locate(caller, name, jurisdiction).await?;
+        read(&caller.cluster, jurisdiction, request).await
     })
 }
 
@@ -55,11 +55,11 @@ pub fn read_named<'a>(
 /// [`Failure`] when the request cannot be read, or the cluster returns a different one.
 pub fn read(
     cluster: &Cluster,
-    code: Jurisdiction,
+    jurisdiction: Jurisdiction,
     request: RequestId,
 ) -> LocalBoxFuture<'_, Result<RequestView, Failure>> {
     Box::pin(async move {
-        let view = read_request(cluster, code, request)
+        let view = read_request(cluster, jurisdiction, request)
             .await
             .or_fail("could not read the request")?;
         // Recompute the id from the content, so that a reviewer signs a decision on exactly the

@@ -121,13 +121,16 @@ async fn show_objections(
         return Ok(());
     }
     let mut fields = vec![("objections", list.objections.len().to_string())];
-    for one in &list.objections {
+    for objection in &list.objections {
         fields.push((
             "objection",
-            format!("{} by {} {}", one.code, one.role, one.slot),
+            format!(
+                "{} by {} {}",
+                objection.code, objection.role, objection.slot
+            ),
         ));
         let missing = "no reason was sent, or it is sealed to another key";
-        let answers = one.answers.as_deref().unwrap_or(missing);
+        let answers = objection.answers.as_deref().unwrap_or(missing);
         fields.extend(answers.lines().map(|line| ("signed", line.to_owned())));
     }
     fields.extend(list.order.map(|order| ("order", order)));

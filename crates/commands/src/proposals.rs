@@ -17,18 +17,18 @@ use crate::caller::Caller;
 /// [`Failure`] when the cluster refuses or does not answer.
 pub fn propose(
     caller: &Caller,
-    code: Jurisdiction,
+    jurisdiction: Jurisdiction,
     change: Change,
 ) -> LocalBoxFuture<'_, Result<(), Failure>> {
     Box::pin(async move {
         let ChangeProposed {
             change,
             confirm_before,
-        } = register::propose_change(&caller.cluster, code, change)
+        } = register::propose_change(&caller.cluster, jurisdiction, change)
             .await
             .or_fail("could not propose the change")?;
         caller.output.fields(&[
-            ("jurisdiction", code.to_string()),
+            ("jurisdiction", jurisdiction.to_string()),
             ("change", change.to_string()),
             ("state", "proposed".to_owned()),
             ("confirm before", confirm_before.to_string()),
@@ -48,16 +48,16 @@ pub fn propose(
 /// [`Failure`] when the cluster refuses or does not answer.
 pub fn confirm_change(
     caller: &Caller,
-    code: Jurisdiction,
+    jurisdiction: Jurisdiction,
     change: Digest,
 ) -> LocalBoxFuture<'_, Result<(), Failure>> {
     Box::pin(async move {
         let ChangeConfirmed { takes_effect_at } =
-            register::confirm_change(&caller.cluster, code, change)
+            register::confirm_change(&caller.cluster, jurisdiction, change)
                 .await
                 .or_fail("could not confirm the change")?;
         caller.output.fields(&[
-            ("jurisdiction", code.to_string()),
+            ("jurisdiction", jurisdiction.to_string()),
             ("change", change.to_string()),
             ("state", "confirmed".to_owned()),
             ("takes effect", takes_effect_at.to_string()),

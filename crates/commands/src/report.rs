@@ -164,11 +164,11 @@ pub fn verify_by_logs<'a>(
         let mut openings = read_openings(&options.folder)?;
         let mut unchecked = Vec::new();
         for opened in &mut openings {
-            let code = opened.heading.jurisdiction;
-            let log = leaves(&caller.cluster, &trust, code).await?.1;
+            let jurisdiction = opened.heading.jurisdiction;
+            let log = leaves(&caller.cluster, &trust, jurisdiction).await?.1;
             opened.compare(&log).map_err(|error| {
                 verification_failure(
-                    format!("could not verify the opened leaves of {code}"),
+                    format!("could not verify the opened leaves of {jurisdiction}"),
                     &error,
                 )
             })?;
@@ -194,12 +194,12 @@ async fn check_counted(
     log: &[OpenedLeaf],
 ) -> Result<Option<String>, Failure> {
     let heading = &opened.heading;
-    let code = heading.jurisdiction;
-    let certificates = read_certificates(cluster, trust, code, bailiwick_client::now())
+    let jurisdiction = heading.jurisdiction;
+    let certificates = read_certificates(cluster, trust, jurisdiction, bailiwick_client::now())
         .await
-        .or_fail(format!("could not read the certificates of {code}"))?;
+        .or_fail(format!("could not read the certificates of {jurisdiction}"))?;
     let needed = |id: CertificateId, role: Role| needed(&certificates, id, role);
-    let of_code = trust.jurisdiction(code);
+    let of_code = trust.jurisdiction(jurisdiction);
     let is_signed = |intent: &ReleaseIntent| {
         of_code.is_some_and(|trust| {
             trust
@@ -215,17 +215,18 @@ async fn check_counted(
         })
     };
     let quarter = heading.first..heading.first + heading.count;
-    let what = || format!("the counts in the log of {code} do not match its leaves");
+    let what = || format!("the counts in the log of {jurisdiction} do not match its leaves");
     let before = usize::try_from(heading.first).unwrap_or(usize::MAX);
     let since = log.get(before..).unwrap_or_default();
-    let (searches, deleted) = searches(cluster, code, since).await?;
+    let (searches, deleted) = searches(cluster, jurisdiction, since).await?;
     let is_search = |request: &RequestId| searches.contains(request);
     check_all_disclosures(log, &quarter, needed, is_signed, is_reviewers, is_search)
         .map_err(|error| verification_failure(what(), &error))?;
     check_totals(since.iter().take(opened.leaves.len()))
         .map_err(|error| verification_failure(what(), &error))?;
-    Ok((deleted > 0)
-        .then(|| format!("{code}: {deleted} deleted requests, which the log counts as searches")))
+    Ok((deleted > 0).then(|| {
+        format!("{jurisdiction}: {deleted} deleted requests, which the log counts as searches")
+    }))
 }
 
 /// Checks the requests that the audit log counts as searches. Returns those that did not turn out
@@ -234,13 +235,13 @@ async fn check_counted(
 /// search.
 async fn searches(
     cluster: &Cluster,
-    code: Jurisdiction,
+    jurisdiction: Jurisdiction,
     log: &[OpenedLeaf],
 ) -> Result<(BTreeSet<RequestId>, usize), Failure> {
     let mut searches = accounting::searches(log.iter().map(|leaf| &leaf.content));
     let mut deleted = 0;
     for id in searches.clone() {
-        let request = match read_request(cluster, code, id).await {
+        let request = match read_request(cluster, jurisdiction, id).await {
             Err(CallFailure::Refused(Refusal::NotFound(_))) => {
                 deleted += 1;
                 continue;
@@ -293,9 +294,13 @@ fn conclude(
         .jurisdictions
         .iter()
         .map(|known| known.jurisdiction)
-        .filter(|code| !reported.contains(code))
+        .filter(|jurisdiction| !reported.contains(jurisdiction))
         .collect();
-    unchecked.extend(left_out.iter().map(|code| format!("{code}: left out")));
+    unchecked.extend(
+        left_out
+            .iter()
+            .map(|jurisdiction| format!("{jurisdiction}: left out")),
+    );
     print_result(&checked, &left_out, output);
     if unchecked.is_empty() || options.partial {
         return Ok(());
@@ -351,9 +356,9 @@ fn compare_copy(path: &Path, trust: &TrustFile, openings: &[Openings]) -> Result
             hashes.get(place)
         });
         if copied != Some(&leaf_hash(&half.commitments().data())) {
-            let code = opened.heading.jurisdiction;
+            let jurisdiction = opened.heading.jurisdiction;
             return Err(verification_failure(
-                format!("the opened leaves of {code} are not the published ones"),
+                format!("the opened leaves of {jurisdiction} are not the published ones"),
                 &OpeningsError::OtherLeaf(half.leaf),
             ));
         }

@@ -72,8 +72,8 @@ pub fn check_retention(policy: &Policy) -> Result<(), String> {
 ///
 /// # Errors
 /// Returns a usage [`Failure`] that names the file and the problem.
-pub fn read_new_policy(path: &Path, code: Jurisdiction) -> Result<Policy, Failure> {
-    let policy = read_policy(path, code)?;
+pub fn read_new_policy(path: &Path, jurisdiction: Jurisdiction) -> Result<Policy, Failure> {
+    let policy = read_policy(path, jurisdiction)?;
     check_retention(&policy).or_usage(
         format!("{} cannot be put into force", path.display()),
         "correct `retention`",

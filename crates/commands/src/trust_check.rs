@@ -29,10 +29,10 @@ fn people(trust: &JurisdictionTrust) -> Members<'_> {
 /// Returns the reasons why no records could be encrypted with this trust file, regardless of the
 /// cluster's key certificates.
 pub fn sealing_obstacles(trust: &TrustFile) -> Vec<String> {
-    let of = |(code, roster, former): Members<'_>| {
+    let of = |(jurisdiction, roster, former): Members<'_>| {
         members_without_reviewers(roster, former)
             .into_iter()
-            .map(move |line| format!("{code}: {line}"))
+            .map(move |line| format!("{jurisdiction}: {line}"))
     };
     trust.jurisdictions().map(people).flat_map(of).collect()
 }
@@ -41,31 +41,31 @@ pub fn sealing_obstacles(trust: &TrustFile) -> Vec<String> {
 pub fn warnings(trust: &TrustFile) -> Vec<String> {
     let without_voters = trust
         .jurisdictions()
-        .filter(|one| one.voters().is_empty())
-        .map(|one| {
-            let code = one.jurisdiction();
+        .filter(|section| section.voters().is_empty())
+        .map(|section| {
+            let jurisdiction = section.jurisdiction();
             format!(
-                "{code}: `voters` is missing: an approver that uses this file cannot follow the \
+                "{jurisdiction}: `voters` is missing: an approver that uses this file cannot follow the \
                  log, confirm sessions or release records"
             )
         });
     let without_wait = trust
         .jurisdictions()
-        .filter(|one| one.second_look().duration().is_zero() && !is_for_development(one.origin()))
-        .map(|one| {
-            let code = one.jurisdiction();
+        .filter(|section| section.second_look().duration().is_zero() && !is_for_development(section.origin()))
+        .map(|section| {
+            let jurisdiction = section.jurisdiction();
             format!(
-                "{code}: `second_look` is 0 minutes: if a page tricks a reviewer into signing a wrong \
+                "{jurisdiction}: `second_look` is 0 minutes: if a page tricks a reviewer into signing a wrong \
                  decision, the records are released before anybody can take it back"
             )
         });
     let without_budget = trust
         .jurisdictions()
-        .filter(|one| one.budget().orders.allows_none())
-        .map(|one| {
-            let code = one.jurisdiction();
+        .filter(|section| section.budget().orders.allows_none())
+        .map(|section| {
+            let jurisdiction = section.jurisdiction();
             format!(
-                "{code}: the budget of orders is missing or 0: an approver that uses this file never \
+                "{jurisdiction}: the budget of orders is missing or 0: an approver that uses this file never \
                  releases records for an order; set the limits in `[jurisdictions.budget.orders]`"
             )
         });
@@ -81,13 +81,13 @@ pub fn warnings(trust: &TrustFile) -> Vec<String> {
 pub fn development_logs(trust: &TrustFile) -> Vec<String> {
     trust
         .jurisdictions()
-        .filter(|one| is_for_development(one.origin()))
-        .map(|one| {
+        .filter(|section| is_for_development(section.origin()))
+        .map(|section| {
             format!(
                 "{}: the log's name, {}, is for development clusters, in which passkeys also count on pages \
                  without TLS: use a name under your own domain",
-                one.jurisdiction(),
-                one.origin()
+                section.jurisdiction(),
+                section.origin()
             )
         })
         .collect()
@@ -102,11 +102,11 @@ fn members(roster: &TrustRoster) -> impl Iterator<Item = &TrustedMember> {
 /// listed in another. This is easy to miss, because each jurisdiction has its own roster.
 pub(crate) fn partial_departures(all: &[Members<'_>]) -> Vec<String> {
     let mut lines = Vec::new();
-    for (code, roster, former) in all {
+    for (jurisdiction, roster, former) in all {
         let elsewhere = |stays: &dyn Fn(&TrustRoster) -> bool| {
             let codes: Vec<&str> = all
                 .iter()
-                .filter(|(other, ..)| other != code)
+                .filter(|(other, ..)| other != jurisdiction)
                 .filter(|(_, roster, _)| stays(roster))
                 .map(|(other, ..)| other.as_str())
                 .collect();
@@ -115,24 +115,24 @@ pub(crate) fn partial_departures(all: &[Members<'_>]) -> Vec<String> {
         let mut tell = |who: &Name, why: &str, others: Option<String>| {
             lines.extend(others.map(|others| {
                 format!(
-                    "{who} has left the committees of {code} ({why}), but this file still lists \
+                    "{who} has left the committees of {jurisdiction} ({why}), but this file still lists \
                      them in {others}"
                 )
             }));
         };
-        for one in *former {
-            let why = one.departure.as_str();
-            let has_left = one.has_left(roster);
+        for departed in *former {
+            let why = departed.departure.as_str();
+            let has_left = departed.has_left(roster);
             if has_left {
                 let sits =
-                    |roster: &TrustRoster| members(roster).any(|m| m.identity == one.identity);
-                tell(&one.name, why, elsewhere(&sits));
+                    |roster: &TrustRoster| members(roster).any(|m| m.identity == departed.identity);
+                tell(&departed.name, why, elsewhere(&sits));
             }
             // If an approver was merely lost or retired, its reviewers continue with the successor.
-            if has_left && !one.departure.lowers_the_threshold() {
+            if has_left && !departed.departure.lowers_the_threshold() {
                 continue;
             }
-            for gone in &one.reviewers {
+            for gone in &departed.reviewers {
                 let decides = |roster: &TrustRoster| decides(roster, &gone.key);
                 tell(&gone.person, why, elsewhere(&decides));
             }
@@ -147,32 +147,33 @@ pub(crate) fn partial_departures(all: &[Members<'_>]) -> Vec<String> {
 /// each roster must be changed separately.
 pub(crate) fn departures_elsewhere(
     trust: &bailiwick_client::TrustFile,
-    code: Jurisdiction,
+    jurisdiction: Jurisdiction,
 ) -> Option<String> {
-    let gone = |one: &bailiwick_client::JurisdictionTrust| -> BTreeMap<IdentityKey, Name> {
-        one.former
+    let gone = |section: &bailiwick_client::JurisdictionTrust| -> BTreeMap<IdentityKey, Name> {
+        section
+            .former
             .iter()
-            .filter(|left| left.has_left(&one.roster))
+            .filter(|left| left.has_left(&section.roster))
             .map(|left| (left.identity, left.name.clone()))
             .collect()
     };
-    let here = gone(trust.jurisdiction(code)?);
+    let here = gone(trust.jurisdiction(jurisdiction)?);
     let same: Vec<String> = trust
         .jurisdictions
         .iter()
-        .filter(|one| one.jurisdiction != code)
-        .filter_map(|one| {
-            let names: Vec<String> = gone(one)
+        .filter(|section| section.jurisdiction != jurisdiction)
+        .filter_map(|section| {
+            let names: Vec<String> = gone(section)
                 .into_iter()
                 .filter(|(identity, _)| here.contains_key(identity))
                 .map(|(_, name)| name.to_string())
                 .collect();
-            (!names.is_empty()).then(|| format!("{} ({})", one.jurisdiction, names.join(", ")))
+            (!names.is_empty()).then(|| format!("{} ({})", section.jurisdiction, names.join(", ")))
         })
         .collect();
     (!same.is_empty()).then(|| {
         format!(
-            "This changes {code} only. The trust file says that the same members have left \
+            "This changes {jurisdiction} only. The trust file says that the same members have left \
              other jurisdictions: repeat `roster propose`, `sign` and `apply` there, with \
              --jurisdiction: {}.",
             same.join(", ")
@@ -216,11 +217,11 @@ async fn compare_all(
 ) -> Result<(), Failure> {
     let operator = Caller::load(profile)?.operator();
     let now = bailiwick_client::now();
-    for (code, roster, former) in trust.jurisdictions().map(people) {
+    for (jurisdiction, roster, former) in trust.jurisdictions().map(people) {
         let certificates = operator
-            .all_certificates(code)
+            .all_certificates(jurisdiction)
             .await
-            .or_fail(format!("could not read the certificates of {code}"))?;
+            .or_fail(format!("could not read the certificates of {jurisdiction}"))?;
         compared.unknown.extend(
             certificates
                 .valid
@@ -228,12 +229,12 @@ async fn compare_all(
                 .map(|logged| &logged.certificate.body)
                 .filter(|body| body.periods.iter().any(|period| now < period.erase_by))
                 .flat_map(|body| unknown_members(body, roster, former))
-                .map(|stranger| format!("{code}: {stranger}")),
+                .map(|stranger| format!("{jurisdiction}: {stranger}")),
         );
         let seals = |roster| SealingKeys::new(&certificates, roster).at(now).is_some();
         if seals(None) && !seals(Some(roster)) {
             compared.notes.push(format!(
-                "{code}: the current keys were made for different members than this file lists. \
+                "{jurisdiction}: the current keys were made for different members than this file lists. \
                  Once approvers and edges use this file, nothing is sealed until `bailiwick key \
                  rotate` has made new keys"
             ));

@@ -147,12 +147,12 @@ impl Desk {
     /// because approvers count from the time at which the request was entered.
     pub(super) fn due_since_arrival(
         &self,
-        code: Jurisdiction,
+        jurisdiction: Jurisdiction,
         request: RequestId,
         due: Timestamp,
     ) -> Timestamp {
         self.inbox
-            .of_request(code, request)
+            .of_request(jurisdiction, request)
             .map_or(due, |(_, arrival, _)| due.min(self.due(&arrival)))
     }
 
@@ -160,10 +160,10 @@ impl Desk {
     /// order.
     pub(super) fn validator_contact(
         &self,
-        code: Jurisdiction,
+        jurisdiction: Jurisdiction,
         request: RequestId,
     ) -> Option<String> {
-        let (_, _, entry) = self.inbox.of_request(code, request)?;
+        let (_, _, entry) = self.inbox.of_request(jurisdiction, request)?;
         let order = Order::parse(&entry.order).ok()?;
         self.contact(order.forum, &order.validator?.authority)
     }
@@ -218,7 +218,7 @@ pub(super) async fn tidy(desk: Arc<Desk>) {
         let mut over = Vec::new();
         for (id, arrival) in desk
             .inbox
-            .select(|one| !one.entries.is_empty() && one.closed_at.is_none())
+            .select(|arrival| !arrival.entries.is_empty() && arrival.closed_at.is_none())
         {
             if desk.is_over(&arrival.entries).await {
                 over.push((id, arrival.entries.len()));
@@ -228,8 +228,8 @@ pub(super) async fn tidy(desk: Arc<Desk>) {
         let tidied = desk.in_inbox(move |inbox| {
             for (id, entries) in over {
                 // Keep the arrival open if a clerk has entered another request in the meantime.
-                inbox.update(id, |one| {
-                    one.closed_at = (one.entries.len() == entries).then_some(now)
+                inbox.update(id, |stored| {
+                    stored.closed_at = (stored.entries.len() == entries).then_some(now)
                 })?;
             }
             inbox.forget_closed(now)
@@ -291,7 +291,7 @@ pub(super) async fn list(desk: Call<Desk>, _: Nothing) -> Result<ArrivalList, Pr
         arrival.notes.typed.clear();
         list.arrivals.push(desk.detail(id, arrival));
     }
-    list.arrivals.sort_by_key(|one| one.due);
+    list.arrivals.sort_by_key(|arrival| arrival.due);
     Ok(list)
 }
 

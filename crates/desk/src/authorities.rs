@@ -29,7 +29,9 @@ fn authority(registered: RegisteredAuthority) -> Option<AuthorityDetail> {
         forum: entry.forum,
         kind: entry.kind.as_str().to_owned(),
         state: entry.status.as_str().to_owned(),
-        competences: competences.map(|one| one.as_str().to_owned()).collect(),
+        competences: competences
+            .map(|competence| competence.as_str().to_owned())
+            .collect(),
         // The cast is safe, because an entry has at most 256 officers.
         officers: entry.officers.len() as u32,
         name: entry.name,
@@ -87,18 +89,22 @@ pub(super) async fn read_register(
     desk.home_shard(asked.jurisdiction).await?;
     let page = register::read_register(&desk.cluster, asked.jurisdiction).await?;
     let mut detail = RegisterDetail::default();
-    for one in page.authorities {
-        let entry = hex::encode(&one.entry);
-        let mut record =
-            AuthorityRecord::new(entry, one.proposed_by, one.confirmed_by, one.since.into());
-        record.call_back = one.callback.map(|call| call.finding);
+    for stored in page.authorities {
+        let entry = hex::encode(&stored.entry);
+        let mut record = AuthorityRecord::new(
+            entry,
+            stored.proposed_by,
+            stored.confirmed_by,
+            stored.since.into(),
+        );
+        record.call_back = stored.callback.map(|call| call.finding);
         detail.authorities.push(record);
     }
     detail.changes = page
         .changes
         .into_iter()
         .map(change)
-        .filter(|one| one.authority.is_some())
+        .filter(|change| change.authority.is_some())
         .collect();
     Ok(detail)
 }
@@ -166,7 +172,7 @@ impl Desk {
                 trust
                     .panel
                     .iter()
-                    .any(|one| one.person == caller.id && one.key == consent.key)
+                    .any(|member| member.person == caller.id && member.key == consent.key)
             })
             .map(|trust| trust.origin.clone())
             .ok_or_else(|| {

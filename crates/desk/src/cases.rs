@@ -26,17 +26,17 @@ impl Desk {
     /// Adds the facts that only the desk knows to a request: its deadline since the order arrived,
     /// and whether its reply has been sent.
     pub(super) fn add_own_facts(&self, detail: &mut RequestDetail) {
-        let code = detail.jurisdiction;
+        let jurisdiction = detail.jurisdiction;
         let request = detail.id;
         let due = self.reply_due(detail).into();
         detail.reply_due = Some(due);
         if let Some(case) = &mut detail.case {
             case.due = case.due.map(|_| due);
         }
-        detail.unsent = if self.letters.has(code, request) {
+        detail.unsent = if self.letters.has(jurisdiction, request) {
             Some(true)
         } else {
-            self.sent.get((code, request)).map(|_| false)
+            self.sent.get((jurisdiction, request)).map(|_| false)
         };
     }
 
@@ -71,7 +71,9 @@ pub(super) async fn search(desk: Call<Desk>, asked: CaseSearch) -> Result<CaseLi
     let search = Search::new(&asked)?;
     let as_clerk = desk.reach(&desk.caller, Post::Clerk)?;
     let mut places: Vec<Jurisdiction> = desk.cluster.describe().await?.jurisdictions();
-    places.retain(|code| as_clerk.covers(*code) && desk.custodies.contains_key(code));
+    places.retain(|jurisdiction| {
+        as_clerk.covers(*jurisdiction) && desk.custodies.contains_key(jurisdiction)
+    });
     let titles = desk.register.titles().clone();
     let mut list = search.run(&desk.cluster, &places, &titles).await;
     for detail in &mut list.requests {
@@ -95,8 +97,9 @@ pub(super) async fn read_several(
     let on_panel = desk.reach(&desk.caller, Post::Panel)?;
     let served = desk.cluster.describe().await?.jurisdictions();
     wanted.retain(|of| {
-        let code = of.jurisdiction;
-        served.contains(&code) && (as_clerk.covers(code) || on_panel.covers(code))
+        let jurisdiction = of.jurisdiction;
+        served.contains(&jurisdiction)
+            && (as_clerk.covers(jurisdiction) || on_panel.covers(jurisdiction))
     });
     let mut read = ReadRequests::default();
     for some in wanted.chunks(PARALLEL_READS) {
@@ -114,21 +117,21 @@ pub(super) async fn read_several(
 }
 
 pub(super) async fn read_history(desk: Call<Desk>, of: OfRequest) -> Result<CaseHistory, Problem> {
-    let code = of.jurisdiction;
-    desk.home_shard(code).await?;
+    let jurisdiction = of.jurisdiction;
+    desk.home_shard(jurisdiction).await?;
     let signers = desk
         .trust
-        .jurisdiction(code)
+        .jurisdiction(jurisdiction)
         .map(|trust| Signers::new(&trust.roster, &trust.panel))
         .unwrap_or_default();
     let logged = history::events(&desk.cluster, of, &signers).await?;
     let arrived = desk
         .inbox
-        .of_request(code, of.request)
+        .of_request(jurisdiction, of.request)
         .map(|(_, arrival, _)| CaseEvent::new(arrival.received_at, "arrived", None));
     let sent = desk
         .sent
-        .get((code, of.request))
+        .get((jurisdiction, of.request))
         .map(|(at, by)| CaseEvent::new(at, "sent", Some(by)));
     let mut history = CaseHistory::default();
     history.events = arrived.into_iter().chain(logged).chain(sent).collect();

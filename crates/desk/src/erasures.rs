@@ -15,31 +15,37 @@ pub(super) async fn erase(
     asked: OfJurisdiction,
     request: SignedErasure,
 ) -> Result<ErasureReceipts, Problem> {
-    let code = asked.jurisdiction;
-    desk.home_shard(code).await?;
+    let jurisdiction = asked.jurisdiction;
+    desk.home_shard(jurisdiction).await?;
     account::stored(&request.account)
         .map_err(|error| Problem::input("account", error.code(), &error.to_string()))?;
-    let is_signed = desk.trust.jurisdiction(code).is_some_and(|trust| {
-        erasure::signer(&request, (code, &trust.origin), clock::now()).is_some_and(|key| {
+    let is_signed = desk.trust.jurisdiction(jurisdiction).is_some_and(|trust| {
+        erasure::signer(&request, (jurisdiction, &trust.origin), clock::now()).is_some_and(|key| {
             trust
                 .caseworkers
                 .iter()
-                .any(|one| one.person == desk.caller.id && one.key == key)
+                .any(|caseworker| caseworker.person == desk.caller.id && caseworker.key == key)
         })
     });
     if !is_signed {
         let reason = "the signature has expired or is for other jurisdictions, or the desk's trust file does not list this passkey for you among the caseworkers";
         return Err(Problem::input("signed.key", "other_key", reason));
     }
-    let key = &desk.custody(code)?.pseudonyms;
+    let key = &desk.custody(jurisdiction)?.pseudonyms;
     let mut receipts = Vec::new();
-    erasure::erase(&desk.cluster, (code, key), &request.account, &mut receipts).await?;
+    erasure::erase(
+        &desk.cluster,
+        (jurisdiction, key),
+        &request.account,
+        &mut receipts,
+    )
+    .await?;
     let mut erased = ErasureReceipts::default();
     erased.letterhead = desk.config.letterhead.clone();
     erased.signatory = desk.config.signatory.clone();
     erased.receipts = receipts
         .iter()
-        .map(|one| hex::encode(one.to_bytes()))
+        .map(|receipt| hex::encode(receipt.to_bytes()))
         .collect();
     Ok(erased)
 }

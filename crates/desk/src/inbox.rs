@@ -169,7 +169,11 @@ impl Inbox {
             self.update(id, |arrival| arrival.closed_at = None)?;
             return Ok(Some(id));
         }
-        let used: u64 = self.lock().values().map(|one| one.bytes + CASE_BYTES).sum();
+        let used: u64 = self
+            .lock()
+            .values()
+            .map(|arrival| arrival.bytes + CASE_BYTES)
+            .sum();
         let needed: usize = contents
             .iter()
             .map(|file| file.len() + hpke::OVERHEAD)
@@ -220,10 +224,11 @@ impl Inbox {
     /// Returns the arrival from which a request was entered, with its id and the request's order.
     pub(super) fn of_request(
         &self,
-        code: Jurisdiction,
+        jurisdiction: Jurisdiction,
         request: RequestId,
     ) -> Option<(Digest, Arrival, EnteredOrder)> {
-        let is_it = |entry: &&EnteredOrder| entry.jurisdiction == code && entry.request == request;
+        let is_it =
+            |entry: &&EnteredOrder| entry.jurisdiction == jurisdiction && entry.request == request;
         self.lock().iter().find_map(|(id, arrival)| {
             let entry = arrival.entries.iter().find(is_it)?;
             Some((*id, arrival.clone(), entry.clone()))
@@ -252,8 +257,9 @@ impl Inbox {
 
     /// Deletes the arrivals that have been closed for long enough.
     pub(super) fn forget_closed(&self, now: Timestamp) -> io::Result<()> {
-        for (id, _) in self.select(|one| {
-            one.closed_at
+        for (id, _) in self.select(|arrival| {
+            arrival
+                .closed_at
                 .is_some_and(|at| at.plus(KEPT_AFTER_CLOSING) <= now)
         }) {
             std::fs::remove_dir_all(self.folder.join(id.to_string()))?;
@@ -348,7 +354,10 @@ mod tests {
             inbox.add(String::new(), MONDAY.plus(KEPT_AFTER_CLOSING), &swapped)?,
             Some(id)
         );
-        assert_eq!(inbox.get(id).map(|one| one.received_at), Some(MONDAY));
+        assert_eq!(
+            inbox.get(id).map(|arrival| arrival.received_at),
+            Some(MONDAY)
+        );
         Ok(())
     }
 

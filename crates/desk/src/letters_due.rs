@@ -64,8 +64,8 @@ fn may_go_on(read: &Option<Box<RequestView>>) -> bool {
 }
 
 fn parse(line: &str) -> Option<Noted> {
-    let (code, id) = line.split_once(' ')?;
-    Some((code.parse().ok()?, id.parse().ok()?))
+    let (jurisdiction, id) = line.split_once(' ')?;
+    Some((jurisdiction.parse().ok()?, id.parse().ok()?))
 }
 
 impl LettersDue {
@@ -89,17 +89,17 @@ impl LettersDue {
     }
 
     /// Returns whether the desk lists this request as still needing a reply to its authority.
-    pub(super) fn has(&self, code: Jurisdiction, request: RequestId) -> bool {
-        self.lock().contains_key(&(code, request))
+    pub(super) fn has(&self, jurisdiction: Jurisdiction, request: RequestId) -> bool {
+        self.lock().contains_key(&(jurisdiction, request))
     }
 
     /// Adds a request to the desk's list of requests whose authority still needs a reply.
-    pub(super) fn note(&self, code: Jurisdiction, request: RequestId) {
+    pub(super) fn note(&self, jurisdiction: Jurisdiction, request: RequestId) {
         let mut requests = self.lock();
-        if requests.contains_key(&(code, request)) {
+        if requests.contains_key(&(jurisdiction, request)) {
             return;
         }
-        requests.insert((code, request), None);
+        requests.insert((jurisdiction, request), None);
         if requests.len() > MAX_TRACKED {
             requests.pop_first();
         }
@@ -108,9 +108,9 @@ impl LettersDue {
 
     /// Stops tracking a request once the authority has been informed. Returns whether it was
     /// tracked.
-    pub(super) fn settle(&self, code: Jurisdiction, request: RequestId) -> bool {
+    pub(super) fn settle(&self, jurisdiction: Jurisdiction, request: RequestId) -> bool {
         let mut requests = self.lock();
-        let was_noted = requests.remove(&(code, request)).is_some();
+        let was_noted = requests.remove(&(jurisdiction, request)).is_some();
         if was_noted {
             self.save(&requests);
         }
@@ -120,7 +120,7 @@ impl LettersDue {
     fn save(&self, requests: &BTreeMap<Noted, Option<Box<RequestView>>>) {
         let lines: String = requests
             .keys()
-            .map(|(code, request)| format!("{code} {request}\n"))
+            .map(|(jurisdiction, request)| format!("{jurisdiction} {request}\n"))
             .collect();
         if let Err(error) = files::replace(&self.path, lines.as_bytes()) {
             tracing::warn!(%error, "letters that are due are not noted, and are forgotten at the next start");
@@ -165,9 +165,9 @@ impl LettersDue {
         let reads = self
             .to_read(queue)
             .into_iter()
-            .map(|(code, request)| async move {
-                let read = read_request(cluster, code, request).await;
-                ((code, request), read)
+            .map(|(jurisdiction, request)| async move {
+                let read = read_request(cluster, jurisdiction, request).await;
+                ((jurisdiction, request), read)
             });
         for (noted, read) in join_all(reads).await {
             self.learn(noted, read);
@@ -208,18 +208,18 @@ mod tests {
     #[test]
     fn a_letter_stays_due_until_somebody_has_sent_it() {
         let folder = tempfile::tempdir().expect("a folder");
-        let code: Jurisdiction = "DE".parse().expect("a state");
-        let [first, second] = [1, 2].map(|one| RequestId([one; 32]));
+        let jurisdiction: Jurisdiction = "DE".parse().expect("a state");
+        let [first, second] = [1, 2].map(|byte| RequestId([byte; 32]));
         let noted = |letters: &LettersDue| -> Vec<RequestId> {
             letters.lock().keys().map(|(_, request)| *request).collect()
         };
         let letters = LettersDue::open(folder.path());
         for request in [first, second, first] {
-            letters.note(code, request);
+            letters.note(jurisdiction, request);
         }
         let letters = LettersDue::open(folder.path());
         assert_eq!(noted(&letters), [first, second]);
-        assert!(letters.settle(code, first) && !letters.settle(code, first));
+        assert!(letters.settle(jurisdiction, first) && !letters.settle(jurisdiction, first));
         assert_eq!(noted(&LettersDue::open(folder.path())), [second]);
     }
 

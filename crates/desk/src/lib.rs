@@ -114,16 +114,16 @@ struct Custody {
 
 fn custodies(config: &DeskConfig) -> anyhow::Result<BTreeMap<Jurisdiction, Custody>> {
     let mut custodies = BTreeMap::new();
-    for (code, path) in &config.pseudonym_keys {
-        let named = || format!("pseudonym_keys.{code}");
+    for (jurisdiction, path) in &config.pseudonym_keys {
+        let named = || format!("pseudonym_keys.{jurisdiction}");
         let key = files::read_secret(path).with_context(named)?;
         let mut salts = Zeroizing::new([0; 32]);
         Hkdf::<Sha256>::new(Some(b"bailiwick desk salts"), key.as_slice())
-            .expand(code.as_bytes(), salts.as_mut_slice())
+            .expand(jurisdiction.as_bytes(), salts.as_mut_slice())
             .map_err(|_| anyhow::anyhow!("derive the salts' key"))?;
         let pseudonyms = PseudonymKey::new(files::PSEUDONYM_VERSION, *key);
         let custody = Custody { pseudonyms, salts };
-        custodies.insert(*code, custody);
+        custodies.insert(*jurisdiction, custody);
     }
     Ok(custodies)
 }
@@ -286,8 +286,8 @@ impl Desk {
         // Only the console needs to find requests that were entered elsewhere for this desk's
         // recipients. A case management system keeps track of its own requests.
         if self.config.console.is_some() {
-            for code in self.custodies.keys() {
-                tasks.spawn(others_requests::watch(self.clone(), *code));
+            for jurisdiction in self.custodies.keys() {
+                tasks.spawn(others_requests::watch(self.clone(), *jurisdiction));
             }
         }
         tasks
@@ -360,7 +360,7 @@ impl Health for Desk {
             .leaders
             .without_leader()
             .into_iter()
-            .map(|code| format!("{code}: no vault leads its requests"));
+            .map(|jurisdiction| format!("{jurisdiction}: no vault leads its requests"));
         let unreadable = self.inbox.unreadable;
         let inbox = (unreadable > 0).then(|| {
             format!(

@@ -47,7 +47,7 @@ pub(super) async fn check(
     desk.check_officer(&desk.caller, &package).await?;
     let policies = desk.policies.values().map(|file| &file.policy);
     let mut search = search_places(&order, policies);
-    search.retain(|code| desk.custodies.contains_key(code));
+    search.retain(|jurisdiction| desk.custodies.contains_key(jurisdiction));
     if search.is_empty() {
         needs_search(&order.scope.subjects, [])?;
     }
@@ -115,8 +115,8 @@ pub(super) async fn enter(
     asked: EnterIn,
     ask: EnterRequest,
 ) -> Result<EntryReply, Problem> {
-    let code = asked.jurisdiction;
-    desk.home_shard(code).await?;
+    let jurisdiction = asked.jurisdiction;
+    desk.home_shard(jurisdiction).await?;
     let is_search = ask.search == Some(true);
     desk.check_officer(&desk.caller, &ask.package).await?;
     let entered = desk.prepare(asked, &desk.caller, (&ask, &ask), |entry| {
@@ -126,7 +126,7 @@ pub(super) async fn enter(
             entry.prepare(&ask)
         }
     })?;
-    if let Some(trust) = desk.trust.jurisdiction(code).filter(|_| is_search) {
+    if let Some(trust) = desk.trust.jurisdiction(jurisdiction).filter(|_| is_search) {
         check_recipient(trust, &ask.recipient)?;
     }
     desk.enter(&desk.caller, entered, &ask, asked.arrival).await
@@ -141,8 +141,8 @@ pub(super) async fn found(
     let custody = desk.custody(asked.jurisdiction)?;
     let mut searched = Vec::new();
     for file in found_files(asked.jurisdiction, &ask.found)? {
-        for (subject, one) in file.people_of(&order, &custody.pseudonyms)? {
-            let people = one.people.iter().map(person).collect::<Result<_, _>>()?;
+        for (subject, result) in file.people_of(&order, &custody.pseudonyms)? {
+            let people = result.people.iter().map(person).collect::<Result<_, _>>()?;
             searched.push(FoundBy { subject, people });
         }
     }
@@ -154,14 +154,14 @@ pub(super) async fn enter_found(
     asked: EnterIn,
     ask: EnterFound,
 ) -> Result<EntryReply, Problem> {
-    let code = asked.jurisdiction;
+    let jurisdiction = asked.jurisdiction;
     let enter = &ask.enter;
-    desk.home_shard(code).await?;
+    desk.home_shard(jurisdiction).await?;
     let (order, _) = read_package(&enter.package)?;
-    let key = &desk.custody(code)?.pseudonyms;
+    let key = &desk.custody(jurisdiction)?.pseudonyms;
     let subjects = enter.subjects.as_deref();
     let mut proofs = Vec::new();
-    let searches = found_files(code, &ask.found)?;
+    let searches = found_files(jurisdiction, &ask.found)?;
     for file in &searches {
         proofs.extend(file.proofs(&order, subjects, key, &ask.people)?);
     }
@@ -176,17 +176,17 @@ pub(super) async fn enter_found(
     // The new request now has the order's deadline, so the searches that preceded it need no reply
     // of their own.
     for search in searches {
-        desk.letters.settle(code, search.request);
+        desk.letters.settle(jurisdiction, search.request);
     }
     Ok(reply)
 }
 
 /// Parses the result files of searches, and checks that they belong to this jurisdiction.
-fn found_files(code: Jurisdiction, texts: &[String]) -> Result<Vec<FoundFile>, Problem> {
+fn found_files(jurisdiction: Jurisdiction, texts: &[String]) -> Result<Vec<FoundFile>, Problem> {
     let mut files = Vec::new();
     for text in texts {
         let file = FoundFile::parse(text)?;
-        if file.jurisdiction != code {
+        if file.jurisdiction != jurisdiction {
             let reason = "it is what was found in another jurisdiction";
             return Err(Problem::input("found", "other_jurisdiction", reason));
         }
@@ -209,8 +209,8 @@ fn person(found: &FoundPerson) -> Result<PersonFound, FoundError> {
 
 impl Desk {
     /// Returns the keys with which the desk enters requests in a jurisdiction.
-    pub(super) fn custody(&self, code: Jurisdiction) -> Result<&Custody, Problem> {
-        self.custodies.get(&code).ok_or_else(|| {
+    pub(super) fn custody(&self, jurisdiction: Jurisdiction) -> Result<&Custody, Problem> {
+        self.custodies.get(&jurisdiction).ok_or_else(|| {
             let reason = "the desk has no pseudonym key of it";
             Problem::input("jurisdiction", "not_served", reason)
         })
@@ -226,10 +226,11 @@ impl Desk {
         make: impl FnOnce(Entry<'_>) -> Result<Entered, OrderRefusal>,
     ) -> Result<Entered, Problem> {
         let missing = |field, reason| Problem::input(field, "not_served", reason);
-        let code = place.jurisdiction;
-        let custody = self.custody(code)?;
-        let policy = |code| self.policies.get(&code).map(|file| &file.policy);
-        let own = policy(code).ok_or(missing("jurisdiction", "the desk has no policy of it"))?;
+        let jurisdiction = place.jurisdiction;
+        let custody = self.custody(jurisdiction)?;
+        let policy = |jurisdiction| self.policies.get(&jurisdiction).map(|file| &file.policy);
+        let own =
+            policy(jurisdiction).ok_or(missing("jurisdiction", "the desk has no policy of it"))?;
         let (order, _) = read_package(&ask.package)?;
         let forum =
             policy(order.forum).ok_or(missing("order.forum", "the desk has no policy of it"))?;
@@ -258,7 +259,7 @@ impl Desk {
         ask: &EnterRequest,
         arrival: Option<Digest>,
     ) -> Result<EntryReply, Problem> {
-        let code = entered.request.jurisdiction;
+        let jurisdiction = entered.request.jurisdiction;
         let names_accounts = entered.request.purpose != Purpose::Search && entered.found.is_none();
         let digest = entered.ticket.as_ref().map(|ticket| ticket.order);
         let accounts = entered.document.accounts.clone();
@@ -275,7 +276,7 @@ impl Desk {
         let forum = self.policies.get(&entered.request.forum);
         let options = Options {
             trust: &self.trust,
-            pseudonyms: &self.custody(code)?.pseudonyms,
+            pseudonyms: &self.custody(jurisdiction)?.pseudonyms,
             forum_policy: forum.map(|file| &file.policy),
             files: &files,
             received_at: arrival.and_then(|id| Some(self.inbox.get(id)?.received_at)),
@@ -294,7 +295,7 @@ impl Desk {
             // If an earlier call created the request, its order may have different text. Do not
             // keep this text as that request's order.
             let entry = (view.request.documents == document).then(|| EnteredOrder {
-                jurisdiction: code,
+                jurisdiction,
                 request: view.id,
                 order: ask.package.order.clone(),
                 files: ask.attachments.clone(),
@@ -307,9 +308,9 @@ impl Desk {
         // Only the console needs a list of the requests that still await a reply. A case management
         // system keeps its own.
         if self.config.console.is_some() {
-            self.letters.note(code, view.id);
+            self.letters.note(jurisdiction, view.id);
         }
-        let elsewhere = self.elsewhere(code, &accounts, digest).await;
+        let elsewhere = self.elsewhere(jurisdiction, &accounts, digest).await;
         let records = match view.state {
             RequestState::NoData if names_accounts => {
                 self.record_places(caller, &accounts, &view).await
@@ -329,7 +330,7 @@ impl Desk {
     fn pseudonym_keys(&self) -> BTreeMap<Jurisdiction, &PseudonymKey> {
         self.custodies
             .iter()
-            .map(|(code, custody)| (*code, &custody.pseudonyms))
+            .map(|(jurisdiction, custody)| (*jurisdiction, &custody.pseudonyms))
             .collect()
     }
 
@@ -371,24 +372,27 @@ impl Desk {
         let asked = self
             .custodies
             .iter()
-            .filter(|(code, _)| **code != here)
-            .map(|(code, custody)| async move {
+            .filter(|(jurisdiction, _)| **jurisdiction != here)
+            .map(|(jurisdiction, custody)| async move {
                 let subjects = accounts
                     .iter()
                     .map(|account| named_pseudonym(&custody.pseudonyms, account));
-                let found = find_requests(&self.cluster, *code, subjects.collect(), order);
-                (*code, tokio::time::timeout(LOOKUP_TIMEOUT, found).await)
+                let found = find_requests(&self.cluster, *jurisdiction, subjects.collect(), order);
+                (
+                    *jurisdiction,
+                    tokio::time::timeout(LOOKUP_TIMEOUT, found).await,
+                )
             });
         let mut elsewhere = Elsewhere {
             requests: Vec::new(),
             missing: Vec::new(),
         };
-        for (code, found) in futures::future::join_all(asked).await {
+        for (jurisdiction, found) in futures::future::join_all(asked).await {
             match found {
                 Ok(Ok(list)) => elsewhere
                     .requests
                     .extend(list.requests.into_iter().map(views::elsewhere)),
-                _ => elsewhere.missing.push(code),
+                _ => elsewhere.missing.push(jurisdiction),
             }
         }
         elsewhere

@@ -82,8 +82,8 @@ impl Seen {
     fn unread(&self, page: &RequestList, now: Timestamp) -> Vec<RequestId> {
         page.requests
             .iter()
-            .filter(|one| is_shown(one.state, one.not_after, now))
-            .map(|one| one.id)
+            .filter(|summary| is_shown(summary.state, summary.not_after, now))
+            .map(|summary| summary.id)
             .filter(|id| !self.found.contains_key(id) && !self.before.contains_key(id))
             .collect()
     }
@@ -91,18 +91,18 @@ impl Seen {
     /// Advances the scan past a page, given the requests that were `read` from it. A request that
     /// could not be read is tried again in the next round.
     fn pass(&mut self, page: &RequestList, mut read: Waiting, now: Timestamp) {
-        for one in &page.requests {
+        for summary in &page.requests {
             let known = [&mut self.found, &mut self.before, &mut read]
                 .into_iter()
-                .find_map(|requests| requests.remove(&one.id))
-                .filter(|_| is_shown(one.state, one.not_after, now));
+                .find_map(|requests| requests.remove(&summary.id))
+                .filter(|_| is_shown(summary.state, summary.not_after, now));
             if let Some(known) = known {
-                self.found.insert(one.id, known);
+                self.found.insert(summary.id, known);
             }
-            if self.over == self.last && is_over(one.state, one.not_after, now) {
-                self.over = Some(one.id);
+            if self.over == self.last && is_over(summary.state, summary.not_after, now) {
+                self.over = Some(summary.id);
             }
-            self.last = Some(one.id);
+            self.last = Some(summary.id);
         }
         if !page.more {
             // The scan has reached the end of the jurisdiction's requests. Drop those that only the
@@ -129,49 +129,53 @@ impl OthersRequests {
         self.lock()
             .values()
             .flat_map(Seen::to_open)
-            .filter(|one| !own.has(one.jurisdiction, one.request))
+            .filter(|request| !own.has(request.jurisdiction, request.request))
             .cloned()
             .collect()
     }
 }
 
 /// Scans a jurisdiction's requests for as long as the desk runs.
-pub(super) async fn watch(desk: Arc<Desk>, code: Jurisdiction) {
+pub(super) async fn watch(desk: Arc<Desk>, jurisdiction: Jurisdiction) {
     loop {
-        look(&desk, code).await;
+        look(&desk, jurisdiction).await;
         tokio::time::sleep(PAUSE).await;
     }
 }
 
 /// Fetches the next page of a jurisdiction's requests, and notes those whose records are ready for
 /// this desk's recipients. If the vaults do not answer, the next call asks for the same page.
-async fn look(desk: &Desk, code: Jurisdiction) {
-    if desk.home_shard(code).await.is_err() {
+async fn look(desk: &Desk, jurisdiction: Jurisdiction) {
+    if desk.home_shard(jurisdiction).await.is_err() {
         return;
     }
     let cluster = &desk.cluster;
     let others = &desk.others;
     let now = clock::now();
-    let last = others.lock().entry(code).or_default().last;
-    let Ok(page) = list_requests(cluster, code, last, PAGE, false).await else {
+    let last = others.lock().entry(jurisdiction).or_default().last;
+    let Ok(page) = list_requests(cluster, jurisdiction, last, PAGE, false).await else {
         return;
     };
-    let mut unread = others.lock().entry(code).or_default().unread(&page, now);
-    unread.retain(|request| !desk.letters.has(code, *request));
+    let mut unread = others
+        .lock()
+        .entry(jurisdiction)
+        .or_default()
+        .unread(&page, now);
+    unread.retain(|request| !desk.letters.has(jurisdiction, *request));
     let mut read = Waiting::new();
     for request in unread {
-        if let Ok(view) = read_request(cluster, code, request).await {
+        if let Ok(view) = read_request(cluster, jurisdiction, request).await {
             let is_ours = desk.recipients.contains_key(&view.request.recipient.name);
             let waits = is_ours && view.state == RequestState::Disclosed;
             if waits && view.request.purpose != Purpose::Search {
                 // This desk's clerks send the answer, so track the request until they have.
-                desk.letters.note(code, request);
+                desk.letters.note(jurisdiction, request);
             }
             read.insert(request, waits.then(|| approved(&view)));
         }
     }
     let mut seen = others.lock();
-    seen.entry(code).or_default().pass(&page, read, now);
+    seen.entry(jurisdiction).or_default().pass(&page, read, now);
 }
 
 #[cfg(test)]
@@ -209,8 +213,9 @@ mod tests {
         (0..count).map(summary).collect()
     }
 
-    fn is_ours(one: &RequestSummary) -> bool {
-        one.reference
+    fn is_ours(summary: &RequestSummary) -> bool {
+        summary
+            .reference
             .parse::<usize>()
             .is_ok_and(|number| number % 3 != 0)
     }
@@ -218,7 +223,7 @@ mod tests {
     /// Simulates a vault's reply to `list_requests`. If `after` is unknown, the list starts from
     /// the beginning.
     fn page(vault: &[RequestSummary], after: Option<RequestId>) -> RequestList {
-        let at = vault.iter().position(|one| Some(one.id) == after);
+        let at = vault.iter().position(|summary| Some(summary.id) == after);
         let rest = &vault[at.map_or(0, |at| at + 1)..];
         let limit = rest.len().min(PAGE as usize);
         RequestList {
@@ -236,13 +241,13 @@ mod tests {
         let read = page
             .requests
             .iter()
-            .filter(|one| unread.contains(&one.id))
-            .map(|one| {
+            .filter(|summary| unread.contains(&summary.id))
+            .map(|summary| {
                 let entered = EnteredRequest {
-                    request: one.id,
+                    request: summary.id,
                     ..approved(&view)
                 };
-                (one.id, is_ours(one).then_some(entered))
+                (summary.id, is_ours(summary).then_some(entered))
             })
             .collect();
         seen.pass(&page, read, now);
@@ -251,7 +256,7 @@ mod tests {
 
     /// Returns the requests that the clerks are shown, in the order of the vault's list.
     fn told(seen: &Seen) -> Vec<RequestId> {
-        let mut told: Vec<RequestId> = seen.to_open().map(|one| one.request).collect();
+        let mut told: Vec<RequestId> = seen.to_open().map(|request| request.request).collect();
         told.sort();
         told
     }
@@ -259,8 +264,8 @@ mod tests {
     fn waiting(vault: &[RequestSummary]) -> Vec<RequestId> {
         vault
             .iter()
-            .filter(|one| one.state == RequestState::Disclosed && is_ours(one))
-            .map(|one| one.id)
+            .filter(|summary| summary.state == RequestState::Disclosed && is_ours(summary))
+            .map(|summary| summary.id)
             .collect()
     }
 

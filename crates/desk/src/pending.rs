@@ -20,19 +20,19 @@ pub(super) async fn read(desk: Call<Desk>, _: Nothing) -> Result<Pending, Proble
     pending.missing = urgent.missing;
     let reads: Vec<_> = on_panel
         .iter()
-        .map(|code| read_register_page(&desk.cluster, *code, None))
+        .map(|jurisdiction| read_register_page(&desk.cluster, *jurisdiction, None))
         .collect();
     let pages = join_all(reads).await;
-    for (code, page) in on_panel.iter().zip(pages) {
-        if page.is_err() && !pending.missing.contains(code) {
-            pending.missing.push(*code);
+    for (jurisdiction, page) in on_panel.iter().zip(pages) {
+        if page.is_err() && !pending.missing.contains(jurisdiction) {
+            pending.missing.push(*jurisdiction);
         }
         pending.changes.extend(
             page.into_iter()
                 .flat_map(|page| page.changes)
                 .map(change)
-                .filter(|one| one.authority.is_some() && one.confirmed_by.is_none())
-                .map(|one| PendingChange::new(*code, one)),
+                .filter(|change| change.authority.is_some() && change.confirmed_by.is_none())
+                .map(|change| PendingChange::new(*jurisdiction, change)),
         );
     }
     pending.jurisdictions = [as_clerk, on_panel].concat();

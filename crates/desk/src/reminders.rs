@@ -293,7 +293,10 @@ impl Reminders {
     /// every jurisdiction, so the ids of sent reminders that are not in it can be forgotten.
     async fn pass(&mut self, reminders: Vec<Reminder>, whole: bool, metrics: &ReminderMetrics) {
         if whole {
-            let wanted: BTreeSet<_> = reminders.iter().map(|one| one.id.to_string()).collect();
+            let wanted: BTreeSet<_> = reminders
+                .iter()
+                .map(|reminder| reminder.id.to_string())
+                .collect();
             self.sent.ids.retain(|id| wanted.contains(id));
         }
         for reminder in reminders {

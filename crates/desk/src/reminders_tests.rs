@@ -56,7 +56,9 @@ fn the_closest_distance_counts_and_each_is_another_reminder() {
     let section = section(String::new(), PathBuf::new());
     let about = |due, waited| {
         let reminders = due_reminders(&entry(due, waited), &section, NOW);
-        let about = reminders.iter().map(|one| (one.event.as_str(), one.hours));
+        let about = reminders
+            .iter()
+            .map(|reminder| (reminder.event.as_str(), reminder.hours));
         about.collect::<Vec<_>>()
     };
     assert_eq!(about(100, 1), []);

@@ -19,9 +19,9 @@ pub(super) async fn build(desk: Call<Desk>, asked: OfQuarter) -> Result<QuarterR
     let mut report = QuarterReport::default();
     let mut openings = Vec::new();
     for known in &trust.jurisdictions {
-        let code = known.jurisdiction;
-        let opened = if own.contains(&code) {
-            opened_in(&desk.cluster, trust, code, period)
+        let jurisdiction = known.jurisdiction;
+        let opened = if own.contains(&jurisdiction) {
+            opened_in(&desk.cluster, trust, jurisdiction, period)
                 .await
                 .map_err(not_built)?
                 .ok()
@@ -30,10 +30,10 @@ pub(super) async fn build(desk: Call<Desk>, asked: OfQuarter) -> Result<QuarterR
         };
         match opened {
             Some(opened) => {
-                report.jurisdictions.push(code);
+                report.jurisdictions.push(jurisdiction);
                 openings.push(opened);
             }
-            None => report.left_out.push(code),
+            None => report.left_out.push(jurisdiction),
         }
     }
     if openings.is_empty() {

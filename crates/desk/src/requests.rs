@@ -31,13 +31,13 @@ use super::access::attributed;
 impl Desk {
     /// Returns a jurisdiction's home shard, or an error if the cluster does not have the
     /// jurisdiction. Without this check, a call would wait until its deadline.
-    pub(super) async fn home_shard(&self, code: Jurisdiction) -> Result<ShardId, Problem> {
-        if !self.served.load().contains(&code) {
+    pub(super) async fn home_shard(&self, jurisdiction: Jurisdiction) -> Result<ShardId, Problem> {
+        if !self.served.load().contains(&jurisdiction) {
             let served = self.cluster.describe().await?.jurisdictions();
             self.served.store(Arc::new(served.into_iter().collect()));
         }
-        if self.served.load().contains(&code) {
-            Ok(ShardId::home(code))
+        if self.served.load().contains(&jurisdiction) {
+            Ok(ShardId::home(jurisdiction))
         } else {
             let status = StatusCode::NOT_FOUND;
             let reason = "the cluster has none";
@@ -50,11 +50,11 @@ impl Desk {
     /// key. The desk's trust file links the two.
     pub(super) fn refuse_own_decision(
         &self,
-        code: Jurisdiction,
+        jurisdiction: Jurisdiction,
         key: &IdentityKey,
         entered_by: &Name,
     ) -> Result<(), Problem> {
-        if self.reviewer(code, key) != Some(entered_by) {
+        if self.reviewer(jurisdiction, key) != Some(entered_by) {
             return Ok(());
         }
         let reason = "the key is of who entered it";
@@ -62,14 +62,14 @@ impl Desk {
     }
 
     /// Returns the name of the reviewer who owns `key`, according to the trust file.
-    fn reviewer(&self, code: Jurisdiction, key: &IdentityKey) -> Option<&Name> {
-        self.trust.jurisdiction(code)?.reviewer(key)
+    fn reviewer(&self, jurisdiction: Jurisdiction, key: &IdentityKey) -> Option<&Name> {
+        self.trust.jurisdiction(jurisdiction)?.reviewer(key)
     }
 }
 
 pub(super) async fn queue(desk: Call<Desk>, part: QueuePart) -> Result<QueueReply, Problem> {
-    if let Some(code) = part.jurisdiction {
-        desk.home_shard(code).await?;
+    if let Some(jurisdiction) = part.jurisdiction {
+        desk.home_shard(jurisdiction).await?;
     }
     let mut queue = queue_page(&desk.cluster, part, &[]).await?;
     for entry in &mut queue.requests {
@@ -90,12 +90,12 @@ pub(super) async fn list(desk: Call<Desk>, part: ListPart) -> Result<ListReply, 
 }
 
 pub(super) async fn read(desk: Call<Desk>, asked: WatchRequest) -> Result<RequestDetail, Problem> {
-    let code = asked.jurisdiction;
+    let jurisdiction = asked.jurisdiction;
     let request = asked.request;
-    desk.home_shard(code).await?;
+    desk.home_shard(jurisdiction).await?;
     let view = match asked.unless {
-        None => read_request(&desk.cluster, code, request).await?,
-        Some(state) => watch_request(&desk.cluster, code, request, state).await?,
+        None => read_request(&desk.cluster, jurisdiction, request).await?,
+        Some(state) => watch_request(&desk.cluster, jurisdiction, request, state).await?,
     };
     let mut detail = views::detail(&view);
     let lacks_validator = |said: &Assessment| {
@@ -110,7 +110,7 @@ pub(super) async fn read(desk: Call<Desk>, asked: WatchRequest) -> Result<Reques
         .flat_map(|case| &case.assessments)
         .any(lacks_validator)
     {
-        desk.validator_contact(code, request)
+        desk.validator_contact(jurisdiction, request)
     } else {
         desk.contact(view.request.forum, &view.request.authority)
     };
@@ -128,11 +128,11 @@ pub(super) async fn withdraw(
         return Err(Problem::input("reason", "length", reason));
     }
     let intake = Intake::new(desk.cluster.clone());
-    let code = asked.jurisdiction;
+    let jurisdiction = asked.jurisdiction;
     let request = asked.request;
-    desk.home_shard(code).await?;
+    desk.home_shard(jurisdiction).await?;
     let reason = attributed(&body.reason, &desk.caller.id);
-    let view = intake.recall(code, request, &reason).await?;
+    let view = intake.recall(jurisdiction, request, &reason).await?;
     Ok(views::detail(&view))
 }
 

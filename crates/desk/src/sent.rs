@@ -58,7 +58,9 @@ impl SentReplies {
         replies.insert(request, (now, by.clone()));
         let lines: String = replies
             .iter()
-            .map(|((code, request), (at, by))| format!("{code} {request} {at} {by}\n"))
+            .map(|((jurisdiction, request), (at, by))| {
+                format!("{jurisdiction} {request} {at} {by}\n")
+            })
             .collect();
         if let Err(error) = files::replace(&self.path, lines.as_bytes()) {
             tracing::warn!(%error, "cannot write the list of sent replies");

@@ -22,31 +22,31 @@ use super::Desk;
 const BY_PASSKEY: u16 = 10;
 
 pub(super) async fn read(desk: Call<Desk>, asked: OfJurisdiction) -> Result<SignerDetail, Problem> {
-    let code = asked.jurisdiction;
-    desk.home_shard(code).await?;
+    let jurisdiction = asked.jurisdiction;
+    desk.home_shard(jurisdiction).await?;
     let states: BTreeSet<&String> = desk
-        .caseworkers(code)
-        .filter(|one| one.is_passkey && one.person == desk.caller.id)
-        .flat_map(|one| &one.states)
+        .caseworkers(jurisdiction)
+        .filter(|caseworker| caseworker.is_passkey && caseworker.person == desk.caller.id)
+        .flat_map(|caseworker| &caseworker.states)
         .collect();
     Ok(SignerDetail {
         ready: desk.knows_passkeys().await,
         seat: desk
-            .panel(code)
-            .find(|one| one.is_passkey && one.person == desk.caller.id)
-            .map(|one| one.seat),
+            .panel(jurisdiction)
+            .find(|member| member.is_passkey && member.person == desk.caller.id)
+            .map(|member| member.seat),
         states: states.into_iter().cloned().collect(),
     })
 }
 
 impl Desk {
-    fn caseworkers(&self, code: Jurisdiction) -> impl Iterator<Item = &Caseworker> {
-        let trust = self.trust.jurisdiction(code);
+    fn caseworkers(&self, jurisdiction: Jurisdiction) -> impl Iterator<Item = &Caseworker> {
+        let trust = self.trust.jurisdiction(jurisdiction);
         trust.into_iter().flat_map(|trust| &trust.caseworkers)
     }
 
-    fn panel(&self, code: Jurisdiction) -> impl Iterator<Item = &PanelMember> {
-        let trust = self.trust.jurisdiction(code);
+    fn panel(&self, jurisdiction: Jurisdiction) -> impl Iterator<Item = &PanelMember> {
+        let trust = self.trust.jurisdiction(jurisdiction);
         trust.into_iter().flat_map(|trust| &trust.panel)
     }
 
@@ -69,25 +69,25 @@ impl Desk {
     /// ignore the statement, and its signer would never find out.
     pub(super) fn check_statement(
         &self,
-        code: Jurisdiction,
+        jurisdiction: Jurisdiction,
         statement: &CaseStatement,
     ) -> Result<(), Problem> {
         let signer = (&statement.by, &statement.key);
-        let is_named = self
-            .caseworkers(code)
-            .any(|one| (&one.person, &one.key) == signer && one.may_state(&statement.what));
+        let is_named = self.caseworkers(jurisdiction).any(|caseworker| {
+            (&caseworker.person, &caseworker.key) == signer && caseworker.may_state(&statement.what)
+        });
         check_named(is_named || !statement.is_by_passkey())
     }
 
     /// Refuses a rights panel decision whose passkey the trust file does not list for that seat.
     pub(super) fn check_panel_decision(
         &self,
-        code: Jurisdiction,
+        jurisdiction: Jurisdiction,
         decision: &PanelDecision,
     ) -> Result<(), Problem> {
         let is_named = self
-            .panel(code)
-            .any(|one| (one.seat, one.key) == (decision.seat, decision.key));
+            .panel(jurisdiction)
+            .any(|member| (member.seat, member.key) == (decision.seat, decision.key));
         check_named(is_named || !decision.is_by_passkey())
     }
 }

@@ -97,12 +97,12 @@ pub(super) async fn found(
 pub fn settle<'a>(
     layout: &'a Layout,
     operator: &'a Operator,
-    code: Jurisdiction,
+    jurisdiction: Jurisdiction,
 ) -> LocalBoxFuture<'a, Result<(), Failure>> {
     Box::pin(async move {
         let profile = Profile::load(&layout.profile(OPERATOR))?;
-        enrol(layout, operator, code).await?;
-        certify_one(&profile, operator, code, bailiwick_client::now())
+        enrol(layout, operator, jurisdiction).await?;
+        certify_one(&profile, operator, jurisdiction, bailiwick_client::now())
             .await
             .map(drop)
     })
@@ -143,7 +143,7 @@ pub fn create<'a>(
 pub fn enrol<'a>(
     layout: &'a Layout,
     operator: &'a Operator,
-    code: Jurisdiction,
+    jurisdiction: Jurisdiction,
 ) -> LocalBoxFuture<'a, Result<(), Failure>> {
     Box::pin(async move {
         let key = bailiwick_service::files::read_signing_key(&layout.key(EDGE))
@@ -156,7 +156,7 @@ pub fn enrol<'a>(
             Enrolment::Intake { name: name(INTAKE) },
             recipient(&layout.recipient_card())?,
         ];
-        let what = format!("could not enrol everybody in {code}");
+        let what = format!("could not enrol everybody in {jurisdiction}");
         let mut panel = Vec::new();
         for (number, person) in PANEL {
             let path = layout.key(person);
@@ -176,13 +176,13 @@ pub fn enrol<'a>(
             });
         }
         for who in everybody.into_iter().chain(panel) {
-            operator.enrol(code, who).await.or_fail(&what)?;
+            operator.enrol(jurisdiction, who).await.or_fail(&what)?;
         }
-        let policy = read_new_policy(&layout.policy(code.as_str()), code)?;
+        let policy = read_new_policy(&layout.policy(jurisdiction.as_str()), jurisdiction)?;
         operator
-            .change_policy(code, policy.statement())
+            .change_policy(jurisdiction, policy.statement())
             .await
-            .or_fail(format!("could not set the policy of {code}"))
+            .or_fail(format!("could not set the policy of {jurisdiction}"))
     })
 }
 
@@ -191,27 +191,28 @@ pub fn enrol<'a>(
 async fn certify_one(
     profile: &Profile,
     operator: &Operator,
-    code: Jurisdiction,
+    jurisdiction: Jurisdiction,
     now: Timestamp,
 ) -> Result<bool, Failure> {
     let covers = operator
-        .certificates(code)
+        .certificates(jurisdiction)
         .await
-        .or_fail(format!("could not read the certificates of {code}"))?
+        .or_fail(format!("could not read the certificates of {jurisdiction}"))?
         .valid
         .iter()
         .flat_map(|logged| &logged.certificate.body.periods)
         .any(|period| period.not_before <= now && now < period.not_after);
     if !covers {
         let today = Timestamp::from_seconds(now.seconds() - now.seconds() % DAY);
-        let plan = plan_for(profile, code, (today, DAYS), None)?;
+        let plan = plan_for(profile, jurisdiction, (today, DAYS), None)?;
         certify(operator, &plan, CERTIFY_TIMEOUT, |_| {}).await?;
-        bootstrap::wait_for_root(&connect::cluster(profile)?, code, CERTIFY_TIMEOUT).await?;
+        bootstrap::wait_for_root(&connect::cluster(profile)?, jurisdiction, CERTIFY_TIMEOUT)
+            .await?;
     }
-    if !lasting::are_needed(profile, code) {
+    if !lasting::are_needed(profile, jurisdiction) {
         return Ok(!covers);
     }
-    let trust = profile.trust_of(code)?;
+    let trust = profile.trust_of(jurisdiction)?;
     let time = now..now.plus(Duration::from_secs(DAY));
     Ok(lasting::cover(operator, &trust, time, CERTIFY_TIMEOUT, |_| {}).await? || !covers)
 }

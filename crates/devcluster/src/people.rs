@@ -43,7 +43,7 @@ pub(super) fn register(
     key: impl Fn(&Name) -> anyhow::Result<IdentityKey>,
 ) -> anyhow::Result<String> {
     let mut text = String::new();
-    for (code, authority) in authorities() {
+    for (jurisdiction, authority) in authorities() {
         let own = name(authority);
         let officer = officer(authority);
         let own_key = key(&own)?;
@@ -58,7 +58,7 @@ pub(super) fn register(
             r#"[[authorities]]
 name = "{authority}"
 title = "{}"
-forum = "{code}"
+forum = "{jurisdiction}"
 kind = "{kind}"
 competences = ["subscriber", "identification", "traffic"]
 status = "active"

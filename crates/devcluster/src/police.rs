@@ -24,18 +24,24 @@ pub(super) async fn register(layout: &Layout) -> Result<(), Failure> {
     let first = Caller::load(&layout.profile(OPERATOR))?;
     let second = Caller::load(&layout.profile(SECOND_OPERATOR))?;
     found(layout, &first, &mut |_| {}).await?;
-    let code = entry.forum;
+    let jurisdiction = entry.forum;
     let what = "could not enter the police in the register";
-    let known = read_register(&first.cluster, code).await.or_fail(what)?;
+    let known = read_register(&first.cluster, jurisdiction)
+        .await
+        .or_fail(what)?;
     if !known.authorities.is_empty() {
         return Ok(());
     }
     let finding = "an invented authority".to_owned();
     let call = (name(OPERATOR), bailiwick_client::now(), finding);
-    let proposed = propose_change(&first.cluster, code, change(entry, None, Some(call)))
-        .await
-        .or_fail(what)?;
-    confirm_change(&second.cluster, code, proposed.change)
+    let proposed = propose_change(
+        &first.cluster,
+        jurisdiction,
+        change(entry, None, Some(call)),
+    )
+    .await
+    .or_fail(what)?;
+    confirm_change(&second.cluster, jurisdiction, proposed.change)
         .await
         .or_fail(what)
         .map(drop)

@@ -55,7 +55,7 @@ max_minutes = 60
 pub fn authorities() -> impl Iterator<Item = (&'static str, &'static str)> + Clone {
     JURISDICTIONS
         .iter()
-        .map(|(code, _, authority)| (*code, *authority))
+        .map(|(jurisdiction, _, authority)| (*jurisdiction, *authority))
         .chain([(DRILLED, DRILL), (DRILLED, PRIVACY_OFFICE)])
 }
 

@@ -205,9 +205,9 @@ pub(super) fn program() -> String {
 
 /// Returns the URL of the published audit log that contains the start page's example.
 pub(super) fn public_log(layout: &Layout) -> String {
-    let code = court::jurisdiction();
+    let jurisdiction = court::jurisdiction();
     let port = layout.ports().vault_public(1);
-    format!("http://localhost:{port}/log/{code}")
+    format!("http://localhost:{port}/log/{jurisdiction}")
 }
 
 /// Returns example commands for the three kinds of user, ready to be pasted into a shell.
@@ -219,7 +219,7 @@ fn usage(layout: &Layout) -> String {
     let start = layout.ports().console_origin();
     let forum = court::jurisdiction();
     let log = public_log(layout);
-    let (code, _, authority) = JURISDICTIONS[0];
+    let (jurisdiction, _, authority) = JURISDICTIONS[0];
     let quorums: Vec<&str> = quorums(layout.committee())
         .map(|(_, _, person)| person)
         .collect();
@@ -240,8 +240,8 @@ A development cluster is running in {root}.
 Store a record, as a backend service does, over HTTPS or with this program:
   curl --cacert {root}/tls/authority.pem --cert {root}/tls/backend-1.pem --key {root}/tls/backend-1.key \
     -H 'content-type: application/json' https://127.0.0.1:{edge}/v1/record \
-    -d '{{"account":"alice","residence":"{code}","ip":{{"address":"192.0.2.7","port":40001,"transport":"tcp","event":"login","seen_at":"{seen}"}}}}'
-  {program} --profile {root}/profiles/backend-1.toml record put --account alice --residence {code} --phone +33612345678 --at {seen}
+    -d '{{"account":"alice","residence":"{jurisdiction}","ip":{{"address":"192.0.2.7","port":40001,"transport":"tcp","event":"login","seen_at":"{seen}"}}}}'
+  {program} --profile {root}/profiles/backend-1.toml record put --account alice --residence {jurisdiction} --phone +33612345678 --at {seen}
 
 Enter a request, decide on it as people of both committees, open the records, and verify the log:
   {program} --profile {root}/profiles/{INTAKE}.toml request new --subject alice --kind ip --kind phone --purpose history \
@@ -249,7 +249,7 @@ Enter a request, decide on it as people of both committees, open the records, an
     --recipient {root}/keys/{RECIPIENT}.card.toml
   {program} --profile {root}/profiles/{first}.toml review approve REQUEST       # asks the checklist; and {others}
   {program} --profile {root}/profiles/{RECIPIENT}.toml disclose open REQUEST
-  {program} --profile {root}/profiles/auditor-1.toml log verify {code}
+  {program} --profile {root}/profiles/auditor-1.toml log verify {jurisdiction}
 
 Start the intake desk, and read over HTTPS what is waiting for decisions:
   {program} desk --config {root}/{INTAKE}/{INTAKE}.toml &
@@ -258,8 +258,8 @@ Start the intake desk, and read over HTTPS what is waiting for decisions:
 
 Check and change the cluster as an operator:
   {program} --profile {root}/profiles/{OPERATOR}.toml status
-  {program} --profile {root}/profiles/{OPERATOR}.toml key show {code}
-  {program} --profile {root}/profiles/{OPERATOR}.toml operator freeze {code} --reason 'a drill'
+  {program} --profile {root}/profiles/{OPERATOR}.toml key show {jurisdiction}
+  {program} --profile {root}/profiles/{OPERATOR}.toml operator freeze {jurisdiction} --reason 'a drill'
 
 The public log of {forum} is at {log}
 The start page is {start}. Ctrl-C stops the cluster; its data is kept.

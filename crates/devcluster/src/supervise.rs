@@ -157,7 +157,9 @@ impl Fleet {
     /// `--exit-with-parent`, so the process ends with its own terminal.
     fn command(&self, arguments: &[String]) -> String {
         let binary = self.binary.display().to_string();
-        let arguments = arguments.iter().filter(|one| *one != EXIT_WITH_PARENT);
+        let arguments = arguments
+            .iter()
+            .filter(|argument| *argument != EXIT_WITH_PARENT);
         std::iter::once(&binary)
             .chain(arguments)
             .map(String::as_str)

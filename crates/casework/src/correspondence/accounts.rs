@@ -97,12 +97,12 @@ pub fn match_people(
     let asked = subjects(view);
     let known: People = asked
         .iter()
-        .map(|one| {
+        .map(|subject| {
             let person = Person {
-                account: accounts.get(one).cloned(),
-                found_by: found.get(one).cloned(),
+                account: accounts.get(subject).cloned(),
+                found_by: found.get(subject).cloned(),
             };
-            (*one, person)
+            (*subject, person)
         })
         .filter(|(_, person)| *person != Person::default())
         .collect();
@@ -205,11 +205,11 @@ mod tests {
     #[test]
     fn accounts_open_for_the_recipient_of_their_request_only() {
         let key = PseudonymKey::new(1, [1; 32]);
-        let view = view_about(&["alice", "zoe"].map(|one| pseudonym(&key, one)));
+        let view = view_about(&["alice", "zoe"].map(|account| pseudonym(&key, account)));
         let accounts = |named: &[&str]| -> Accounts {
             named
                 .iter()
-                .map(|one| (pseudonym(&key, one), (*one).to_owned()))
+                .map(|account| (pseudonym(&key, account), (*account).to_owned()))
                 .collect()
         };
         let order = accounts(&["zoe", "alice", "somebody-else"]);
@@ -217,7 +217,7 @@ mod tests {
         let known = match_people(&view, &order, &nobody).unwrap();
         let named: BTreeSet<&str> = known
             .values()
-            .filter_map(|one| one.account.as_deref())
+            .filter_map(|person| person.account.as_deref())
             .collect();
         assert_eq!(named, BTreeSet::from(["alice", "zoe"]));
         let lacking = match_people(&view, &accounts(&["alice"]), &nobody).unwrap_err();
@@ -244,9 +244,9 @@ mod tests {
     #[test]
     fn found_subject_may_have_no_account() {
         let key = PseudonymKey::new(1, [1; 32]);
-        let subjects = ["alice", "zoe"].map(|one| pseudonym(&key, one));
+        let subjects = ["alice", "zoe"].map(|account| pseudonym(&key, account));
         let number = "+33612345678".to_owned();
-        let found: Accounts = subjects.map(|one| (one, number.clone())).into();
+        let found: Accounts = subjects.map(|subject| (subject, number.clone())).into();
         let accounts = Accounts::from([(subjects[0], "alice".to_owned())]);
         let view = view_about(&subjects);
         let people = match_people(&view, &accounts, &found).unwrap();

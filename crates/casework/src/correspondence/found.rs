@@ -65,7 +65,7 @@ pub fn in_words(searched: &Searched) -> String {
     };
     match searched.people.as_slice() {
         [] => format!("nobody {did}"),
-        [one] => format!("one account {did}: {}", person(one)),
+        [only_person] => format!("one account {did}: {}", person(only_person)),
         several => {
             let people: Vec<String> = several.iter().map(person).collect();
             let count = several.len();

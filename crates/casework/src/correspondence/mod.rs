@@ -88,7 +88,7 @@ impl OrderSaid {
                 Some(mail) => mail
                     .attachments
                     .into_iter()
-                    .map(|one| one.contents)
+                    .map(|attachment| attachment.contents)
                     .collect(),
                 None => vec![file],
             })
@@ -106,7 +106,10 @@ impl OrderSaid {
 
     pub(crate) fn of_received(order: &Received) -> Self {
         let issuing = &order.issuing;
-        let spoken = issuing.contacts.iter().flat_map(|one| &one.languages);
+        let spoken = issuing
+            .contacts
+            .iter()
+            .flat_map(|contact| &contact.languages);
         let name = |authority: Option<&Authority>| authority?.name.clone();
         let reference = |authority: Option<&Authority>| authority?.reference.clone();
         let people = || order.parts.iter().flat_map(|part| &part.identifiers);
@@ -114,7 +117,10 @@ impl OrderSaid {
         let identifiers: Option<Vec<_>> = people().map(number_or_address).collect();
         Self {
             authority: issuing.name.clone(),
-            address: issuing.contacts.iter().find_map(|one| one.address.clone()),
+            address: issuing
+                .contacts
+                .iter()
+                .find_map(|contact| contact.address.clone()),
             reference: order.reference.clone(),
             language: spoken
                 .map(String::as_str)
@@ -158,7 +164,7 @@ impl OrderSaid {
             enforcing_reference: None,
             accounts: distinct(
                 subjects
-                    .filter_map(|one| named(one).ok())
+                    .filter_map(|subject| named(subject).ok())
                     .flatten()
                     .collect(),
             ),
@@ -213,7 +219,7 @@ impl OrderSaid {
         Ok(Heading {
             sender: profile.letterhead.clone(),
             signatory: profile.signatory.clone(),
-            authority: said(authority.map(|one| profile.authority(one)).transpose()?),
+            authority: said(authority.map(|id| profile.authority(id)).transpose()?),
             reference: said(self.reference.clone().or(entered_reference)),
             case: said(view.map(|view| view.id.to_string()[..8].to_owned())),
             received_at: view.map_or(now, |view| view.logged_at),
@@ -236,7 +242,7 @@ fn numbers_and_addresses(order: &str) -> Vec<String> {
     let others = Order::parse(order)
         .map_or(Vec::new(), |order| order.scope.subjects)
         .into_iter()
-        .filter(|one| named(one).is_err())
+        .filter(|subject| named(subject).is_err())
         .collect();
     distinct(others)
 }

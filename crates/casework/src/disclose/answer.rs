@@ -157,7 +157,7 @@ impl Answer {
         }
         let subjects = subjects(view);
         let only = match (subjects.len(), &order.accounts[..], &order.identifiers[..]) {
-            (1, [one], []) | (1, [], [one]) => Person::named(one.clone()),
+            (1, [name], []) | (1, [], [name]) => Person::named(name.clone()),
             _ => Person::default(),
         };
         let is_named = order.identifiers.is_empty() || !order.accounts.is_empty();
@@ -232,7 +232,7 @@ impl Answer {
         let has_account = |person: &Person| person.account.as_deref() == Some(called);
         self.people
             .get_key_value(called)
-            .or_else(|| self.people.iter().find(|(_, one)| has_account(one)))
+            .or_else(|| self.people.iter().find(|(_, person)| has_account(person)))
     }
 
     /// Fills in a record's account, and the phone number or IP address by which its subject was
@@ -284,12 +284,15 @@ impl Answer {
         }
         // Saved records may use account names that are unknown here. In that case, do not claim
         // that any account has no records, because it could be false.
-        let named: BTreeSet<&str> = records.iter().map(|one| one.account.as_str()).collect();
+        let named: BTreeSet<&str> = records
+            .iter()
+            .map(|record| record.account.as_str())
+            .collect();
         if !named
             .iter()
-            .all(|name| asked.iter().any(|one| one.account == *name))
+            .all(|name| asked.iter().any(|line| line.account == *name))
         {
-            asked.retain(|one| named.contains(one.account.as_str()));
+            asked.retain(|line| named.contains(line.account.as_str()));
         }
         asked
     }
@@ -298,7 +301,7 @@ impl Answer {
     /// needed. It is needed in a package for the authority, after a search, and when there are
     /// several subjects.
     pub fn lacking_accounts(&self, is_package: bool) -> Option<String> {
-        let is_unnamed = self.people.values().any(|one| one.account.is_none());
+        let is_unnamed = self.people.values().any(|person| person.account.is_none());
         let matters = is_package || self.is_found || self.people.len() > 1;
         let (intake, search) = if self.is_found {
             ("looks for it", " --found FOUND --among LIST")
@@ -363,8 +366,8 @@ impl Answer {
         folder: &Path,
     ) -> Result<Written, Failure> {
         let package = self.make(kept)?;
-        let code = view.request.jurisdiction;
-        let is_logged = match log_answer(cluster, code, view.id, package.manifest()).await {
+        let jurisdiction = view.request.jurisdiction;
+        let is_logged = match log_answer(cluster, jurisdiction, view.id, package.manifest()).await {
             Err(CallFailure::Refused(Refusal::NotFound(_))) => false,
             logged => logged.map(|()| true).or_fail("could not log the answer")?,
         };
@@ -520,10 +523,13 @@ mod tests {
     fn package_names_accounts_and_can_be_rebuilt_from_its_records() {
         let folder = tempfile::tempdir().unwrap();
         let folder = folder.path();
-        let people = [1, 2].map(|one| SubjectPseudonym([one; 16]));
+        let people = [1, 2].map(|byte| SubjectPseudonym([byte; 16]));
         let profile = profile(folder);
         let view = view_about(&people);
-        let text = people.iter().map(|one| line(Some(one))).collect::<String>();
+        let text = people
+            .iter()
+            .map(|subject| line(Some(subject)))
+            .collect::<String>();
         let kept = |text| Kept { file: folder, text };
 
         let nameless = Answer::prepare(&profile, &view, &AnswerOptions::default()).unwrap();
@@ -540,7 +546,7 @@ mod tests {
 
         let known: People = people
             .into_iter()
-            .zip(["zoe", "alice"].map(|one| Person::named(one.to_owned())))
+            .zip(["zoe", "alice"].map(|account| Person::named(account.to_owned())))
             .collect();
         let sealed = folder.join("accounts");
         std::fs::write(&sealed, accounts::seal(&view, &known).unwrap()).unwrap();
@@ -609,7 +615,7 @@ mod tests {
             order: Some(order),
             ..AnswerOptions::default()
         };
-        let people = [1, 2].map(|one| SubjectPseudonym([one; 16]));
+        let people = [1, 2].map(|byte| SubjectPseudonym([byte; 16]));
         for (people, expected) in [(&people[..1], "account-4711"), (&people[..], NOT_STATED)] {
             let answer = Answer::prepare(&profile, &view_about(people), &options).unwrap();
             let text = line(None);
@@ -766,7 +772,7 @@ mod tests {
     #[test]
     fn an_account_without_records_is_named_only_where_that_is_certain() {
         let folder = tempfile::tempdir().unwrap();
-        let people = [1, 2].map(|one| SubjectPseudonym([one; 16]));
+        let people = [1, 2].map(|byte| SubjectPseudonym([byte; 16]));
         let view = view_about(&people);
         let answer =
             Answer::prepare(&profile(folder.path()), &view, &AnswerOptions::default()).unwrap();

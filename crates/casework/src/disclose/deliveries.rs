@@ -46,8 +46,8 @@ fn noted(folder: &Path) -> Vec<(RequestId, Jurisdiction)> {
         if path.extension() != Some(OsStr::new(RECEIVED)) || !has_package(folder, request) {
             return None;
         }
-        let code = std::fs::read_to_string(&path).ok()?;
-        Some((request, code.parse().ok()?))
+        let jurisdiction = std::fs::read_to_string(&path).ok()?;
+        Some((request, jurisdiction.parse().ok()?))
     };
     paths(folder).filter_map(delivery).collect()
 }
@@ -93,7 +93,7 @@ mod tests {
     #[tokio::test]
     async fn acknowledgement_is_retried_until_it_succeeds() -> anyhow::Result<()> {
         let folder = tempfile::tempdir()?;
-        let [whole, unfinished] = [1, 2].map(|one| RequestId([one; 32]));
+        let [whole, unfinished] = [1, 2].map(|byte| RequestId([byte; 32]));
         for request in [whole, unfinished] {
             note(folder.path(), request, "FR".parse()?)?;
         }

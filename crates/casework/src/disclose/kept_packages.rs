@@ -209,17 +209,19 @@ mod tests {
     #[test]
     fn a_whole_package_is_listed_until_it_is_old() -> anyhow::Result<()> {
         let folder = tempfile::tempdir()?;
-        let [whole, broken] = [1, 2].map(|one| RequestId([one; 32]));
+        let [whole, broken] = [1, 2].map(|byte| RequestId([byte; 32]));
         let path = written(folder.path(), whole)?;
         // An attempt that was interrupted before it wrote the manifest has not acknowledged the
         // delivery.
         let unfinished = written(folder.path(), broken)?;
         std::fs::remove_file(unfinished.join(MANIFEST))?;
-        let people = ["order", "accounts"].map(|one| folder.path().join(format!("{broken}.{one}")));
+        let people =
+            ["order", "accounts"].map(|ending| folder.path().join(format!("{broken}.{ending}")));
         for file in &people {
             std::fs::write(file, "whom it is about")?;
         }
-        let received = [whole, broken].map(|one| folder.path().join(format!("{one}.{RECEIVED}")));
+        let received =
+            [whole, broken].map(|request| folder.path().join(format!("{request}.{RECEIVED}")));
         for note in &received {
             std::fs::write(note, "FR")?;
         }

@@ -85,8 +85,12 @@ pub fn case_for(view: &HoldView, person: &Name, (role, slot): (Role, Slot)) -> H
 ///
 /// # Errors
 /// [`Problem`] when there is no such hold, or the cluster does not answer.
-pub async fn read(cluster: &Cluster, code: Jurisdiction, id: HoldId) -> Result<HoldView, Problem> {
-    read_hold(cluster, code, id)
+pub async fn read(
+    cluster: &Cluster,
+    jurisdiction: Jurisdiction,
+    id: HoldId,
+) -> Result<HoldView, Problem> {
+    read_hold(cluster, jurisdiction, id)
         .await?
         .filter(|view| (view.id, view.order.id()) == (id, id))
         .ok_or_else(|| Problem::missing("hold", "no hold has this id"))
@@ -110,14 +114,14 @@ pub async fn list(
 ) -> HoldCases {
     let reads: Vec<_> = codes
         .iter()
-        .map(|code| list_in(cluster, *code, listing))
+        .map(|jurisdiction| list_in(cluster, *jurisdiction, listing))
         .collect();
     let read = join_all(reads).await;
     let mut cases = HoldCases::default();
-    for (code, holds) in codes.iter().zip(read) {
+    for (jurisdiction, holds) in codes.iter().zip(read) {
         match holds {
             Ok(holds) => cases.holds.extend(holds.iter().map(&convert)),
-            Err(_) => cases.missing.push(*code),
+            Err(_) => cases.missing.push(*jurisdiction),
         }
     }
     cases
@@ -125,11 +129,11 @@ pub async fn list(
 
 async fn list_in(
     cluster: &Cluster,
-    code: Jurisdiction,
+    jurisdiction: Jurisdiction,
     listing: Listing,
 ) -> Result<Vec<HoldView>, CallFailure> {
     if listing == Listing::Urgent {
-        let shard = ShardId::home(code);
+        let shard = ShardId::home(jurisdiction);
         let read: Result<HoldPage, CallFailure> = cluster
             .call(Some(shard), Operation::ReadOpenHolds, &shard)
             .await;
@@ -140,5 +144,5 @@ async fn list_in(
             Err(_) => {}
         }
     }
-    read_holds(cluster, code).await
+    read_holds(cluster, jurisdiction).await
 }

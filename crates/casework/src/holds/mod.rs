@@ -49,7 +49,12 @@ pub struct NewHold<'a> {
 impl NewHold<'_> {
     /// Builds the `HoldOrder` that places this hold in one jurisdiction, using that jurisdiction's
     /// pseudonym key.
-    pub fn order(&self, code: Jurisdiction, key: &PseudonymKey, salt: [u8; 32]) -> HoldOrder {
+    pub fn order(
+        &self,
+        jurisdiction: Jurisdiction,
+        key: &PseudonymKey,
+        salt: [u8; 32],
+    ) -> HoldOrder {
         let kinds = if self.kinds.is_empty() {
             &Category::ALL[..]
         } else {
@@ -64,7 +69,7 @@ impl NewHold<'_> {
         scope.sort();
         scope.dedup();
         HoldOrder {
-            jurisdiction: code,
+            jurisdiction,
             scope,
             authority: match self.origin {
                 HoldOrigin::Authority(ticket) => ticket.authority.clone(),
@@ -83,10 +88,10 @@ impl NewHold<'_> {
 ///
 /// # Errors
 /// [`Failure`] when the cluster refuses or does not answer.
-pub async fn list(cluster: &Cluster, code: Jurisdiction) -> Result<Vec<HoldView>, Failure> {
-    read_holds(cluster, code)
+pub async fn list(cluster: &Cluster, jurisdiction: Jurisdiction) -> Result<Vec<HoldView>, Failure> {
+    read_holds(cluster, jurisdiction)
         .await
-        .or_fail(format!("could not read the holds of {code}"))
+        .or_fail(format!("could not read the holds of {jurisdiction}"))
 }
 
 /// Finds the hold that a person has named.
@@ -95,12 +100,12 @@ pub async fn list(cluster: &Cluster, code: Jurisdiction) -> Result<Vec<HoldView>
 /// [`Failure`] when the name matches no hold or several, or the cluster does not answer.
 pub async fn find(
     cluster: &Cluster,
-    code: Jurisdiction,
+    jurisdiction: Jurisdiction,
     name: &HoldName,
 ) -> Result<HoldId, Failure> {
     match name {
         HoldName::Id(id) => Ok(*id),
-        HoldName::Short(name) => meant(name, code, &list(cluster, code).await?),
+        HoldName::Short(name) => meant(name, jurisdiction, &list(cluster, jurisdiction).await?),
     }
 }
 
@@ -110,10 +115,10 @@ pub async fn find(
 /// [`Failure`] when the cluster does not answer, or answers with another hold.
 pub async fn read(
     cluster: &Cluster,
-    code: Jurisdiction,
+    jurisdiction: Jurisdiction,
     hold: HoldId,
 ) -> Result<HoldView, Failure> {
-    read_hold(cluster, code, hold)
+    read_hold(cluster, jurisdiction, hold)
         .await
         .or_fail(format!("could not read hold {hold}"))?
         .filter(|view| (view.id, view.order.id()) == (hold, hold))
@@ -132,15 +137,15 @@ pub async fn read(
 /// [`Failure`] when the cluster refuses or does not answer.
 pub async fn change(
     cluster: &Cluster,
-    code: Jurisdiction,
+    jurisdiction: Jurisdiction,
     step: HoldStep,
 ) -> Result<HoldView, Failure> {
     let what = match &step {
-        HoldStep::Place { .. } => format!("could not place the hold in {code}"),
+        HoldStep::Place { .. } => format!("could not place the hold in {jurisdiction}"),
         HoldStep::Link { hold, .. } => format!("could not link hold {hold}"),
         HoldStep::Cancel { hold } => format!("could not cancel hold {hold}"),
     };
-    hold(cluster, code, step).await.or_fail(what)
+    hold(cluster, jurisdiction, step).await.or_fail(what)
 }
 
 /// Submits a person's signed decision on a hold.
@@ -149,14 +154,16 @@ pub async fn change(
 /// [`Failure`] when the cluster refuses or does not answer.
 pub async fn decide(
     cluster: &Cluster,
-    code: Jurisdiction,
+    jurisdiction: Jurisdiction,
     decision: HoldDecision,
 ) -> Result<HoldView, Failure> {
     let what = format!(
         "could not submit the decision on hold {}",
         decision.statement.hold
     );
-    decide_hold(cluster, code, decision).await.or_fail(what)
+    decide_hold(cluster, jurisdiction, decision)
+        .await
+        .or_fail(what)
 }
 
 const DAY: Duration = Duration::from_secs(24 * 3600);
@@ -197,10 +204,13 @@ pub fn statement(view: &HoldView, action: HoldAction, days: Option<u32>) -> Hold
 /// Otherwise the user would assume that the records there are protected, while they can still be
 /// deleted.
 pub fn placed(wanted: usize, missed: Vec<(Jurisdiction, Failure)>) -> Result<(), Failure> {
-    let codes: Vec<Jurisdiction> = missed.iter().map(|(code, _)| *code).collect();
+    let codes: Vec<Jurisdiction> = missed
+        .iter()
+        .map(|(jurisdiction, _)| *jurisdiction)
+        .collect();
     let why: Vec<String> = missed
         .iter()
-        .map(|(code, failure)| format!("{code}: {}", failure.why))
+        .map(|(jurisdiction, failure)| format!("{jurisdiction}: {}", failure.why))
         .collect();
     match missed.into_iter().next() {
         None => Ok(()),
@@ -245,8 +255,14 @@ mod tests {
 
     #[test]
     fn failure_names_jurisdictions_without_a_hold() {
-        let [de, us]: [Jurisdiction; 2] = ["DE", "US"].map(|code| code.parse().expect("a state"));
-        let silent = |code| (code, Failure::refused("nothing", "no answer", "wait"));
+        let [de, us]: [Jurisdiction; 2] =
+            ["DE", "US"].map(|jurisdiction| jurisdiction.parse().expect("a state"));
+        let silent = |jurisdiction| {
+            (
+                jurisdiction,
+                Failure::refused("nothing", "no answer", "wait"),
+            )
+        };
         assert_eq!(placed(3, Vec::new()), Ok(()));
         let failure = placed(3, vec![silent(de), silent(us)]).expect_err("two are missing");
         assert!(failure.what.contains("in DE, US"), "{failure}");

@@ -39,11 +39,15 @@ impl FromStr for HoldName {
 ///
 /// # Errors
 /// Returns a refusal [`Failure`] if no hold or several holds match.
-pub(crate) fn meant(name: &str, code: Jurisdiction, holds: &[HoldView]) -> Result<HoldId, Failure> {
+pub(crate) fn meant(
+    name: &str,
+    jurisdiction: Jurisdiction,
+    holds: &[HoldView],
+) -> Result<HoldId, Failure> {
     let found = found(name, holds);
     let why = match found.as_slice() {
-        [one] => return Ok(one.id),
-        [] => format!("{code} has no hold with the id or file number {name}"),
+        [hold] => return Ok(hold.id),
+        [] => format!("{jurisdiction} has no hold with the id or file number {name}"),
         several => {
             let ids: Vec<String> = several
                 .iter()
@@ -85,10 +89,10 @@ fn found<'a>(name: &str, holds: &'a [HoldView]) -> Vec<&'a HoldView> {
 }
 
 /// Returns whether two holds have the same authority and the same subjects.
-fn is_alike(one: &HoldOrder, other: &HoldOrder) -> bool {
-    let [people, others] = [one, other]
+fn is_alike(hold: &HoldOrder, other: &HoldOrder) -> bool {
+    let [people, others] = [hold, other]
         .map(|order| -> BTreeSet<_> { order.scope.iter().map(|line| line.subject).collect() });
-    one.authority == other.authority && people == others
+    hold.authority == other.authority && people == others
 }
 
 /// Returns whether a hold belongs to the case with this file number.
@@ -150,8 +154,8 @@ mod tests {
             hold(2, law, Active),
             hold(3, "2026/105", Received),
         ];
-        let code = "DE".parse().expect("a state");
-        let named = |name: &str| meant(name, code, &holds).map_err(|failure| failure.why);
+        let jurisdiction = "DE".parse().expect("a state");
+        let named = |name: &str| meant(name, jurisdiction, &holds).map_err(|failure| failure.why);
         assert_eq!(
             named("2026-104"),
             Ok(holds[1].id),
@@ -162,7 +166,7 @@ mod tests {
         assert_eq!(named(&holds[0].id.to_string()[..8]), Ok(holds[0].id));
         assert!(named("2023/1543").is_err_and(|why| why.contains("has no hold")));
         let both = [hold(1, law, Active), hold(2, law, Active)];
-        let several = meant("2026/104", code, &both).expect_err("two are open");
+        let several = meant("2026/104", jurisdiction, &both).expect_err("two are open");
         assert!(several.why.contains("several"), "{several}");
     }
 
@@ -171,8 +175,8 @@ mod tests {
     #[test]
     fn ambiguous_or_forged_hold_names_are_rejected() {
         use PreservationPhase::{Active, Expired};
-        let code = "DE".parse().expect("a state");
-        let named = |name: &str, holds: &[HoldView]| meant(name, code, holds);
+        let jurisdiction = "DE".parse().expect("a state");
+        let named = |name: &str, holds: &[HoldView]| meant(name, jurisdiction, holds);
         let is_several = |found: Result<HoldId, Failure>| {
             found.is_err_and(|failure| failure.why.contains("several"))
         };

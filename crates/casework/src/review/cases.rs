@@ -106,8 +106,8 @@ impl Search {
         let words = self.with_authorities(titles);
         let pages: Vec<_> = places
             .iter()
-            .map(|code| {
-                let mut ask = SearchCases::new(ShardId::home(*code), self.limit);
+            .map(|jurisdiction| {
+                let mut ask = SearchCases::new(ShardId::home(*jurisdiction), self.limit);
                 ask.words.clone_from(&words);
                 ask.states.clone_from(&self.states);
                 ask.from = self.from;
@@ -143,9 +143,9 @@ impl Search {
         let mut requests: Vec<RequestView> = Vec::new();
         let mut totals: Vec<(RequestState, u32)> = Vec::new();
         let mut passed: u32 = 0;
-        for (code, page) in pages {
+        for (jurisdiction, page) in pages {
             let Some(page) = page else {
-                list.missing.push(code);
+                list.missing.push(jurisdiction);
                 continue;
             };
             requests.extend(page.requests);
@@ -253,7 +253,7 @@ mod tests {
             vault(&search, "FR", &[4, 5, 6]),
             ("US".parse().expect("a state"), None),
         ]);
-        let times = list.requests.iter().map(|one| one.received_at.0.0);
+        let times = list.requests.iter().map(|request| request.received_at.0.0);
         (times.collect(), list)
     }
 

@@ -53,13 +53,13 @@ pub enum SendError {
 /// Returns the logged refusal that has the digest of `answers`.
 pub fn refusal_with<'a>(view: &'a RequestView, answers: &str) -> Option<&'a Approval> {
     let digest = checklist_digest(answers);
-    refusals(view).find(|one| one.statement.checklist == digest)
+    refusals(view).find(|refusal| refusal.statement.checklist == digest)
 }
 
 fn refusals(view: &RequestView) -> impl Iterator<Item = &Approval> {
     view.decisions
         .iter()
-        .filter(|one| one.statement.decision != Decision::Approve)
+        .filter(|approval| approval.statement.decision != Decision::Approve)
 }
 
 impl Objection {

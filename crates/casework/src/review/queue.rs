@@ -56,7 +56,7 @@ pub async fn queue_page(
     let ask = QueueAsk {
         jurisdictions: part
             .jurisdiction
-            .map_or_else(|| all.to_vec(), |code| vec![code]),
+            .map_or_else(|| all.to_vec(), |jurisdiction| vec![jurisdiction]),
         after,
         limit: page_size(part.limit)?,
         seat,
@@ -72,7 +72,11 @@ pub async fn queue_page(
         open: queue.open,
         overdue: queue.overdue,
         next: queue.next.map(|next| next.to_string()),
-        missing: queue.missing.into_iter().map(|(code, _)| code).collect(),
+        missing: queue
+            .missing
+            .into_iter()
+            .map(|(jurisdiction, _)| jurisdiction)
+            .collect(),
         requests: queue.entries,
     })
 }

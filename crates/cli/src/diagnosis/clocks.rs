@@ -88,8 +88,8 @@ fn ahead(asked: Timestamp, said: Timestamp, answered: Timestamp) -> i64 {
     }
 }
 
-fn differs(one: i64, other: i64) -> bool {
-    u128::from(one.abs_diff(other)) > MAX_CLOCK_DIFFERENCE.as_micros()
+fn differs(offset: i64, other: i64) -> bool {
+    u128::from(offset.abs_diff(other)) > MAX_CLOCK_DIFFERENCE.as_micros()
 }
 
 /// Formats a clock offset, for example as `"3600.0s ahead of"`.
@@ -108,7 +108,10 @@ fn judge(readings: &[Reading]) -> Vec<Finding> {
     all.push(0);
     all.sort_unstable();
     let middle = all[all.len() / 2];
-    let agree = all.iter().filter(|one| !differs(**one, middle)).count();
+    let agree = all
+        .iter()
+        .filter(|offset| !differs(**offset, middle))
+        .count();
     let most = agree * 2 > all.len();
     if most && differs(0, middle) {
         let found = format!(
@@ -127,10 +130,10 @@ fn judge(readings: &[Reading]) -> Vec<Finding> {
     }
     let wrong: Vec<Finding> = readings
         .iter()
-        .filter(|one| differs(one.ahead, 0))
-        .map(|one| {
-            let name = &one.name;
-            let far = format_offset(one.ahead);
+        .filter(|reading| differs(reading.ahead, 0))
+        .map(|reading| {
+            let name = &reading.name;
+            let far = format_offset(reading.ahead);
             if most {
                 Finding::warn(
                     CHECK,

@@ -105,8 +105,8 @@ fn trust(service: &ServiceFile, path: &Path) -> Finding {
         ServiceFile::Edge(config) => config
             .pseudonym_keys
             .keys()
-            .filter(|code| trust.jurisdiction(**code).is_none())
-            .map(|code| format!("it has no jurisdiction {code}"))
+            .filter(|jurisdiction| trust.jurisdiction(**jurisdiction).is_none())
+            .map(|jurisdiction| format!("it has no jurisdiction {jurisdiction}"))
             .chain(sealing_obstacles(&trust))
             .collect(),
         ServiceFile::Vault(_) | ServiceFile::Desk(_) => sealing_obstacles(&trust),

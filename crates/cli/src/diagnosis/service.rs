@@ -235,5 +235,5 @@ fn pseudonym_keys(
     keys: &BTreeMap<Jurisdiction, PathBuf>,
 ) -> impl Iterator<Item = (String, PathBuf)> {
     keys.iter()
-        .map(|(code, path)| (format!("pseudonym_keys.{code}"), path.clone()))
+        .map(|(jurisdiction, path)| (format!("pseudonym_keys.{jurisdiction}"), path.clone()))
 }

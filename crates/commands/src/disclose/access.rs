@@ -28,8 +28,8 @@ pub(super) async fn check_not_stopped(
         let remedy = "do not send this answer, and delete any copy of it";
         return Err(Failure::refused(what, why, remedy));
     }
-    let code = view.request.jurisdiction;
-    let shard = ShardId::home(code);
+    let jurisdiction = view.request.jurisdiction;
+    let shard = ShardId::home(jurisdiction);
     let asked: Result<bool, CallFailure> = cluster
         .call(Some(shard), Operation::ReadFreeze, &shard)
         .await;
@@ -40,7 +40,11 @@ pub(super) async fn check_not_stopped(
     };
     if is_frozen {
         let remedy = "try again after an operator has ended the freeze";
-        return Err(Failure::refused(what, format!("{code} is frozen"), remedy));
+        return Err(Failure::refused(
+            what,
+            format!("{jurisdiction} is frozen"),
+            remedy,
+        ));
     }
     Ok(())
 }

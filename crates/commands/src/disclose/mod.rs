@@ -123,10 +123,10 @@ pub fn run(verb: &DiscloseVerb, global: &GlobalOptions) -> Result<(), Failure> {
         }
         DiscloseVerb::Search(options) => search::run(caller, options).await,
         DiscloseVerb::Package(options) => {
-            let code = options.jurisdiction;
+            let jurisdiction = options.jurisdiction;
             let file = &options.records;
             let text = std::fs::read_to_string(file).for_file(file)?;
-            let view = read_named(caller, &options.request, code).await?;
+            let view = read_named(caller, &options.request, jurisdiction).await?;
             access::check_not_stopped(&caller.cluster, &view).await?;
             access::record(&caller.profile, "write-answer", &view)?;
             let answer =
@@ -198,7 +198,10 @@ async fn open(
         keep_only(&mut records, &kept);
     } else {
         let spans = recipient
-            .number_spans(&view.request, opened.iter().map(|one| &one.label).collect())
+            .number_spans(
+                &view.request,
+                opened.iter().map(|record| &record.label).collect(),
+            )
             .await
             .or_fail("could not read when the accounts had their phone numbers")?;
         add_spans(&mut records, (&view.request, opened), &spans);

@@ -71,7 +71,7 @@ pub(super) async fn search(
     let labels = result
         .findings
         .iter()
-        .map(|one| &one.record.label)
+        .map(|finding| &finding.record.label)
         .collect();
     let spans = recipient
         .number_spans(&result.view.request, labels)
@@ -95,18 +95,18 @@ pub(super) async fn run(caller: &Caller, options: &SearchOptions) -> Result<(), 
     let text = serde_json::to_string_pretty(&found).for_file(&options.out)?;
     write_new(&options.out, (text + "\n").as_bytes())?;
 
-    let is_number = |one: &&Searched| one.kind == Category::Phone;
+    let is_number = |searched: &&Searched| searched.kind == Category::Phone;
     let has_forms = found.searched.iter().filter(is_number).count() > 1;
-    let words = found.searched.iter().map(|one| {
-        let digits = &one.identifier.to_string()[..8];
+    let words = found.searched.iter().map(|searched| {
+        let digits = &searched.identifier.to_string()[..8];
         // A phone number can be written in two forms. Its other form may have a match, which is
         // printed on a separate line.
-        let said = if has_forms && is_number(&one) && one.people.is_empty() {
+        let said = if has_forms && is_number(&searched) && searched.people.is_empty() {
             "nobody had this number in this form".to_owned()
         } else {
-            in_words(one)
+            in_words(searched)
         };
-        (one.kind.as_str(), format!("{digits}: {said}"))
+        (searched.kind.as_str(), format!("{digits}: {said}"))
     });
     let mut fields: Vec<(&str, String)> = words.collect();
     let describe = |gap| unsearched::describe(gap, Language::English);

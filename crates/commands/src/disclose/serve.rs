@@ -329,7 +329,7 @@ impl ServerState {
     ) -> Result<Option<RequestView>, CallFailure> {
         let reads: Vec<_> = places
             .iter()
-            .map(|code| read_request(&self.cluster, *code, request))
+            .map(|jurisdiction| read_request(&self.cluster, *jurisdiction, request))
             .collect();
         if reads.is_empty() {
             return Ok(None);
@@ -408,15 +408,20 @@ async fn ask(
     Extension(caller): Extension<Arc<Identity>>,
     Json(asked): Json<ToOpen>,
 ) -> Result<Json<PackageList>, Problem> {
-    let code = asked.jurisdiction;
-    if !state.places(&caller)?.contains(&code) {
-        let reason = format!("the trust file does not list {} in {code}", caller.id);
+    let jurisdiction = asked.jurisdiction;
+    if !state.places(&caller)?.contains(&jurisdiction) {
+        let reason = format!(
+            "the trust file does not list {} in {jurisdiction}",
+            caller.id
+        );
         return Err(forbidden(&reason));
     }
-    state.check(&BTreeSet::from([code]), asked.request).await?;
+    state
+        .check(&BTreeSet::from([jurisdiction]), asked.request)
+        .await?;
     // Record the access here. The layer that checks every HTTP call cannot log which disclosure
     // request is meant, because its id is in the call's body.
-    let object = format!("{code}/{}", asked.request);
+    let object = format!("{jurisdiction}/{}", asked.request);
     let role = AccessRole::AnswerClerk.as_str();
     let access = Access::new(caller.id.as_str(), role, "open-answer", &object);
     state.access_log.record_call(access).await?;

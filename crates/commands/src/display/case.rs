@@ -90,7 +90,8 @@ pub(crate) async fn related_requests(
             "unknown: the cluster does not answer at the moment".to_owned(),
         )];
     };
-    let silent = |code: &Jurisdiction| format!("{code} does not answer at the moment");
+    let silent =
+        |jurisdiction: &Jurisdiction| format!("{jurisdiction} does not answer at the moment");
     let mut fields: Vec<_> = related
         .requests
         .iter()
@@ -129,10 +130,13 @@ fn is_of_case(other: &RequestSummary, view: &RequestView) -> bool {
 
 fn describe(other: &RequestSummary) -> String {
     let authority = &other.authority;
-    let code = other.jurisdiction;
+    let jurisdiction = other.jurisdiction;
     let reference = &other.reference;
     let state = other.state.as_str();
-    format!("{authority} in {code}, {reference}: {state} ({})", other.id)
+    format!(
+        "{authority} in {jurisdiction}, {reference}: {state} ({})",
+        other.id
+    )
 }
 
 #[cfg(test)]

@@ -106,7 +106,7 @@ fn found_records(phones: u32, ips: u32) -> String {
     let known: Vec<String> = both
         .into_iter()
         .filter(|(count, ..)| *count > 0)
-        .map(|(count, one, many)| counted(count, one, many))
+        .map(|(count, singular, many)| counted(count, singular, many))
         .collect();
     if known.is_empty() {
         "no records".to_owned()

@@ -76,8 +76,8 @@ struct Receipt {
 pub fn run(verb: &EraseVerb, global: &GlobalOptions) -> Result<(), Failure> {
     global.with_caller(async |caller| match verb {
         EraseVerb::Status { jurisdiction, all } => {
-            let code = caller.profile.jurisdiction_or(*jurisdiction)?;
-            Box::pin(status::show(caller, code, *all)).await
+            let jurisdiction = caller.profile.jurisdiction_or(*jurisdiction)?;
+            Box::pin(status::show(caller, jurisdiction, *all)).await
         }
         EraseVerb::Request(options) => request(caller, options).await,
     })
@@ -105,7 +105,8 @@ async fn request(caller: &Caller, options: &RequestOptions) -> Result<(), Failur
     }
     // Include the jurisdictions that could not be checked, if the profile has their pseudonym key.
     // If erasing fails there too, the user is not told that everything is done.
-    let mut codes = custodies.all(|code| pseudonym_key(&caller.profile, code).is_ok());
+    let mut codes =
+        custodies.all(|jurisdiction| pseudonym_key(&caller.profile, jurisdiction).is_ok());
     if named.is_empty() && options.confirm.yes {
         let home = caller.profile.jurisdiction_or(None)?;
         if let Some(others) = left_out(&codes, home) {
@@ -123,11 +124,11 @@ async fn request(caller: &Caller, options: &RequestOptions) -> Result<(), Failur
     }
     let mut receipts = Vec::new();
     let mut outcomes = Vec::new();
-    for code in codes {
+    for jurisdiction in codes {
         // A failure in one jurisdiction does not stop the erasure in the others.
         outcomes.push((
-            code,
-            erase(caller, code, &options.subject, &mut receipts).await,
+            jurisdiction,
+            erase(caller, jurisdiction, &options.subject, &mut receipts).await,
         ));
     }
     let erased = summarise(outcomes);
@@ -147,13 +148,13 @@ fn summarise(outcomes: Vec<(Jurisdiction, Result<(), Failure>)>) -> Result<(), F
     let failed: Vec<Jurisdiction> = outcomes
         .iter()
         .filter(|(_, outcome)| outcome.is_err())
-        .map(|(code, _)| *code)
+        .map(|(jurisdiction, _)| *jurisdiction)
         .collect();
     let each: Vec<String> = outcomes
         .iter()
-        .map(|(code, outcome)| match outcome {
-            Ok(()) => format!("{code}: done, see its receipt"),
-            Err(failure) => format!("{code}: not reached: {}", failure.why),
+        .map(|(jurisdiction, outcome)| match outcome {
+            Ok(()) => format!("{jurisdiction}: done, see its receipt"),
+            Err(failure) => format!("{jurisdiction}: not reached: {}", failure.why),
         })
         .collect();
     outcomes
@@ -178,8 +179,14 @@ fn summarise(outcomes: Vec<(Jurisdiction, Result<(), Failure>)>) -> Result<(), F
 /// With `--yes` the command erases only in `home`. Scripts may date from when that was always so,
 /// and no person would review the permanent deletions elsewhere.
 fn left_out(codes: &[Jurisdiction], home: Jurisdiction) -> Option<String> {
-    let others: Vec<Jurisdiction> = codes.iter().copied().filter(|code| *code != home).collect();
-    let named = others.iter().map(|code| format!(" --jurisdiction {code}"));
+    let others: Vec<Jurisdiction> = codes
+        .iter()
+        .copied()
+        .filter(|jurisdiction| *jurisdiction != home)
+        .collect();
+    let named = others
+        .iter()
+        .map(|jurisdiction| format!(" --jurisdiction {jurisdiction}"));
     (!others.is_empty()).then(|| {
         format!(
             "--yes erases records in {home} only. There may be more in {}: run it again with{}",
@@ -192,14 +199,16 @@ fn left_out(codes: &[Jurisdiction], home: Jurisdiction) -> Option<String> {
 /// Erases the records of one jurisdiction.
 async fn erase(
     caller: &Caller,
-    code: Jurisdiction,
+    jurisdiction: Jurisdiction,
     account: &str,
     receipts: &mut Vec<ErasureReceipt>,
 ) -> Result<(), Failure> {
-    let key = pseudonym_key(&caller.profile, code)?;
-    erasure::erase(&caller.cluster, (code, &key), account, receipts)
+    let key = pseudonym_key(&caller.profile, jurisdiction)?;
+    erasure::erase(&caller.cluster, (jurisdiction, &key), account, receipts)
         .await
-        .or_fail(format!("could not erase the subject's records in {code}"))
+        .or_fail(format!(
+            "could not erase the subject's records in {jurisdiction}"
+        ))
 }
 
 fn show(receipts: &[Receipt], output: Output) {

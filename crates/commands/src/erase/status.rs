@@ -34,17 +34,21 @@ struct Row {
 ///
 /// # Errors
 /// [`Failure`] when the cluster does not answer, or its certificates are not trusted.
-pub(super) async fn show(caller: &Caller, code: Jurisdiction, all: bool) -> Result<(), Failure> {
+pub(super) async fn show(
+    caller: &Caller,
+    jurisdiction: Jurisdiction,
+    all: bool,
+) -> Result<(), Failure> {
     let trust = caller.profile.trust_file()?;
     let now = bailiwick_client::now();
-    let what = format!("could not read the key periods of {code}");
-    let certificates = read_certificates(&caller.cluster, &trust, code, now)
+    let what = format!("could not read the key periods of {jurisdiction}");
+    let certificates = read_certificates(&caller.cluster, &trust, jurisdiction, now)
         .await
         .or_fail(&what)?;
-    let periods = erasure::read_erasures(&caller.cluster, code)
+    let periods = erasure::read_erasures(&caller.cluster, jurisdiction)
         .await
         .or_fail(&what)?;
-    let updates = rosters::read_updates(&caller.cluster, code)
+    let updates = rosters::read_updates(&caller.cluster, jurisdiction)
         .await
         .or_fail(&what)?;
     let rows: Vec<Row> = periods
@@ -130,9 +134,9 @@ fn describe_state(status: &ShredStatus, end: &PeriodEnd) -> String {
 /// of a slot's original approver.
 fn missing(roster: &Roster, status: &ShredStatus, end: &PeriodEnd) -> Vec<String> {
     let has_attested = |member: &Member| {
-        end.attested
-            .iter()
-            .any(|one| one.kid == end.kid && one.verify(&member.identity).is_ok())
+        end.attested.iter().any(|attestation| {
+            attestation.kid == end.kid && attestation.verify(&member.identity).is_ok()
+        })
     };
     let of_slot = |(role, slot): (Role, Slot)| {
         let occupants = roster

@@ -73,15 +73,15 @@ const MAX_POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// # Errors
 /// [`Failure`] when the policy or trust file cannot be used, or the cluster refuses or does not answer.
 pub(super) async fn run(caller: &Caller, options: &CertifyOptions) -> Result<(), Failure> {
-    let code = options.code;
+    let jurisdiction = options.code;
     let from = first_day(options.from.as_deref())?;
     let plan = plan_for(
         &caller.profile,
-        code,
+        jurisdiction,
         (from, options.days),
         options.keep_days,
     )?;
-    let keeps_numbers = lasting::are_needed(&caller.profile, code);
+    let keeps_numbers = lasting::are_needed(&caller.profile, jurisdiction);
     if options.dry_run {
         let mut fields = consequences(&plan);
         if keeps_numbers {
@@ -91,17 +91,17 @@ pub(super) async fn run(caller: &Caller, options: &CertifyOptions) -> Result<(),
         caller.output.fields(&fields);
         return Ok(());
     }
-    ensure_terms_stated(caller, code).await?;
+    ensure_terms_stated(caller, jurisdiction).await?;
     let wait = Duration::from_secs(options.wait_seconds);
     let operator = caller.operator();
     let id = certify(&operator, &plan, wait, |line| output::note(&line)).await?;
     if keeps_numbers {
         let time = from.max(bailiwick_client::now())..plan.not_after;
-        let trust = caller.profile.trust_of(code)?;
+        let trust = caller.profile.trust_of(jurisdiction)?;
         lasting::cover(&operator, &trust, time, wait, |line| output::note(&line)).await?;
     }
     caller.output.fields(&[
-        ("jurisdiction", code.to_string()),
+        ("jurisdiction", jurisdiction.to_string()),
         ("certificate", id.to_string()),
         ("periods", plan.periods.len().to_string()),
         ("valid from", plan.not_before.to_string()),
@@ -114,7 +114,11 @@ pub(super) async fn run(caller: &Caller, options: &CertifyOptions) -> Result<(),
 /// consequences.
 fn consequences(plan: &CallForKeys) -> Vec<(&'static str, String)> {
     let committee = |plan: &CommitteePlan| {
-        let members: Vec<&str> = plan.members.iter().map(|one| one.name.as_str()).collect();
+        let members: Vec<&str> = plan
+            .members
+            .iter()
+            .map(|member| member.name.as_str())
+            .collect();
         let needed = plan.threshold.needed();
         let all = plan.threshold.members();
         let members = members.join(", ");
@@ -167,11 +171,11 @@ fn first_day(from: Option<&str>) -> Result<Timestamp, Failure> {
 /// [`Failure`] (usage) when the policy or trust file cannot be used, or there are too many days.
 pub fn plan_for(
     profile: &Profile,
-    code: Jurisdiction,
+    jurisdiction: Jurisdiction,
     period: (Timestamp, u16),
     keep_days: Option<u16>,
 ) -> Result<CallForKeys, Failure> {
-    plan_by(&profile.trust_of(code)?, profile, period, keep_days)
+    plan_by(&profile.trust_of(jurisdiction)?, profile, period, keep_days)
 }
 
 /// Works like `plan_for`, but takes the jurisdiction's entry of a trust file that has already been
@@ -182,11 +186,11 @@ pub(crate) fn plan_by(
     (from, days): (Timestamp, u16),
     keep_days: Option<u16>,
 ) -> Result<CallForKeys, Failure> {
-    let code = trust.jurisdiction;
+    let jurisdiction = trust.jurisdiction;
     let key = command_key()?;
     let retention = match keep_days {
         Some(_) => None,
-        None => retention(profile, code)?,
+        None => retention(profile, jurisdiction)?,
     };
     let Some(retention) = retention else {
         return plan(trust, from, days, keep_days.unwrap_or(KEEP_DAYS), key);
@@ -216,21 +220,25 @@ pub(crate) fn plan_by(
 /// records unreadable.
 pub(crate) fn retention(
     profile: &Profile,
-    code: Jurisdiction,
+    jurisdiction: Jurisdiction,
 ) -> Result<Option<Retention>, Failure> {
     if profile.policies.is_none() {
         return Err(Failure::usage(
-            format!("no keys were requested for {code}"),
+            format!("no keys were requested for {jurisdiction}"),
             "the policy says how long keys are kept, and the profile has no folder of policies",
             "add `policies` to the profile, or give --keep-days if the policy has no retention",
         ));
     }
-    let terms = profile.policy(code, None)?.statement().terms.retention;
+    let terms = profile
+        .policy(jurisdiction, None)?
+        .statement()
+        .terms
+        .retention;
     terms
         .map(|terms| Retention::of_terms(&terms))
         .transpose()
         .or_usage(
-            format!("cannot make keys for the policy of {code}"),
+            format!("cannot make keys for the policy of {jurisdiction}"),
             "correct its `retention`",
         )
 }
@@ -301,8 +309,8 @@ pub async fn certify(
     wait: Duration,
     mut tell: impl FnMut(String),
 ) -> Result<CertificateId, Failure> {
-    let code = plan.shard.jurisdiction;
-    let what = format!("no keys were requested for {code}");
+    let jurisdiction = plan.shard.jurisdiction;
+    let what = format!("no keys were requested for {jurisdiction}");
     let name = operator.call_for_keys(plan.clone()).await.or_fail(&what)?;
     watch(operator, plan, name, wait, &mut tell).await
 }
@@ -319,8 +327,8 @@ pub(crate) fn watch<'a>(
     tell: &'a mut dyn FnMut(String),
 ) -> LocalBoxFuture<'a, Result<CertificateId, Failure>> {
     Box::pin(async move {
-        let code = plan.shard.jurisdiction;
-        let what = format!("could not read the certificates of {code}");
+        let jurisdiction = plan.shard.jurisdiction;
+        let what = format!("could not read the certificates of {jurisdiction}");
         let begun = Instant::now();
         let mut told = String::new();
         loop {
@@ -329,9 +337,9 @@ pub(crate) fn watch<'a>(
                 .iter()
                 .any(|period| period.2 == schedule::LASTING)
             {
-                operator.lasting_certificates(code)
+                operator.lasting_certificates(jurisdiction)
             } else {
-                operator.certificates(code)
+                operator.certificates(jurisdiction)
             };
             let certificates = read.await.or_fail(&what)?;
             let draft = certificates.drafts.iter().find(|draft| draft.draft == name);
@@ -345,22 +353,22 @@ pub(crate) fn watch<'a>(
             }
             let line = draft.map_or_else(|| "waiting for the draft".to_owned(), progress);
             if line != told {
-                tell(format!("{code}: {line}"));
+                tell(format!("{jurisdiction}: {line}"));
                 told = line;
             }
             if begun.elapsed() >= wait {
-                let refusals = refusals(operator, code).await;
+                let refusals = refusals(operator, jurisdiction).await;
                 if !refusals.is_empty() {
                     return Err(Failure::new(
                         FailureKind::Unknown,
-                        format!("the certificate of {code} is not valid yet"),
+                        format!("the certificate of {jurisdiction} is not valid yet"),
                         format!("{told}; {}", refusals.join("; ")),
                         "make the members' trust files and policies agree; `bailiwick status` shows which differ",
                     ));
                 }
                 return Err(Failure::new(
                     FailureKind::Unknown,
-                    format!("the certificate of {code} is not valid yet"),
+                    format!("the certificate of {jurisdiction} is not valid yet"),
                     format!("{told}; the missing members have not answered"),
                     "make sure that they run; `bailiwick key show` shows when all have signed",
                 ));
@@ -372,12 +380,12 @@ pub(crate) fn watch<'a>(
 }
 
 /// Lists the approvers that report a refusal to sign, with one line for each reason.
-async fn refusals(operator: &Operator, code: Jurisdiction) -> Vec<String> {
+async fn refusals(operator: &Operator, jurisdiction: Jurisdiction) -> Vec<String> {
     let services = operator.services().await.unwrap_or_default();
     let mut by_reason: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
     for member in &services.connected {
         if let Some(reason) = member
-            .in_jurisdiction(code)
+            .in_jurisdiction(jurisdiction)
             .and_then(|report| report.refused_keys.as_deref())
         {
             by_reason

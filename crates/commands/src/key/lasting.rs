@@ -19,8 +19,9 @@ use super::sealing_keys::SealingKeys;
 use crate::setup::command_key;
 
 /// Returns whether the profile has a policy for a jurisdiction that keeps numbers in use.
-pub fn are_needed(profile: &Profile, code: Jurisdiction) -> bool {
-    retention(profile, code).is_ok_and(|kept| kept.is_some_and(|kept| kept.has_lasting_periods()))
+pub fn are_needed(profile: &Profile, jurisdiction: Jurisdiction) -> bool {
+    retention(profile, jurisdiction)
+        .is_ok_and(|kept| kept.is_some_and(|kept| kept.has_lasting_periods()))
 }
 
 /// Certifies lasting periods until they cover `time`, and returns whether any was missing.
@@ -34,13 +35,16 @@ pub async fn cover(
     wait: Duration,
     mut tell: impl FnMut(String),
 ) -> Result<bool, Failure> {
-    let code = trust.jurisdiction;
+    let jurisdiction = trust.jurisdiction;
     let mut from = time.start;
     let mut was_missing = false;
     loop {
-        let certificates = operator.lasting_certificates(code).await.or_fail(format!(
-            "could not read the keys for phone numbers of {code}"
-        ))?;
+        let certificates = operator
+            .lasting_certificates(jurisdiction)
+            .await
+            .or_fail(format!(
+                "could not read the keys for phone numbers of {jurisdiction}"
+            ))?;
         from = SealingKeys::lasting(&certificates, Some(&trust.roster)).until(from, |_| true);
         if from >= time.end {
             return Ok(was_missing);
@@ -54,7 +58,7 @@ pub async fn cover(
             ..plan(trust, period.not_before, 1, 1, command_key()?)?
         };
         tell(format!(
-            "{code}: certifying keys for phone numbers until {}",
+            "{jurisdiction}: certifying keys for phone numbers until {}",
             period.not_after
         ));
         // An earlier run may have requested the same keys, and the approvers may still sign.

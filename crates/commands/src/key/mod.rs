@@ -80,16 +80,18 @@ pub fn run(verb: &KeyVerb, global: &GlobalOptions) -> Result<(), Failure> {
         KeyVerb::Rotate(options) => {
             global.with_caller(async |caller| Box::pin(rotation::rotate(caller, options)).await)
         }
-        KeyVerb::Show { code } => global.with_caller(async |caller| {
+        KeyVerb::Show { code: jurisdiction } => global.with_caller(async |caller| {
             let certificates = caller
                 .operator()
-                .all_certificates(*code)
+                .all_certificates(*jurisdiction)
                 .await
-                .or_fail(format!("could not read the certificates of {code}"))?;
+                .or_fail(format!("could not read the certificates of {jurisdiction}"))?;
             show(&certificates, caller.output);
             Ok(())
         }),
-        KeyVerb::Verify { code } => global.with_caller(async |caller| verify(caller, *code).await),
+        KeyVerb::Verify { code: jurisdiction } => {
+            global.with_caller(async |caller| verify(caller, *jurisdiction).await)
+        }
         KeyVerb::Generate(options) => generate::run(options, output),
         KeyVerb::Audit { data } => at_rest::audit(data, output),
         KeyVerb::Destroy(options) => at_rest::destroy(options, output),
@@ -152,19 +154,19 @@ fn show(certificates: &Certificates, output: Output) {
     }
 }
 
-async fn verify(caller: &Caller, code: Jurisdiction) -> Result<(), Failure> {
+async fn verify(caller: &Caller, jurisdiction: Jurisdiction) -> Result<(), Failure> {
     let trust = caller.profile.trust_file()?;
     let now = bailiwick_client::now();
-    let what = format!("could not verify the keys of {code}");
-    let held = read_certificates(&caller.cluster, &trust, code, now)
+    let what = format!("could not verify the keys of {jurisdiction}");
+    let held = read_certificates(&caller.cluster, &trust, jurisdiction, now)
         .await
         .or_fail(&what)?;
-    let live = live_certificate(&caller.cluster, &trust, code, now)
+    let live = live_certificate(&caller.cluster, &trust, jurisdiction, now)
         .await
         .or_fail(&what)?;
     let period = &live.certificate.body().periods[live.period];
     caller.output.fields(&[
-        ("jurisdiction", code.to_string()),
+        ("jurisdiction", jurisdiction.to_string()),
         ("certificates that hold", held.len().to_string()),
         ("current certificate", live.certificate.id().to_string()),
         ("current period", live.period.to_string()),

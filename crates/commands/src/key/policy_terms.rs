@@ -23,14 +23,14 @@ use crate::output;
 /// Returns a [`Failure`] that names the command that sets the terms.
 pub(super) async fn ensure_terms_stated(
     caller: &Caller,
-    code: Jurisdiction,
+    jurisdiction: Jurisdiction,
 ) -> Result<(), Failure> {
     // With --keep-days there may be no policy to compare with.
-    let Ok(policy) = caller.profile.policy(code, None) else {
+    let Ok(policy) = caller.profile.policy(jurisdiction, None) else {
         return Ok(());
     };
-    let what = format!("no keys were requested for {code}");
-    let page = register::read_register_page(&caller.cluster, code, None)
+    let what = format!("no keys were requested for {jurisdiction}");
+    let page = register::read_register_page(&caller.cluster, jurisdiction, None)
         .await
         .or_fail(&what)?;
     if has_terms(&page, &policy.statement()) {
@@ -38,14 +38,18 @@ pub(super) async fn ensure_terms_stated(
     }
     let why =
         "the cluster does not have the policy's terms for retention, preservation and orders yet";
-    let certificates = caller.operator().certificates(code).await.or_fail(&what)?;
+    let certificates = caller
+        .operator()
+        .certificates(jurisdiction)
+        .await
+        .or_fail(&what)?;
     if certificates.valid.is_empty() {
         let remedy =
-            format!("run `bailiwick operator policy set {code} FILE`, then run this again");
+            format!("run `bailiwick operator policy set {jurisdiction} FILE`, then run this again");
         return Err(Failure::refused(what, why, remedy));
     }
     output::note(&format!(
-        "{code}: {why}. They take effect with the policy's next version, which two people must \
+        "{jurisdiction}: {why}. They take effect with the policy's next version, which two people must \
          agree to: `bailiwick policy propose`"
     ));
     Ok(())

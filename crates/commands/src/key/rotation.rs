@@ -98,18 +98,21 @@ pub async fn list(caller: &Caller) -> Result<(), Failure> {
     let now = bailiwick_client::now();
     let mut rows = Vec::new();
     for trust in &caller.profile.trust_file()?.jurisdictions {
-        let code = trust.jurisdiction;
-        let certificates = read(&operator, code).await?;
+        let jurisdiction = trust.jurisdiction;
+        let certificates = read(&operator, jurisdiction).await?;
         let keys = SealingKeys::new(&certificates, Some(&trust.roster));
         // If the profile has no policies, the comparison with the retention is skipped.
         let coverage = Coverage::of(
             &keys,
-            retention(&caller.profile, code).ok().flatten().as_ref(),
+            retention(&caller.profile, jurisdiction)
+                .ok()
+                .flatten()
+                .as_ref(),
             now,
         );
         let mut until = coverage.keys_until;
         let mut mismatch = coverage.mismatch.map(|mismatch| mismatch.to_string());
-        if lasting::are_needed(&caller.profile, code) {
+        if lasting::are_needed(&caller.profile, jurisdiction) {
             let numbers =
                 SealingKeys::lasting(&certificates, Some(&trust.roster)).until(now, |_| true);
             if numbers == now {
@@ -119,7 +122,7 @@ pub async fn list(caller: &Caller) -> Result<(), Failure> {
             }
         }
         rows.push(Row {
-            jurisdiction: code.to_string(),
+            jurisdiction: jurisdiction.to_string(),
             keys_until: if until > now {
                 until.to_string()
             } else {
@@ -151,15 +154,15 @@ fn selected(trust: &TrustFile, named: &[Jurisdiction]) -> Vec<Jurisdiction> {
     trust
         .jurisdictions
         .iter()
-        .map(|one| one.jurisdiction)
+        .map(|section| section.jurisdiction)
         .collect()
 }
 
-async fn read(operator: &Operator, code: Jurisdiction) -> Result<Certificates, Failure> {
+async fn read(operator: &Operator, jurisdiction: Jurisdiction) -> Result<Certificates, Failure> {
     operator
-        .all_certificates(code)
+        .all_certificates(jurisdiction)
         .await
-        .or_fail(format!("could not read the certificates of {code}"))
+        .or_fail(format!("could not read the certificates of {jurisdiction}"))
 }
 
 /// The outcome of rotating one jurisdiction's keys.
@@ -182,7 +185,7 @@ pub async fn rotate(caller: &Caller, options: &RotateOptions) -> Result<(), Fail
     // Read the trust file only once, because its size grows with the number of jurisdictions.
     let trust = caller.profile.trust_file()?;
     let mut rows: Vec<Rotated> = futures::stream::iter(selected(&trust, &options.codes))
-        .map(|code| rotate_one(caller, &trust, code, options))
+        .map(|jurisdiction| rotate_one(caller, &trust, jurisdiction, options))
         .buffer_unordered(MAX_CONCURRENT_ROTATIONS)
         .collect()
         .await;
@@ -216,12 +219,12 @@ pub async fn rotate(caller: &Caller, options: &RotateOptions) -> Result<(), Fail
 async fn rotate_one(
     caller: &Caller,
     trust: &TrustFile,
-    code: Jurisdiction,
+    jurisdiction: Jurisdiction,
     options: &RotateOptions,
 ) -> Rotated {
-    let mut row = rotate_ordinary(caller, trust, code, options).await;
-    if !row.failed && lasting::are_needed(&caller.profile, code) {
-        match rotate_lasting(caller, trust, code, options).await {
+    let mut row = rotate_ordinary(caller, trust, jurisdiction, options).await;
+    if !row.failed && lasting::are_needed(&caller.profile, jurisdiction) {
+        match rotate_lasting(caller, trust, jurisdiction, options).await {
             Ok(false) => {}
             Ok(true) if options.dry_run => row.outcome += "; would get keys for phone numbers",
             Ok(true) => "certified".clone_into(&mut row.outcome),
@@ -238,15 +241,15 @@ async fn rotate_one(
 async fn rotate_lasting(
     caller: &Caller,
     trust: &TrustFile,
-    code: Jurisdiction,
+    jurisdiction: Jurisdiction,
     options: &RotateOptions,
 ) -> Result<bool, Failure> {
-    let trust = trusted(trust, code)?;
+    let trust = trusted(trust, jurisdiction)?;
     let operator = caller.operator();
     let now = bailiwick_client::now();
     let enough = now.plus(Duration::from_secs(DAY) * u32::from(options.ahead_days));
     if options.dry_run {
-        let certificates = read(&operator, code).await?;
+        let certificates = read(&operator, jurisdiction).await?;
         let keys = SealingKeys::lasting(&certificates, Some(&trust.roster));
         return Ok(keys.until(now, |_| true) < enough);
     }
@@ -260,28 +263,28 @@ async fn rotate_lasting(
 async fn rotate_ordinary(
     caller: &Caller,
     trust: &TrustFile,
-    code: Jurisdiction,
+    jurisdiction: Jurisdiction,
     options: &RotateOptions,
 ) -> Rotated {
     let row = |until: Option<Timestamp>, outcome: String, failed: bool| Rotated {
-        jurisdiction: code.to_string(),
+        jurisdiction: jurisdiction.to_string(),
         keys_until: until.map_or_else(String::new, |until| until.to_string()),
         outcome,
         failed,
     };
     let operator = &caller.operator();
     let now = bailiwick_client::now();
-    let trust = match trusted(trust, code) {
+    let trust = match trusted(trust, jurisdiction) {
         Ok(trust) => trust,
         Err(failure) => return row(None, failure.what, true),
     };
-    let certificates = match read(operator, code).await {
+    let certificates = match read(operator, jurisdiction).await {
         Ok(certificates) => certificates,
         Err(failure) => return row(None, failure.what, true),
     };
     let keys = SealingKeys::new(&certificates, Some(&trust.roster));
     // An unreadable policy is reported later, and only if new keys are needed.
-    let retention = retention(&caller.profile, code);
+    let retention = retention(&caller.profile, jurisdiction);
     let stated = retention.as_ref().ok().and_then(Option::as_ref);
     let Coverage {
         keys_until,
@@ -309,7 +312,7 @@ async fn rotate_ordinary(
         Ok(call) => call,
         Err(failure) => return row(Some(keys_until), failure.why, true),
     };
-    if let Err(failure) = ensure_terms_stated(caller, code).await {
+    if let Err(failure) = ensure_terms_stated(caller, jurisdiction).await {
         let said = format!("{}: {}", failure.why, failure.remedy);
         return row(Some(keys_until), said, true);
     }
@@ -325,11 +328,11 @@ async fn rotate_ordinary(
     let mut tell = |line: String| output::note(&line);
     if lacks_reviewer.is_some() {
         tell(format!(
-            "{code}: the keys from {until} on were certified without a reviewer of the trust file; they are being replaced"
+            "{jurisdiction}: the keys from {until} on were certified without a reviewer of the trust file; they are being replaced"
         ));
     } else if let Some(mismatch) = mismatch.filter(|_| until < keys_until) {
         tell(format!(
-            "{code}: from {until} on {mismatch}; they are being replaced"
+            "{jurisdiction}: from {until} on {mismatch}; they are being replaced"
         ));
     }
     let certified = match certificates.drafts.iter().find(same) {

@@ -88,7 +88,7 @@ impl<'a> SealingKeys<'a> {
                         trusted
                             .reviewers
                             .iter()
-                            .any(|one| !member.reviewers.contains(&one.key))
+                            .any(|reviewer| !member.reviewers.contains(&reviewer.key))
                     })
                 })
             })

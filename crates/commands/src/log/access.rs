@@ -41,7 +41,9 @@ impl AccessOptions {
                 .split('/')
                 .any(|part| part.len() > 2 && part.starts_with(&id))
         };
-        self.person.as_ref().is_none_or(|one| *one == access.person)
+        self.person
+            .as_ref()
+            .is_none_or(|person| *person == access.person)
             && self.request.as_ref().is_none_or(is_about)
             && self.from.is_none_or(|from| Moment(from) <= entry.at)
     }

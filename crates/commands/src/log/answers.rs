@@ -12,10 +12,14 @@ use super::{leaf_lines, print, read_whole};
 use crate::caller::Caller;
 
 /// Shows the decisions in the verified log that have the digest of the answers in `file`.
-pub(super) async fn run(caller: &Caller, code: Jurisdiction, file: &Path) -> Result<(), Failure> {
+pub(super) async fn run(
+    caller: &Caller,
+    jurisdiction: Jurisdiction,
+    file: &Path,
+) -> Result<(), Failure> {
     let digests = digests(&std::fs::read_to_string(file).for_file(file)?);
     let trust = caller.profile.trust_file()?;
-    let mut leaves = read_whole(caller, &trust, code).await?.leaves;
+    let mut leaves = read_whole(caller, &trust, jurisdiction).await?.leaves;
     leaves.retain(|(_, leaf)| match &leaf.content {
         LeafContent::Decision(approval) => digests.contains(&approval.statement.checklist),
         LeafContent::Panel(decision) => digests.contains(&decision.checklist),
@@ -25,7 +29,7 @@ pub(super) async fn run(caller: &Caller, code: Jurisdiction, file: &Path) -> Res
         return Err(Failure::refused(
             "the answers do not match the log",
             format!(
-                "no decision in the log of {code} has the digest of {}",
+                "no decision in the log of {jurisdiction} has the digest of {}",
                 file.display()
             ),
             "check the jurisdiction, and that the file is unchanged and ends with its salt",

@@ -54,22 +54,22 @@ struct AuditDocument {
 /// # Errors
 /// [`Failure`] when a ledger is invalid or missing, or the numbers do not match.
 pub(super) async fn run(caller: &Caller, options: &AuditOptions) -> Result<(), Failure> {
-    let code = options.code;
+    let jurisdiction = options.code;
     let own = caller.profile.trust_file()?;
-    let log = super::read_whole(caller, &own, code).await?;
-    let certificates = read_certificates(&caller.cluster, &own, code, now())
+    let log = super::read_whole(caller, &own, jurisdiction).await?;
+    let certificates = read_certificates(&caller.cluster, &own, jurisdiction, now())
         .await
-        .or_fail(super::not_verified(code))?;
+        .or_fail(super::not_verified(jurisdiction))?;
     let path = caller
         .profile
         .trust
         .as_ref()
         .ok_or_else(|| missing("trust", "a trust file"))?;
     let trust_file = files::parse(path, TrustFile::parse)?;
-    let trust = trust_file.jurisdiction(code).ok_or_else(|| {
+    let trust = trust_file.jurisdiction(jurisdiction).ok_or_else(|| {
         Failure::usage(
             "could not reconcile the log",
-            format!("{} does not list {code}", path.display()),
+            format!("{} does not list {jurisdiction}", path.display()),
             "use a profile whose trust file lists it",
         )
     })?;
@@ -84,13 +84,13 @@ pub(super) async fn run(caller: &Caller, options: &AuditOptions) -> Result<(), F
     let alarms: Vec<String> = accounts
         .imbalances
         .iter()
-        .filter(|one| one.is_alarm())
+        .filter(|imbalance| imbalance.is_alarm())
         .map(ToString::to_string)
         .collect();
     if !alarms.is_empty() {
         return Err(Failure::new(
             FailureKind::Refused,
-            format!("{code}: issued, logged and delivered records do not match"),
+            format!("{jurisdiction}: issued, logged and delivered records do not match"),
             alarms.join("; "),
             "freeze the jurisdiction, and ask the named members",
         ));
@@ -100,7 +100,7 @@ pub(super) async fn run(caller: &Caller, options: &AuditOptions) -> Result<(), F
         return Ok(());
     }
     Err(Failure::refused(
-        format!("{code}: the ledgers of some members are missing"),
+        format!("{jurisdiction}: the ledgers of some members are missing"),
         format!("no ledger was given for {}", missing.join(", ")),
         "ask these members for their ledgers, or continue without them with --partial",
     ))

@@ -58,12 +58,12 @@ pub(super) fn check_copy(folder: &Path, policy: &Path, output: Output) -> Result
 ///
 /// # Errors
 /// [`Failure`] (usage) when the file is wrong, or says nothing about the jurisdiction.
-pub(super) fn print_policy(code: Jurisdiction, trust: &Path) -> Result<(), Failure> {
+pub(super) fn print_policy(jurisdiction: Jurisdiction, trust: &Path) -> Result<(), Failure> {
     let parsed = files::parse(trust, TrustFile::parse)?;
-    let believed = parsed.jurisdiction(code).ok_or_else(|| {
+    let believed = parsed.jurisdiction(jurisdiction).ok_or_else(|| {
         Failure::usage(
             format!("cannot make a log policy from {}", trust.display()),
-            format!("it does not list {code}"),
+            format!("it does not list {jurisdiction}"),
             "give another trust file",
         )
     })?;

@@ -138,28 +138,36 @@ pub struct LeafLine {
 pub fn run(verb: &LogVerb, global: &GlobalOptions) -> Result<(), Failure> {
     let output = global.output();
     match verb {
-        LogVerb::Tail { code, lines } => global.with_caller(async |caller| {
+        LogVerb::Tail {
+            code: jurisdiction,
+            lines,
+        } => global.with_caller(async |caller| {
             let trust = caller.profile.trust_file()?;
-            let mut leaves = read_whole(caller, &trust, *code).await?.leaves;
+            let mut leaves = read_whole(caller, &trust, *jurisdiction).await?.leaves;
             leaves.retain(|(_, leaf)| leaf.content != LeafContent::Padding);
             let skipped = leaves.len().saturating_sub(*lines as usize);
             print(&leaf_lines(&leaves[skipped..]), caller.output);
             Ok(())
         }),
-        LogVerb::Verify { code } => global.with_caller(async |caller| {
+        LogVerb::Verify { code: jurisdiction } => global.with_caller(async |caller| {
             let trust = caller.profile.trust_file()?;
-            let log = read_whole(caller, &trust, *code).await?;
-            verify(&log, &trust, *code, caller.output)
+            let log = read_whole(caller, &trust, *jurisdiction).await?;
+            verify(&log, &trust, *jurisdiction, caller.output)
         }),
         LogVerb::Audit(options) => {
             global.with_caller(async |caller| audit::run(caller, options).await)
         }
         LogVerb::Access(options) => access::run(options, output),
-        LogVerb::Answers { code, file } => {
-            global.with_caller(async |caller| answers::run(caller, *code, file).await)
-        }
-        LogVerb::Open { code, request, out } => global.with_caller(async |caller| {
-            let which = locate(caller, request, Some(*code)).await?;
+        LogVerb::Answers {
+            code: jurisdiction,
+            file,
+        } => global.with_caller(async |caller| answers::run(caller, *jurisdiction, file).await),
+        LogVerb::Open {
+            code: jurisdiction,
+            request,
+            out,
+        } => global.with_caller(async |caller| {
+            let which = locate(caller, request, Some(*jurisdiction)).await?;
             Box::pin(open::open(caller, which, out)).await
         }),
         LogVerb::Show { file, trust } => {
@@ -168,7 +176,10 @@ pub fn run(verb: &LogVerb, global: &GlobalOptions) -> Result<(), Failure> {
         LogVerb::Mirror { copy } => runtime::block_on(mirror::run(copy, output)),
         LogVerb::Check { folder, policy } => mirror::check_copy(folder, policy, output),
         LogVerb::Monitor(options) => runtime::block_on(monitor::run(options, output)),
-        LogVerb::Policy { code, trust } => mirror::print_policy(*code, trust),
+        LogVerb::Policy {
+            code: jurisdiction,
+            trust,
+        } => mirror::print_policy(*jurisdiction, trust),
     }
 }
 
@@ -176,33 +187,33 @@ pub fn run(verb: &LogVerb, global: &GlobalOptions) -> Result<(), Failure> {
 pub(super) async fn read_whole(
     caller: &Caller,
     trust: &TrustFile,
-    code: Jurisdiction,
+    jurisdiction: Jurisdiction,
 ) -> Result<VerifiedLog, Failure> {
-    check_reads_log(&caller.profile, not_verified(code))?;
-    read_log(&caller.cluster, trust, code, 0)
+    check_reads_log(&caller.profile, not_verified(jurisdiction))?;
+    read_log(&caller.cluster, trust, jurisdiction, 0)
         .await
-        .or_fail(not_verified(code))
+        .or_fail(not_verified(jurisdiction))
 }
 
-fn not_verified(code: Jurisdiction) -> String {
-    format!("could not verify the log of {code}")
+fn not_verified(jurisdiction: Jurisdiction) -> String {
+    format!("could not verify the log of {jurisdiction}")
 }
 
 fn verify(
     log: &VerifiedLog,
     trust: &TrustFile,
-    code: Jurisdiction,
+    jurisdiction: Jurisdiction,
     output: Output,
 ) -> Result<(), Failure> {
-    recompute(log).map_err(|error| verification_failure(not_verified(code), &error))?;
-    let known = trust.jurisdiction(code);
+    recompute(log).map_err(|error| verification_failure(not_verified(jurisdiction), &error))?;
+    let known = trust.jurisdiction(jurisdiction);
     let gap = known
         .map(|known| log.continuation(known))
         .transpose()
-        .or_fail(not_verified(code))?
+        .or_fail(not_verified(jurisdiction))?
         .flatten();
     output.fields(&[
-        ("jurisdiction", code.to_string()),
+        ("jurisdiction", jurisdiction.to_string()),
         ("leaves", log.checkpoint.size().to_string()),
         ("root", log.checkpoint.root().to_string()),
         ("cosigned at", log.checkpoint.cosigned_at().to_string()),

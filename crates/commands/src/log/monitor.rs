@@ -182,12 +182,12 @@ fn metrics(origin: &str, seen: &Outcome) -> String {
         .collect();
     let help = "1 for the state of the log at the last check";
     family("bailiwick_monitor_state", help, states);
-    let one = |value| vec![(String::new(), value)];
+    let single_sample = |value| vec![(String::new(), value)];
     let help = "Unix time of the last check";
     family(
         "bailiwick_monitor_look_timestamp_seconds",
         help,
-        one(now().seconds()),
+        single_sample(now().seconds()),
     );
     let of = |read: fn(&Mirrored) -> u64| mirrored.map(|found| (String::new(), read(found)));
     let leaves = of(|found| found.checkpoint.checkpoint().size);

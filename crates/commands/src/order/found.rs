@@ -156,16 +156,16 @@ pub(super) fn check_recipient(trust: &JurisdictionTrust, recipient: &Name) -> Re
 /// the proofs that the approvers will check.
 pub(super) fn found_accounts(
     profile: &Profile,
-    code: Jurisdiction,
+    jurisdiction: Jurisdiction,
     options: &EnterOptions,
 ) -> Result<FoundAccounts, Failure> {
     let order = read_order(&options.file)?;
-    let key = pseudonym_key(profile, code)?;
+    let key = pseudonym_key(profile, jurisdiction)?;
     let asked = (!options.subjects.is_empty()).then_some(options.subjects.as_slice());
     let mut records = Vec::new();
     for file in &options.found {
         let found = load_found(file)?;
-        if found.jurisdiction == code {
+        if found.jurisdiction == jurisdiction {
             let proofs = found.proofs(&order, asked, &key, &options.people);
             records.extend(proofs.map_err(|error| not_entered(file, error))?);
         }
@@ -180,9 +180,9 @@ pub(super) async fn enter(caller: &Caller, options: &EnterOptions) -> Result<(),
     let mut codes = BTreeSet::new();
     for file in &options.found {
         let found = load_found(file)?;
-        let code = found.jurisdiction;
-        if found.has_people() && (named.is_empty() || named.contains(&code)) {
-            codes.insert(code);
+        let jurisdiction = found.jurisdiction;
+        if found.has_people() && (named.is_empty() || named.contains(&jurisdiction)) {
+            codes.insert(jurisdiction);
         }
     }
     if codes.is_empty() {
@@ -198,7 +198,7 @@ pub(super) async fn enter(caller: &Caller, options: &EnterOptions) -> Result<(),
     // Prepare all requests first, so that an invalid one is refused before any is entered.
     let prepared: Vec<_> = codes
         .into_iter()
-        .map(|code| prepare(&caller.profile, code, options))
+        .map(|jurisdiction| prepare(&caller.profile, jurisdiction, options))
         .collect::<Result<_, _>>()?;
     for entered in prepared {
         let files = &options.attachments;

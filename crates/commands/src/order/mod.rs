@@ -305,17 +305,17 @@ pub fn enter<'a>(
 /// Builds the request for an order from the command line options, without sending anything.
 pub(super) fn prepare(
     profile: &Profile,
-    code: Jurisdiction,
+    jurisdiction: Jurisdiction,
     options: &EnterOptions,
 ) -> Result<Entered, Failure> {
     let (ask, recipient) = asked(options)?;
     let found = if options.found.is_empty() {
         None
     } else {
-        Some(found::found_accounts(profile, code, options)?)
+        Some(found::found_accounts(profile, jurisdiction, options)?)
     };
     let of = (&ask, options.file.as_path());
-    build_request(profile, code, of, recipient, |entry| match found {
+    build_request(profile, jurisdiction, of, recipient, |entry| match found {
         None => entry.prepare(&ask),
         Some(found) => entry.prepare_found(&ask, found),
     })
@@ -324,15 +324,15 @@ pub(super) fn prepare(
 /// Builds the search request for the subjects who used the order's phone numbers and IP addresses.
 pub(super) fn prepare_search(
     profile: &Profile,
-    code: Jurisdiction,
+    jurisdiction: Jurisdiction,
     options: &EnterOptions,
 ) -> Result<Entered, Failure> {
     let (ask, recipient) = asked(options)?;
     let of = (&ask, options.file.as_path());
-    let entered = build_request(profile, code, of, recipient, |entry| {
+    let entered = build_request(profile, jurisdiction, of, recipient, |entry| {
         entry.prepare_search(&ask)
     })?;
-    found::check_recipient(&profile.trust_of(code)?, &ask.recipient)?;
+    found::check_recipient(&profile.trust_of(jurisdiction)?, &ask.recipient)?;
     Ok(entered)
 }
 
@@ -365,16 +365,16 @@ fn asked(options: &EnterOptions) -> Result<(EnterRequest, Recipient), Failure> {
 /// refusal names `file`.
 fn build_request(
     profile: &Profile,
-    code: Jurisdiction,
+    jurisdiction: Jurisdiction,
     (ask, file): (&EnterRequest, &Path),
     recipient: Recipient,
     make: impl FnOnce(Entry<'_>) -> Result<Entered, OrderRefusal>,
 ) -> Result<Entered, Failure> {
     let (order, _) = read_package(&ask.package).map_err(|error| order_failure(file, &error))?;
     let entry = Entry {
-        custody: &profile.policy(code, None)?,
+        custody: &profile.policy(jurisdiction, None)?,
         forum: &profile.policy(order.forum, None)?,
-        pseudonyms: &pseudonym_key(profile, code)?,
+        pseudonyms: &pseudonym_key(profile, jurisdiction)?,
         entered_by: profile.name.clone(),
         recipient,
         now: bailiwick_client::now(),
@@ -391,15 +391,19 @@ fn build_request(
 /// [`Failure`] when the order is refused, or the cluster refuses or does not answer.
 pub fn submit<'a>(
     caller: &'a Caller,
-    code: Jurisdiction,
+    jurisdiction: Jurisdiction,
     ask: &'a EnterRequest,
     recipient: Recipient,
     file: &'a Path,
 ) -> LocalBoxFuture<'a, Result<RequestView, Failure>> {
     Box::pin(async move {
-        let entered = build_request(&caller.profile, code, (ask, file), recipient, |entry| {
-            entry.prepare(ask)
-        })?;
+        let entered = build_request(
+            &caller.profile,
+            jurisdiction,
+            (ask, file),
+            recipient,
+            |entry| entry.prepare(ask),
+        )?;
         submit_request(caller, entered, &[], Duplicates::Ignore, None).await
     })
 }
@@ -410,7 +414,7 @@ pub fn submit<'a>(
 /// [`Failure`] in the same cases as [`submit`].
 pub async fn submit_synthetic(
     caller: &Caller,
-    code: Jurisdiction,
+    jurisdiction: Jurisdiction,
     (order, key): (&Value, &SigningKey),
     recipient: Recipient,
     file: &Path,
@@ -421,7 +425,7 @@ pub async fn submit_synthetic(
         findings: Some(FINDINGS.to_owned()),
         ..EnterRequest::new(package, recipient.name.clone())
     };
-    submit(caller, code, &ask, recipient, file).await
+    submit(caller, jurisdiction, &ask, recipient, file).await
 }
 
 /// Submits a synthetic order as a transcription: without an officer's signature, with the original
@@ -431,7 +435,7 @@ pub async fn submit_synthetic(
 /// [`Failure`] in the same cases as [`submit`].
 pub async fn submit_transcribed(
     caller: &Caller,
-    code: Jurisdiction,
+    jurisdiction: Jurisdiction,
     (order, original): (&Value, &Path),
     recipient: Recipient,
     clerk: Name,
@@ -450,7 +454,7 @@ pub async fn submit_transcribed(
     };
     let entered = build_request(
         &caller.profile,
-        code,
+        jurisdiction,
         (&ask, original),
         recipient,
         |mut entry| {

@@ -79,7 +79,11 @@ pub fn run(options: &VerifyOptions, output: Output) -> Result<(), Failure> {
             Failure::refused(what, why, remedy(&refusal))
         })?;
     let mut shown: Vec<_> = verified.iter().flat_map(fields).collect();
-    shown.extend(earlier.iter().map(|one| ("earlier", of_revision(one))));
+    shown.extend(
+        earlier
+            .iter()
+            .map(|revision| ("earlier", of_revision(revision))),
+    );
     if let Some(out) = &options.out {
         let mut written = File::create_new(out).for_file(out)?;
         written

@@ -83,7 +83,11 @@ pub(super) fn run(
     }
     let signed = folder.sign()?;
     let roster = folder.organisation.roster();
-    let is_newcomer = |line: &String| newcomers.iter().any(|one| line[2..] == one.description);
+    let is_newcomer = |line: &String| {
+        newcomers
+            .iter()
+            .any(|newcomer| line[2..] == newcomer.description)
+    };
     if before.version > 0 {
         for line in roster.changes_since(Some(&before)) {
             if !is_newcomer(&line) {
@@ -109,14 +113,14 @@ pub(super) fn run(
 /// Makes sure that each newcomer's code was compared with its owner.
 fn compare(newcomers: &[Newcomer], options: &AdmitOptions) -> Result<(), Failure> {
     let remedy = "call the card's owner; a card with another code is not theirs";
-    match newcomers.iter().find(|one| !one.is_compared) {
+    match newcomers.iter().find(|newcomer| !newcomer.is_compared) {
         None => Ok(()),
         Some(_) if options.codes.is_empty() => {
             let question = "Does each owner have the code that is shown here?";
             ensure_yes(options.confirm.yes, question, WHAT, remedy)
         }
-        Some(one) => {
-            let why = format!("no --code matches the code of {}", one.description);
+        Some(newcomer) => {
+            let why = format!("no --code matches the code of {}", newcomer.description);
             Err(Failure::refused(WHAT, why, remedy))
         }
     }
@@ -189,9 +193,12 @@ fn serve(
     let text = read(path)?;
     let policy = Policy::parse(&text).for_file(path)?;
     check_retention(&policy).or_usage(WHAT, "correct `retention` in the policy")?;
-    let code = policy.jurisdiction();
+    let jurisdiction = policy.jurisdiction();
     let roster = organisation.roster();
-    let known = roster.jurisdictions.iter().find(|one| one.code == code);
+    let known = roster
+        .jurisdictions
+        .iter()
+        .find(|entry| entry.code == jurisdiction);
     let present: BTreeSet<Region> = (roster.vaults().into_iter())
         .map(|vault| vault.region)
         .collect();
@@ -201,12 +208,13 @@ fn serve(
         // `Organisation::serve` refuses an organisation that is not the provider.
         None if present.len() == 1 || !roster.is_provider() => present.into_iter().collect(),
         None => {
-            let why = format!("it is not clear which region may store the records of {code}");
+            let why =
+                format!("it is not clear which region may store the records of {jurisdiction}");
             return Err(Failure::usage(WHAT, why, "give --region"));
         }
     };
     let served = Served {
-        code,
+        code: jurisdiction,
         regions,
         replicas: (options.replicas.or(known.map(|it| it.replicas))).unwrap_or(3),
         partitions: (options.partitions.or(known.map(|it| it.partitions))).unwrap_or(1),

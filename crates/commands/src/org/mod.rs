@@ -146,8 +146,10 @@ fn remove(mut folder: OrgFolder, options: &RemoveOptions, output: Output) -> Res
             .remove(name, options.departure.into(), bailiwick_client::now())
             .map_err(refusal(what))?;
     }
-    if let Some(code) = options.jurisdiction {
-        organisation.stop_serving(code).map_err(refusal(what))?;
+    if let Some(jurisdiction) = options.jurisdiction {
+        organisation
+            .stop_serving(jurisdiction)
+            .map_err(refusal(what))?;
     }
     let signed = folder.sign()?;
     for line in folder.organisation.roster().changes_since(Some(&before)) {

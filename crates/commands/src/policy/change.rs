@@ -80,17 +80,17 @@ pub(super) fn run(verb: &PolicyChangeVerb, global: &GlobalOptions) -> Result<(),
                 }
                 Ok(())
             }
-            PolicyChangeVerb::Status { code } => {
-                let page = register::read_register(&caller.cluster, *code)
+            PolicyChangeVerb::Status { code: jurisdiction } => {
+                let page = register::read_register(&caller.cluster, *jurisdiction)
                     .await
                     .or_fail("could not read the policy")?;
-                let mut fields = vec![("jurisdiction", code.to_string())];
+                let mut fields = vec![("jurisdiction", jurisdiction.to_string())];
                 if let Some((digest, version)) = page.policy {
                     fields.push(("version", version.to_string()));
                     fields.push(("digest", digest.to_string()));
                 }
                 fields.push(("applied by itself", describe_terms(&page.terms)));
-                let stored = CurrentState::read(caller, *code).await.map_or_else(
+                let stored = CurrentState::read(caller, *jurisdiction).await.map_or_else(
                     |failure| format!("unknown: {}", failure.why),
                     |current| {
                         let keys = current.keys();
@@ -100,7 +100,7 @@ pub(super) fn run(verb: &PolicyChangeVerb, global: &GlobalOptions) -> Result<(),
                 );
                 fields.push(("what is stored now", stored));
                 if page.terms.keeps_numbers_in_use() {
-                    let numbers = super::numbers::status(caller, *code).await;
+                    let numbers = super::numbers::status(caller, *jurisdiction).await;
                     fields.push((
                         "phone numbers",
                         numbers.unwrap_or_else(|failure| format!("unknown: {}", failure.why)),
@@ -144,15 +144,23 @@ struct CurrentState {
 }
 
 impl CurrentState {
-    async fn read(caller: &Caller, code: Jurisdiction) -> Result<Self, Failure> {
-        let what = format!("could not read the policy and the keys of {code}");
-        let page = register::read_register_page(&caller.cluster, code, None)
+    async fn read(caller: &Caller, jurisdiction: Jurisdiction) -> Result<Self, Failure> {
+        let what = format!("could not read the policy and the keys of {jurisdiction}");
+        let page = register::read_register_page(&caller.cluster, jurisdiction, None)
             .await
             .or_fail(&what)?;
         Ok(Self {
             terms: page.terms,
-            certificates: caller.operator().certificates(code).await.or_fail(&what)?,
-            roster: caller.profile.trust_of(code).ok().map(|trust| trust.roster),
+            certificates: caller
+                .operator()
+                .certificates(jurisdiction)
+                .await
+                .or_fail(&what)?,
+            roster: caller
+                .profile
+                .trust_of(jurisdiction)
+                .ok()
+                .map(|trust| trust.roster),
         })
     }
 

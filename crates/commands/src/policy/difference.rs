@@ -51,9 +51,9 @@ pub(super) fn run(earlier: &Path, later: &Path, output: Output) -> Result<(), Fa
     output.list(
         &differences,
         &[
-            ("field", |one| one.field.clone()),
-            ("earlier", |one| one.earlier.clone()),
-            ("later", |one| one.later.clone()),
+            ("field", |row| row.field.clone()),
+            ("earlier", |row| row.earlier.clone()),
+            ("later", |row| row.later.clone()),
         ],
     );
     if differences.is_empty() {

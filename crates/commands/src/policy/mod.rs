@@ -104,14 +104,14 @@ pub fn run(verb: &PolicyFileVerb, global: &GlobalOptions) -> Result<(), Failure>
 /// Reads a policy file, and returns its text and the parsed policy.
 fn load(path: &Path) -> Result<(String, Policy), Failure> {
     if !path.exists()
-        && let Ok(code) = path.to_string_lossy().parse::<Jurisdiction>()
+        && let Ok(jurisdiction) = path.to_string_lossy().parse::<Jurisdiction>()
     {
         return Err(Failure::usage(
-            format!("there is no file named {code}"),
+            format!("there is no file named {jurisdiction}"),
             "this command takes a policy file, not a jurisdiction",
             format!(
                 "give the path of the file; for the policy in force, run `bailiwick policy status \
-                 {code}`"
+                 {jurisdiction}`"
             ),
         ));
     }

@@ -10,12 +10,22 @@ use crate::caller::Caller;
 use crate::key::sealing_keys::SealingKeys;
 
 /// Describes what happens to the numbers of a jurisdiction whose policy keeps them while in use.
-pub(super) async fn status(caller: &Caller, code: Jurisdiction) -> Result<String, Failure> {
-    let what = format!("could not read the phone numbers of {code}");
+pub(super) async fn status(caller: &Caller, jurisdiction: Jurisdiction) -> Result<String, Failure> {
+    let what = format!("could not read the phone numbers of {jurisdiction}");
     let operator = caller.operator();
-    let certificates = operator.lasting_certificates(code).await.or_fail(&what)?;
-    let expiring = operator.expiring_numbers(code).await.or_fail(&what)?;
-    let roster = caller.profile.trust_of(code).ok().map(|trust| trust.roster);
+    let certificates = operator
+        .lasting_certificates(jurisdiction)
+        .await
+        .or_fail(&what)?;
+    let expiring = operator
+        .expiring_numbers(jurisdiction)
+        .await
+        .or_fail(&what)?;
+    let roster = caller
+        .profile
+        .trust_of(jurisdiction)
+        .ok()
+        .map(|trust| trust.roster);
     let has_keys = SealingKeys::lasting(&certificates, roster.as_ref())
         .at(bailiwick_client::now())
         .is_some();
@@ -28,12 +38,12 @@ fn describe(has_keys: bool, expiring: &[ExpiringNumbers]) -> String {
     } else {
         "NONE CAN BE STORED until `bailiwick key rotate` has made keys for them"
     };
-    let times = || expiring.iter().map(|one| one.lost_at);
+    let times = || expiring.iter().map(|batch| batch.lost_at);
     let Some((first, last)) = times().min().zip(times().max()) else {
         return format!("{new}; no stored number will be lost with its keys");
     };
-    let count: u64 = expiring.iter().map(|one| one.count).sum();
-    let about = if expiring.iter().any(|one| one.is_estimate) {
+    let count: u64 = expiring.iter().map(|batch| batch.count).sum();
+    let about = if expiring.iter().any(|batch| batch.is_estimate) {
         "about "
     } else {
         ""

@@ -54,10 +54,10 @@ fn show(changed: &[ChangedDecision], headings: [&'static str; 2], output: Output
     output.list(
         changed,
         &[
-            ("request", |one| one.request.clone()),
-            (headings[0], |one| one.current.clone()),
-            (headings[1], |one| one.draft.clone()),
-            ("why", |one| one.why.clone()),
+            ("request", |row| row.request.clone()),
+            (headings[0], |row| row.current.clone()),
+            (headings[1], |row| row.draft.clone()),
+            ("why", |row| row.why.clone()),
         ],
     );
 }

@@ -43,10 +43,10 @@ pub(super) fn run(path: &Path, output: Output) -> Result<(), Failure> {
     output.list(
         &shown,
         &[
-            ("field", |one| one.field.clone()),
-            ("value", |one| {
-                let mark = if one.unverified { MARK } else { "" };
-                format!("{}{mark}", one.value)
+            ("field", |row| row.field.clone()),
+            ("value", |row| {
+                let mark = if row.unverified { MARK } else { "" };
+                format!("{}{mark}", row.value)
             }),
         ],
     );
@@ -200,11 +200,13 @@ fn blocking(policy: &Policy) -> Vec<String> {
         let dead = |terms: &CategoryTerms| {
             terms.kinds.is_empty() || terms.purposes.is_empty() || terms.issuers.is_empty()
         };
-        let usable = law.instruments.values().any(|one| {
+        let usable = law.instruments.values().any(|instrument| {
             let reached = DataCategory::ALL
                 .iter()
-                .filter_map(|category| one.terms(*category));
-            !one.legal_bases.is_empty() && !one.reach.is_empty() && !reached.clone().all(dead)
+                .filter_map(|category| instrument.terms(*category));
+            !instrument.legal_bases.is_empty()
+                && !instrument.reach.is_empty()
+                && !reached.clone().all(dead)
         });
         if !usable {
             blocks.push(
@@ -264,8 +266,8 @@ mod tests {
             let policy = Policy::parse(&text).unwrap();
             fields(&policy, text.parse().unwrap())
                 .into_iter()
-                .find(|one| one.field == "search.max_people")
-                .map(|one| one.value)
+                .find(|row| row.field == "search.max_people")
+                .map(|row| row.value)
         };
         assert_eq!(said(""), None);
         let section = "\n[search]\nkinds = [\"ip\"]\nmax_minutes = 10\n";

@@ -438,7 +438,7 @@ fn check_text(checked: &Checked) -> String {
             let custody = shown
                 .checked
                 .custody
-                .map_or_else(String::new, |code| code.to_string());
+                .map_or_else(String::new, |jurisdiction| jurisdiction.to_string());
             let basis = shown
                 .checked
                 .basis

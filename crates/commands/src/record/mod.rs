@@ -130,9 +130,13 @@ async fn put(profile: &Profile, options: &PutOptions, output: Output) -> Result<
                     RecordStatus::Duplicate => "stored before",
                     _ => "stored",
                 };
-                let custody = result.custody.map(|code| format!(" in {code}"));
+                let custody = result
+                    .custody
+                    .map(|jurisdiction| format!(" in {jurisdiction}"));
                 let id = result.id.as_deref().unwrap_or("-");
-                let territory = result.territory.map(|code| format!(", {code}"));
+                let territory = result
+                    .territory
+                    .map(|jurisdiction| format!(", {jurisdiction}"));
                 let why = result
                     .basis
                     .map(|basis| format!(" (custody: {basis}{})", territory.unwrap_or_default()));
@@ -227,8 +231,8 @@ impl LabelRow {
 }
 
 async fn list(profile: &Profile, options: &ListOptions, output: Output) -> Result<(), Failure> {
-    let code = profile.jurisdiction_or(options.jurisdiction)?;
-    let key = pseudonym_key(profile, code)?;
+    let jurisdiction = profile.jurisdiction_or(options.jurisdiction)?;
+    let key = pseudonym_key(profile, jurisdiction)?;
     let from = match &options.from {
         Some(text) => instant("from", text)?.minute(),
         None => Minute(0),
@@ -245,7 +249,7 @@ async fn list(profile: &Profile, options: &ListOptions, output: Output) -> Resul
         let window = (from, Minute(to.0 + 1));
         let page = intake
             .look_up(
-                code,
+                jurisdiction,
                 subject,
                 window,
                 options.limit,

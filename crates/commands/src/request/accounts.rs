@@ -58,12 +58,12 @@ pub(super) async fn run(caller: &Caller, options: &AccountsOptions) -> Result<()
     let mut accounts: Accounts = order
         .accounts
         .iter()
-        .map(|one| (named_pseudonym(&key, one), unmarked(one).to_owned()))
+        .map(|account| (named_pseudonym(&key, account), unmarked(account).to_owned()))
         .collect();
     let looked = match &options.among {
         Some(list) => {
             let mut asked = subjects(&view);
-            asked.retain(|one| !accounts.contains_key(one));
+            asked.retain(|subject| !accounts.contains_key(subject));
             look(list, &key, asked)?
         }
         None => Looked::default(),

@@ -119,7 +119,7 @@ pub(super) async fn run(caller: &Caller, options: &LetterOptions) -> Result<(), 
     };
     let is_pdf = path
         .extension()
-        .is_some_and(|one| one.eq_ignore_ascii_case("pdf"));
+        .is_some_and(|extension| extension.eq_ignore_ascii_case("pdf"));
     let bytes = if is_pdf {
         let printed = pdf::print_letter(&text);
         if let Some(warning) = pdf::warning(&printed.escaped) {

@@ -161,11 +161,11 @@ pub fn run(verb: &RequestVerb, global: &GlobalOptions) -> Result<(), Failure> {
             Ok(())
         }
         RequestVerb::List { jurisdiction, open } => {
-            let code = caller.profile.jurisdiction_or(*jurisdiction)?;
+            let jurisdiction = caller.profile.jurisdiction_or(*jurisdiction)?;
             if *open {
-                return Box::pin(queue::show_open(caller, code)).await;
+                return Box::pin(queue::show_open(caller, jurisdiction)).await;
             }
-            let requests = list(&caller.cluster, code).await?;
+            let requests = list(&caller.cluster, jurisdiction).await?;
             print_list(&requests, caller.output);
             Ok(())
         }
@@ -178,17 +178,17 @@ pub fn run(verb: &RequestVerb, global: &GlobalOptions) -> Result<(), Failure> {
             jurisdiction,
             until,
         } => {
-            let (code, request) = locate(caller, request, *jurisdiction).await?;
-            watch(caller, code, request, *until).await
+            let (jurisdiction, request) = locate(caller, request, *jurisdiction).await?;
+            watch(caller, jurisdiction, request, *until).await
         }
         RequestVerb::Recall {
             request,
             jurisdiction,
             reason,
         } => {
-            let (code, request) = locate(caller, request, *jurisdiction).await?;
+            let (jurisdiction, request) = locate(caller, request, *jurisdiction).await?;
             let recalled = Intake::new(caller.cluster.clone())
-                .recall(code, request, reason)
+                .recall(jurisdiction, request, reason)
                 .await;
             let what = "could not recall the request";
             show(&recalled.or_fail(what)?, caller.output);
@@ -197,11 +197,14 @@ pub fn run(verb: &RequestVerb, global: &GlobalOptions) -> Result<(), Failure> {
     })
 }
 
-async fn list(cluster: &Cluster, code: Jurisdiction) -> Result<Vec<RequestSummary>, Failure> {
+async fn list(
+    cluster: &Cluster,
+    jurisdiction: Jurisdiction,
+) -> Result<Vec<RequestSummary>, Failure> {
     let mut requests: Vec<RequestSummary> = Vec::new();
     loop {
         let after = requests.last().map(|request| request.id);
-        let page = list_requests(cluster, code, after, PAGE, false)
+        let page = list_requests(cluster, jurisdiction, after, PAGE, false)
             .await
             .or_fail("could not list the requests")?;
         let empty = page.requests.is_empty();
@@ -214,15 +217,15 @@ async fn list(cluster: &Cluster, code: Jurisdiction) -> Result<Vec<RequestSummar
 
 async fn watch(
     caller: &Caller,
-    code: Jurisdiction,
+    jurisdiction: Jurisdiction,
     request: RequestId,
     until: Option<RequestState>,
 ) -> Result<(), Failure> {
     let mut known = None;
     loop {
         let view = match known {
-            None => read(&caller.cluster, code, request).await?,
-            Some(state) => watch_request(&caller.cluster, code, request, state)
+            None => read(&caller.cluster, jurisdiction, request).await?,
+            Some(state) => watch_request(&caller.cluster, jurisdiction, request, state)
                 .await
                 .or_fail("could not read the request")?,
         };

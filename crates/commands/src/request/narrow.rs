@@ -31,8 +31,8 @@ pub(super) async fn run(
         return Err(Failure::usage("nothing was entered", why, remedy));
     }
     let jurisdiction = options.jurisdictions.first().copied();
-    let (code, request) = locate(caller, request, jurisdiction).await?;
-    let known = read(&caller.cluster, code, request).await?;
+    let (jurisdiction, request) = locate(caller, request, jurisdiction).await?;
+    let known = read(&caller.cluster, jurisdiction, request).await?;
     if !known.state.is_open() {
         return Err(Failure::refused(
             "nothing was entered",
@@ -47,8 +47,8 @@ pub(super) async fn run(
         ..options.clone()
     };
     let mut entered = match known.request.purpose {
-        Purpose::Search => prepare_search(&caller.profile, code, &options)?,
-        Purpose::Identify | Purpose::History => prepare(&caller.profile, code, &options)?,
+        Purpose::Search => prepare_search(&caller.profile, jurisdiction, &options)?,
+        Purpose::Identify | Purpose::History => prepare(&caller.profile, jurisdiction, &options)?,
     };
     if let Err(error) = revise((known.state, &known.request), &mut entered.request) {
         return Err(Failure::refused(
@@ -59,11 +59,11 @@ pub(super) async fn run(
     }
     let files = &options.attachments;
     let later = submit_request(caller, entered, files, Duplicates::Ignore, None).await?;
-    let mut earlier = read(&caller.cluster, code, request).await?;
+    let mut earlier = read(&caller.cluster, jurisdiction, request).await?;
     if earlier.state.is_open() {
         let intake = Intake::new(caller.cluster.clone());
         let reason = "superseded by a later generation";
-        let recalled = intake.recall(code, request, reason).await;
+        let recalled = intake.recall(jurisdiction, request, reason).await;
         let what = format!("{} was entered, but {request} is still open", later.id);
         earlier = recalled.or_fail(what)?;
     }

@@ -122,15 +122,15 @@ fn accounts(id: &str) -> Result<Vec<String>, Failure> {
 pub fn make(
     profile: &Profile,
     options: &NewRequestOptions,
-    code: Jurisdiction,
+    jurisdiction: Jurisdiction,
 ) -> Result<(DisclosureRequest, OrderDocument), Failure> {
     let forum = match options.forum {
         Some(forum) => forum,
         None => profile.jurisdiction_or(options.jurisdiction)?,
     };
-    let custody_policy = profile.policy(code, options.custody_policy.as_deref())?;
+    let custody_policy = profile.policy(jurisdiction, options.custody_policy.as_deref())?;
     let forum_policy = profile.policy(forum, options.forum_policy.as_deref())?;
-    let key = pseudonym_key(profile, code)?;
+    let key = pseudonym_key(profile, jurisdiction)?;
     let (from, to) = window(options)?;
     let mut accounts = accounts(&options.subject)?;
     accounts.sort();
@@ -160,7 +160,7 @@ pub fn make(
     };
     let valid = Duration::from_secs(u64::from(options.valid_hours) * 3600);
     let request = DisclosureRequest {
-        jurisdiction: code,
+        jurisdiction,
         forum,
         scope,
         purpose: match options.purpose {
@@ -192,9 +192,14 @@ pub fn make(
 pub fn enter<'a>(
     caller: &'a Caller,
     options: &'a NewRequestOptions,
-    code: Jurisdiction,
+    jurisdiction: Jurisdiction,
 ) -> LocalBoxFuture<'a, Result<RequestView, Failure>> {
-    Box::pin(make_and_submit(caller, options, code, Duplicates::Ignore))
+    Box::pin(make_and_submit(
+        caller,
+        options,
+        jurisdiction,
+        Duplicates::Ignore,
+    ))
 }
 
 async fn make_and_submit(
@@ -248,9 +253,9 @@ pub(super) async fn run(caller: &Caller, options: &NewRequestOptions) -> Result<
     // A caller that names the jurisdiction gets exactly one request there, without a lookup.
     let as_written = options.accounts_as_written || options.jurisdiction.is_some();
     let custodies = custodies(&caller.profile, &caller.cluster, &named, asked, as_written).await?;
-    for code in &custodies.codes {
+    for jurisdiction in &custodies.codes {
         let duplicates = Duplicates::from_again(options.again);
-        let view = make_and_submit(caller, options, *code, duplicates).await?;
+        let view = make_and_submit(caller, options, *jurisdiction, duplicates).await?;
         show_entered(caller, &custodies, asked, &view).await;
         if is_doubtful && as_written && view.state == RequestState::NoData {
             crate::output::note(

@@ -105,7 +105,7 @@ pub(super) async fn run(caller: &Caller, options: &SearchOptions) -> Result<(), 
             .jurisdictions();
         codes = search_places(&order, &policies(&caller.profile))
             .into_iter()
-            .filter(|code| served.contains(code))
+            .filter(|jurisdiction| served.contains(jurisdiction))
             .collect();
     }
     // No jurisdiction allows the search. Try the profile's jurisdiction, so that its policy
@@ -116,7 +116,7 @@ pub(super) async fn run(caller: &Caller, options: &SearchOptions) -> Result<(), 
     // Prepare all requests first, so that an invalid one is refused before any is entered.
     let prepared: Vec<_> = codes
         .iter()
-        .map(|code| prepare(&caller.profile, *code, options))
+        .map(|jurisdiction| prepare(&caller.profile, *jurisdiction, options))
         .collect::<Result<_, _>>()?;
     for entered in prepared {
         let files = &options.attachments;
@@ -144,10 +144,10 @@ pub(super) async fn run(caller: &Caller, options: &SearchOptions) -> Result<(), 
 /// Builds the search request for one jurisdiction, without sending anything.
 fn prepare(
     profile: &Profile,
-    code: Jurisdiction,
+    jurisdiction: Jurisdiction,
     options: &SearchOptions,
 ) -> Result<Entered, Failure> {
-    let mut entered = prepare_search(profile, code, &options.enter())?;
+    let mut entered = prepare_search(profile, jurisdiction, &options.enter())?;
     let end = bailiwick_client::now().plus(Duration::from_secs(options.days * 86_400));
     entered.request.not_after = entered.request.not_after.min(end);
     Ok(entered)

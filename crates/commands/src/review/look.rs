@@ -73,10 +73,10 @@ pub(super) async fn run(caller: &Caller, options: &PageOptions) -> Result<(), Fa
 
     let trust = &trust;
     let read = async || {
-        let logs = trust.jurisdictions.iter().map(|one| {
+        let logs = trust.jurisdictions.iter().map(|jurisdiction_trust| {
             (
-                one.jurisdiction,
-                logged(caller, (trust, one), section, DAYS),
+                jurisdiction_trust.jurisdiction,
+                logged(caller, (trust, jurisdiction_trust), section, DAYS),
             )
         });
         read_logs(logs, LOG_DEADLINE).await
@@ -157,7 +157,7 @@ impl PageState {
             () = answer.closed() => return,
         };
         self.decisions.borrow_mut().clone_from(&decisions);
-        let failures = outcomes.iter().filter_map(|one| one.as_ref().err());
+        let failures = outcomes.iter().filter_map(|outcome| outcome.as_ref().err());
         let list = DecisionList {
             decisions,
             is_sent: outcomes.iter().any(Result::is_ok),
@@ -168,13 +168,16 @@ impl PageState {
         if answer.send(list).is_ok() {
             self.outcomes
                 .borrow_mut()
-                .retain(|one| !outcomes.contains(one));
+                .retain(|outcome| !outcomes.contains(outcome));
         }
     }
 
     fn decision(&self, id: &str) -> Option<LoggedDecision> {
         let decisions = self.decisions.borrow();
-        decisions.iter().find(|one| one.id() == id).cloned()
+        decisions
+            .iter()
+            .find(|decision| decision.id() == id)
+            .cloned()
     }
 
     fn note(&self, outcome: Result<(), Failure>) {
@@ -189,10 +192,11 @@ async fn read_logs(
     logs: impl Iterator<Item = (Jurisdiction, impl Future<Output = LogResult>)>,
     limit: Duration,
 ) -> (Vec<LoggedDecision>, Vec<String>) {
-    let in_time = logs.map(|(code, log)| async move { (code, timeout(limit, log).await) });
+    let in_time =
+        logs.map(|(jurisdiction, log)| async move { (jurisdiction, timeout(limit, log).await) });
     let mut decisions: Vec<LoggedDecision> = Vec::new();
     let mut warnings = Vec::new();
-    for (code, read) in join_all(in_time).await {
+    for (jurisdiction, read) in join_all(in_time).await {
         match read {
             Ok(Ok((found, warning))) => {
                 decisions.extend(found);
@@ -200,12 +204,12 @@ async fn read_logs(
             }
             Ok(Err(failure)) => warnings.push(problem(&failure)),
             Err(_) => warnings.push(format!(
-                "Your decisions in {code} are not shown: its log could not be read in time. Load the page again, \
-                 or run “bailiwick review decisions --jurisdiction {code}”, which waits longer."
+                "Your decisions in {jurisdiction} are not shown: its log could not be read in time. Load the page again, \
+                 or run “bailiwick review decisions --jurisdiction {jurisdiction}”, which waits longer."
             )),
         }
     }
-    decisions.sort_by_key(|one| Reverse(one.logged_at));
+    decisions.sort_by_key(|line| Reverse(line.logged_at));
     (decisions, warnings)
 }
 
@@ -246,7 +250,7 @@ async fn sign(
 ) -> Result<(), Failure> {
     let seen = seen
         // A decision can be confirmed only if its request could be displayed.
-        .filter(|one| action == LookAction::TakeBack || one.about.is_ok())
+        .filter(|line| action == LookAction::TakeBack || line.about.is_ok())
         .ok_or_else(|| {
             nothing(
                 "the page no longer shows it".to_owned(),
@@ -273,14 +277,14 @@ mod tests {
     /// Attack: the vaults of one jurisdiction stall until an approval in another one counts.
     #[tokio::test]
     async fn a_stalled_log_hides_no_other() {
-        let logs = ["DE", "FR"].into_iter().map(|code| {
+        let logs = ["DE", "FR"].into_iter().map(|jurisdiction| {
             let log = async move {
-                if code == "DE" {
+                if jurisdiction == "DE" {
                     pending::<()>().await;
                 }
-                LogResult::Ok((Vec::new(), Some(format!("{code} was read"))))
+                LogResult::Ok((Vec::new(), Some(format!("{jurisdiction} was read"))))
             };
-            (code.parse::<Jurisdiction>().expect("a code"), log)
+            (jurisdiction.parse::<Jurisdiction>().expect("a code"), log)
         });
         let read = timeout(PATIENCE, read_logs(logs, SOON)).await;
         let (_, problems) = read.expect("it ends");

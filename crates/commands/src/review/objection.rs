@@ -37,7 +37,8 @@ pub(super) async fn send_reason(
 /// # Errors
 /// [`Failure`] (refused) when the slot has decided.
 pub(super) fn check_undecided(view: &RequestView, role: Role, slot: Slot) -> Result<(), Failure> {
-    let is_own = |one: &&Approval| (one.statement.role, one.statement.slot) == (role, slot);
+    let is_own =
+        |approval: &&Approval| (approval.statement.role, approval.statement.slot) == (role, slot);
     let Some(decided) = view.decisions.iter().find(is_own) else {
         return Ok(());
     };
@@ -69,7 +70,7 @@ pub(super) fn consequences(
     let Some(trust) = trust else {
         return words;
     };
-    let missing = view.awaited.iter().find_map(|one| match one {
+    let missing = view.awaited.iter().find_map(|awaited| match awaited {
         Awaited::Approvals(of, more) if *of == role => Some(usize::from(*more)),
         _ => None,
     });

@@ -68,9 +68,9 @@ pub async fn run(caller: &Caller, options: &QueueOptions) -> Result<(), Failure>
 ///
 /// # Errors
 /// [`Failure`] when the jurisdiction does not answer.
-pub async fn show_open(caller: &Caller, code: Jurisdiction) -> Result<(), Failure> {
+pub async fn show_open(caller: &Caller, jurisdiction: Jurisdiction) -> Result<(), Failure> {
     let ask = QueueAsk {
-        jurisdictions: vec![code],
+        jurisdictions: vec![jurisdiction],
         limit: PAGE,
         ..QueueAsk::default()
     };
@@ -86,8 +86,8 @@ async fn show(caller: &Caller, ask: &QueueAsk) -> Result<(), Failure> {
     {
         return Err(error.to_failure(what));
     }
-    for (code, error) in &queue.missing {
-        output::note(&format!("{code} is missing: {error}"));
+    for (jurisdiction, error) in &queue.missing {
+        output::note(&format!("{jurisdiction} is missing: {error}"));
     }
     let mut policies = BTreeMap::new();
     for entry in &mut queue.entries {
@@ -108,7 +108,11 @@ fn print(queue: Queue, output: Output) {
         open: queue.open,
         overdue: queue.overdue,
         next: queue.next.map(|next| next.to_string()),
-        missing: queue.missing.iter().map(|(code, _)| *code).collect(),
+        missing: queue
+            .missing
+            .iter()
+            .map(|(jurisdiction, _)| *jurisdiction)
+            .collect(),
         requests: queue.entries,
     };
     if output.is_json() {

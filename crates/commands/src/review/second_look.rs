@@ -98,9 +98,9 @@ pub(super) async fn list(caller: &Caller, options: &DecisionsOptions) -> Result<
     let trust = caller.profile.trust_file()?;
     let mut found: Vec<LoggedDecision> = Vec::new();
     for known in &trust.jurisdictions {
-        let code = known.jurisdiction;
+        let jurisdiction = known.jurisdiction;
         let wanted = &options.jurisdictions;
-        if wanted.is_empty() || wanted.contains(&code) {
+        if wanted.is_empty() || wanted.contains(&jurisdiction) {
             let own = logged(caller, (&trust, known), section, options.days);
             let (own, warning) = Box::pin(own).await?;
             found.extend(own);
@@ -109,7 +109,7 @@ pub(super) async fn list(caller: &Caller, options: &DecisionsOptions) -> Result<
             }
         }
     }
-    found.sort_by_key(|one| Reverse(one.logged_at));
+    found.sort_by_key(|decision| Reverse(decision.logged_at));
     let lines: Vec<DecisionLine> = found.iter().map(line).collect();
     caller.output.list(
         &lines,
@@ -142,10 +142,10 @@ pub(super) async fn logged(
     section: &ReviewerSection,
     days: u32,
 ) -> Result<(Vec<LoggedDecision>, Option<String>), Failure> {
-    let code = known.jurisdiction;
+    let jurisdiction = known.jurisdiction;
     let now = bailiwick_client::now();
     let since = now.minus(Duration::from_secs(u64::from(days) * 24 * 60 * 60));
-    let VerifiedLog { checkpoint, leaves } = read_whole(caller, trust, code).await?;
+    let VerifiedLog { checkpoint, leaves } = read_whole(caller, trust, jurisdiction).await?;
     let mut recent: Vec<(&OpenedLeaf, &Approval)> = decisions(&leaves, known, section)
         .filter(|(leaf, _)| leaf.logged_at >= since)
         .collect();
@@ -153,20 +153,20 @@ pub(super) async fn logged(
     recent.reverse();
     let reads = recent
         .iter()
-        .map(|(_, approval)| read(&caller.cluster, code, approval.statement.request));
+        .map(|(_, approval)| read(&caller.cluster, jurisdiction, approval.statement.request));
     let views = read_views(reads, VIEWS_DEADLINE).await;
     let found = recent
         .into_iter()
         .zip(views)
         .map(|((leaf, approval), view)| LoggedDecision {
-            jurisdiction: code,
+            jurisdiction,
             logged_at: leaf.logged_at,
             approval: approval.clone(),
             about: shown(view, &approval.statement),
             standing: standing((leaf, approval), &leaves, known, now),
         })
         .collect();
-    Ok((found, old_log(code, checkpoint.cosigned_at(), now)))
+    Ok((found, old_log(jurisdiction, checkpoint.cosigned_at(), now)))
 }
 
 /// Reads requests concurrently, with one deadline for all. The results are in the order of `reads`.
@@ -195,10 +195,10 @@ async fn read_views(
 
 /// Returns a warning if the log's checkpoint is so old that the latest decisions could be missing.
 /// Approvers normally cosign each log every few minutes.
-fn old_log(code: Jurisdiction, signed_at: Timestamp, now: Timestamp) -> Option<String> {
+fn old_log(jurisdiction: Jurisdiction, signed_at: Timestamp, now: Timestamp) -> Option<String> {
     (now.since(signed_at) > CHECKPOINT_AGE).then(|| {
         format!(
-            "The latest decisions of {code} may be missing: the vaults show its log as of {signed_at}. \
+            "The latest decisions of {jurisdiction} may be missing: the vaults show its log as of {signed_at}. \
              Look again in a few minutes. If nothing has changed, tell the operators of the vaults."
         )
     })
@@ -349,13 +349,18 @@ pub(super) async fn look_again(
 ) -> Result<(), Failure> {
     let (section, reviewer) = caller.reviewer()?;
     let view = read_named(caller, &options.request, options.jurisdiction).await?;
-    let code = view.request.jurisdiction;
-    let decision = own_decision(&view, &caller.profile.trust_of(code)?, section, action)?;
+    let jurisdiction = view.request.jurisdiction;
+    let decision = own_decision(
+        &view,
+        &caller.profile.trust_of(jurisdiction)?,
+        section,
+        action,
+    )?;
     note_fields(&summary(&view));
     let question = question(&section.person, decision.statement.decision, action);
     ensure_signed(options.yes, &question)?;
     let after = reviewer
-        .look_again(code, decision, action)
+        .look_again(jurisdiction, decision, action)
         .await
         .map_err(|error| look_failure(&error, action))?;
     caller.output.fields(&[
@@ -401,7 +406,8 @@ fn own_decision<'a>(
 ) -> Result<&'a Approval, Failure> {
     let role = section.role;
     let slot = section.slot;
-    let is_own = |one: &&Approval| (one.statement.role, one.statement.slot) == (role, slot);
+    let is_own =
+        |approval: &&Approval| (approval.statement.role, approval.statement.slot) == (role, slot);
     let Some(decision) = view.decisions.iter().find(is_own) else {
         let why =
             format!("{role} slot {slot} has no decision on this request, or it was taken back");
@@ -493,9 +499,9 @@ mod tests {
     /// signed.
     #[test]
     fn stale_checkpoint_causes_a_warning() {
-        let code = "DE".parse().expect("a state");
+        let jurisdiction = "DE".parse().expect("a state");
         let signed_at = Timestamp(0);
-        let warned = |age| old_log(code, signed_at, signed_at.plus(age)).is_some();
+        let warned = |age| old_log(jurisdiction, signed_at, signed_at.plus(age)).is_some();
         assert!(!warned(CHECKPOINT_AGE));
         assert!(warned(CHECKPOINT_AGE + Duration::from_secs(1)));
     }

@@ -123,27 +123,27 @@ pub fn run(verb: &RosterVerb, global: &GlobalOptions) -> Result<(), Failure> {
             jurisdiction,
             confirm,
         } => global.with_caller(async |caller| {
-            let code = caller.profile.jurisdiction_or(*jurisdiction)?;
-            Box::pin(succession::apply(caller, (change, code), *confirm)).await
+            let jurisdiction = caller.profile.jurisdiction_or(*jurisdiction)?;
+            Box::pin(succession::apply(caller, (change, jurisdiction), *confirm)).await
         }),
         RosterVerb::Status { jurisdiction } => global.with_caller(async |caller| {
-            let code = caller.profile.jurisdiction_or(*jurisdiction)?;
-            Box::pin(status(caller, code)).await
+            let jurisdiction = caller.profile.jurisdiction_or(*jurisdiction)?;
+            Box::pin(status(caller, jurisdiction)).await
         }),
     }
 }
 
-async fn status(caller: &Caller, code: Jurisdiction) -> Result<(), Failure> {
+async fn status(caller: &Caller, jurisdiction: Jurisdiction) -> Result<(), Failure> {
     let trust_file = caller.profile.trust_file()?;
     let now = bailiwick_client::now();
-    let what = format!("could not read the committees of {code}");
-    let certificates = read_certificates(&caller.cluster, &trust_file, code, now)
+    let what = format!("could not read the committees of {jurisdiction}");
+    let certificates = read_certificates(&caller.cluster, &trust_file, jurisdiction, now)
         .await
         .or_fail(&what)?;
-    let updates = rosters::read_updates(&caller.cluster, code)
+    let updates = rosters::read_updates(&caller.cluster, jurisdiction)
         .await
         .or_fail(&what)?;
-    let trust = caller.profile.trust_of(code)?;
+    let trust = caller.profile.trust_of(jurisdiction)?;
     let shown: Vec<(Row, EffectiveThresholds)> = certificates
         .iter()
         .map(|certificate| row(certificate, &trust, &updates, now))
@@ -164,7 +164,7 @@ async fn status(caller: &Caller, code: Jurisdiction) -> Result<(), Failure> {
             ("changes", |row| row.changes.join("; ")),
         ],
     );
-    if let Some(others) = departures_elsewhere(&trust_file, code) {
+    if let Some(others) = departures_elsewhere(&trust_file, jurisdiction) {
         output::note(&others);
     }
     if exposed {
@@ -187,8 +187,8 @@ fn row(
         body.committee(role).members.iter().filter_map(|member| {
             let gone = former
                 .iter()
-                .filter(|one| one.has_left(&trust.roster))
-                .find(|one| one.identity == member.identity)?;
+                .filter(|departed| departed.has_left(&trust.roster))
+                .find(|departed| departed.identity == member.identity)?;
             Some(format!("{} ({})", gone.name, gone.departure.as_str()))
         })
     });
@@ -214,7 +214,7 @@ fn changes(
     let id = certificate.id();
     updates
         .iter()
-        .filter(|one| one.signed.update.certificate == id)
+        .filter(|update| update.signed.update.certificate == id)
         .map(|logged| {
             let update = &logged.signed.update;
             let in_force = logged.logged_at.plus(ROSTER_DELAY);

@@ -123,12 +123,12 @@ fn write<T: Canonical>(path: &Path, values: &[T]) -> Result<(), Failure> {
 async fn readable(
     cluster: &Cluster,
     trust: &TrustFile,
-    code: Jurisdiction,
+    jurisdiction: Jurisdiction,
 ) -> Result<Vec<VerifiedCertificate>, Failure> {
     let now = now();
-    let mut certificates = read_certificates(cluster, trust, code, now)
+    let mut certificates = read_certificates(cluster, trust, jurisdiction, now)
         .await
-        .or_fail(format!("could not read the certificates of {code}"))?;
+        .or_fail(format!("could not read the certificates of {jurisdiction}"))?;
     certificates.retain(|certificate| {
         certificate
             .body()
@@ -161,8 +161,8 @@ pub async fn offer(
     });
     let trust = read_trust(&config.trust)?;
     let mut certificates = Vec::new();
-    for code in &config.jurisdictions {
-        certificates.extend(readable(&cluster, &trust, *code).await?);
+    for jurisdiction in &config.jurisdictions {
+        certificates.extend(readable(&cluster, &trust, *jurisdiction).await?);
     }
     if dry_run {
         let count = certificates.len();
@@ -208,14 +208,14 @@ struct Proposed {
 /// [`Failure`] when the offers do not come from the successor in the trust file, or a roster does
 /// not accept the update.
 pub async fn propose(caller: &Caller, options: &ProposeRoster) -> Result<(), Failure> {
-    let code = caller.profile.jurisdiction_or(options.jurisdiction)?;
+    let jurisdiction = caller.profile.jurisdiction_or(options.jurisdiction)?;
     let trust = caller.profile.trust_file()?;
     let offers: Vec<KeyOffer> = read(&options.offer)?;
-    let certificates = readable(&caller.cluster, &trust, code).await?;
-    let updates = rosters::read_updates(&caller.cluster, code)
+    let certificates = readable(&caller.cluster, &trust, jurisdiction).await?;
+    let updates = rosters::read_updates(&caller.cluster, jurisdiction)
         .await
         .or_fail("could not read the rosters")?;
-    let of_code = caller.profile.trust_of(code)?;
+    let of_code = caller.profile.trust_of(jurisdiction)?;
     let present = of_code.roster.committee(options.role).member(options.slot);
     let departure = Departure::from(options.departure);
     let mut changes = Vec::new();
@@ -253,7 +253,9 @@ pub async fn propose(caller: &Caller, options: &ProposeRoster) -> Result<(), Fai
     if changes.is_empty() {
         return Err(Failure::refused(
             "nothing was proposed",
-            format!("none of the offers is for a certificate of {code} that still opens records"),
+            format!(
+                "none of the offers is for a certificate of {jurisdiction} that still opens records"
+            ),
             "run `roster offer` again on the successor's machine",
         ));
     }
@@ -261,7 +263,7 @@ pub async fn propose(caller: &Caller, options: &ProposeRoster) -> Result<(), Fai
         write(&options.out, &changes)?;
     }
     show(&shown, caller.output);
-    if let Some(others) = departures_elsewhere(&trust, code) {
+    if let Some(others) = departures_elsewhere(&trust, jurisdiction) {
         output::note(&others);
     }
     say_consequences(departure, exposed, options.dry_run);
@@ -385,50 +387,53 @@ pub fn sign(change: &Path, config: &Path, dry_run: bool, output: Output) -> Resu
 /// does not answer.
 pub async fn apply(
     caller: &Caller,
-    (change, code): (&Path, Jurisdiction),
+    (change, jurisdiction): (&Path, Jurisdiction),
     confirm: ConfirmOptions,
 ) -> Result<(), Failure> {
     let proposed: Vec<ProposedUpdate> = read(change)?;
     let trust = caller.profile.trust_file()?;
-    let certificates = readable(&caller.cluster, &trust, code).await?;
-    let logged = rosters::read_updates(&caller.cluster, code)
+    let certificates = readable(&caller.cluster, &trust, jurisdiction).await?;
+    let logged = rosters::read_updates(&caller.cluster, jurisdiction)
         .await
         .or_fail("could not read the rosters")?;
     let mut fresh = Vec::new();
-    for one in proposed.into_iter().map(|proposed| proposed.signed) {
+    for update in proposed.into_iter().map(|proposed| proposed.signed) {
         // An earlier, interrupted run may have submitted this roster update already.
-        if logged.iter().any(|known| known.signed.update == one.update) {
+        if logged
+            .iter()
+            .any(|known| known.signed.update == update.update)
+        {
             continue;
         }
-        let id = one.update.certificate;
+        let id = update.update.certificate;
         let roster = certificates
             .iter()
             .find(|known| known.id() == id)
             .map(|certificate| rosters::roster(certificate, &logged));
-        check(roster, &one, now())?;
-        fresh.push(one);
+        check(roster, &update, now())?;
+        fresh.push(update);
     }
     let consequences = format!(
-        "in {} certificates of {code} the successor takes over the slot in {} hours",
+        "in {} certificates of {jurisdiction} the successor takes over the slot in {} hours",
         fresh.len(),
         ROSTER_DELAY.as_secs() / 3600
     );
-    if let Some(others) = departures_elsewhere(&trust, code) {
+    if let Some(others) = departures_elsewhere(&trust, jurisdiction) {
         output::note(&others);
     }
     if !confirm_or_fail(confirm, &consequences, caller.output)? {
         return Ok(());
     }
     let mut in_force = None;
-    for one in fresh {
-        let at = rosters::change_roster(&caller.cluster, code, one)
+    for update in fresh {
+        let at = rosters::change_roster(&caller.cluster, jurisdiction, update)
             .await
             .or_fail("not every certificate was changed")?;
         in_force = in_force.max(Some(at));
     }
     let in_force = in_force.map_or("already submitted".to_owned(), |at| at.to_string());
     caller.output.fields(&[
-        ("jurisdiction", code.to_string()),
+        ("jurisdiction", jurisdiction.to_string()),
         ("in force", in_force),
         (
             "next",

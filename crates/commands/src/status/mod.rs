@@ -216,13 +216,18 @@ impl Document {
         unable.extend(
             self.unreported
                 .iter()
-                .filter(|one| refuses(one))
-                .map(|one| one.jurisdiction),
+                .filter(|unreported| refuses(unreported))
+                .map(|unreported| unreported.jurisdiction),
         );
         if !unable.is_empty() {
             Ability::No(unable)
         } else if self.system.is_none() || !self.unreported.is_empty() {
-            Ability::Unknown(self.unreported.iter().map(|one| one.jurisdiction).collect())
+            Ability::Unknown(
+                self.unreported
+                    .iter()
+                    .map(|unreported| unreported.jurisdiction)
+                    .collect(),
+            )
         } else if rows.count() == 0 {
             Ability::No(unable)
         } else {
@@ -358,7 +363,9 @@ async fn read_status(
                     cluster.call_node::<(), Vec<Unfollowed>>(&node.address, operation, None);
                 may_not_lead.extend(asked.await.unwrap_or_default());
                 let is_shown = |group: &GroupStatus| {
-                    only.is_none_or(|code| group.shard.is_some_and(|s| s.jurisdiction == code))
+                    only.is_none_or(|jurisdiction| {
+                        group.shard.is_some_and(|s| s.jurisdiction == jurisdiction)
+                    })
                 };
                 status.groups.retain(is_shown);
                 nodes.push(status);
@@ -370,7 +377,8 @@ async fn read_status(
             Err(error) => down.push(UnreachableNode::new(node, &error)),
         }
     }
-    may_not_lead.retain(|found| only.is_none_or(|code| found.shard.jurisdiction == code));
+    may_not_lead
+        .retain(|found| only.is_none_or(|jurisdiction| found.shard.jurisdiction == jurisdiction));
     for needs in services.iter_mut().flat_map(|all| &mut all.jurisdictions) {
         needs.frozen |= has_frozen_partition(&nodes, needs.jurisdiction);
     }
@@ -411,7 +419,7 @@ async fn read_status(
         .iter()
         .flat_map(|system| &system.jurisdictions)
         .map(|row| row.jurisdiction)
-        .filter(|code| !document.stopped.contains(code))
+        .filter(|jurisdiction| !document.stopped.contains(jurisdiction))
         .collect();
     document.without_root = without_root(cluster, working).await;
     Ok((document, nodes.len()))
@@ -419,8 +427,8 @@ async fn read_status(
 
 /// Returns whether the leader of one of a jurisdiction's further partitions is frozen. Such a
 /// partition stays frozen after the home group until it has verified the operators' signatures.
-fn has_frozen_partition(nodes: &[NodeStatus], code: Jurisdiction) -> bool {
-    let is_further = |shard: ShardId| shard.jurisdiction == code && shard.partition > 0;
+fn has_frozen_partition(nodes: &[NodeStatus], jurisdiction: Jurisdiction) -> bool {
+    let is_further = |shard: ShardId| shard.jurisdiction == jurisdiction && shard.partition > 0;
     nodes.iter().any(|node| {
         node.groups.iter().any(|group| {
             group.frozen && group.leader == Some(node.node) && group.shard.is_some_and(is_further)
@@ -431,14 +439,14 @@ fn has_frozen_partition(nodes: &[NodeStatus], code: Jurisdiction) -> bool {
 /// Returns those jurisdictions whose leader answers that they require no signatures on commands
 /// that destroy or unlock data.
 async fn without_root(cluster: &Cluster, codes: Vec<Jurisdiction>) -> Vec<Jurisdiction> {
-    let asked = codes.into_iter().map(|code| async move {
-        let reading = read_root(cluster, ShardId::home(code));
+    let asked = codes.into_iter().map(|jurisdiction| async move {
+        let reading = read_root(cluster, ShardId::home(jurisdiction));
         let status = tokio::time::timeout(MAX_ELECTION_TIME, reading)
             .await
             .ok()?
             .ok()?;
         let is_required = status.root.is_some_and(|root| root.requires_signatures);
-        (!is_required).then_some(code)
+        (!is_required).then_some(jurisdiction)
     });
     futures::future::join_all(asked)
         .await
@@ -478,10 +486,10 @@ fn print(document: &Document, up: usize, output: Output) {
     for note in document.unreported.iter().filter_map(Unreported::note) {
         say_wrapped(output, &note);
     }
-    for code in &document.without_root {
+    for jurisdiction in &document.without_root {
         output.say(&format!(
-            "{code} has no root of signing keys, so its leading vault can unfreeze, recall and\n  \
-             erase on its own word. To fix this, run `bailiwick operator signers {code}`."
+            "{jurisdiction} has no root of signing keys, so its leading vault can unfreeze, recall and\n  \
+             erase on its own word. To fix this, run `bailiwick operator signers {jurisdiction}`."
         ));
     }
     // Lines about vaults are never wrapped, because scripts search them.

@@ -82,9 +82,9 @@ pub(super) fn days_left(end: Timestamp, now: Timestamp) -> u64 {
 }
 
 /// Returns the problem to report if a jurisdiction's keys end soon.
-pub(super) fn key_problem(code: Jurisdiction, days_left: u64) -> Option<String> {
+pub(super) fn key_problem(jurisdiction: Jurisdiction, days_left: u64) -> Option<String> {
     (days_left < KEY_NOTICE_DAYS).then(|| {
-        format!("{code} has keys for less than {KEY_NOTICE_DAYS} days: run `bailiwick key rotate`")
+        format!("{jurisdiction} has keys for less than {KEY_NOTICE_DAYS} days: run `bailiwick key rotate`")
     })
 }
 
@@ -102,7 +102,7 @@ impl Overview {
             same_policy: true,
             ..Self::default()
         };
-        let is_shown = |code| only.is_none_or(|only| only == code);
+        let is_shown = |jurisdiction| only.is_none_or(|only| only == jurisdiction);
         for needs in services
             .jurisdictions
             .iter()
@@ -115,8 +115,9 @@ impl Overview {
             .connected
             .iter()
             .filter(|service| {
-                only.is_none_or(|code| {
-                    service.role == PeerRole::Vault || service.in_jurisdiction(code).is_some()
+                only.is_none_or(|jurisdiction| {
+                    service.role == PeerRole::Vault
+                        || service.in_jurisdiction(jurisdiction).is_some()
                 })
             })
             .collect();
@@ -136,14 +137,14 @@ impl Overview {
         trust: Option<&TrustFile>,
         now: Timestamp,
     ) {
-        let code = needs.jurisdiction;
+        let jurisdiction = needs.jurisdiction;
         let [workflow, legal_review] = [Role::Workflow, Role::LegalReview]
             .map(|role| self.count_committee(role, needs, connected, trust));
         let edges = Headcount {
             ready: self.count_ready(
                 PeerRole::Edge,
                 if needs.retired { &[] } else { &needs.edges },
-                code,
+                jurisdiction,
                 connected,
             ),
             all: needs.edges.len(),
@@ -152,28 +153,32 @@ impl Overview {
         let key_days_left = days_left(needs.keys_until, now);
         let has_keys = needs.keys_until > now;
         if needs.frozen {
-            self.problems.push(format!("{code} is frozen"));
+            self.problems.push(format!("{jurisdiction} is frozen"));
         }
         if !needs.retired && needs.edges.is_empty() {
-            self.problems.push(format!("{code} has no enrolled edge"));
+            self.problems
+                .push(format!("{jurisdiction} has no enrolled edge"));
         }
         if !needs.retired {
-            self.problems.extend(key_problem(code, key_days_left));
+            self.problems
+                .extend(key_problem(jurisdiction, key_days_left));
         }
         let has_budget = |role, count: &Headcount| {
             let without = connected
                 .iter()
-                .filter(|member| member.role == PeerRole::approver(role) && is_ready(member, code))
+                .filter(|member| {
+                    member.role == PeerRole::approver(role) && is_ready(member, jurisdiction)
+                })
                 .filter(|member| {
                     member
-                        .in_jurisdiction(code)
+                        .in_jurisdiction(jurisdiction)
                         .is_some_and(|report| report.lacks_order_budget)
                 });
             count.ready >= count.needed + without.count()
         };
         let works = !needs.frozen && workflow.is_enough() && legal_review.is_enough();
         self.jurisdictions.push(JurisdictionRow {
-            jurisdiction: code,
+            jurisdiction,
             // A retired jurisdiction is not meant to store records, so it must not turn the overall
             // verdict to "NO".
             stores_records: needs.retired || (works && has_keys && edges.is_enough()),
@@ -194,9 +199,10 @@ impl Overview {
         connected: &[ConnectedService],
         trust: Option<&TrustFile>,
     ) -> Headcount {
-        let code = needs.jurisdiction;
+        let jurisdiction = needs.jurisdiction;
         let peer_role = PeerRole::approver(role);
-        let count = if let Some(trusted) = trust.and_then(|trust| trust.jurisdiction(code)) {
+        let count = if let Some(trusted) = trust.and_then(|trust| trust.jurisdiction(jurisdiction))
+        {
             let committee = trusted.roster.committee(role);
             let names: Vec<Name> = committee
                 .members
@@ -204,7 +210,7 @@ impl Overview {
                 .map(|member| member.name.clone())
                 .collect();
             Headcount {
-                ready: self.count_ready(peer_role, &names, code, connected),
+                ready: self.count_ready(peer_role, &names, jurisdiction, connected),
                 all: names.len(),
                 needed: committee.needed.into(),
             }
@@ -216,12 +222,12 @@ impl Overview {
                 .map(|(_, threshold)| threshold);
             let ready = connected
                 .iter()
-                .filter(|member| member.role == peer_role && is_ready(member, code))
+                .filter(|member| member.role == peer_role && is_ready(member, jurisdiction))
                 .count();
             let all = threshold.map_or(ready, |threshold| threshold.members().into());
             if ready < all {
                 self.problems.push(format!(
-                    "{code}: only {ready} of {all} {role} members are ready"
+                    "{jurisdiction}: only {ready} of {all} {role} members are ready"
                 ));
             }
             Headcount {
@@ -231,8 +237,9 @@ impl Overview {
             }
         };
         if !count.is_enough() {
-            self.problems
-                .push(format!("{code}: the {role} committee has no quorum"));
+            self.problems.push(format!(
+                "{jurisdiction}: the {role} committee has no quorum"
+            ));
         }
         count
     }
@@ -243,7 +250,7 @@ impl Overview {
         &mut self,
         role: PeerRole,
         names: &[Name],
-        code: Jurisdiction,
+        jurisdiction: Jurisdiction,
         connected: &[ConnectedService],
     ) -> usize {
         let mut ready = 0;
@@ -252,7 +259,7 @@ impl Overview {
                 .iter()
                 .find(|service| service.role == role && service.name == *name)
             {
-                Some(service) => ready += usize::from(is_ready(service, code)),
+                Some(service) => ready += usize::from(is_ready(service, jurisdiction)),
                 None => self
                     .problems
                     .push(format!("{name} is down, or cannot reach any vault")),
@@ -266,10 +273,10 @@ impl Overview {
         needs: &JurisdictionNeeds,
         connected: &[ConnectedService],
     ) {
-        let code = needs.jurisdiction;
+        let jurisdiction = needs.jurisdiction;
         let mut by_trust: BTreeMap<Digest, Vec<&str>> = BTreeMap::new();
         for service in connected {
-            let Some(report) = service.in_jurisdiction(code) else {
+            let Some(report) = service.in_jurisdiction(jurisdiction) else {
                 continue;
             };
             let name = service.name.as_str();
@@ -281,18 +288,18 @@ impl Overview {
             {
                 self.same_policy = false;
                 self.problems.push(format!(
-                    "{name}: {code}: it does not have the policy in force"
+                    "{name}: {jurisdiction}: it does not have the policy in force"
                 ));
             }
             if let Some(reason) = &report.refused_keys {
                 self.problems.push(format!(
-                    "{name}: {code}: it refuses to sign new keys: {reason}"
+                    "{name}: {jurisdiction}: it refuses to sign new keys: {reason}"
                 ));
             }
             if let Some((_, reason)) = report.waiting.first() {
                 let count = report.waiting.len();
                 self.problems.push(format!(
-                    "{name}: {code}: approved requests wait ({count}): {reason}"
+                    "{name}: {jurisdiction}: approved requests wait ({count}): {reason}"
                 ));
             }
         }
@@ -303,7 +310,7 @@ impl Overview {
                 .map(|(digest, names)| format!("{} at {}", digest.short(), names.join(", ")))
                 .collect();
             self.problems.push(format!(
-                "{code}: the trust files differ: {}",
+                "{jurisdiction}: the trust files differ: {}",
                 sides.join("; ")
             ));
         }
@@ -315,7 +322,7 @@ impl Overview {
         let lines = report
             .into_iter()
             .flat_map(|report| report.missing.iter().chain(&report.degraded))
-            .filter(|line| only.is_none_or(|code| concerns(line, code)));
+            .filter(|line| only.is_none_or(|jurisdiction| concerns(line, jurisdiction)));
         self.problems
             .extend(lines.map(|line| format!("{name}: {line}")));
         self.services.push(ServiceRow {
@@ -325,7 +332,7 @@ impl Overview {
             trust: report
                 .into_iter()
                 .flat_map(|report| &report.jurisdictions)
-                .map(|one| (one.jurisdiction, one.trust.to_string()))
+                .map(|entry| (entry.jurisdiction, entry.trust.to_string()))
                 .collect(),
         });
     }
@@ -418,20 +425,23 @@ impl Overview {
 /// Returns whether a line of a health report applies to this jurisdiction. A line about one
 /// jurisdiction begins with its code or the name of one of its groups. Any other line applies to
 /// all.
-fn concerns(line: &str, code: Jurisdiction) -> bool {
+fn concerns(line: &str, jurisdiction: Jurisdiction) -> bool {
     let subject = line.split([':', '/']).next().unwrap_or_default();
     subject
         .parse::<Jurisdiction>()
         .ok()
-        .is_none_or(|named| named == code)
+        .is_none_or(|named| named == jurisdiction)
 }
 
 /// Returns whether a service is ready for a jurisdiction. A connected service that sends no report
 /// counts as ready.
-fn is_ready(service: &ConnectedService, code: Jurisdiction) -> bool {
+fn is_ready(service: &ConnectedService, jurisdiction: Jurisdiction) -> bool {
     service.report.as_ref().is_none_or(|report| {
-        service.in_jurisdiction(code).is_some()
-            && !report.missing.iter().any(|line| concerns(line, code))
+        service.in_jurisdiction(jurisdiction).is_some()
+            && !report
+                .missing
+                .iter()
+                .any(|line| concerns(line, jurisdiction))
     })
 }
 
@@ -503,9 +513,12 @@ mod tests {
 
     #[test]
     fn services_that_are_down_are_named_and_change_the_verdict() {
-        let one = judge(|services| drop(services.connected.remove(3)));
-        assert_eq!(one.problems, ["legal-1 is down, or cannot reach any vault"]);
-        assert_eq!(verdict(&one), (true, true));
+        let missing_one = judge(|services| drop(services.connected.remove(3)));
+        assert_eq!(
+            missing_one.problems,
+            ["legal-1 is down, or cannot reach any vault"]
+        );
+        assert_eq!(verdict(&missing_one), (true, true));
 
         let edge = judge(|services| services.connected.truncate(6));
         assert_eq!(verdict(&edge), (false, true));

@@ -45,17 +45,17 @@ impl Unreported {
                     && shard.partition == 0
                     && group.leader == Some(node.node)
                 {
-                    let code = shard.jurisdiction;
+                    let jurisdiction = shard.jurisdiction;
                     let unreported = Self {
-                        jurisdiction: code,
+                        jurisdiction,
                         leader: node.name.to_string(),
                         leader_is_older: false,
-                        frozen: group.frozen || has_frozen_partition(nodes, code),
+                        frozen: group.frozen || has_frozen_partition(nodes, jurisdiction),
                         retired: false,
                         key_days_left: None,
                         lacks_keys: false,
                     };
-                    found.insert(code, unreported);
+                    found.insert(jurisdiction, unreported);
                 }
             }
         }
@@ -75,12 +75,12 @@ impl Unreported {
     ) -> Vec<Self> {
         let asked = Self::find(nodes, services)
             .into_iter()
-            .map(|one| one.read(cluster, description));
+            .map(|unreported| unreported.read(cluster, description));
         futures::future::join_all(asked).await
     }
 
     async fn read(mut self, cluster: &Cluster, description: &ClusterDescription) -> Self {
-        let code = self.jurisdiction;
+        let jurisdiction = self.jurisdiction;
         let Some(leader) = description
             .nodes
             .iter()
@@ -98,7 +98,7 @@ impl Unreported {
         let operator = Operator::new(cluster.clone());
         let directory = cluster.call::<(), ClusterView>(None, Operation::ReadDirectory, &());
         let (certificates, directory) = tokio::join!(
-            timeout(MAX_ELECTION_TIME, operator.certificates(code)),
+            timeout(MAX_ELECTION_TIME, operator.certificates(jurisdiction)),
             timeout(MAX_ELECTION_TIME, directory)
         );
         if let Ok(Ok(certificates)) = certificates {
@@ -108,7 +108,7 @@ impl Unreported {
         }
         if let Ok(Ok(directory)) = directory {
             self.retired = directory.jurisdictions.iter().any(|entry| {
-                entry.jurisdiction == code && entry.state == JurisdictionState::Retired
+                entry.jurisdiction == jurisdiction && entry.state == JurisdictionState::Retired
             });
         }
         self
@@ -137,18 +137,18 @@ impl Unreported {
 
     /// Returns the problems that need an operator. An older program is not one of them.
     pub(super) fn problems(&self) -> Vec<String> {
-        let code = self.jurisdiction;
+        let jurisdiction = self.jurisdiction;
         let silent = (!self.has_answered()).then(|| {
             format!(
-                "{code}: its leader {} did not report on the jurisdiction",
+                "{jurisdiction}: its leader {} did not report on the jurisdiction",
                 self.leader
             )
         });
-        let frozen = self.frozen.then(|| format!("{code} is frozen"));
+        let frozen = self.frozen.then(|| format!("{jurisdiction} is frozen"));
         let keys = self
             .key_days_left
             .filter(|_| !self.retired)
-            .and_then(|days| key_problem(code, days));
+            .and_then(|days| key_problem(jurisdiction, days));
         [silent, frozen, keys].into_iter().flatten().collect()
     }
 
@@ -231,10 +231,10 @@ mod tests {
         change: impl Fn(&mut Unreported),
     ) -> Document {
         let mut unreported = Unreported::find(nodes, services);
-        for one in &mut unreported {
-            one.leader_is_older = true;
-            one.set_keys(day(20), day(0));
-            change(one);
+        for entry in &mut unreported {
+            entry.leader_is_older = true;
+            entry.set_keys(day(20), day(0));
+            change(entry);
         }
         let mut document = Document {
             cluster: None,
@@ -286,13 +286,13 @@ mod tests {
     #[test]
     fn a_freeze_and_missing_keys_are_found_under_an_older_leader() {
         let mut nodes = [leader(1, "FR")];
-        let without_keys = status(&nodes, None, |one| one.set_keys(day(0), day(0)));
+        let without_keys = status(&nodes, None, |entry| entry.set_keys(day(0), day(0)));
         assert_eq!(verdict(&without_keys), (Some(false), None));
         assert!(without_keys.problems[0].starts_with("FR has keys for less than 5 days"));
 
-        let retired = status(&nodes, None, |one| {
-            one.set_keys(day(0), day(0));
-            one.retired = true;
+        let retired = status(&nodes, None, |entry| {
+            entry.set_keys(day(0), day(0));
+            entry.retired = true;
         });
         assert_eq!(retired.problems, Vec::<String>::new());
         assert_eq!(verdict(&retired), (None, None));
@@ -307,9 +307,9 @@ mod tests {
     fn a_leader_that_fails_to_answer_is_a_problem() {
         let nodes = [leader(1, "FR")];
         let problem = ["FR: its leader vault-1 did not report on the jurisdiction"];
-        let current = status(&nodes, None, |one| one.leader_is_older = false);
+        let current = status(&nodes, None, |entry| entry.leader_is_older = false);
         assert_eq!(current.problems, problem);
-        let older = status(&nodes, None, |one| one.key_days_left = None);
+        let older = status(&nodes, None, |entry| entry.key_days_left = None);
         assert_eq!(older.problems, problem);
     }
 }

@@ -158,9 +158,9 @@ mod tests {
         std::fs::remove_file(root.join("keys/noah.passkey"))?;
         add_clerks(&layout)?;
         let trust = bailiwick_casework::profile::read_trust(&path)?;
-        for one in &trust.jurisdictions {
-            let mut caseworkers = one.caseworkers.iter();
-            assert!(caseworkers.any(|one| one.person == name(COLLEAGUE)));
+        for section in &trust.jurisdictions {
+            let mut caseworkers = section.caseworkers.iter();
+            assert!(caseworkers.any(|caseworker| caseworker.person == name(COLLEAGUE)));
         }
         Ok(())
     }

@@ -45,9 +45,9 @@ pub(super) fn look<'a>(
 
 /// Returns the clerk's newest case in the review queue.
 async fn newest_waiting(cluster: &Cluster) -> Result<Option<RequestView>, Failure> {
-    let code = court::jurisdiction();
+    let jurisdiction = court::jurisdiction();
     let ask = QueueAsk {
-        jurisdictions: vec![code],
+        jurisdictions: vec![jurisdiction],
         limit: QUEUE_PAGE,
         ..QueueAsk::default()
     };
@@ -57,7 +57,7 @@ async fn newest_waiting(cluster: &Cluster) -> Result<Option<RequestView>, Failur
         .entries;
     waiting.sort_by_key(|entry| Reverse(entry.number));
     for entry in waiting.iter().take(MAX_CASES_SEARCHED) {
-        let view = read(cluster, code, entry.id).await?;
+        let view = read(cluster, jurisdiction, entry.id).await?;
         if view.request.entered_by.as_str() == CLERK {
             return Ok(Some(view));
         }

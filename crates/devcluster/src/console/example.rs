@@ -48,9 +48,9 @@ pub fn enter(layout: &Layout) -> LocalBoxFuture<'_, Result<RequestView, Failure>
         let (order, key) = ordered(layout).await?;
         let entered = court::enter(layout, &order, &key).await?;
         let intake = Caller::load(&layout.profile(INTAKE))?;
-        let code = court::jurisdiction();
+        let jurisdiction = court::jurisdiction();
         let unchecked = RequestState::Triage;
-        watch_request(&intake.cluster, code, entered.id, unchecked)
+        watch_request(&intake.cluster, jurisdiction, entered.id, unchecked)
             .await
             .or_fail("could not read the request")
     })
@@ -155,14 +155,16 @@ pub(super) fn deciding(committee: Threshold, view: &RequestView) -> Vec<(Role, u
 /// Returns how many approvals a committee still has to give. The vault reports this only during the
 /// review, so at other times it is computed from the decisions.
 fn missing_approvals(committee: Threshold, view: &RequestView, role: Role) -> usize {
-    let awaited = view.awaited.iter().find_map(|one| match one {
+    let awaited = view.awaited.iter().find_map(|awaited| match awaited {
         Awaited::Approvals(of, more) if *of == role => Some(usize::from(*more)),
         _ => None,
     });
     let given = view
         .decisions
         .iter()
-        .filter(|one| one.statement.role == role && one.statement.decision == Decision::Approve)
+        .filter(|approval| {
+            approval.statement.role == role && approval.statement.decision == Decision::Approve
+        })
         .count();
     awaited.unwrap_or(usize::from(committee.needed()).saturating_sub(given))
 }
@@ -245,10 +247,10 @@ pub fn open<'a>(
 ) -> LocalBoxFuture<'a, Result<Vec<DisclosedRecord>, Failure>> {
     Box::pin(async move {
         let recipient = Caller::load(&layout.profile(RECIPIENT))?.recipient()?;
-        let code = court::jurisdiction();
+        let jurisdiction = court::jurisdiction();
         let patience = patience(known.state);
         let opened = recipient
-            .open(code, known.id, patience, false)
+            .open(jurisdiction, known.id, patience, false)
             .await
             .map_err(|error| not_opened(known.state, &error))?;
         if opened.opening.unopened.is_empty() {

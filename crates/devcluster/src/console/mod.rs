@@ -116,7 +116,7 @@ fn is_trusted(trust: &TrustFile, passkey: &DevelopmentPasskey) -> bool {
     trust
         .jurisdictions
         .iter()
-        .all(|one| one.reviewer(&identity).is_some())
+        .all(|section| section.reviewer(&identity).is_some())
 }
 
 /// The backend services to which a console connects.

@@ -38,14 +38,17 @@ pub(super) struct Surroundings {
 
 impl Surroundings {
     pub(super) fn of(layout: &Layout, can_decide: bool) -> Self {
-        let code = court::jurisdiction();
+        let jurisdiction = court::jurisdiction();
         let program = program();
         let auditor = layout.profile(AUDITOR);
         Self {
             committee: layout.committee(),
             can_decide,
             log: public_log(layout),
-            read_log: format!("{program} --profile {} log tail {code}", auditor.display()),
+            read_log: format!(
+                "{program} --profile {} log tail {jurisdiction}",
+                auditor.display()
+            ),
         }
     }
 }
@@ -172,9 +175,9 @@ fn awaits_opening(state: RequestState) -> bool {
 }
 
 fn clerks_answer(view: &RequestView) -> Option<String> {
-    let code = view.request.jurisdiction;
+    let jurisdiction = view.request.jurisdiction;
     let id = view.id;
-    awaits_opening(view.state).then(|| format!("/{CLERK}/requests/{code}/{id}"))
+    awaits_opening(view.state).then(|| format!("/{CLERK}/requests/{jurisdiction}/{id}"))
 }
 
 fn answer_hint(state: RequestState) -> &'static str {
@@ -212,7 +215,7 @@ fn lists(around: &Surroundings, entered: Option<&RequestView>) -> Vec<&'static s
 /// Returns a line for each person who has decided or still must: first the committees' reviewers,
 /// then the rights panel.
 fn reviewer_lines(around: &Surroundings, view: &RequestView) -> Vec<ReviewerLine> {
-    let code = view.request.jurisdiction;
+    let jurisdiction = view.request.jurisdiction;
     let id = view.id;
     let reviewer = |(role, slot, name): (Role, u8, &'static str)| ReviewerLine {
         name,
@@ -220,7 +223,7 @@ fn reviewer_lines(around: &Surroundings, view: &RequestView) -> Vec<ReviewerLine
             Role::Workflow => "workflow",
             Role::LegalReview => "legal review",
         },
-        case: format!("/{name}/cases/{code}/{id}"),
+        case: format!("/{name}/cases/{jurisdiction}/{id}"),
         decision: decision_at(view, role, slot).map(|decision| in_words(decision, "approved")),
     };
     let panel = PANEL
@@ -228,7 +231,7 @@ fn reviewer_lines(around: &Surroundings, view: &RequestView) -> Vec<ReviewerLine
         .map(|(seat, name)| ReviewerLine {
             name,
             committee: "rights panel",
-            case: format!("/{name}/requests/{code}/{id}"),
+            case: format!("/{name}/requests/{jurisdiction}/{id}"),
             decision: panel_decision(view, seat).map(|decision| in_words(decision, "let it go on")),
         })
         .filter(|line| line.decision.is_some() || view.state == RequestState::Escalated);

@@ -303,8 +303,11 @@ mod tests {
             let passkey = layout.passkey(person).unwrap();
             assert_eq!(passkey.credential().origin(), "http://localhost:7404");
             let keys = [IdentityKey::of(&file), passkey.credential().identity()];
-            for one in &trust.jurisdictions {
-                assert_eq!(keys.map(|key| one.reviewer(&key)), [Some(&name(person)); 2]);
+            for section in &trust.jurisdictions {
+                assert_eq!(
+                    keys.map(|key| section.reviewer(&key)),
+                    [Some(&name(person)); 2]
+                );
             }
         }
     }
@@ -321,7 +324,7 @@ mod tests {
         let approvers: Vec<_> = layout
             .services()
             .into_iter()
-            .filter(|one| one.verb == "approver")
+            .filter(|service| service.verb == "approver")
             .collect();
         assert_eq!(approvers.len(), 10);
         for approver in approvers {

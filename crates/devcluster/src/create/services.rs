@@ -58,7 +58,8 @@ impl Maker {
         }
         if member.card.kind == Kind::Approver {
             fs::create_dir_all(folder.join("policies"))?;
-            let policies = JURISDICTIONS.map(|(code, _, _)| format!("policies/{code}.toml"));
+            let policies =
+                JURISDICTIONS.map(|(jurisdiction, _, _)| format!("policies/{jurisdiction}.toml"));
             for file in policies.iter().map(String::as_str).chain([REGISTER]) {
                 fs::copy(self.root.join(file), folder.join(file))?;
             }

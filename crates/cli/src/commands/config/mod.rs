@@ -225,10 +225,10 @@ pub fn check(path: &Path, text: &str, kind: ConfigKind) -> Result<String, String
         ConfigKind::Policy => {
             let policy = Policy::parse(text).map_err(|error| chain(&error))?;
             check_retention(&policy)?;
-            let code = policy.jurisdiction();
+            let jurisdiction = policy.jurisdiction();
             let version = policy.version();
             format!(
-                "policy of {code}, version {version}, digest {}",
+                "policy of {jurisdiction}, version {version}, digest {}",
                 policy.digest()
             )
         }

@@ -210,7 +210,11 @@ impl<'a> Drill<'a> {
 
     fn fields(&self) -> Vec<(&'static str, String)> {
         let plan = self.plan;
-        let people: Vec<&str> = self.reviewers.iter().map(|one| one.name.as_str()).collect();
+        let people: Vec<&str> = self
+            .reviewers
+            .iter()
+            .map(|reviewer| reviewer.name.as_str())
+            .collect();
         let decided = if people.is_empty() {
             "by people, as with any order".to_owned()
         } else {
@@ -332,9 +336,9 @@ impl<'a> Drill<'a> {
         let file = Path::new("the drill's order");
         let key = read_signing_key(&plan.officer_key).for_file(&plan.officer_key)?;
         let recipient = RecipientCard::load(&card(&self.recipient)?)?;
-        let code = plan.jurisdiction;
+        let jurisdiction = plan.jurisdiction;
         let signed = (&order, &key);
-        submit_synthetic(intake, code, signed, recipient, file).await
+        submit_synthetic(intake, jurisdiction, signed, recipient, file).await
     }
 
     async fn disclose(
@@ -344,13 +348,13 @@ impl<'a> Drill<'a> {
         data: &DrillData,
         begun: Instant,
     ) -> Result<Duration, Failure> {
-        let code = self.plan.jurisdiction;
+        let jurisdiction = self.plan.jurisdiction;
         let request = entered.id;
         self.await_approval(&intake.cluster, entered).await?;
         let recipient = Caller::new(self.recipient.clone(), intake.output)?.recipient()?;
         let left = self.until.saturating_duration_since(Instant::now());
         let opened = recipient
-            .open(code, request, left, false)
+            .open(jurisdiction, request, left, false)
             .await
             .map_err(|error| disclosure_failure(&error))?;
         let took = begun.elapsed();
@@ -361,14 +365,19 @@ impl<'a> Drill<'a> {
             .or_fail("could not acknowledge the delivery")?;
 
         let trust = self.intake.trust_file()?;
-        let receipt = make_receipt(&intake.cluster, &trust, (code, request), ReceiptForm::Whole)
-            .await
-            .map_err(|error| receipt_failure(&error))?;
+        let receipt = make_receipt(
+            &intake.cluster,
+            &trust,
+            (jurisdiction, request),
+            ReceiptForm::Whole,
+        )
+        .await
+        .map_err(|error| receipt_failure(&error))?;
         let marked = Receipt::parse(&receipt.to_text())
             .and_then(|receipt| receipt.verify(&trust))
             .map_err(|error| invalid_receipt(&error))?
             .order
-            .is_some_and(|one| one.instrument.as_str() == DRILL);
+            .is_some_and(|order| order.instrument.as_str() == DRILL);
         ensure(marked, "the log does not say that this was a drill")?;
         Ok(took)
     }
@@ -376,7 +385,7 @@ impl<'a> Drill<'a> {
     /// Waits until both committees have approved the drill's test request. Reviewers that the
     /// drill's plan file lists approve automatically, as soon as they can.
     async fn await_approval(&self, intake: &Cluster, entered: RequestView) -> Result<(), Failure> {
-        let code = self.plan.jurisdiction;
+        let jurisdiction = self.plan.jurisdiction;
         let request = entered.id;
         let mut view = entered;
         let mut reviewers = self.reviewers.iter();
@@ -398,13 +407,13 @@ impl<'a> Drill<'a> {
                 RequestState::InReview => {
                     if let Some(reviewer) = reviewers.next() {
                         approve(reviewer, &view).await?;
-                        view = read(intake, code, request).await?;
+                        view = read(intake, jurisdiction, request).await?;
                         continue;
                     }
                 }
                 _ => {}
             }
-            let watched = watch_request(intake, code, request, view.state);
+            let watched = watch_request(intake, jurisdiction, request, view.state);
             view = match tokio::time::timeout_at(self.until, watched).await {
                 Ok(view) => view.or_fail("could not read the drill's request")?,
                 Err(_) => return Err(timed_out(&view)),
@@ -492,8 +501,8 @@ fn timed_out(view: &RequestView) -> Failure {
 
 /// Formats the metrics of one drill in the Prometheus text format. `known` is the previous drill's
 /// metrics text, which supplies the time of the last success.
-fn metrics(code: Jurisdiction, took: Option<Duration>, known: &str) -> String {
-    let labels = format!("{{jurisdiction=\"{code}\"}}");
+fn metrics(jurisdiction: Jurisdiction, took: Option<Duration>, known: &str) -> String {
+    let labels = format!("{{jurisdiction=\"{jurisdiction}\"}}");
     let success = "bailiwick_drill_last_success_timestamp_seconds";
     let before = known.lines().find_map(|line| {
         let value = line.strip_prefix(success)?.strip_prefix(&labels)?;
@@ -527,15 +536,15 @@ mod tests {
 
     #[test]
     fn failed_drill_keeps_the_last_success_timestamp() {
-        let code = "DE".parse().unwrap();
-        let good = metrics(code, Some(Duration::from_millis(1500)), "");
+        let jurisdiction = "DE".parse().unwrap();
+        let good = metrics(jurisdiction, Some(Duration::from_millis(1500)), "");
         assert!(good.contains("bailiwick_drill_ok{jurisdiction=\"DE\"} 1\n"));
         assert!(good.contains("bailiwick_drill_quorum_seconds{jurisdiction=\"DE\"} 1.500\n"));
         let last = good.lines().last().unwrap();
-        let bad = metrics(code, None, &good);
+        let bad = metrics(jurisdiction, None, &good);
         assert!(bad.contains("bailiwick_drill_ok{jurisdiction=\"DE\"} 0\n"));
         assert!(!bad.contains("quorum_seconds"));
         assert_eq!(bad.lines().last().unwrap(), last);
-        assert!(!metrics(code, None, "").contains("last_success"));
+        assert!(!metrics(jurisdiction, None, "").contains("last_success"));
     }
 }

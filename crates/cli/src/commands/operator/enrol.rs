@@ -69,35 +69,51 @@ pub(super) fn run(verb: &EnrolVerb, global: &GlobalOptions) -> Result<(), Failur
 }
 
 async fn enrol(caller: &Caller, verb: &EnrolVerb) -> Result<(), Failure> {
-    let (code, who, kind) = match verb {
-        EnrolVerb::Edge { code, name, key } => (
-            *code,
+    let (jurisdiction, who, kind) = match verb {
+        EnrolVerb::Edge {
+            code: jurisdiction,
+            name,
+            key,
+        } => (
+            *jurisdiction,
             Enrolment::Edge {
                 name: name.clone(),
                 key: *key,
             },
             "edge",
         ),
-        EnrolVerb::Intake { code, name } => {
-            (*code, Enrolment::Intake { name: name.clone() }, "intake")
-        }
-        EnrolVerb::Recipient { code, card } => (*code, recipient(card)?, "recipient"),
+        EnrolVerb::Intake {
+            code: jurisdiction,
+            name,
+        } => (
+            *jurisdiction,
+            Enrolment::Intake { name: name.clone() },
+            "intake",
+        ),
+        EnrolVerb::Recipient {
+            code: jurisdiction,
+            card,
+        } => (*jurisdiction, recipient(card)?, "recipient"),
         EnrolVerb::Panel {
-            code,
+            code: jurisdiction,
             name,
             seat,
             key,
             passkey,
         } => (
-            *code,
+            *jurisdiction,
             panel(name.clone(), *seat, (*key, *passkey))?,
             "rights panel",
         ),
     };
-    let what = format!("could not enrol {} in {code}", who.name());
-    caller.operator().enrol(code, who).await.or_fail(what)?;
+    let what = format!("could not enrol {} in {jurisdiction}", who.name());
+    caller
+        .operator()
+        .enrol(jurisdiction, who)
+        .await
+        .or_fail(what)?;
     caller.output.fields(&[
-        ("jurisdiction", code.to_string()),
+        ("jurisdiction", jurisdiction.to_string()),
         ("enrolled", kind.to_owned()),
     ]);
     Ok(())

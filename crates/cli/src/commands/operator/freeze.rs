@@ -30,24 +30,24 @@ pub struct FreezeOptions {
 /// [`Failure`] when the cluster refuses or does not answer.
 pub(super) fn freeze(options: &FreezeOptions, global: &GlobalOptions) -> Result<(), Failure> {
     global.with_caller(async |caller| {
-        let code = options.code;
+        let jurisdiction = options.code;
         let consequences = format!(
-            "in {code}, records, requests, enrolments, policies and releases are refused until \
-             `operator unfreeze {code}`; reading, recalls, refusals, revocations and decisions \
+            "in {jurisdiction}, records, requests, enrolments, policies and releases are refused until \
+             `operator unfreeze {jurisdiction}`; reading, recalls, refusals, revocations and decisions \
              continue"
         );
         if options.dry_run {
             caller.output.dry_run(&consequences);
             return Ok(());
         }
-        let what = format!("could not freeze {code}");
+        let what = format!("could not freeze {jurisdiction}");
         caller
             .operator()
-            .freeze(code, true, &options.reason)
+            .freeze(jurisdiction, true, &options.reason)
             .await
             .or_fail(what)?;
         caller.output.fields(&[
-            ("jurisdiction", code.to_string()),
+            ("jurisdiction", jurisdiction.to_string()),
             ("state", "frozen".to_owned()),
             ("from now on", consequences),
         ]);
@@ -61,9 +61,9 @@ pub(super) fn freeze(options: &FreezeOptions, global: &GlobalOptions) -> Result<
 /// [`Failure`] when no confirmation is given, or the cluster refuses or does not answer.
 pub(super) fn unfreeze(options: &FreezeOptions, global: &GlobalOptions) -> Result<(), Failure> {
     global.with_caller(async |caller| {
-        let code = options.code;
+        let jurisdiction = options.code;
         let consequences = format!(
-            "in {code}, records and requests are accepted again, and approved requests are \
+            "in {jurisdiction}, records and requests are accepted again, and approved requests are \
              released at once"
         );
         if options.dry_run {
@@ -73,17 +73,17 @@ pub(super) fn unfreeze(options: &FreezeOptions, global: &GlobalOptions) -> Resul
         ensure_yes(
             options.yes,
             &format!("This will happen: {consequences}."),
-            &format!("{code} stays frozen"),
+            &format!("{jurisdiction} stays frozen"),
             "check what is waiting with `bailiwick request list --open`, then run it again",
         )?;
-        let what = format!("could not unfreeze {code}");
+        let what = format!("could not unfreeze {jurisdiction}");
         caller
             .operator()
-            .freeze(code, false, &options.reason)
+            .freeze(jurisdiction, false, &options.reason)
             .await
             .or_fail(what)?;
         caller.output.fields(&[
-            ("jurisdiction", code.to_string()),
+            ("jurisdiction", jurisdiction.to_string()),
             ("state", "open".to_owned()),
         ]);
         Ok(())

@@ -97,7 +97,7 @@ pub(super) fn run(verb: &OperatorVerb, global: &GlobalOptions) -> Result<(), Fai
         OperatorVerb::Policy(verb) => policy::run(verb, global),
         OperatorVerb::Freeze(options) => freeze::freeze(options, global),
         OperatorVerb::Unfreeze(options) => freeze::unfreeze(options, global),
-        OperatorVerb::Signers { code } => signers::run(*code, global),
+        OperatorVerb::Signers { code: jurisdiction } => signers::run(*jurisdiction, global),
         OperatorVerb::Snapshot(verb) => snapshot::run(verb, global),
         OperatorVerb::Recover(options) => recover::run(options, global.output()),
         OperatorVerb::Diagnose(options) => diagnose::diagnose(options, global.output()),

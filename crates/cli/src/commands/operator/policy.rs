@@ -26,16 +26,19 @@ pub enum PolicyVerb {
 /// # Errors
 /// [`Failure`] when the file is wrong, or the cluster refuses or does not answer.
 pub(super) fn run(verb: &PolicyVerb, global: &GlobalOptions) -> Result<(), Failure> {
-    let PolicyVerb::Set { code, file } = verb;
+    let PolicyVerb::Set {
+        code: jurisdiction,
+        file,
+    } = verb;
     global.with_caller(async |caller| {
-        let policy = read_new_policy(file, *code)?;
+        let policy = read_new_policy(file, *jurisdiction)?;
         caller
             .operator()
-            .change_policy(*code, policy.statement())
+            .change_policy(*jurisdiction, policy.statement())
             .await
             .or_fail("could not set the policy")?;
         caller.output.fields(&[
-            ("jurisdiction", code.to_string()),
+            ("jurisdiction", jurisdiction.to_string()),
             ("version", policy.version().to_string()),
             ("digest", policy.digest().to_string()),
         ]);

@@ -54,34 +54,34 @@ impl RevokeVerb {
 pub(super) fn run(verb: &RevokeVerb, global: &GlobalOptions) -> Result<(), Failure> {
     global.with_caller(async |caller| {
         let (kind, who) = verb.who();
-        let code = who.code;
+        let jurisdiction = who.code;
         let name = &who.name;
         let (word, consequence) = match kind {
             EnrolmentKind::Edge => (
                 "edge",
                 format!(
-                    "{name} can no longer open sessions or store records in {code}; what it \
+                    "{name} can no longer open sessions or store records in {jurisdiction}; what it \
                      stored stays"
                 ),
             ),
             EnrolmentKind::Intake => (
                 "intake",
                 format!(
-                    "{name} can no longer enter, read or recall requests in {code}; its open \
+                    "{name} can no longer enter, read or recall requests in {jurisdiction}; its open \
                      requests continue"
                 ),
             ),
             EnrolmentKind::Recipient => (
                 "recipient",
                 format!(
-                    "new requests in {code} can no longer name {name}; requests that name it \
+                    "new requests in {jurisdiction} can no longer name {name}; requests that name it \
                      continue until they are recalled"
                 ),
             ),
             EnrolmentKind::Panel => (
                 "panel",
                 format!(
-                    "{name} can no longer decide in {code}; approvers follow their own trust files"
+                    "{name} can no longer decide in {jurisdiction}; approvers follow their own trust files"
                 ),
             ),
         };
@@ -90,11 +90,11 @@ pub(super) fn run(verb: &RevokeVerb, global: &GlobalOptions) -> Result<(), Failu
         }
         caller
             .operator()
-            .revoke(code, kind, name.clone())
+            .revoke(jurisdiction, kind, name.clone())
             .await
-            .or_fail(format!("could not revoke {name} in {code}"))?;
+            .or_fail(format!("could not revoke {name} in {jurisdiction}"))?;
         caller.output.fields(&[
-            ("jurisdiction", code.to_string()),
+            ("jurisdiction", jurisdiction.to_string()),
             ("revoked", word.to_owned()),
             ("name", name.to_string()),
         ]);

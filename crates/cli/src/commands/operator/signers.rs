@@ -12,14 +12,14 @@ use bailiwick_types::{Jurisdiction, Name, ShardId};
 ///
 /// # Errors
 /// [`Failure`] when the cluster refuses or does not answer.
-pub(super) fn run(code: Jurisdiction, global: &GlobalOptions) -> Result<(), Failure> {
+pub(super) fn run(jurisdiction: Jurisdiction, global: &GlobalOptions) -> Result<(), Failure> {
     global.with_caller(async |caller| {
-        let root = read_root(&caller.cluster, ShardId::home(code))
+        let root = read_root(&caller.cluster, ShardId::home(jurisdiction))
             .await
-            .or_fail(format!("could not read the signers of {code}"))?
+            .or_fail(format!("could not read the signers of {jurisdiction}"))?
             .root;
         let own = caller.profile.signing_key()?.as_ref().map(IdentityKey::of);
-        let mut fields = vec![("jurisdiction", code.to_string())];
+        let mut fields = vec![("jurisdiction", jurisdiction.to_string())];
         let Some(root) = root.as_ref().filter(|root| root.requires_signatures) else {
             fields.push(("signatures", "not required".to_owned()));
             caller.output.fields(&fields);

@@ -262,21 +262,21 @@ pub fn convert(
             ),
         ));
     }
-    for one in &draft.assumptions() {
-        fields.push(("assumed", assumed_in_words(one)));
+    for assumption in &draft.assumptions() {
+        fields.push(("assumed", assumed_in_words(assumption)));
     }
-    for one in rules
+    for objection in rules
         .into_iter()
         .filter_map(|tried| tried.objections)
         .flatten()
     {
-        fields.push(("rule", objection_in_words(&one)));
+        fields.push(("rule", objection_in_words(&objection)));
     }
-    for one in &received.doubts {
-        fields.push(("look at", format!("{}: {}", one.field, one.reason)));
+    for doubt in &received.doubts {
+        fields.push(("look at", format!("{}: {}", doubt.field, doubt.reason)));
     }
-    for one in &received.unread {
-        fields.push(("not understood", said_in_words(one)));
+    for unread in &received.unread {
+        fields.push(("not understood", said_in_words(unread)));
     }
     output.fields(&fields);
     Ok(())
@@ -313,7 +313,7 @@ fn draft_of(
     let missing: Vec<_> = draft
         .missing()
         .iter()
-        .map(|one| format!("{} ({})", one.field, one.hint))
+        .map(|field| format!("{} ({})", field.field, field.hint))
         .collect();
     if missing.is_empty() {
         Ok(draft)
@@ -330,11 +330,11 @@ fn draft_of(
 /// order, if it has no subjects yet and a policy allows searching for them. Otherwise the clerk
 /// must supply the accounts.
 fn name_people(draft: &mut Draft, part: &Part, policies: &[Policy]) {
-    let is_missing = |one: &Missing| one.field == SUBJECTS;
+    let is_missing = |field: &Missing| field.field == SUBJECTS;
     if !draft.missing().iter().any(is_missing) {
         return;
     }
-    let named = |one| account(one).or_else(|| number_or_address(one));
+    let named = |identifier| account(identifier).or_else(|| number_or_address(identifier));
     let Some(named) = part
         .identifiers
         .iter()
@@ -344,10 +344,10 @@ fn name_people(draft: &mut Draft, part: &Part, policies: &[Policy]) {
         return;
     };
     if needs_search(&named, policies) == Ok(true) {
-        for one in &named {
+        for subject in &named {
             // If the draft order rejects this subject, its list of subjects is later reported as
             // missing.
-            let _ = draft.set(SUBJECTS, one);
+            let _ = draft.set(SUBJECTS, subject);
         }
     }
 }
@@ -420,12 +420,12 @@ fn policy_of(
 /// Parses the `--set FIELD=VALUE` options into a draft order.
 fn stated(set: &[String]) -> Result<Draft, Failure> {
     let mut draft = Draft::default();
-    for one in set {
+    for setting in set {
         let wrong = |why: String| {
-            let what = format!("cannot use --set {one}");
+            let what = format!("cannot use --set {setting}");
             Failure::usage(what, why, "write it like this: --set officer=officer-1")
         };
-        let (field, value) = one
+        let (field, value) = setting
             .split_once('=')
             .ok_or_else(|| wrong("it has no equals sign".to_owned()))?;
         draft
@@ -480,7 +480,7 @@ issuing = { kind = "court", date = 2026-12-21 }
         ConvertOptions {
             file: folder.join("certificate.toml"),
             attachments: vec![folder.join("certificate.pdf")],
-            set: set.iter().map(|one| (*one).to_owned()).collect(),
+            set: set.iter().map(|setting| (*setting).to_owned()).collect(),
             part: 1,
             policy: None,
             out: folder.join("order.json"),
@@ -535,7 +535,10 @@ issuing = { kind = "court", date = 2026-12-21 }
             let mut draft = received.draft(0, &[]).unwrap();
             name_people(&mut draft, &received.parts[0], &[policy]);
             let missing = draft.missing();
-            assert_eq!(missing.iter().any(|one| one.field == SUBJECTS), is_missing);
+            assert_eq!(
+                missing.iter().any(|entry| entry.field == SUBJECTS),
+                is_missing
+            );
         }
     }
 

@@ -31,11 +31,11 @@ pub(super) fn read_in_words(view: &ReadView<'_>) -> String {
     let mut lines = Lines::default();
     say_order(view.order, &mut lines);
     say_parts(view.order, &mut lines);
-    for one in &view.order.doubts {
-        lines.say("look at", format!("{}: {}", one.field, one.reason));
+    for doubt in &view.order.doubts {
+        lines.say("look at", format!("{}: {}", doubt.field, doubt.reason));
     }
-    for one in &view.order.unread {
-        lines.say("not understood", said_in_words(one));
+    for unread in &view.order.unread {
+        lines.say("not understood", said_in_words(unread));
     }
     let part = match view.order.parts.len() {
         1 => "",
@@ -43,11 +43,11 @@ pub(super) fn read_in_words(view: &ReadView<'_>) -> String {
     };
     let title = format!("\nto convert it (`bailiwick order convert`){part}");
     lines.0.push(title);
-    for one in &view.missing {
-        lines.say("missing", format!("{}: {}", one.field, one.hint));
+    for missing in &view.missing {
+        lines.say("missing", format!("{}: {}", missing.field, missing.hint));
     }
-    for one in &view.assumed {
-        lines.say("assumed", assumed_in_words(one));
+    for assumption in &view.assumed {
+        lines.say("assumed", assumed_in_words(assumption));
     }
     say_rules(view, &mut lines);
     lines.0.push("\nall values in the file".to_owned());
@@ -108,7 +108,7 @@ fn say_parts(order: &Received, lines: &mut Lines) {
         lines.say(&name, part_in_words(part));
         part.identifiers
             .iter()
-            .for_each(|one| lines.say("about", one));
+            .for_each(|identifier| lines.say("about", identifier));
     }
     for document in &order.documents {
         let name = document.name.as_deref().unwrap_or("without a name");
@@ -128,18 +128,21 @@ fn say_rules(view: &ReadView<'_>, lines: &mut Lines) {
         }
         return;
     };
-    let code = tried.policy;
+    let jurisdiction = tried.policy;
     match &tried.objections {
         None => lines.say("rules", "not checked: too much is missing"),
         Some(objections) if objections.is_empty() => {
             lines.say(
                 "rules",
-                format!("no rule of {code}'s policy objects so far"),
+                format!("no rule of {jurisdiction}'s policy objects so far"),
             );
         }
         Some(objections) => {
-            for one in objections {
-                lines.say("rule", format!("{code}: {}", objection_in_words(one)));
+            for objection in objections {
+                lines.say(
+                    "rule",
+                    format!("{jurisdiction}: {}", objection_in_words(objection)),
+                );
             }
         }
     }
@@ -190,15 +193,18 @@ fn part_in_words(part: &Part) -> String {
 
 /// Formats a value that was assumed for a field that the authority's file leaves out, with the
 /// reason.
-pub(super) fn assumed_in_words(one: &Assumption) -> String {
-    format!("{} = {}: {}", one.field, one.value, one.why)
+pub(super) fn assumed_in_words(assumption: &Assumption) -> String {
+    format!(
+        "{} = {}: {}",
+        assumption.field, assumption.value, assumption.why
+    )
 }
 
 /// Formats a policy rule's objection to an order: the rule, the reason and any refusal code.
-pub(super) fn objection_in_words(one: &Objection) -> String {
-    match one.code {
-        Some(code) => format!("{} {} ({code})", one.rule, one.reason),
-        None => format!("{} {}", one.rule, one.reason),
+pub(super) fn objection_in_words(objection: &Objection) -> String {
+    match objection.code {
+        Some(code) => format!("{} {} ({code})", objection.rule, objection.reason),
+        None => format!("{} {}", objection.rule, objection.reason),
     }
 }
 

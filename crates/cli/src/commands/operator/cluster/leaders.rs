@@ -256,11 +256,11 @@ impl Admin<'_> {
 
     async fn list_peers(
         &self,
-        code: Option<Jurisdiction>,
+        jurisdiction: Option<Jurisdiction>,
         partition: Option<u16>,
     ) -> Result<(), Failure> {
         let view = self.view().await?;
-        let only = selected_groups(&view, code, partition)?;
+        let only = selected_groups(&view, jurisdiction, partition)?;
         let reports = self.reports(&view).await;
         let mut rows = Vec::new();
         let is_shown = |group: GroupId| only.as_ref().is_none_or(|groups| groups.contains(&group));

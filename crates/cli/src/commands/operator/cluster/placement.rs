@@ -66,7 +66,7 @@ impl Admin<'_> {
         let reports = self.reports(&view).await;
         let mut rows = Vec::new();
         for group in &view.groups {
-            if only.is_none_or(|code| group.shard.jurisdiction == code) {
+            if only.is_none_or(|jurisdiction| group.shard.jurisdiction == jurisdiction) {
                 rows.extend(replicas(&view, group, reports.get(&group.id)));
             }
         }

@@ -295,7 +295,7 @@ fn groups(view: &ClusterView, only: Option<Jurisdiction>) -> Vec<Group> {
     let shards = view
         .groups
         .iter()
-        .filter(|group| only.is_none_or(|code| group.shard.jurisdiction == code))
+        .filter(|group| only.is_none_or(|jurisdiction| group.shard.jurisdiction == jurisdiction))
         .map(|group| Group {
             id: group.id,
             shard: Some(group.shard),

@@ -54,7 +54,9 @@ impl DeletionRefusal {
     pub(super) fn remedy(&self) -> String {
         match self {
             Self::Unknown(_) => "start the group's nodes; `bailiwick status` shows them".to_owned(),
-            Self::NotFrozen(code) => format!("first run `bailiwick operator freeze {code}`"),
+            Self::NotFrozen(jurisdiction) => {
+                format!("first run `bailiwick operator freeze {jurisdiction}`")
+            }
             Self::Records { .. } => {
                 "wait until its keys and records are erased; if a court or a contract demands \
                  deletion now, give the number of records with --force"
@@ -69,11 +71,14 @@ impl DeletionRefusal {
 
 impl RemainingData {
     /// Summarises a jurisdiction's remaining data from the statuses of the nodes that answered.
-    pub(super) fn of(code: Jurisdiction, statuses: &[NodeStatus]) -> Self {
+    pub(super) fn of(jurisdiction: Jurisdiction, statuses: &[NodeStatus]) -> Self {
         let mut remaining = Self::default();
         for status in statuses {
             for group in &status.groups {
-                if let Some(shard) = group.shard.filter(|shard| shard.jurisdiction == code) {
+                if let Some(shard) = group
+                    .shard
+                    .filter(|shard| shard.jurisdiction == jurisdiction)
+                {
                     remaining.add(shard, group);
                 }
             }

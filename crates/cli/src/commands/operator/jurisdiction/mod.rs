@@ -128,10 +128,10 @@ fn row(entry: &JurisdictionEntry) -> JurisdictionRow {
     }
 }
 
-fn entry_of(view: &ClusterView, code: Jurisdiction) -> Result<&JurisdictionEntry, Failure> {
-    view.jurisdiction(code).ok_or_else(|| {
+fn entry_of(view: &ClusterView, jurisdiction: Jurisdiction) -> Result<&JurisdictionEntry, Failure> {
+    view.jurisdiction(jurisdiction).ok_or_else(|| {
         Failure::usage(
-            format!("no such jurisdiction: {code}"),
+            format!("no such jurisdiction: {jurisdiction}"),
             "the directory does not list it",
             "list the jurisdictions with `bailiwick operator jurisdiction list`",
         )
@@ -144,7 +144,7 @@ impl Admin<'_> {
             JurisdictionVerb::Create(options) => self.create(options).await,
             JurisdictionVerb::List => self.list_jurisdictions().await,
             JurisdictionVerb::Change {
-                code,
+                code: jurisdiction,
                 regions,
                 replicas,
                 policy,
@@ -152,12 +152,12 @@ impl Admin<'_> {
                 confirm,
             } => {
                 let policy = match policy {
-                    Some(path) => Some(read_new_policy(path, *code)?.digest()),
+                    Some(path) => Some(read_new_policy(path, *jurisdiction)?.digest()),
                     None => None,
                 };
                 let allowed_regions = (!regions.is_empty()).then(|| regions.clone());
                 let change = ChangeJurisdiction {
-                    jurisdiction: *code,
+                    jurisdiction: *jurisdiction,
                     expected: expected_version.unwrap_or_default(),
                     allowed_regions,
                     replicas: *replicas,
@@ -166,42 +166,45 @@ impl Admin<'_> {
                 self.change_rules(change, *expected_version, *confirm).await
             }
             JurisdictionVerb::Retire {
-                code,
+                code: jurisdiction,
                 delete_data: false,
                 force: _,
                 expected_version,
                 confirm,
-            } => self.retire(*code, *expected_version, *confirm).await,
+            } => {
+                self.retire(*jurisdiction, *expected_version, *confirm)
+                    .await
+            }
             JurisdictionVerb::Retire {
-                code,
+                code: jurisdiction,
                 delete_data: true,
                 force,
                 expected_version,
                 confirm,
             } => {
-                self.delete(*code, *force, *expected_version, *confirm)
+                self.delete(*jurisdiction, *force, *expected_version, *confirm)
                     .await
             }
         }
     }
 
     async fn create(&self, options: &CreateOptions) -> Result<(), Failure> {
-        let code = options.code;
+        let jurisdiction = options.code;
         let command = CreateJurisdiction {
             key: command_key()?,
-            jurisdiction: code,
+            jurisdiction,
             allowed_regions: options.regions.clone(),
             replicas: options.replicas,
             partitions: options.partitions,
-            policy: read_new_policy(&options.policy, code)?.digest(),
+            policy: read_new_policy(&options.policy, jurisdiction)?.digest(),
         };
         let _: Accepted = self
             .cluster
             .call(None, Operation::CreateJurisdiction, &command)
             .await
-            .or_fail(format!("could not create {code}"))?;
+            .or_fail(format!("could not create {jurisdiction}"))?;
         self.output.fields(&[
-            ("jurisdiction", code.to_string()),
+            ("jurisdiction", jurisdiction.to_string()),
             ("regions", texts(&options.regions).join(", ")),
             ("partitions", options.partitions.to_string()),
             ("state", "created".to_owned()),
@@ -232,9 +235,9 @@ impl Admin<'_> {
         expected: Option<u64>,
         confirm: ConfirmOptions,
     ) -> Result<(), Failure> {
-        let code = change.jurisdiction;
+        let jurisdiction = change.jurisdiction;
         let view = self.view().await?;
-        let entry = entry_of(&view, code)?;
+        let entry = entry_of(&view, jurisdiction)?;
         change.expected = expected.unwrap_or(entry.version);
         let mut consequences = Vec::new();
         if let Some(regions) = &change.allowed_regions {
@@ -245,7 +248,7 @@ impl Admin<'_> {
                 .map(ToString::to_string)
                 .collect();
             consequences.push(format!(
-                "records of {code} may be stored in {} and nowhere else",
+                "records of {jurisdiction} may be stored in {} and nowhere else",
                 texts(regions).join(", ")
             ));
             if !left.is_empty() {
@@ -257,19 +260,19 @@ impl Admin<'_> {
         }
         if let Some(replicas) = change.replicas {
             consequences.push(format!(
-                "each group of {code} has {replicas} voters instead of {}",
+                "each group of {jurisdiction} has {replicas} voters instead of {}",
                 entry.replicas
             ));
         }
         if change.policy.is_some() {
             consequences.push(format!(
-                "new groups of {code} start with this policy; change the existing ones with \
+                "new groups of {jurisdiction} start with this policy; change the existing ones with \
                  `bailiwick policy propose`"
             ));
         }
         if consequences.is_empty() {
             return Err(Failure::usage(
-                format!("could not change {code}"),
+                format!("could not change {jurisdiction}"),
                 "no change was given",
                 "give --region, --replicas or --policy",
             ));
@@ -278,66 +281,66 @@ impl Admin<'_> {
             return Ok(());
         }
         let body = DirectoryCommandBody::ChangeJurisdiction(change);
-        self.change(&format!("could not change {code}"), body)
+        self.change(&format!("could not change {jurisdiction}"), body)
             .await?;
-        self.show(code).await
+        self.show(jurisdiction).await
     }
 
     async fn retire(
         &self,
-        code: Jurisdiction,
+        jurisdiction: Jurisdiction,
         expected: Option<u64>,
         confirm: ConfirmOptions,
     ) -> Result<(), Failure> {
         let view = self.view().await?;
-        let entry = entry_of(&view, code)?;
+        let entry = entry_of(&view, jurisdiction)?;
         let consequences = format!(
-            "{code} stops accepting records, keys and requests, for good. Its data stays \
+            "{jurisdiction} stops accepting records, keys and requests, for good. Its data stays \
              readable, and approved requests are still released."
         );
         if !self.confirm(confirm, &[consequences])? {
             return Ok(());
         }
         let body = DirectoryCommandBody::RetireJurisdiction {
-            jurisdiction: code,
+            jurisdiction,
             expected: expected.unwrap_or(entry.version),
         };
-        self.change(&format!("could not retire {code}"), body)
+        self.change(&format!("could not retire {jurisdiction}"), body)
             .await?;
-        self.show(code).await
+        self.show(jurisdiction).await
     }
 
     /// Deletes all data of a retired jurisdiction. The jurisdiction must be frozen, and if it still
     /// has records, `force` must be their exact number.
     async fn delete(
         &self,
-        code: Jurisdiction,
+        jurisdiction: Jurisdiction,
         force: Option<u64>,
         expected: Option<u64>,
         confirm: ConfirmOptions,
     ) -> Result<(), Failure> {
         let view = self.view().await?;
-        let entry = entry_of(&view, code)?;
-        let what = format!("could not delete {code}");
+        let entry = entry_of(&view, jurisdiction)?;
+        let what = format!("could not delete {jurisdiction}");
         if entry.state != JurisdictionState::Retired {
             return Err(Failure::refused(
                 what,
-                format!("{code} is {}", entry.state),
-                format!("first run `bailiwick operator jurisdiction retire {code}`"),
+                format!("{jurisdiction} is {}", entry.state),
+                format!("first run `bailiwick operator jurisdiction retire {jurisdiction}`"),
             ));
         }
         let groups: Vec<_> = view
             .groups
             .iter()
             .map(|group| group.shard)
-            .filter(|shard| shard.jurisdiction == code)
+            .filter(|shard| shard.jurisdiction == jurisdiction)
             .collect();
-        let remaining = RemainingData::of(code, &self.statuses(&view).await);
+        let remaining = RemainingData::of(jurisdiction, &self.statuses(&view).await);
         remaining
-            .check(code, &groups, force)
+            .check(jurisdiction, &groups, force)
             .map_err(|refusal| Failure::refused(&what, refusal.to_string(), refusal.remedy()))?;
         let consequences = [format!(
-            "ALL data of {code} is deleted on every node: {} records, the requests and the log. \
+            "ALL data of {jurisdiction} is deleted on every node: {} records, the requests and the log. \
              Only a snapshot can bring it back, and its code cannot be used again. Two operators \
              must run this command, and one of them must run it again a day later.",
             remaining.records()
@@ -347,11 +350,11 @@ impl Admin<'_> {
         }
         self.consent(&what, &groups).await?;
         let body = DirectoryCommandBody::DeleteJurisdiction {
-            jurisdiction: code,
+            jurisdiction,
             expected: expected.unwrap_or(entry.version),
         };
         self.change(&what, body).await?;
-        self.show(code).await
+        self.show(jurisdiction).await
     }
 
     /// Records this operator's consent to deleting a jurisdiction in each of its groups, and
@@ -393,11 +396,11 @@ impl Admin<'_> {
             .collect()
     }
 
-    async fn show(&self, code: Jurisdiction) -> Result<(), Failure> {
+    async fn show(&self, jurisdiction: Jurisdiction) -> Result<(), Failure> {
         let view = self.view().await?;
-        let entry = entry_of(&view, code)?;
+        let entry = entry_of(&view, jurisdiction)?;
         self.output.fields(&[
-            ("jurisdiction", code.to_string()),
+            ("jurisdiction", jurisdiction.to_string()),
             ("state", entry.state.to_string()),
             ("regions", texts(&entry.allowed_regions).join(", ")),
             ("leaving", texts(&entry.leaving_regions).join(", ")),

@@ -154,10 +154,10 @@ pub(super) fn run(verb: &SnapshotVerb, global: &GlobalOptions) -> Result<(), Fai
         SnapshotVerb::Compare { first, second } => compare([first, second], output),
         SnapshotVerb::Restore(options) => restore::run(options, output),
         SnapshotVerb::Checkpoint {
-            code,
+            code: jurisdiction,
             approver,
             out,
-        } => checkpoint(*code, approver, out, output),
+        } => checkpoint(*jurisdiction, approver, out, output),
     }
 }
 
@@ -199,9 +199,9 @@ pub fn save<'a>(
             .map(|group| group.shard)
             .filter(wanted)
             .collect();
-        for code in &options.jurisdictions {
-            if described.group(ShardId::home(*code)).is_none() {
-                let why = format!("the cluster has no jurisdiction {code}");
+        for jurisdiction in &options.jurisdictions {
+            if described.group(ShardId::home(*jurisdiction)).is_none() {
+                let why = format!("the cluster has no jurisdiction {jurisdiction}");
                 return Err(Failure::refused(what, why, "`bailiwick status` lists them"));
             }
         }
@@ -293,12 +293,12 @@ fn is_log_mismatch(error: &SnapshotFailure) -> bool {
 /// # Errors
 /// Returns a [`Failure`] (refused) that names the first invalid file.
 pub fn verify_files(files: &[PathBuf]) -> Result<Vec<SnapshotLine>, Failure> {
-    let one = |path: &PathBuf| {
+    let verify_file = |path: &PathBuf| {
         let what = format!("{} is not a valid snapshot", path.display());
         let verified = backup::verify(path).map_err(|error| snapshot_failure(&what, &error))?;
         SnapshotLine::of(&verified)
     };
-    files.iter().map(one).collect()
+    files.iter().map(verify_file).collect()
 }
 
 /// A table row for a record, request or hold that is in only one of two snapshot files.
@@ -346,13 +346,13 @@ fn compare(files: [&PathBuf; 2], output: Output) -> Result<(), Failure> {
 }
 
 fn checkpoint(
-    code: Jurisdiction,
+    jurisdiction: Jurisdiction,
     approver: &Path,
     out: &Path,
     output: Output,
 ) -> Result<(), Failure> {
     let config = ApproverConfig::load(approver).for_file(approver)?;
-    let note = crate::read_approver_checkpoint(&config.data, code)
+    let note = crate::read_approver_checkpoint(&config.data, jurisdiction)
         .map_err(|error| checkpoint_file_failure("could not write a checkpoint", &error))?;
     write_new(out, note.as_bytes())?;
     let mut known = KnownCheckpoints::default();
@@ -361,7 +361,7 @@ fn checkpoint(
         .or_refused("invalid checkpoint", "check the approver's disk")?;
     let size = note.lines().nth(1).unwrap_or_default().to_owned();
     output.fields(&[
-        ("jurisdiction", code.to_string()),
+        ("jurisdiction", jurisdiction.to_string()),
         ("cosigned by", config.name.to_string()),
         ("leaves", size),
         ("file", out.display().to_string()),
