@@ -204,7 +204,7 @@ impl CoverNote {
                 .get_or_insert_default()
                 .push(file.to_vec());
         } else if let Ok(received) = bailiwick_intake::read(file) {
-            let said = OrderSaid::of_received(&received);
+            let said = OrderSaid::from_received(&received);
             self.authority = self.authority.take().or(said.authority);
             self.address = self.address.take().or(said.address);
             let language = said.language.map(|language| language.to_string());

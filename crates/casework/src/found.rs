@@ -240,7 +240,7 @@ impl FoundFile {
             if !is_asked(&subject) {
                 continue;
             }
-            for person in searched.chosen(chosen)? {
+            for person in searched.choose_people(chosen)? {
                 proofs.push((subject.clone(), person.proof(end)?));
             }
         }
@@ -266,7 +266,7 @@ impl FoundFile {
             .filter_map(|subject| {
                 Some((
                     subject.clone(),
-                    self.searched_for(subject, key)?.during(window),
+                    self.searched_for(subject, key)?.within_window(window),
                 ))
             })
             .collect();
@@ -286,7 +286,7 @@ impl FoundFile {
             // Keep subjects who had the number before the order's window. Some numbers can be
             // written in two forms, and such a subject may have taken the number over from an
             // account that had it in the other form.
-            *searched = searched.during((Minute(0), end));
+            *searched = searched.within_window((Minute(0), end));
             for person in &mut searched.people {
                 // Keep damaged proofs unchanged. They are reported when the order is entered.
                 if let Ok(proof) = person.proof(end) {
@@ -348,7 +348,7 @@ impl Searched {
     /// Keeps only the subjects who had the number during a window. A subject has a number until
     /// they give it up or another account confirms it. The search for an address has already been
     /// limited to the window.
-    fn during(&self, (Minute(start), Minute(end)): (Minute, Minute)) -> Self {
+    fn within_window(&self, (Minute(start), Minute(end)): (Minute, Minute)) -> Self {
         let last_before = self
             .people
             .iter()
@@ -369,7 +369,7 @@ impl Searched {
         during
     }
 
-    fn chosen(self, chosen: &[String]) -> Result<Vec<FoundPerson>, FoundError> {
+    fn choose_people(self, chosen: &[String]) -> Result<Vec<FoundPerson>, FoundError> {
         let is_chosen = |person: &FoundPerson| {
             let digits = person.subject.to_string();
             let means =
@@ -593,7 +593,7 @@ mod tests {
     fn several_matches_require_an_explicit_choice() {
         let subjects = |searched: &Searched, chosen: &[&str]| {
             let chosen: Vec<String> = chosen.iter().map(|prefix| (*prefix).to_owned()).collect();
-            let people = searched.clone().chosen(&chosen);
+            let people = searched.clone().choose_people(&chosen);
             people.map(|people| {
                 people
                     .iter()
@@ -614,7 +614,7 @@ mod tests {
     #[test]
     fn later_holders_of_a_number_are_excluded() {
         let first = Timestamp::parse_rfc3339("2026-12-01T08:00:00Z").expect("an instant");
-        let found = |end: Minute| searched(&[1]).during((Minute(0), end)).people.len();
+        let found = |end: Minute| searched(&[1]).within_window((Minute(0), end)).people.len();
         assert_eq!(found(first.minute()), 0);
         assert_eq!(found(Minute(first.minute().0 + 1)), 1);
     }
@@ -636,7 +636,7 @@ mod tests {
             ((50, 70), &[]),
             ((80, 90), &[1]),
         ] {
-            let during = number.during((Minute(window.0), Minute(window.1)));
+            let during = number.within_window((Minute(window.0), Minute(window.1)));
             let found: Vec<u8> = during
                 .people
                 .iter()
@@ -735,6 +735,9 @@ mod tests {
         let found = file.searched_for("+541123456789", &key).expect("searched");
         let records: Vec<usize> = found.people.iter().map(|person| person.records).collect();
         assert_eq!(records, [2, 1]);
-        assert!(matches!(found.chosen(&[]), Err(FoundError::Choice(_))));
+        assert!(matches!(
+            found.choose_people(&[]),
+            Err(FoundError::Choice(_))
+        ));
     }
 }

@@ -21,7 +21,7 @@ use bailiwick_service::failure::Failure;
 use bailiwick_types::{Name, Timestamp};
 
 use super::correspondence::OrderSaid;
-use crate::limits::Applied;
+use crate::limits::RequestPolicies;
 use crate::profile::Profile;
 
 /// The clerk's options for a letter. Everything else is derived from the order and the request.
@@ -101,7 +101,7 @@ impl Draft<'_> {
             });
         let applied = self
             .view
-            .and_then(|view| Some((Applied::find(&view.request, self.policies)?, view)));
+            .and_then(|view| Some((RequestPolicies::find(&view.request, self.policies)?, view)));
         let was_incomplete = case
             .into_iter()
             .flat_map(|case| &case.assessments)

@@ -9,12 +9,12 @@ use bailiwick_policy::vocabulary::DataCategory;
 use bailiwick_types::Category;
 
 /// The policies under which a request was entered.
-pub(crate) struct Applied<'a> {
+pub(crate) struct RequestPolicies<'a> {
     forum: &'a Policy,
     custody: &'a Policy,
 }
 
-impl<'a> Applied<'a> {
+impl<'a> RequestPolicies<'a> {
     /// Finds the request's two policies by their digests. Other versions may have other limits.
     pub(crate) fn find(request: &DisclosureRequest, policies: &[&'a Policy]) -> Option<Self> {
         let with = |digest| {

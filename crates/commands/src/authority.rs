@@ -109,7 +109,7 @@ pub fn run(verb: &AuthorityVerb, global: &GlobalOptions) -> Result<(), Failure> 
                     .changes
                     .iter()
                     .find(is_asked)
-                    .ok_or_else(|| unknown("change", &change.to_string()))?;
+                    .ok_or_else(|| not_found_failure("change", &change.to_string()))?;
                 if let Change::Authority(statement) = &waits.change
                     && let Ok(entry) = AuthorityEntry::from_bytes(&statement.entry)
                 {
@@ -155,7 +155,7 @@ async fn read(cluster: &Cluster, jurisdiction: Jurisdiction) -> Result<RegisterP
         .or_fail("could not read the register")
 }
 
-fn unknown(what: &str, which: &str) -> Failure {
+fn not_found_failure(what: &str, which: &str) -> Failure {
     Failure::usage(
         format!("no such {what}: {which}"),
         "the jurisdiction's register does not list it",
@@ -183,7 +183,7 @@ fn find<'a>(
             return Ok((registered, entry));
         }
     }
-    Err(unknown("authority", name.as_str()))
+    Err(not_found_failure("authority", name.as_str()))
 }
 
 async fn propose_entry(caller: &Caller, options: &ProposeAuthority) -> Result<(), Failure> {
@@ -244,7 +244,7 @@ async fn suspend(
                 .officers
                 .iter_mut()
                 .find(|known| known.name == *officer)
-                .ok_or_else(|| unknown("officer", officer.as_str()))?;
+                .ok_or_else(|| not_found_failure("officer", officer.as_str()))?;
             found.status = AuthorityStatus::Suspended;
             format!("officer {officer} of {name}")
         }
@@ -267,7 +267,7 @@ pub fn describe_change(waits: &WaitingChange) -> String {
                 entry.status.as_str(),
                 entry.keys.len(),
                 entry.seals.len(),
-                active(&entry),
+                count_active_officers(&entry),
                 statement
                     .callback
                     .as_ref()
@@ -278,7 +278,7 @@ pub fn describe_change(waits: &WaitingChange) -> String {
     }
 }
 
-fn active(entry: &AuthorityEntry) -> usize {
+fn count_active_officers(entry: &AuthorityEntry) -> usize {
     entry
         .officers
         .iter()
@@ -302,7 +302,7 @@ fn list(page: &RegisterPage, output: Output) {
             lines.push(Line {
                 authority: entry.name.to_string(),
                 state: entry.status.as_str().to_owned(),
-                officers: active(&entry),
+                officers: count_active_officers(&entry),
                 since: registered.since.to_string(),
                 change: None,
             });
@@ -320,7 +320,7 @@ fn list(page: &RegisterPage, output: Output) {
             authority: statement.name.to_string(),
             state,
             officers: AuthorityEntry::from_bytes(&statement.entry)
-                .map_or(0, |entry| active(&entry)),
+                .map_or(0, |entry| count_active_officers(&entry)),
             since: waits.due_at.to_string(),
             change: Some(waits.id),
         });

@@ -51,7 +51,7 @@ pub struct BootstrapOptions {
 }
 
 /// The enrolments that were made from this machine, each as a digest.
-type Enrolled = BTreeSet<String>;
+type EnrolmentRecord = BTreeSet<String>;
 
 /// Runs `bailiwick operator bootstrap`.
 ///
@@ -70,7 +70,13 @@ pub fn run(options: &BootstrapOptions, global: &GlobalOptions) -> Result<(), Fai
     }
     global.with_caller(async |caller| {
         let bundle = joined.accepted()?;
-        Box::pin(apply(caller, &bundle, &mut Enrolled::new(), options)).await
+        Box::pin(apply_bundle(
+            caller,
+            &bundle,
+            &mut EnrolmentRecord::new(),
+            options,
+        ))
+        .await
     })
 }
 
@@ -95,7 +101,13 @@ fn watch(
             let run = global.profile().and_then(|profile| {
                 runtime::block_on(async {
                     let caller = Caller::new(profile, global.output())?;
-                    Box::pin(apply(&caller, &joined.accepted()?, &mut enrolled, options)).await
+                    Box::pin(apply_bundle(
+                        &caller,
+                        &joined.accepted()?,
+                        &mut enrolled,
+                        options,
+                    ))
+                    .await
                 })
             });
             if enrolled.len() > before {
@@ -116,7 +128,7 @@ fn watch(
     }
 }
 
-fn read_enrolled(path: &Path) -> Result<Enrolled, Failure> {
+fn read_enrolled(path: &Path) -> Result<EnrolmentRecord, Failure> {
     let text = files::optional(std::fs::read_to_string(path)).for_file(path)?;
     Ok(text
         .unwrap_or_default()
@@ -125,10 +137,10 @@ fn read_enrolled(path: &Path) -> Result<Enrolled, Failure> {
         .collect())
 }
 
-async fn apply(
+async fn apply_bundle(
     caller: &Caller,
     bundle: &Bundle,
-    enrolled: &mut Enrolled,
+    enrolled: &mut EnrolmentRecord,
     options: &BootstrapOptions,
 ) -> Result<(), Failure> {
     let Caller {
@@ -154,7 +166,7 @@ async fn apply(
         }
     }
     for served in &provider.jurisdictions {
-        settle(caller, provider, served, enrolled).await?;
+        set_up_jurisdiction(caller, provider, served, enrolled).await?;
     }
     let wait = Duration::from_secs(options.wait_seconds);
     wait_for_approvers(caller, wait).await?;
@@ -226,11 +238,11 @@ pub async fn create(
 }
 
 /// Creates a jurisdiction, sets its first policy, and makes its enrolments match the roster.
-async fn settle(
+async fn set_up_jurisdiction(
     caller: &Caller,
     provider: &Roster,
     served: &Served,
-    enrolled: &mut Enrolled,
+    enrolled: &mut EnrolmentRecord,
 ) -> Result<(), Failure> {
     let jurisdiction = served.code;
     let operator = caller.operator();

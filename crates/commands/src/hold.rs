@@ -209,7 +209,7 @@ async fn place(caller: &Caller, options: &PlaceHold) -> Result<(), Failure> {
     for jurisdiction in
         custodies.all(|jurisdiction| pseudonym_key(&caller.profile, jurisdiction).is_ok())
     {
-        orders.extend(agreed(caller, options, jurisdiction, &origin)?);
+        orders.extend(confirm_hold_order(caller, options, jurisdiction, &origin)?);
     }
     let wanted = orders.len();
     let mut missed = Vec::new();
@@ -236,7 +236,7 @@ async fn place(caller: &Caller, options: &PlaceHold) -> Result<(), Failure> {
 
 /// Builds the hold order for one jurisdiction, and asks the user to confirm it. Returns `None` for
 /// a dry run.
-fn agreed(
+fn confirm_hold_order(
     caller: &Caller,
     options: &PlaceHold,
     jurisdiction: Jurisdiction,

@@ -133,7 +133,7 @@ pub(crate) fn partial_departures(all: &[Members<'_>]) -> Vec<String> {
                 continue;
             }
             for gone in &departed.reviewers {
-                let decides = |roster: &TrustRoster| decides(roster, &gone.key);
+                let decides = |roster: &TrustRoster| is_reviewer_key(roster, &gone.key);
                 tell(&gone.person, why, elsewhere(&decides));
             }
         }
@@ -181,7 +181,7 @@ pub(crate) fn departures_elsewhere(
     })
 }
 
-fn decides(roster: &TrustRoster, key: &IdentityKey) -> bool {
+fn is_reviewer_key(roster: &TrustRoster, key: &IdentityKey) -> bool {
     members(roster)
         .flat_map(|member| &member.reviewers)
         .any(|reviewer| reviewer.key == *key)

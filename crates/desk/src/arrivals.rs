@@ -106,7 +106,7 @@ fn due_since_entry<'a>(
     due.min(detail.lapses.0)
 }
 
-fn unknown() -> Problem {
+fn no_such_arrival() -> Problem {
     Problem::missing("arrival", "the desk's inbox does not have it")
 }
 
@@ -122,7 +122,7 @@ impl Desk {
         done.unwrap_or_else(|error| Err(io::Error::other(error)))
             .map_err(|error| {
                 if error.kind() == io::ErrorKind::NotFound {
-                    return unknown();
+                    return no_such_arrival();
                 }
                 let reason = format!("the desk cannot use its inbox: {error}");
                 Problem::new(StatusCode::SERVICE_UNAVAILABLE, "arrival", "disk", &reason)
@@ -182,7 +182,7 @@ impl Desk {
     }
 
     fn arrival(&self, id: Digest) -> Result<ArrivalDetail, Problem> {
-        Ok(self.detail(id, self.inbox.get(id).ok_or_else(unknown)?))
+        Ok(self.detail(id, self.inbox.get(id).ok_or_else(no_such_arrival)?))
     }
 
     async fn file(&self, id: Digest, files: &[Digest], place: u32) -> Result<OrderFile, Problem> {
@@ -336,7 +336,7 @@ pub(super) async fn close(
 }
 
 pub(super) async fn file(desk: Call<Desk>, asked: OfArrivalFile) -> Result<OrderFile, Problem> {
-    let arrival = desk.inbox.get(asked.arrival).ok_or_else(unknown)?;
+    let arrival = desk.inbox.get(asked.arrival).ok_or_else(no_such_arrival)?;
     desk.file(asked.arrival, &arrival.files, asked.file).await
 }
 
@@ -346,7 +346,7 @@ pub(super) async fn order(desk: Call<Desk>, asked: OfRequest) -> Result<KeptOrde
     let (id, _, entry) = desk
         .inbox
         .of_request(asked.jurisdiction, asked.request)
-        .ok_or_else(unknown)?;
+        .ok_or_else(no_such_arrival)?;
     Ok(KeptOrder::new(entry.order, id))
 }
 
@@ -356,7 +356,7 @@ pub(super) async fn order_file(desk: Call<Desk>, asked: OfOrderFile) -> Result<O
     let (id, _, entry) = desk
         .inbox
         .of_request(asked.jurisdiction, asked.request)
-        .ok_or_else(unknown)?;
+        .ok_or_else(no_such_arrival)?;
     desk.file(id, &entry.files, asked.file).await
 }
 

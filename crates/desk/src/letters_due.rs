@@ -28,14 +28,14 @@ const MAX_TRACKED: usize = 16_384;
 const READS_PER_REFRESH: usize = 64;
 
 /// A request's id with its custody jurisdiction.
-pub(super) type Noted = (Jurisdiction, RequestId);
+pub(super) type RequestKey = (Jurisdiction, RequestId);
 
 /// The requests for which the desk still has to send an answer or a letter.
 pub(super) struct LettersDue {
     path: PathBuf,
     /// The requests whose authority still needs a reply. Once a request has left the review queue,
     /// its entry has the state that was last read from the vaults.
-    requests: Mutex<BTreeMap<Noted, Option<Box<RequestView>>>>,
+    requests: Mutex<BTreeMap<RequestKey, Option<Box<RequestView>>>>,
 }
 
 /// The work that remains for a request in a given state.
@@ -63,7 +63,7 @@ fn may_go_on(read: &Option<Box<RequestView>>) -> bool {
         .is_none_or(|view| outcome(view.state) == Outcome::Open)
 }
 
-fn parse(line: &str) -> Option<Noted> {
+fn parse(line: &str) -> Option<RequestKey> {
     let (jurisdiction, id) = line.split_once(' ')?;
     Some((jurisdiction.parse().ok()?, id.parse().ok()?))
 }
@@ -84,7 +84,7 @@ impl LettersDue {
         }
     }
 
-    fn lock(&self) -> MutexGuard<'_, BTreeMap<Noted, Option<Box<RequestView>>>> {
+    fn lock(&self) -> MutexGuard<'_, BTreeMap<RequestKey, Option<Box<RequestView>>>> {
         self.requests.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -117,7 +117,7 @@ impl LettersDue {
         was_noted
     }
 
-    fn save(&self, requests: &BTreeMap<Noted, Option<Box<RequestView>>>) {
+    fn save(&self, requests: &BTreeMap<RequestKey, Option<Box<RequestView>>>) {
         let lines: String = requests
             .keys()
             .map(|(jurisdiction, request)| format!("{jurisdiction} {request}\n"))
@@ -129,7 +129,7 @@ impl LettersDue {
 
     /// Returns the requests that still need a reply to their authority and are not known to have
     /// ended.
-    pub(super) fn going_on(&self) -> BTreeSet<Noted> {
+    pub(super) fn going_on(&self) -> BTreeSet<RequestKey> {
         self.lock()
             .iter()
             .filter(|(_, read)| may_go_on(read))
@@ -140,8 +140,8 @@ impl LettersDue {
     /// Chooses which of the requests that await a reply to read again from the vaults. It skips
     /// those that have ended and those in the review `queue`, whose state is known. Requests that
     /// were never read come first, and the others are chosen at random.
-    fn to_read(&self, queue: &BTreeSet<Noted>) -> Vec<Noted> {
-        let mut asked: Vec<(bool, u32, Noted)> = self
+    fn to_read(&self, queue: &BTreeSet<RequestKey>) -> Vec<RequestKey> {
+        let mut asked: Vec<(bool, u32, RequestKey)> = self
             .lock()
             .iter()
             .filter(|(noted, read)| !queue.contains(*noted) && may_go_on(read))
@@ -160,7 +160,7 @@ impl LettersDue {
     pub(super) async fn beyond(
         &self,
         cluster: &Cluster,
-        queue: &BTreeSet<Noted>,
+        queue: &BTreeSet<RequestKey>,
     ) -> Vec<RequestView> {
         let reads = self
             .to_read(queue)
@@ -170,7 +170,7 @@ impl LettersDue {
                 ((jurisdiction, request), read)
             });
         for (noted, read) in join_all(reads).await {
-            self.learn(noted, read);
+            self.record_state(noted, read);
         }
         self.lock()
             .iter()
@@ -179,7 +179,7 @@ impl LettersDue {
             .collect()
     }
 
-    fn learn(&self, noted: Noted, read: Result<RequestView, CallFailure>) {
+    fn record_state(&self, noted: RequestKey, read: Result<RequestView, CallFailure>) {
         match read {
             Ok(view) if outcome(view.state) != Outcome::Nothing => {
                 // A clerk may have marked the letter as sent in the meantime, which removes the
@@ -240,7 +240,7 @@ mod tests {
         ] {
             assert_eq!(letters.to_read(&nobody), [noted], "before it is {state}");
             view.state = state;
-            letters.learn(noted, Ok(view.clone()));
+            letters.record_state(noted, Ok(view.clone()));
             assert_eq!(letters.has(noted.0, noted.1), is_left, "{state}");
         }
         assert!(letters.to_read(&nobody).is_empty());

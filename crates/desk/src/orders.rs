@@ -132,7 +132,7 @@ pub(super) async fn enter(
     desk.enter(&desk.caller, entered, &ask, asked.arrival).await
 }
 
-pub(super) async fn found(
+pub(super) async fn read_found_people(
     desk: Call<Desk>,
     asked: OfJurisdiction,
     ask: AskedFound,

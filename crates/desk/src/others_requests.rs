@@ -31,29 +31,29 @@ const MISSED_FOR: Duration = Duration::from_secs(7 * 24 * 60 * 60);
 
 /// The requests whose records are ready, as entries of the clerks' list. An entry is `None` if the
 /// records are not for one of this desk's recipients.
-type Waiting = BTreeMap<RequestId, Option<EnteredRequest>>;
+type ReadyRequests = BTreeMap<RequestId, Option<EnteredRequest>>;
 
 /// The progress, in each jurisdiction, of the scan for released requests that were not entered
 /// through this desk.
 #[derive(Default)]
 pub(super) struct OthersRequests {
-    seen: Mutex<BTreeMap<Jurisdiction, Seen>>,
+    seen: Mutex<BTreeMap<Jurisdiction, Scan>>,
 }
 
 /// The progress of the repeated scan through one jurisdiction's requests. If a request changes
 /// after the scan has passed it, the next round finds the change.
 #[derive(Default)]
-struct Seen {
+struct Scan {
     /// All requests up to and including this one are finished, so each round of the scan through
     /// the jurisdiction's requests starts after it.
     over: Option<RequestId>,
     /// The last request that was listed, after which the next page starts.
     last: Option<RequestId>,
     /// The requests with records ready to open that the current round of the scan has found.
-    found: Waiting,
+    found: ReadyRequests,
     /// The requests with records ready to open that the previous round of the scan found, and that
     /// the current round has not reached yet.
-    before: Waiting,
+    before: ReadyRequests,
 }
 
 /// Returns whether a request will never need to be shown to the clerks again.
@@ -76,10 +76,10 @@ pub(super) fn records_wait(state: RequestState, lapses: Timestamp, now: Timestam
     state == RequestState::Disclosed && now < lapses
 }
 
-impl Seen {
+impl Scan {
     /// Returns the requests in `page` that may need to be shown to the clerks, but whose recipient
     /// is not known yet.
-    fn unread(&self, page: &RequestList, now: Timestamp) -> Vec<RequestId> {
+    fn unread_requests(&self, page: &RequestList, now: Timestamp) -> Vec<RequestId> {
         page.requests
             .iter()
             .filter(|summary| is_shown(summary.state, summary.not_after, now))
@@ -90,7 +90,7 @@ impl Seen {
 
     /// Advances the scan past a page, given the requests that were `read` from it. A request that
     /// could not be read is tried again in the next round.
-    fn pass(&mut self, page: &RequestList, mut read: Waiting, now: Timestamp) {
+    fn advance(&mut self, page: &RequestList, mut read: ReadyRequests, now: Timestamp) {
         for summary in &page.requests {
             let known = [&mut self.found, &mut self.before, &mut read]
                 .into_iter()
@@ -119,7 +119,7 @@ impl Seen {
 }
 
 impl OthersRequests {
-    fn lock(&self) -> MutexGuard<'_, BTreeMap<Jurisdiction, Seen>> {
+    fn lock(&self) -> MutexGuard<'_, BTreeMap<Jurisdiction, Scan>> {
         self.seen.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -128,7 +128,7 @@ impl OthersRequests {
     pub(super) fn to_open(&self, own: &LettersDue) -> Vec<EnteredRequest> {
         self.lock()
             .values()
-            .flat_map(Seen::to_open)
+            .flat_map(Scan::to_open)
             .filter(|request| !own.has(request.jurisdiction, request.request))
             .cloned()
             .collect()
@@ -138,14 +138,14 @@ impl OthersRequests {
 /// Scans a jurisdiction's requests for as long as the desk runs.
 pub(super) async fn watch(desk: Arc<Desk>, jurisdiction: Jurisdiction) {
     loop {
-        look(&desk, jurisdiction).await;
+        scan_next_page(&desk, jurisdiction).await;
         tokio::time::sleep(PAUSE).await;
     }
 }
 
 /// Fetches the next page of a jurisdiction's requests, and notes those whose records are ready for
 /// this desk's recipients. If the vaults do not answer, the next call asks for the same page.
-async fn look(desk: &Desk, jurisdiction: Jurisdiction) {
+async fn scan_next_page(desk: &Desk, jurisdiction: Jurisdiction) {
     if desk.home_shard(jurisdiction).await.is_err() {
         return;
     }
@@ -160,9 +160,9 @@ async fn look(desk: &Desk, jurisdiction: Jurisdiction) {
         .lock()
         .entry(jurisdiction)
         .or_default()
-        .unread(&page, now);
+        .unread_requests(&page, now);
     unread.retain(|request| !desk.letters.has(jurisdiction, *request));
-    let mut read = Waiting::new();
+    let mut read = ReadyRequests::new();
     for request in unread {
         if let Ok(view) = read_request(cluster, jurisdiction, request).await {
             let is_ours = desk.recipients.contains_key(&view.request.recipient.name);
@@ -175,7 +175,9 @@ async fn look(desk: &Desk, jurisdiction: Jurisdiction) {
         }
     }
     let mut seen = others.lock();
-    seen.entry(jurisdiction).or_default().pass(&page, read, now);
+    seen.entry(jurisdiction)
+        .or_default()
+        .advance(&page, read, now);
 }
 
 #[cfg(test)]
@@ -234,9 +236,9 @@ mod tests {
 
     /// Scans the next page of the simulated vault's requests. Returns how many were listed, and how
     /// many had to be read in full.
-    fn look(seen: &mut Seen, vault: &[RequestSummary], now: Timestamp) -> [usize; 2] {
+    fn scan_next_page(seen: &mut Scan, vault: &[RequestSummary], now: Timestamp) -> [usize; 2] {
         let page = page(vault, seen.last);
-        let unread = seen.unread(&page, now);
+        let unread = seen.unread_requests(&page, now);
         let view = in_review(request("DE"), Awaited::Recipient);
         let read = page
             .requests
@@ -250,12 +252,12 @@ mod tests {
                 (summary.id, is_ours(summary).then_some(entered))
             })
             .collect();
-        seen.pass(&page, read, now);
+        seen.advance(&page, read, now);
         [page.requests.len(), unread.len()]
     }
 
     /// Returns the requests that the clerks are shown, in the order of the vault's list.
-    fn told(seen: &Seen) -> Vec<RequestId> {
+    fn listed_ids(seen: &Scan) -> Vec<RequestId> {
         let mut told: Vec<RequestId> = seen.to_open().map(|request| request.request).collect();
         told.sort();
         told
@@ -274,21 +276,25 @@ mod tests {
     #[test]
     fn however_many_records_wait_all_are_in_the_list() {
         let mut vault = vault(1200, RequestState::Disclosed);
-        let mut seen = Seen::default();
-        let looks = [(); 3].map(|()| look(&mut seen, &vault, NOW));
+        let mut seen = Scan::default();
+        let looks = [(); 3].map(|()| scan_next_page(&mut seen, &vault, NOW));
         assert_eq!(looks, [[500, 500], [500, 500], [200, 200]]);
-        assert_eq!(told(&seen), waiting(&vault));
+        assert_eq!(listed_ids(&seen), waiting(&vault));
         // Scanning the same requests a second time does not need to read any of them in full again.
         vault[7].state = RequestState::Delivered;
         vault.remove(8);
-        let looks = [(); 3].map(|()| look(&mut seen, &vault, NOW));
+        let looks = [(); 3].map(|()| scan_next_page(&mut seen, &vault, NOW));
         assert_eq!(looks, [[500, 0], [500, 0], [199, 0]]);
-        assert_eq!(told(&seen), waiting(&vault), "opened, or deleted");
+        assert_eq!(listed_ids(&seen), waiting(&vault), "opened, or deleted");
         for _ in 0..3 {
-            look(&mut seen, &vault, LAPSES);
+            scan_next_page(&mut seen, &vault, LAPSES);
         }
-        assert_eq!(told(&seen), waiting(&vault), "people see that it is late");
-        look(&mut seen, &vault, LAPSES.plus(MISSED_FOR));
+        assert_eq!(
+            listed_ids(&seen),
+            waiting(&vault),
+            "people see that it is late"
+        );
+        scan_next_page(&mut seen, &vault, LAPSES.plus(MISSED_FOR));
         assert!(seen.found.is_empty());
     }
 
@@ -296,16 +302,16 @@ mod tests {
     #[test]
     fn records_that_are_released_behind_the_last_page_are_found() {
         let mut vault = vault(1200, RequestState::InReview);
-        let mut seen = Seen::default();
-        look(&mut seen, &vault, NOW);
+        let mut seen = Scan::default();
+        scan_next_page(&mut seen, &vault, NOW);
         for released in [1, 400, 1100] {
             vault[released].state = RequestState::Disclosed;
         }
         for found in [0, 1, 3] {
-            look(&mut seen, &vault, NOW);
-            assert_eq!(told(&seen).len(), found);
+            scan_next_page(&mut seen, &vault, NOW);
+            assert_eq!(listed_ids(&seen).len(), found);
         }
-        assert_eq!(told(&seen), waiting(&vault));
+        assert_eq!(listed_ids(&seen), waiting(&vault));
     }
 
     /// A vault keeps requests for more than a year after they end, so the desk's repeated scan of
@@ -314,12 +320,12 @@ mod tests {
     fn the_oldest_requests_are_listed_until_they_are_over() {
         let mut vault = vault(900, RequestState::Closed);
         vault[700].state = RequestState::Lapsed;
-        let mut seen = Seen::default();
+        let mut seen = Scan::default();
         for listed in [500, 400, 200, 200] {
-            assert_eq!(look(&mut seen, &vault, NOW), [listed, 0]);
+            assert_eq!(scan_next_page(&mut seen, &vault, NOW), [listed, 0]);
         }
         // A new log starts without the old requests.
         vault.drain(..800);
-        assert_eq!(look(&mut seen, &vault, NOW), [100, 0]);
+        assert_eq!(scan_next_page(&mut seen, &vault, NOW), [100, 0]);
     }
 }

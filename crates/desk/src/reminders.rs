@@ -245,10 +245,10 @@ pub(super) async fn watch(
     });
     loop {
         let section = sender.as_ref().map(|sender| &sender.section);
-        match waiting(&cluster, section, &metrics).await {
+        match read_due_reminders(&cluster, section, &metrics).await {
             Ok((reminders, whole)) => {
                 if let Some(sender) = &mut sender {
-                    sender.pass(reminders, whole, &metrics).await;
+                    sender.send_new(reminders, whole, &metrics).await;
                 }
             }
             Err(error) => tracing::warn!(%error, "the queue was not read"),
@@ -259,7 +259,7 @@ pub(super) async fn watch(
 
 /// Reads the queue and updates its metrics. Returns all reminders that are due, and whether every
 /// jurisdiction answered.
-async fn waiting(
+async fn read_due_reminders(
     cluster: &Cluster,
     section: Option<&RemindersSection>,
     metrics: &ReminderMetrics,
@@ -291,7 +291,7 @@ async fn waiting(
 impl Reminders {
     /// Sends the reminders that have not been sent before. If `whole` is true, `reminders` covers
     /// every jurisdiction, so the ids of sent reminders that are not in it can be forgotten.
-    async fn pass(&mut self, reminders: Vec<Reminder>, whole: bool, metrics: &ReminderMetrics) {
+    async fn send_new(&mut self, reminders: Vec<Reminder>, whole: bool, metrics: &ReminderMetrics) {
         if whole {
             let wanted: BTreeSet<_> = reminders
                 .iter()
@@ -305,19 +305,19 @@ impl Reminders {
                 continue;
             }
             match delivered(&self.webhook, &reminder, metrics).await {
-                Delivered::Taken => {
+                DeliveryOutcome::Taken => {
                     self.sent.ids.insert(id);
                     self.sent.save();
                 }
-                Delivered::Rejected => {}
-                Delivered::Unanswered => return,
+                DeliveryOutcome::Rejected => {}
+                DeliveryOutcome::Unanswered => return,
             }
         }
     }
 }
 
 /// The outcome of posting a reminder.
-enum Delivered {
+enum DeliveryOutcome {
     /// The receiver accepted the reminder.
     Taken,
     /// The webhook rejected this reminder, but may accept others. It is tried again the next time
@@ -335,7 +335,11 @@ fn is_rejection(status: StatusCode) -> bool {
 
 /// Posts a reminder until it is accepted or rejected, or the attempts run out. The pause grows
 /// after each failure.
-async fn delivered(webhook: &Webhook, reminder: &Reminder, metrics: &ReminderMetrics) -> Delivered {
+async fn delivered(
+    webhook: &Webhook,
+    reminder: &Reminder,
+    metrics: &ReminderMetrics,
+) -> DeliveryOutcome {
     for attempt in 0..ATTEMPTS {
         let posted = tokio::time::timeout(ANSWER_TIMEOUT, webhook.post(reminder))
             .await
@@ -343,12 +347,12 @@ async fn delivered(webhook: &Webhook, reminder: &Reminder, metrics: &ReminderMet
         let why = match posted {
             Ok(status) if status.is_success() => {
                 metrics.sent.inc();
-                return Delivered::Taken;
+                return DeliveryOutcome::Taken;
             }
             Ok(status) if is_rejection(status) => {
                 metrics.failed.inc();
                 tracing::warn!(%status, "the receiver rejects a reminder");
-                return Delivered::Rejected;
+                return DeliveryOutcome::Rejected;
             }
             Ok(status) => anyhow::anyhow!("the receiver answered {status}"),
             Err(error) => error,
@@ -357,7 +361,7 @@ async fn delivered(webhook: &Webhook, reminder: &Reminder, metrics: &ReminderMet
         tracing::warn!(attempt, "a reminder was not taken: {why:#}");
         tokio::time::sleep(BACKOFF * 2u32.pow(attempt)).await;
     }
-    Delivered::Unanswered
+    DeliveryOutcome::Unanswered
 }
 
 #[cfg(test)]

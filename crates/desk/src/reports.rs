@@ -23,7 +23,7 @@ pub(super) async fn build(desk: Call<Desk>, asked: OfQuarter) -> Result<QuarterR
         let opened = if own.contains(&jurisdiction) {
             opened_in(&desk.cluster, trust, jurisdiction, period)
                 .await
-                .map_err(not_built)?
+                .map_err(report_problem)?
                 .ok()
         } else {
             None
@@ -46,7 +46,7 @@ pub(super) async fn build(desk: Call<Desk>, asked: OfQuarter) -> Result<QuarterR
             .get(&forum)
             .map(|file| display_rule(&file.policy)))
     };
-    let (tables, files) = assemble(period, trust, openings, rule_of).map_err(not_built)?;
+    let (tables, files) = assemble(period, trust, openings, rule_of).map_err(report_problem)?;
     report.closed = tables.closed;
     report.files = files
         .into_iter()
@@ -55,7 +55,7 @@ pub(super) async fn build(desk: Call<Desk>, asked: OfQuarter) -> Result<QuarterR
     Ok(report)
 }
 
-fn not_built(failure: Failure) -> Problem {
+fn report_problem(failure: Failure) -> Problem {
     let reason = format!("{}: {}", failure.what, failure.why);
     Problem::new(
         StatusCode::SERVICE_UNAVAILABLE,

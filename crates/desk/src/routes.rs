@@ -132,7 +132,7 @@ pub(super) fn routes() -> Vec<Route<Arc<Desk>>> {
             "/v1/found/{jurisdiction}",
             "readFound",
             "Say whom an order's phone numbers and IP addresses mean, by what searches have found. Nothing is kept.",
-            orders::found,
+            orders::read_found_people,
         ),
         post(
             "/v1/found/{jurisdiction}/requests",

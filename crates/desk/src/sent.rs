@@ -13,7 +13,7 @@ use std::time::Duration;
 use bailiwick_service::files;
 use bailiwick_types::{Name, Timestamp};
 
-use super::letters_due::Noted;
+use super::letters_due::RequestKey;
 
 /// How long a line is kept. Vaults delete most requests 400 days after their end.
 const KEPT: Duration = Duration::from_secs(2 * 365 * 24 * 3600);
@@ -21,10 +21,10 @@ const KEPT: Duration = Duration::from_secs(2 * 365 * 24 * 3600);
 /// The replies that have been sent to authorities.
 pub(super) struct SentReplies {
     path: PathBuf,
-    replies: Mutex<BTreeMap<Noted, (Timestamp, Name)>>,
+    replies: Mutex<BTreeMap<RequestKey, (Timestamp, Name)>>,
 }
 
-fn parse(line: &str) -> Option<(Noted, (Timestamp, Name))> {
+fn parse(line: &str) -> Option<(RequestKey, (Timestamp, Name))> {
     let mut parts = line.split(' ');
     let noted = (parts.next()?.parse().ok()?, parts.next()?.parse().ok()?);
     let at = Timestamp::parse_rfc3339(parts.next()?).ok()?;
@@ -42,17 +42,17 @@ impl SentReplies {
         }
     }
 
-    fn lock(&self) -> MutexGuard<'_, BTreeMap<Noted, (Timestamp, Name)>> {
+    fn lock(&self) -> MutexGuard<'_, BTreeMap<RequestKey, (Timestamp, Name)>> {
         self.replies.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Returns when a request's reply was marked as sent, and by whom.
-    pub(super) fn get(&self, request: Noted) -> Option<(Timestamp, Name)> {
+    pub(super) fn get(&self, request: RequestKey) -> Option<(Timestamp, Name)> {
         self.lock().get(&request).cloned()
     }
 
     /// Records that a person has marked a request's reply as sent.
-    pub(super) fn note(&self, request: Noted, by: &Name, now: Timestamp) {
+    pub(super) fn note(&self, request: RequestKey, by: &Name, now: Timestamp) {
         let mut replies = self.lock();
         replies.retain(|_, (at, _)| now < at.plus(KEPT));
         replies.insert(request, (now, by.clone()));

@@ -42,13 +42,13 @@ const POLL_INTERVAL: Duration = Duration::from_millis(50);
 ///
 /// # Errors
 /// Returns the [`Failure`] of the first step that fails.
-pub async fn hold(layout: &Layout, tell: &mut dyn FnMut(String)) -> Result<(), Failure> {
+pub async fn set_up(layout: &Layout, tell: &mut dyn FnMut(String)) -> Result<(), Failure> {
     let caller = Caller::load(&layout.profile(OPERATOR))?;
     let operator = caller.operator();
     if layout.ceremony_mark().exists() {
         tell("the cluster continues with its data".to_owned());
     } else {
-        found(layout, &caller, tell).await?;
+        initialise_cluster(layout, &caller, tell).await?;
     }
     let now = bailiwick_client::now();
     let certifying = JURISDICTIONS
@@ -65,9 +65,15 @@ pub async fn hold(layout: &Layout, tell: &mut dyn FnMut(String)) -> Result<(), F
     Ok(())
 }
 
+#[doc(hidden)]
+#[deprecated(note = "use `set_up`")]
+pub async fn hold(layout: &Layout, tell: &mut dyn FnMut(String)) -> Result<(), Failure> {
+    set_up(layout, tell).await
+}
+
 /// Initialises the cluster, creates its jurisdictions and enrols everybody. Calling this again changes
 /// nothing.
-pub(super) async fn found(
+pub(super) async fn initialise_cluster(
     layout: &Layout,
     caller: &Caller,
     tell: &mut dyn FnMut(String),

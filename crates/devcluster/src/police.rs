@@ -7,7 +7,7 @@ use bailiwick_commands::caller::Caller;
 use bailiwick_policy::Register;
 use bailiwick_service::failure::{Failure, OrFail};
 
-use super::ceremony::found;
+use super::ceremony::initialise_cluster;
 use super::layout::{Layout, OPERATOR, SECOND_OPERATOR, name};
 use super::people::POLICE;
 
@@ -23,7 +23,7 @@ pub(super) async fn register(layout: &Layout) -> Result<(), Failure> {
     };
     let first = Caller::load(&layout.profile(OPERATOR))?;
     let second = Caller::load(&layout.profile(SECOND_OPERATOR))?;
-    found(layout, &first, &mut |_| {}).await?;
+    initialise_cluster(layout, &first, &mut |_| {}).await?;
     let jurisdiction = entry.forum;
     let what = "could not enter the police in the register";
     let known = read_register(&first.cluster, jurisdiction)

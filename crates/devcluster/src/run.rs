@@ -10,7 +10,7 @@ use bailiwick_types::Threshold;
 use clap::Args;
 use futures::future::LocalBoxFuture;
 
-use super::ceremony::{hold, wait_ready};
+use super::ceremony::{self, wait_ready};
 use super::console::{self, clerk};
 use super::court;
 use super::create::create_with;
@@ -171,7 +171,7 @@ pub fn set_up<'a>(
     tell: &'a mut dyn FnMut(String),
 ) -> LocalBoxFuture<'a, Result<(), Failure>> {
     Box::pin(async move {
-        hold(layout, tell).await?;
+        ceremony::set_up(layout, tell).await?;
         for service in layout.services() {
             wait_ready(service.name.as_str(), service.health, "/readyz").await?;
         }

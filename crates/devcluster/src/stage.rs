@@ -133,7 +133,10 @@ impl Stage {
     /// # Errors
     /// Returns a [`Failure`] if the process cannot be started.
     pub fn start_one(&mut self, name: &str) -> Result<(), Failure> {
-        let service = self.layout.service_of(name).ok_or_else(|| missing(name))?;
+        let service = self
+            .layout
+            .service_of(name)
+            .ok_or_else(|| missing_failure(name))?;
         Ok(self.fleet.start(name, &service.arguments())?)
     }
 
@@ -142,7 +145,10 @@ impl Stage {
     /// # Errors
     /// Returns a [`Failure`] if the process cannot be started.
     pub fn start_liar(&mut self, name: &str) -> Result<(), Failure> {
-        let service = self.layout.service_of(name).ok_or_else(|| missing(name))?;
+        let service = self
+            .layout
+            .service_of(name)
+            .ok_or_else(|| missing_failure(name))?;
         let card = self.layout.recipient_card().display().to_string();
         let mut arguments = service.arguments();
         "demo-liar".clone_into(&mut arguments[0]);
@@ -351,7 +357,7 @@ impl Stage {
                     return Ok(name.to_string());
                 }
                 if is_last {
-                    return Err(missing("a leader of the first jurisdiction"));
+                    return Err(missing_failure("a leader of the first jurisdiction"));
                 }
                 tokio::time::sleep(POLL_INTERVAL).await;
             }
@@ -386,7 +392,7 @@ pub fn home() -> Jurisdiction {
     jurisdiction(JURISDICTIONS[0].0)
 }
 
-fn missing(what: &str) -> Failure {
+fn missing_failure(what: &str) -> Failure {
     Failure::refused(
         format!("{what} was not found"),
         "the layout has it",

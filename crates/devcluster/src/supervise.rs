@@ -36,7 +36,7 @@ const VAULT_ARENAS: (&str, &str) = ("MALLOC_ARENA_MAX", "2");
 const BUSY_PROCESSES: usize = 4;
 
 /// One running child.
-struct Running {
+struct ChildProcess {
     process: Child,
     lifeline: Option<ChildStdin>,
     grace: Duration,
@@ -74,7 +74,7 @@ impl Ended {
 pub struct Fleet {
     binary: PathBuf,
     logs: PathBuf,
-    children: BTreeMap<String, Running>,
+    children: BTreeMap<String, ChildProcess>,
 }
 
 /// Returns the number of worker threads for each child. A dozen processes share this machine's
@@ -139,7 +139,7 @@ impl Fleet {
             .env_remove("BAILIWICK_PROFILE")
             .spawn()
             .with_context(|| format!("cannot start {name}"))?;
-        let child = Running {
+        let child = ChildProcess {
             lifeline: process.stdin.take(),
             grace: if is_vault {
                 VAULT_STOP_GRACE
@@ -248,7 +248,7 @@ impl Fleet {
         ended
     }
 
-    fn take(&mut self, name: &str) -> anyhow::Result<Running> {
+    fn take(&mut self, name: &str) -> anyhow::Result<ChildProcess> {
         self.children
             .remove(name)
             .with_context(|| format!("{name} is not running"))

@@ -124,7 +124,7 @@ struct Witness {
 }
 
 /// The reason that the witness did not cosign a checkpoint.
-enum Refused {
+enum CosignRefusal {
     Malformed(SubmissionError),
     UnknownLog,
     NotAdded(NotAdded),
@@ -201,32 +201,32 @@ impl Witness {
     }
 
     /// Verifies a submitted checkpoint, saves it to disk, and only then returns the cosignature.
-    async fn add(self: &Arc<Self>, text: &str) -> Result<String, Refused> {
-        let submission = Submission::parse(text).map_err(Refused::Malformed)?;
+    async fn add(self: &Arc<Self>, text: &str) -> Result<String, CosignRefusal> {
+        let submission = Submission::parse(text).map_err(CosignRefusal::Malformed)?;
         let note = &submission.checkpoint;
         let log = self
             .logs
             .get(&note.checkpoint().origin)
-            .ok_or(Refused::UnknownLog)?;
+            .ok_or(CosignRefusal::UnknownLog)?;
         let mut last = log.last.lock().await;
         let state = last
             .state
             .add(&log.keys, &submission)
-            .map_err(Refused::NotAdded)?;
+            .map_err(CosignRefusal::NotAdded)?;
         let now = clock::now().seconds();
         let line = cosign_note(self.public.name(), &self.key, note, now)
-            .map_err(|error| Refused::Disk(std::io::Error::other(error)))?;
+            .map_err(|error| CosignRefusal::Disk(std::io::Error::other(error)))?;
         let mut next = note
             .signed_by(&log.keys)
-            .ok_or(Refused::NotAdded(NotAdded::NotSigned))?;
+            .ok_or(CosignRefusal::NotAdded(NotAdded::NotSigned))?;
         next.add_signature(line.clone())
-            .map_err(|error| Refused::Disk(std::io::Error::other(error)))?;
+            .map_err(|error| CosignRefusal::Disk(std::io::Error::other(error)))?;
         let path = log.path.clone();
         let kept = next.to_text();
         tokio::task::spawn_blocking(move || files::replace(&path, kept.as_bytes()))
             .await
             .unwrap_or_else(|error| Err(std::io::Error::other(error)))
-            .map_err(Refused::Disk)?;
+            .map_err(CosignRefusal::Disk)?;
         *last = LastCheckpoint {
             state,
             note: Some(next),
@@ -235,17 +235,17 @@ impl Witness {
         Ok(line.to_line() + "\n")
     }
 
-    fn count(&self, refused: &Refused) {
+    fn count(&self, refused: &CosignRefusal) {
         let reason = match refused {
-            Refused::Malformed(_) | Refused::NotAdded(NotAdded::OldSize) => "malformed",
-            Refused::UnknownLog => "unknown-log",
-            Refused::NotAdded(NotAdded::NotSigned | NotAdded::BadSignature) => "not-signed",
-            Refused::NotAdded(NotAdded::OtherSize { .. }) => "other-size",
+            CosignRefusal::Malformed(_) | CosignRefusal::NotAdded(NotAdded::OldSize) => "malformed",
+            CosignRefusal::UnknownLog => "unknown-log",
+            CosignRefusal::NotAdded(NotAdded::NotSigned | NotAdded::BadSignature) => "not-signed",
+            CosignRefusal::NotAdded(NotAdded::OtherSize { .. }) => "other-size",
             // A bad proof does not show a fork, because any sender can pair a signed checkpoint
             // with an invalid proof.
-            Refused::NotAdded(NotAdded::Proof) => "not-proven",
-            Refused::NotAdded(NotAdded::Forked { .. }) => "forked",
-            Refused::Disk(_) => return,
+            CosignRefusal::NotAdded(NotAdded::Proof) => "not-proven",
+            CosignRefusal::NotAdded(NotAdded::Forked { .. }) => "forked",
+            CosignRefusal::Disk(_) => return,
         };
         self.refused.get_or_create(&[("reason", reason)]).inc();
     }
@@ -298,13 +298,13 @@ async fn add_checkpoint(State(witness): State<Arc<Witness>>, body: String) -> Re
     };
     witness.count(&refused);
     match refused {
-        Refused::Malformed(why) => answer(why.status(), &why),
-        Refused::UnknownLog => (StatusCode::NOT_FOUND, "unknown log\n").into_response(),
-        Refused::NotAdded(NotAdded::OtherSize { size }) => {
+        CosignRefusal::Malformed(why) => answer(why.status(), &why),
+        CosignRefusal::UnknownLog => (StatusCode::NOT_FOUND, "unknown log\n").into_response(),
+        CosignRefusal::NotAdded(NotAdded::OtherSize { size }) => {
             let form = [(CONTENT_TYPE, "text/x.tlog.size")];
             (StatusCode::CONFLICT, form, format!("{size}\n")).into_response()
         }
-        Refused::NotAdded(why) => {
+        CosignRefusal::NotAdded(why) => {
             if matches!(why, NotAdded::Forked { .. } | NotAdded::Proof) {
                 // Log the whole submission. The log signed it, so it is evidence if it contradicts
                 // the cosigned checkpoint.
@@ -312,7 +312,7 @@ async fn add_checkpoint(State(witness): State<Arc<Witness>>, body: String) -> Re
             }
             answer(why.status(), &why)
         }
-        Refused::Disk(error) => {
+        CosignRefusal::Disk(error) => {
             tracing::error!(%error, "cannot save a checkpoint, so it is not cosigned");
             (
                 StatusCode::SERVICE_UNAVAILABLE,

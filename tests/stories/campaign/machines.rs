@@ -7,7 +7,7 @@ use std::process::{Child, Command, Stdio};
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
-use bailiwick_cli::dev::ceremony::hold;
+use bailiwick_cli::dev::ceremony;
 use bailiwick_cli::dev::layout::{VAULTS, usual_committee};
 use bailiwick_cli::dev::stage::Stage;
 use bailiwick_tests::clocks::Clock;
@@ -101,7 +101,9 @@ impl Machines {
                 .says_yes(&format!("vault-{number}"), "/livez")
                 .await?;
         }
-        hold(&layout, &mut |_| {}).await.map_err(failed)?;
+        ceremony::set_up(&layout, &mut |_| {})
+            .await
+            .map_err(failed)?;
         for name in services() {
             machines.ready(&name).await?;
         }

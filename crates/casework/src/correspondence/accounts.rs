@@ -129,7 +129,7 @@ fn info(request: RequestId) -> Vec<u8> {
 }
 
 /// Returns the name of the file format to use, and the serialised plaintext.
-fn written(people: &People) -> (&'static str, serde_json::Result<Vec<u8>>) {
+fn serialise_people(people: &People) -> (&'static str, serde_json::Result<Vec<u8>>) {
     if people.values().any(|person| person.found_by.is_some()) {
         return (FOUND_FORMAT, serde_json::to_vec(people));
     }
@@ -150,7 +150,7 @@ pub fn seal(view: &RequestView, people: &People) -> Result<String, Failure> {
         let remedy = "enter the order again with a new recipient card";
         Failure::refused(what, error.to_string(), remedy)
     };
-    let (format, plaintext) = written(people);
+    let (format, plaintext) = serialise_people(people);
     let plaintext = plaintext.map_err(|error| wrong(&error))?;
     let recipient = &view.request.recipient.key;
     let info = info(view.id);

@@ -65,13 +65,13 @@ impl OrderSaid {
     pub fn read(file: &Path) -> Result<Self, Failure> {
         let bytes = std::fs::read(file).for_file(file)?;
         match bailiwick_intake::read(&bytes) {
-            Ok(received) => Ok(Self::of_received(&received)),
+            Ok(received) => Ok(Self::from_received(&received)),
             Err(ReadError::Own) => {
                 let text = load(file)?.order;
                 let order = serde_json::from_str(&text).for_file(file)?;
                 Ok(Self {
                     identifiers: numbers_and_addresses(&text),
-                    ..Self::of_own(&order)
+                    ..Self::from_own_format(&order)
                 })
             }
             Err(error) => Err(not_read(file, &error)),
@@ -81,7 +81,7 @@ impl OrderSaid {
     /// Reads an order as a desk keeps it: the JSON that was entered, and the files that came with
     /// it. An authority's own message among those files adds its address and the other authorities.
     pub fn of_kept(order: &str, files: impl IntoIterator<Item = Vec<u8>>) -> Self {
-        let entered = Self::of_own(&serde_json::from_str(order).unwrap_or_default());
+        let entered = Self::from_own_format(&serde_json::from_str(order).unwrap_or_default());
         let received = files
             .into_iter()
             .flat_map(|file| match Mail::parse(&file) {
@@ -93,7 +93,7 @@ impl OrderSaid {
                 None => vec![file],
             })
             .find_map(|file| bailiwick_intake::read(&file).ok());
-        let Some(said) = received.as_ref().map(Self::of_received) else {
+        let Some(said) = received.as_ref().map(Self::from_received) else {
             return entered;
         };
         Self {
@@ -104,7 +104,7 @@ impl OrderSaid {
         }
     }
 
-    pub(crate) fn of_received(order: &Received) -> Self {
+    pub(crate) fn from_received(order: &Received) -> Self {
         let issuing = &order.issuing;
         let spoken = issuing
             .contacts
@@ -139,7 +139,7 @@ impl OrderSaid {
         }
     }
 
-    fn of_own(order: &Value) -> Self {
+    fn from_own_format(order: &Value) -> Self {
         let text = |value: &Value| value.as_str().map(str::to_owned);
         let subjects = order["scope"]["subjects"]
             .as_array()

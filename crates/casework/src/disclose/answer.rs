@@ -19,7 +19,7 @@ use bailiwick_types::{Digest, RequestId};
 use clap::Args;
 
 use super::encryption::AuthorityCertificate;
-use super::kept_packages::{ABOUT, About, ENCRYPTED};
+use super::kept_packages::{ABOUT, ENCRYPTED, PackageDetails};
 use crate::correspondence::OrderSaid;
 use crate::correspondence::accounts::{self, People, Person, subjects, unnamed};
 use crate::cover_note::{CoverNote, must_encrypt};
@@ -248,14 +248,14 @@ impl Answer {
         let found_by = self
             .person(called)
             .and_then(|(_, person)| person.found_by.clone());
-        let account = self.shown(called, found_by.is_some() || record.found_by.is_some());
+        let account = self.display_name(called, found_by.is_some() || record.found_by.is_some());
         record.found_by = found_by.or(record.found_by.take());
         record.account = account;
     }
 
     /// Returns the name under which the package lists a subject. `is_found` means that the subject
     /// was found by a phone number or an IP address.
-    fn shown(&self, called: &str, is_found: bool) -> String {
+    fn display_name(&self, called: &str, is_found: bool) -> String {
         let account = self.account(called);
         let is_known = self
             .person(called)
@@ -269,7 +269,7 @@ impl Answer {
 
     /// Lists the accounts, kinds and periods that were looked up, using the same account names as
     /// the records.
-    fn asked(&self, records: &[AnswerRecord]) -> Vec<Lookup> {
+    fn lookups(&self, records: &[AnswerRecord]) -> Vec<Lookup> {
         let mut asked = Vec::new();
         for line in &self.scope {
             let period = Period {
@@ -277,7 +277,7 @@ impl Answer {
                 to: line.to.start(),
             };
             asked.extend(line.categories.iter().map(|kind| Lookup {
-                account: self.shown(&unnamed(&line.subject), false),
+                account: self.display_name(&unnamed(&line.subject), false),
                 kind: *kind,
                 period,
             }));
@@ -334,7 +334,7 @@ impl Answer {
             self.name(record);
         }
         let cover = Cover {
-            asked: self.asked(&records),
+            asked: self.lookups(&records),
             ..self.cover.clone()
         };
         let made = package(
@@ -449,7 +449,7 @@ impl Package<'_> {
         if self.only_for.is_some() {
             self.write(&folder.join(ENCRYPTED))?;
         }
-        let about = About {
+        let about = PackageDetails {
             encrypted_to: self
                 .only_for
                 .map(|to| format!("{} (SHA-256 {})", to.subject, to.fingerprint)),

@@ -40,7 +40,7 @@ pub(super) fn paths(folder: &Path) -> impl Iterator<Item = PathBuf> {
 }
 
 /// Returns the deliveries that have both a marker file and a complete package.
-fn noted(folder: &Path) -> Vec<(RequestId, Jurisdiction)> {
+fn pending_deliveries(folder: &Path) -> Vec<(RequestId, Jurisdiction)> {
     let delivery = |path: PathBuf| -> Option<(RequestId, Jurisdiction)> {
         let request: RequestId = path.file_stem()?.to_str()?.parse().ok()?;
         if path.extension() != Some(OsStr::new(RECEIVED)) || !has_package(folder, request) {
@@ -63,7 +63,7 @@ pub async fn acknowledge_noted(
     folder: &Path,
     acknowledge: impl AsyncFn(Jurisdiction, RequestId) -> Result<(), CallFailure>,
 ) {
-    for (request, jurisdiction) in noted(folder) {
+    for (request, jurisdiction) in pending_deliveries(folder) {
         match acknowledge(jurisdiction, request).await {
             Ok(()) => {}
             // The refusal is permanent, so there is no point in retrying.

@@ -18,14 +18,14 @@ use super::deliveries::{RECEIVED, has_package, paths};
 /// The unencrypted files are kept, so that the answer can be encrypted again if the authority
 /// cannot read it.
 pub(super) const ENCRYPTED: &str = "encrypted";
-/// The name of the file that holds a package's [`About`].
+/// The name of the file that holds a package's [`PackageDetails`].
 pub(super) const ABOUT: &str = "about.json";
 /// The extension of a file with the result of a search. It is kept for as long as a package.
 pub const FOUND: &str = "found";
 
 /// Details of a package that are shown to the clerk.
 #[derive(Default, Serialize, Deserialize)]
-pub(super) struct About {
+pub(super) struct PackageDetails {
     pub(super) encrypted_to: Option<String>,
     pub(super) has_escapes: bool,
 }
@@ -37,7 +37,7 @@ pub fn line(package: &Path, kept: Duration) -> Option<PackageLine> {
     let manifest: Manifest = serde_json::from_slice(&std::fs::read(&path).ok()?).ok()?;
     let made_at = timestamp(std::fs::metadata(&path).ok()?.modified().ok()?);
     // Packages from earlier releases do not have this file.
-    let about: About = std::fs::read(package.join(ABOUT))
+    let about: PackageDetails = std::fs::read(package.join(ABOUT))
         .ok()
         .and_then(|bytes| serde_json::from_slice(&bytes).ok())
         .unwrap_or_default();

@@ -17,7 +17,7 @@ use bailiwick_service::failure::{Failure, OrFail};
 use bailiwick_threshold::{PseudonymKey, pseudonym};
 use bailiwick_types::account::spellings;
 use bailiwick_types::{Category, Digest, HoldId, Jurisdiction, Name, Timestamp};
-use named::{HoldName, meant};
+use named::{HoldName, resolve_hold};
 
 use crate::custody;
 
@@ -105,7 +105,9 @@ pub async fn find(
 ) -> Result<HoldId, Failure> {
     match name {
         HoldName::Id(id) => Ok(*id),
-        HoldName::Short(name) => meant(name, jurisdiction, &list(cluster, jurisdiction).await?),
+        HoldName::Short(name) => {
+            resolve_hold(name, jurisdiction, &list(cluster, jurisdiction).await?)
+        }
     }
 }
 

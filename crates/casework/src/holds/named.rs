@@ -39,12 +39,12 @@ impl FromStr for HoldName {
 ///
 /// # Errors
 /// Returns a refusal [`Failure`] if no hold or several holds match.
-pub(crate) fn meant(
+pub(crate) fn resolve_hold(
     name: &str,
     jurisdiction: Jurisdiction,
     holds: &[HoldView],
 ) -> Result<HoldId, Failure> {
-    let found = found(name, holds);
+    let found = matching_holds(name, holds);
     let why = match found.as_slice() {
         [hold] => return Ok(hold.id),
         [] => format!("{jurisdiction} has no hold with the id or file number {name}"),
@@ -68,13 +68,16 @@ pub(crate) fn meant(
 /// Ambiguity is therefore never resolved automatically. Different authorities can use the same file
 /// number, and the person who enters a hold can try salts until its id starts with any eight
 /// digits.
-fn found<'a>(name: &str, holds: &'a [HoldView]) -> Vec<&'a HoldView> {
+fn matching_holds<'a>(name: &str, holds: &'a [HoldView]) -> Vec<&'a HoldView> {
     let beginning = name.to_ascii_lowercase();
     let is_beginning = beginning.len() >= ID_BEGINNING;
     let is_open = |view: &HoldView| view.phase == PreservationPhase::Received || view.phase.holds();
     let is_replaced = |view: &HoldView| {
-        let mut others = holds.iter().filter(|other| is_of(other, name));
-        !is_open(view) && others.any(|other| is_open(other) && is_alike(&view.order, &other.order))
+        let mut others = holds.iter().filter(|other| has_reference(other, name));
+        !is_open(view)
+            && others.any(|other| {
+                is_open(other) && has_same_authority_and_subjects(&view.order, &other.order)
+            })
     };
     holds
         .iter()
@@ -83,20 +86,20 @@ fn found<'a>(name: &str, holds: &'a [HoldView]) -> Vec<&'a HoldView> {
         .filter(|view| view.id == view.order.id())
         .filter(|view| {
             let has_id = is_beginning && view.id.to_string().starts_with(&beginning);
-            has_id || (is_of(view, name) && !is_replaced(view))
+            has_id || (has_reference(view, name) && !is_replaced(view))
         })
         .collect()
 }
 
 /// Returns whether two holds have the same authority and the same subjects.
-fn is_alike(hold: &HoldOrder, other: &HoldOrder) -> bool {
+fn has_same_authority_and_subjects(hold: &HoldOrder, other: &HoldOrder) -> bool {
     let [people, others] = [hold, other]
         .map(|order| -> BTreeSet<_> { order.scope.iter().map(|line| line.subject).collect() });
     hold.authority == other.authority && people == others
 }
 
 /// Returns whether a hold belongs to the case with this file number.
-fn is_of(view: &HoldView, name: &str) -> bool {
+fn has_reference(view: &HoldView, name: &str) -> bool {
     let moderation = match &view.origin {
         HoldOrigin::Moderation(reference) => Some(reference.as_str()),
         HoldOrigin::Authority(_) => None,
@@ -155,7 +158,8 @@ mod tests {
             hold(3, "2026/105", Received),
         ];
         let jurisdiction = "DE".parse().expect("a state");
-        let named = |name: &str| meant(name, jurisdiction, &holds).map_err(|failure| failure.why);
+        let named =
+            |name: &str| resolve_hold(name, jurisdiction, &holds).map_err(|failure| failure.why);
         assert_eq!(
             named("2026-104"),
             Ok(holds[1].id),
@@ -166,7 +170,7 @@ mod tests {
         assert_eq!(named(&holds[0].id.to_string()[..8]), Ok(holds[0].id));
         assert!(named("2023/1543").is_err_and(|why| why.contains("has no hold")));
         let both = [hold(1, law, Active), hold(2, law, Active)];
-        let several = meant("2026/104", jurisdiction, &both).expect_err("two are open");
+        let several = resolve_hold("2026/104", jurisdiction, &both).expect_err("two are open");
         assert!(several.why.contains("several"), "{several}");
     }
 
@@ -176,7 +180,7 @@ mod tests {
     fn ambiguous_or_forged_hold_names_are_rejected() {
         use PreservationPhase::{Active, Expired};
         let jurisdiction = "DE".parse().expect("a state");
-        let named = |name: &str, holds: &[HoldView]| meant(name, jurisdiction, holds);
+        let named = |name: &str, holds: &[HoldView]| resolve_hold(name, jurisdiction, holds);
         let is_several = |found: Result<HoldId, Failure>| {
             found.is_err_and(|failure| failure.why.contains("several"))
         };

@@ -12,7 +12,7 @@ use bailiwick_types::limits::STAMP_LEAD;
 use bailiwick_types::{Name, Timestamp};
 
 use super::Finding;
-use super::peers::reach;
+use super::peers::connect;
 use super::service::ServiceFile;
 
 const CHECK: &str = "clock";
@@ -33,7 +33,7 @@ struct Reading {
 /// check.
 pub(super) async fn check(service: &ServiceFile) -> Vec<Finding> {
     let seeds = service.peers().into_iter().map(|peer| peer.address);
-    let Some((cluster, described)) = reach(service, seeds.collect()).await else {
+    let Some((cluster, described)) = connect(service, seeds.collect()).await else {
         return Vec::new();
     };
     let is_vault = matches!(service, ServiceFile::Vault(_));
@@ -59,7 +59,7 @@ pub(super) async fn check(service: &ServiceFile) -> Vec<Finding> {
         .into_iter()
         .flatten()
         .collect();
-    judge(&readings)
+    check_offsets(&readings)
 }
 
 /// Returns how many microseconds a node's clock is ahead of the local one, or `None` if the call
@@ -70,12 +70,12 @@ async fn read(cluster: &Cluster, address: &str) -> Option<i64> {
         .call_node::<(), Timestamp>(address, Operation::ReadClock, None)
         .await
         .ok()?;
-    Some(ahead(asked, said, bailiwick_client::now()))
+    Some(clock_offset(asked, said, bailiwick_client::now()))
 }
 
 /// Returns how many microseconds a remote clock is ahead, given that it reported `said` between the
 /// local times `asked` and `answered`. Returns 0 if `said` lies within that interval.
-fn ahead(asked: Timestamp, said: Timestamp, answered: Timestamp) -> i64 {
+fn clock_offset(asked: Timestamp, said: Timestamp, answered: Timestamp) -> i64 {
     let micros = |later: Timestamp, earlier: Timestamp| {
         i64::try_from(later.since(earlier).as_micros()).unwrap_or(i64::MAX)
     };
@@ -99,7 +99,7 @@ fn format_offset(ahead: i64) -> String {
     format!("{far:.1?} {word}")
 }
 
-fn judge(readings: &[Reading]) -> Vec<Finding> {
+fn check_offsets(readings: &[Reading]) -> Vec<Finding> {
     if readings.is_empty() {
         return Vec::new();
     }
@@ -176,7 +176,7 @@ mod tests {
             name: format!("vault-{number}").parse().expect("a name"),
             ahead: seconds * SECOND,
         });
-        judge(&readings.collect::<Vec<_>>())
+        check_offsets(&readings.collect::<Vec<_>>())
             .into_iter()
             .map(|finding| (finding.level, finding.found))
             .collect()
@@ -210,8 +210,8 @@ mod tests {
     #[test]
     fn call_duration_is_not_counted_as_clock_offset() {
         let at = |seconds: u64| Timestamp(seconds * 1_000_000);
-        assert_eq!(ahead(at(10), at(12), at(14)), 0);
-        assert_eq!(ahead(at(10), at(9), at(14)), -SECOND);
-        assert_eq!(ahead(at(10), at(15), at(14)), SECOND);
+        assert_eq!(clock_offset(at(10), at(12), at(14)), 0);
+        assert_eq!(clock_offset(at(10), at(9), at(14)), -SECOND);
+        assert_eq!(clock_offset(at(10), at(15), at(14)), SECOND);
     }
 }

@@ -21,12 +21,12 @@ const PROBES: usize = 9;
 
 /// Checks the free space and the write latency of the data folder's disk.
 pub(super) fn check(service: &ServiceFile) -> Vec<Finding> {
-    let folder = existing(service.data());
+    let folder = nearest_existing_folder(service.data());
     vec![space(&folder), sync_time(&folder)]
 }
 
 /// Returns `path` if it is an existing folder, and otherwise its nearest existing ancestor.
-fn existing(path: &Path) -> PathBuf {
+fn nearest_existing_folder(path: &Path) -> PathBuf {
     path.ancestors()
         .find(|path| path.is_dir())
         .unwrap_or(Path::new("/"))

@@ -37,9 +37,9 @@ pub(super) fn check(service: &ServiceFile) -> Vec<Finding> {
 
 fn secret(key: &str, path: &Path) -> Finding {
     let what = format!("{key}: {}", path.display());
-    let metadata = match readable(path) {
+    let metadata = match readable_metadata(path) {
         Ok(metadata) => metadata,
-        Err(error) => return missing(&what, &error),
+        Err(error) => return unreadable_finding(&what, &error),
     };
     let mode = metadata.permissions().mode() & 0o777;
     if mode & TOO_OPEN != 0 {
@@ -57,8 +57,8 @@ fn secret(key: &str, path: &Path) -> Finding {
 
 fn public(key: &str, path: &Path) -> Finding {
     let what = format!("{key}: {}", path.display());
-    if let Err(error) = readable(path) {
-        return missing(&what, &error);
+    if let Err(error) = readable_metadata(path) {
+        return unreadable_finding(&what, &error);
     }
     Finding::ok("files", what)
 }
@@ -67,8 +67,8 @@ fn public(key: &str, path: &Path) -> Finding {
 /// unusable.
 fn trust(service: &ServiceFile, path: &Path) -> Finding {
     let what = format!("trust: {}", path.display());
-    if let Err(error) = readable(path) {
-        return missing(&what, &error);
+    if let Err(error) = readable_metadata(path) {
+        return unreadable_finding(&what, &error);
     }
     let signer = match service {
         ServiceFile::Approver(config) => config.trust_signer,
@@ -144,17 +144,17 @@ fn data(path: &Path) -> Finding {
             let found = format!("{what} does not exist yet; the service creates it");
             Finding::ok("files", found)
         }
-        Err(error) => missing(&what, &error),
+        Err(error) => unreadable_finding(&what, &error),
     }
 }
 
-fn readable(path: &Path) -> std::io::Result<Metadata> {
+fn readable_metadata(path: &Path) -> std::io::Result<Metadata> {
     // Open the file, because the mode bits alone do not reflect access control lists and
     // capabilities.
     std::fs::File::open(path)?.metadata()
 }
 
-fn missing(what: &str, error: &std::io::Error) -> Finding {
+fn unreadable_finding(what: &str, error: &std::io::Error) -> Finding {
     let remedy = "correct the path, or the permissions of the service's user";
     Finding::fail("files", format!("{what}: {error}"), remedy)
 }

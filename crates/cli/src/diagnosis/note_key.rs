@@ -5,7 +5,7 @@ use bailiwick_api::approver::Unfollowed;
 use bailiwick_transport::Operation;
 
 use super::Finding;
-use super::peers::reach;
+use super::peers::connect;
 use super::service::ServiceFile;
 
 const CHECK: &str = "followed";
@@ -19,7 +19,7 @@ pub(super) async fn check(service: &ServiceFile) -> Vec<Finding> {
     let seeds = config.seeds.iter().map(|seed| seed.address.clone());
     // Get the current list of nodes, because the cluster may have changed since the configuration
     // was written.
-    let Some((cluster, described)) = reach(service, seeds.collect()).await else {
+    let Some((cluster, described)) = connect(service, seeds.collect()).await else {
         return Vec::new();
     };
     let asked = described.nodes.iter().map(|node| {
@@ -42,10 +42,10 @@ fn findings(own: Vec<Unfollowed>) -> Vec<Finding> {
             "no approver is known to be missing this node's note key",
         )];
     }
-    own.into_iter().map(of_group).collect()
+    own.into_iter().map(group_finding).collect()
 }
 
-fn of_group(found: Unfollowed) -> Finding {
+fn group_finding(found: Unfollowed) -> Finding {
     let mut by: Vec<&str> = found.by.iter().map(|name| name.as_str()).collect();
     by.sort_unstable();
     by.dedup();

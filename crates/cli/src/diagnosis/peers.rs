@@ -53,7 +53,7 @@ pub(super) async fn check(service: &ServiceFile) -> Vec<Finding> {
 
 /// Connects to the cluster with the service's certificate, and returns the connection and the
 /// cluster's description of its nodes.
-pub(super) async fn reach(
+pub(super) async fn connect(
     service: &ServiceFile,
     seeds: Vec<String>,
 ) -> Option<(Cluster, ClusterDescription)> {

@@ -11,7 +11,7 @@ use super::Finding;
 use super::service::ServiceFile;
 
 /// Returns the service's health report if the service is running.
-pub(super) async fn running(service: &ServiceFile) -> Option<HealthReport> {
+pub(super) async fn read_health(service: &ServiceFile) -> Option<HealthReport> {
     let (_, body) = get(service.health(), "/v1/sys/health").await.ok()?;
     let report: HealthReport = serde_json::from_str(&body).ok()?;
     (report.service == service.kind() && report.name == *service.name()).then_some(report)
@@ -19,7 +19,7 @@ pub(super) async fn running(service: &ServiceFile) -> Option<HealthReport> {
 
 /// Checks the service's listening addresses, and its readiness if it is running.
 pub(super) async fn check(service: &ServiceFile) -> Vec<Finding> {
-    let running = running(service).await;
+    let running = read_health(service).await;
     let mut findings = Vec::new();
     if let Some(address) = service.listen() {
         let own = running.as_ref().and_then(|report| report.listen.as_deref());

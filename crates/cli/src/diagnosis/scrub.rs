@@ -38,15 +38,15 @@ impl Scrubber {
             if is_part(character) {
                 word.push(character);
             } else {
-                self.take(&mut word, &mut clean);
+                self.flush_word(&mut word, &mut clean);
                 clean.push(character);
             }
         }
-        self.take(&mut word, &mut clean);
+        self.flush_word(&mut word, &mut clean);
         clean
     }
 
-    fn take(&self, word: &mut String, clean: &mut String) {
+    fn flush_word(&self, word: &mut String, clean: &mut String) {
         // Surrounding punctuation, such as a full stop, is not part of an address.
         let inner = word.trim_matches(['.', ':']);
         match address_of(inner) {

@@ -21,7 +21,7 @@ use crate::output::{Output, counted, listed};
 pub fn summary(view: &RequestView) -> Vec<(&'static str, String)> {
     let request = &view.request;
     let mut fields = vec![
-        ("next", next(view)),
+        ("next", describe_next_step(view)),
         ("request", view.id.to_string()),
         ("state", view.state.as_str().to_owned()),
         (
@@ -116,7 +116,7 @@ fn found_records(phones: u32, ips: u32) -> String {
 }
 
 /// Describes the request's next step, who must take it, and by when.
-fn next(view: &RequestView) -> String {
+fn describe_next_step(view: &RequestView) -> String {
     let Some(step) = next_step::next_step(view) else {
         return after_the_end(view);
     };
@@ -181,7 +181,7 @@ pub(crate) fn details(
         fields.extend(case::fields(case));
     }
     if !view.awaited.is_empty() {
-        fields.push(("waits for", awaited(view)));
+        fields.push(("waits for", describe_awaited(view)));
     }
     fields.push(("logged at", view.logged_at.to_string()));
     fields
@@ -210,7 +210,7 @@ pub fn approvals(view: &RequestView) -> String {
 }
 
 /// Describes the people or findings that a request is still waiting for.
-pub(super) fn awaited(view: &RequestView) -> String {
+pub(super) fn describe_awaited(view: &RequestView) -> String {
     let awaited = || next_step::waits_for(view).join(", ");
     next_step::wanted_findings(view).unwrap_or_else(awaited)
 }
@@ -312,9 +312,16 @@ mod tests {
         view.state = RequestState::Refused;
         view.refusal = Some(RefusalCode::Overbroad);
         let command = format!("bailiwick request letter {}", &view.id.to_string()[..8]);
-        assert!(next(&view).ends_with(&command), "{}", next(&view));
+        assert!(
+            describe_next_step(&view).ends_with(&command),
+            "{}",
+            describe_next_step(&view)
+        );
         view.state = RequestState::Recalled;
-        assert_eq!(next(&view), "nothing: the request is recalled");
+        assert_eq!(
+            describe_next_step(&view),
+            "nothing: the request is recalled"
+        );
     }
 
     #[test]

@@ -109,7 +109,7 @@ async fn request(caller: &Caller, options: &RequestOptions) -> Result<(), Failur
         custodies.all(|jurisdiction| pseudonym_key(&caller.profile, jurisdiction).is_ok());
     if named.is_empty() && options.confirm.yes {
         let home = caller.profile.jurisdiction_or(None)?;
-        if let Some(others) = left_out(&codes, home) {
+        if let Some(others) = advice_on_other_jurisdictions(&codes, home) {
             note(&others);
         }
         codes = vec![home];
@@ -178,7 +178,7 @@ fn summarise(outcomes: Vec<(Jurisdiction, Result<(), Failure>)>) -> Result<(), F
 ///
 /// With `--yes` the command erases only in `home`. Scripts may date from when that was always so,
 /// and no person would review the permanent deletions elsewhere.
-fn left_out(codes: &[Jurisdiction], home: Jurisdiction) -> Option<String> {
+fn advice_on_other_jurisdictions(codes: &[Jurisdiction], home: Jurisdiction) -> Option<String> {
     let others: Vec<Jurisdiction> = codes
         .iter()
         .copied()
@@ -279,8 +279,8 @@ mod tests {
     fn yes_option_reports_skipped_jurisdictions() {
         let [de, fr, us]: [Jurisdiction; 3] =
             ["DE", "FR", "US"].map(|code| code.parse().expect("a state"));
-        assert_eq!(left_out(&[fr], fr), None);
-        let told = left_out(&[de, fr, us], fr).expect("others");
+        assert_eq!(advice_on_other_jurisdictions(&[fr], fr), None);
+        let told = advice_on_other_jurisdictions(&[de, fr, us], fr).expect("others");
         assert!(
             told.ends_with("in DE, US: run it again with --jurisdiction DE --jurisdiction US"),
             "{told}"

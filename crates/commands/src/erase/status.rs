@@ -101,7 +101,9 @@ fn row(
         None => "no trusted certificate covers it".to_owned(),
     };
     let missing = match (&roster, &status) {
-        (Some(roster), Some(status)) if is_due(end, now) => missing(roster, status, end),
+        (Some(roster), Some(status)) if is_due(end, now) => {
+            possible_key_holders(roster, status, end)
+        }
         _ => Vec::new(),
     };
     let holds = end.closed.as_ref();
@@ -132,7 +134,7 @@ fn describe_state(status: &ShredStatus, end: &PeriodEnd) -> String {
 
 /// Returns the names of all approvers that may still hold the period's keys, including successors
 /// of a slot's original approver.
-fn missing(roster: &Roster, status: &ShredStatus, end: &PeriodEnd) -> Vec<String> {
+fn possible_key_holders(roster: &Roster, status: &ShredStatus, end: &PeriodEnd) -> Vec<String> {
     let has_attested = |member: &Member| {
         end.attested.iter().any(|attestation| {
             attestation.kid == end.kid && attestation.verify(&member.identity).is_ok()

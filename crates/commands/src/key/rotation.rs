@@ -64,8 +64,8 @@ struct Coverage {
 impl Coverage {
     /// Computes for how long after `now` a jurisdiction has keys, and keys whose lifetime matches
     /// the retention. If the policy sets no retention, all keys count as matching.
-    fn of(keys: &SealingKeys<'_>, retention: Option<&Retention>, now: Timestamp) -> Self {
-        let mismatch = |period: &Period| RetentionMismatch::of(period, retention?);
+    fn compute(keys: &SealingKeys<'_>, retention: Option<&Retention>, now: Timestamp) -> Self {
+        let mismatch = |period: &Period| RetentionMismatch::find(period, retention?);
         let fitting_until = keys.until(now, |period| mismatch(period).is_none());
         Self {
             keys_until: keys.until(now, |_| true),
@@ -102,7 +102,7 @@ pub async fn list(caller: &Caller) -> Result<(), Failure> {
         let certificates = read(&operator, jurisdiction).await?;
         let keys = SealingKeys::new(&certificates, Some(&trust.roster));
         // If the profile has no policies, the comparison with the retention is skipped.
-        let coverage = Coverage::of(
+        let coverage = Coverage::compute(
             &keys,
             retention(&caller.profile, jurisdiction)
                 .ok()
@@ -147,7 +147,7 @@ pub async fn list(caller: &Caller) -> Result<(), Failure> {
 }
 
 /// Returns the jurisdictions in `named`, or all jurisdictions in the trust file if it is empty.
-fn selected(trust: &TrustFile, named: &[Jurisdiction]) -> Vec<Jurisdiction> {
+fn selected_jurisdictions(trust: &TrustFile, named: &[Jurisdiction]) -> Vec<Jurisdiction> {
     if !named.is_empty() {
         return named.to_vec();
     }
@@ -167,7 +167,7 @@ async fn read(operator: &Operator, jurisdiction: Jurisdiction) -> Result<Certifi
 
 /// The outcome of rotating one jurisdiction's keys.
 #[derive(Serialize)]
-struct Rotated {
+struct RotationOutcome {
     jurisdiction: String,
     keys_until: String,
     outcome: String,
@@ -184,11 +184,12 @@ struct Rotated {
 pub async fn rotate(caller: &Caller, options: &RotateOptions) -> Result<(), Failure> {
     // Read the trust file only once, because its size grows with the number of jurisdictions.
     let trust = caller.profile.trust_file()?;
-    let mut rows: Vec<Rotated> = futures::stream::iter(selected(&trust, &options.codes))
-        .map(|jurisdiction| rotate_one(caller, &trust, jurisdiction, options))
-        .buffer_unordered(MAX_CONCURRENT_ROTATIONS)
-        .collect()
-        .await;
+    let mut rows: Vec<RotationOutcome> =
+        futures::stream::iter(selected_jurisdictions(&trust, &options.codes))
+            .map(|jurisdiction| rotate_one(caller, &trust, jurisdiction, options))
+            .buffer_unordered(MAX_CONCURRENT_ROTATIONS)
+            .collect()
+            .await;
     rows.sort_by(|a, b| a.jurisdiction.cmp(&b.jurisdiction));
     caller.output.list(
         &rows,
@@ -221,7 +222,7 @@ async fn rotate_one(
     trust: &TrustFile,
     jurisdiction: Jurisdiction,
     options: &RotateOptions,
-) -> Rotated {
+) -> RotationOutcome {
     let mut row = rotate_ordinary(caller, trust, jurisdiction, options).await;
     if !row.failed && lasting::are_needed(&caller.profile, jurisdiction) {
         match rotate_lasting(caller, trust, jurisdiction, options).await {
@@ -265,8 +266,8 @@ async fn rotate_ordinary(
     trust: &TrustFile,
     jurisdiction: Jurisdiction,
     options: &RotateOptions,
-) -> Rotated {
-    let row = |until: Option<Timestamp>, outcome: String, failed: bool| Rotated {
+) -> RotationOutcome {
+    let row = |until: Option<Timestamp>, outcome: String, failed: bool| RotationOutcome {
         jurisdiction: jurisdiction.to_string(),
         keys_until: until.map_or_else(String::new, |until| until.to_string()),
         outcome,
@@ -290,7 +291,7 @@ async fn rotate_ordinary(
         keys_until,
         fitting_until,
         mismatch,
-    } = Coverage::of(&keys, stated, now);
+    } = Coverage::compute(&keys, stated, now);
     let lacks_reviewer = keys
         .lacks_reviewer_from(now, &trust.roster)
         .filter(|from| *from < fitting_until);

@@ -31,15 +31,19 @@ impl<'a> SealingKeys<'a> {
     /// certificates whose approvers differ from it are ignored, because edges would not use them.
     /// This happens, for example, after an approver is removed for cause.
     pub(crate) fn new(certificates: &'a Certificates, roster: Option<&TrustRoster>) -> Self {
-        Self::of(certificates, roster, false)
+        Self::select(certificates, roster, false)
     }
 
     /// Works like [`Self::new`], for the lasting periods.
     pub(crate) fn lasting(certificates: &'a Certificates, roster: Option<&TrustRoster>) -> Self {
-        Self::of(certificates, roster, true)
+        Self::select(certificates, roster, true)
     }
 
-    fn of(certificates: &'a Certificates, roster: Option<&TrustRoster>, is_lasting: bool) -> Self {
+    fn select(
+        certificates: &'a Certificates,
+        roster: Option<&TrustRoster>,
+        is_lasting: bool,
+    ) -> Self {
         let current = certificates
             .valid
             .iter()
@@ -140,7 +144,7 @@ pub(crate) struct RetentionMismatch {
 impl RetentionMismatch {
     /// Compares a period's key lifetime with the maximum retention. Returns `None` if they are
     /// equal.
-    pub(crate) fn of(period: &Period, retention: &Retention) -> Option<Self> {
+    pub(crate) fn find(period: &Period, retention: &Retention) -> Option<Self> {
         let keys = lifetime(period);
         let records = retention.maximum();
         let days = |duration: Duration| duration.as_secs() / DAY;
@@ -192,7 +196,7 @@ pub(crate) fn fate_of_new_records(
             format!("opens until {end}; then its keys are destroyed, and nobody can open it again")
         }
         Some(Err(error)) => format!("opens until {end}; no further keys can be made: {error}"),
-        Some(Ok(retention)) => match RetentionMismatch::of(period, &retention) {
+        Some(Ok(retention)) => match RetentionMismatch::find(period, &retention) {
             None => format!("is kept as the policy says; its keys are destroyed on {end}"),
             Some(mismatch) if mismatch.is_early() => {
                 format!("OPENS ONLY UNTIL {end}: {mismatch}. {REMEDY}")
@@ -240,7 +244,7 @@ pub(crate) fn policy_effects(
     match after.retention.as_ref().map(Retention::of_terms) {
         None => effects.push("records can be opened until their keys are destroyed".to_owned()),
         Some(Ok(retention)) => {
-            effects.extend(RetentionMismatch::of(period, &retention).map(|mismatch| {
+            effects.extend(RetentionMismatch::find(period, &retention).map(|mismatch| {
                 let end = period.erase_by;
                 format!(
                     "records that are stored before there are new keys stay with the current keys \
@@ -336,7 +340,7 @@ mod tests {
         let keys = SealingKeys::new(&all, None);
         assert_eq!(keys.until(day(0), |_| true), day(9));
         let fits =
-            |max| move |period: &Period| RetentionMismatch::of(period, &retention(max)).is_none();
+            |max| move |period: &Period| RetentionMismatch::find(period, &retention(max)).is_none();
         assert_eq!(keys.until(day(0), fits(5)), day(3));
         assert_eq!(keys.until(day(0), fits(90)), day(0));
         assert_eq!(keys.until(day(3), fits(90)), day(6));

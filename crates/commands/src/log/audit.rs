@@ -59,7 +59,7 @@ pub(super) async fn run(caller: &Caller, options: &AuditOptions) -> Result<(), F
     let log = super::read_whole(caller, &own, jurisdiction).await?;
     let certificates = read_certificates(&caller.cluster, &own, jurisdiction, now())
         .await
-        .or_fail(super::not_verified(jurisdiction))?;
+        .or_fail(super::verification_failed_text(jurisdiction))?;
     let path = caller
         .profile
         .trust
@@ -95,7 +95,7 @@ pub(super) async fn run(caller: &Caller, options: &AuditOptions) -> Result<(), F
             "freeze the jurisdiction, and ask the named members",
         ));
     }
-    let missing = without_ledger(&accounts);
+    let missing = members_without_ledger(&accounts);
     if missing.is_empty() || options.partial {
         return Ok(());
     }
@@ -107,16 +107,16 @@ pub(super) async fn run(caller: &Caller, options: &AuditOptions) -> Result<(), F
 }
 
 /// Returns the approvers that have released shares but whose ledger was not supplied.
-fn without_ledger(accounts: &Accounts) -> Vec<String> {
+fn members_without_ledger(accounts: &Accounts) -> Vec<String> {
     accounts
         .members
         .iter()
         .filter(|member| member.logged > 0 && member.issued.is_none())
-        .map(named)
+        .map(member_name)
         .collect()
 }
 
-fn named(member: &MemberAccount) -> String {
+fn member_name(member: &MemberAccount) -> String {
     let left = if member.has_left { " (left)" } else { "" };
     format!("{} {}{left}", member.seat.role, member.seat.slot)
 }
@@ -145,7 +145,7 @@ fn read(file: &Path, trust: &JurisdictionTrust) -> Result<HandedLedger, Failure>
 
 fn print(accounts: &Accounts, output: Output) {
     let member = |account: &MemberAccount| MemberLine {
-        member: named(account),
+        member: member_name(account),
         logged: account.logged,
         issued: account.issued,
     };

@@ -189,13 +189,13 @@ pub(super) async fn read_whole(
     trust: &TrustFile,
     jurisdiction: Jurisdiction,
 ) -> Result<VerifiedLog, Failure> {
-    check_reads_log(&caller.profile, not_verified(jurisdiction))?;
+    check_reads_log(&caller.profile, verification_failed_text(jurisdiction))?;
     read_log(&caller.cluster, trust, jurisdiction, 0)
         .await
-        .or_fail(not_verified(jurisdiction))
+        .or_fail(verification_failed_text(jurisdiction))
 }
 
-fn not_verified(jurisdiction: Jurisdiction) -> String {
+fn verification_failed_text(jurisdiction: Jurisdiction) -> String {
     format!("could not verify the log of {jurisdiction}")
 }
 
@@ -205,12 +205,13 @@ fn verify(
     jurisdiction: Jurisdiction,
     output: Output,
 ) -> Result<(), Failure> {
-    recompute(log).map_err(|error| verification_failure(not_verified(jurisdiction), &error))?;
+    recompute(log)
+        .map_err(|error| verification_failure(verification_failed_text(jurisdiction), &error))?;
     let known = trust.jurisdiction(jurisdiction);
     let gap = known
         .map(|known| log.continuation(known))
         .transpose()
-        .or_fail(not_verified(jurisdiction))?
+        .or_fail(verification_failed_text(jurisdiction))?
         .flatten();
     output.fields(&[
         ("jurisdiction", jurisdiction.to_string()),

@@ -80,7 +80,7 @@ pub(super) fn run(options: &InitOptions, output: Output) -> Result<(), Failure> 
         None if kind.is_service() => PathBuf::from(CONFIGURATION),
         None => personal_folder()?,
     };
-    let organisation = joined_before(&folder, options)?;
+    let organisation = joined_organisation_key(&folder, options)?;
     let is_system = folder == Path::new(CONFIGURATION);
     let state = is_system.then(|| PathBuf::from(STATE));
     let paths = paths(&folder, state.as_deref().unwrap_or(&folder), *kind);
@@ -152,7 +152,10 @@ pub(super) fn run(options: &InitOptions, output: Output) -> Result<(), Failure> 
 ///
 /// # Errors
 /// Fails if the folder belongs to another member.
-fn joined_before(folder: &Path, options: &InitOptions) -> Result<Option<IdentityKey>, Failure> {
+fn joined_organisation_key(
+    folder: &Path,
+    options: &InitOptions,
+) -> Result<Option<IdentityKey>, Failure> {
     if !folder.join(NODE_FILE).exists() {
         return Ok(None);
     }

@@ -95,7 +95,7 @@ pub(super) fn check_named(profile: &Profile, options: &EnterOptions) -> Result<(
         return Ok(());
     }
     let order = file.display();
-    let given = given_again(options);
+    let given = repeat_options(options);
     Err(Failure::refused(
         "nothing was entered",
         "the order names a phone number or an IP address, and it is not known yet who used it; an order names an account with such an id as account(ID)",
@@ -105,7 +105,7 @@ pub(super) fn check_named(profile: &Profile, options: &EnterOptions) -> Result<(
 
 /// Formats the options that the user gave, so that they can be repeated in the command that is
 /// suggested next. A search takes the same options as the request that follows it.
-pub(crate) fn given_again(options: &EnterOptions) -> String {
+pub(crate) fn repeat_options(options: &EnterOptions) -> String {
     let findings = match &options.findings {
         Some(file) => file.to_string_lossy(),
         None => Cow::Borrowed("FINDINGS"),
@@ -249,7 +249,7 @@ mod tests {
         let given = |line: &str| {
             let words = line.split_whitespace();
             let line: Line = clap::Parser::try_parse_from(words).expect("a command");
-            given_again(&line.enter)
+            repeat_options(&line.enter)
         };
         let options = "--recipient desk.toml --attachment a.pdf --attachment b.pdf --subject +33612345678 --findings f.json";
         assert_eq!(given(&format!("enter order.json {options}")), options);

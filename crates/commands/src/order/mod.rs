@@ -308,7 +308,7 @@ pub(super) fn prepare(
     jurisdiction: Jurisdiction,
     options: &EnterOptions,
 ) -> Result<Entered, Failure> {
-    let (ask, recipient) = asked(options)?;
+    let (ask, recipient) = request_from_options(options)?;
     let found = if options.found.is_empty() {
         None
     } else {
@@ -327,7 +327,7 @@ pub(super) fn prepare_search(
     jurisdiction: Jurisdiction,
     options: &EnterOptions,
 ) -> Result<Entered, Failure> {
-    let (ask, recipient) = asked(options)?;
+    let (ask, recipient) = request_from_options(options)?;
     let of = (&ask, options.file.as_path());
     let entered = build_request(profile, jurisdiction, of, recipient, |entry| {
         entry.prepare_search(&ask)
@@ -337,7 +337,7 @@ pub(super) fn prepare_search(
 }
 
 /// Converts the command line options into an `EnterRequest`, and loads the recipient's card.
-fn asked(options: &EnterOptions) -> Result<(EnterRequest, Recipient), Failure> {
+fn request_from_options(options: &EnterOptions) -> Result<(EnterRequest, Recipient), Failure> {
     let recipient = RecipientCard::load(&options.recipient)?;
     let moment = |name, text: &Option<String>| {
         let text = text.as_deref();

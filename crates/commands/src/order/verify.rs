@@ -82,7 +82,7 @@ pub fn run(options: &VerifyOptions, output: Output) -> Result<(), Failure> {
     shown.extend(
         earlier
             .iter()
-            .map(|revision| ("earlier", of_revision(revision))),
+            .map(|revision| ("earlier", describe_revision(revision))),
     );
     if let Some(out) = &options.out {
         let mut written = File::create_new(out).for_file(out)?;
@@ -98,7 +98,7 @@ pub fn run(options: &VerifyOptions, output: Output) -> Result<(), Failure> {
     Ok(())
 }
 
-fn of_revision(revision: &EarlierRevision) -> String {
+fn describe_revision(revision: &EarlierRevision) -> String {
     format!(
         "{} signed an earlier revision, the first {} bytes, after which {}",
         revision.signature.signer, revision.bytes, revision.addition

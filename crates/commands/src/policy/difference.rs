@@ -72,7 +72,7 @@ fn read(text: &str) -> BTreeMap<String, String> {
 /// Flattens a TOML value into pairs of a dotted path and a formatted value. `path` is the prefix.
 pub(super) fn values(path: &str, value: &toml::Value) -> Vec<(String, String)> {
     let toml::Value::Table(table) = value else {
-        return vec![(path.to_owned(), plain(value))];
+        return vec![(path.to_owned(), format_value(value))];
     };
     let dot = if path.is_empty() { "" } else { "." };
     table
@@ -82,11 +82,15 @@ pub(super) fn values(path: &str, value: &toml::Value) -> Vec<(String, String)> {
 }
 
 /// Formats a TOML value on one line, with lists written without brackets.
-fn plain(value: &toml::Value) -> String {
+fn format_value(value: &toml::Value) -> String {
     match value {
         toml::Value::String(text) => text.clone(),
         toml::Value::Array(values) if values.is_empty() => "none".to_owned(),
-        toml::Value::Array(values) => values.iter().map(plain).collect::<Vec<_>>().join(", "),
+        toml::Value::Array(values) => values
+            .iter()
+            .map(format_value)
+            .collect::<Vec<_>>()
+            .join(", "),
         other => other.to_string(),
     }
 }

@@ -18,7 +18,7 @@ pub(super) fn run(path: &Path, write: bool, check: bool, output: Output) -> Resu
     let (text, policy) = load(path)?;
     let formatted = format(&text);
     let after = Policy::parse(&formatted).for_file(path)?;
-    if meaning(&text) != meaning(&formatted) {
+    if parse_toml(&text) != parse_toml(&formatted) {
         return Err(Failure::refused(
             format!("could not format {}", path.display()),
             "formatting would change its meaning: this is a bug",
@@ -56,7 +56,7 @@ pub(super) fn run(path: &Path, write: bool, check: bool, output: Output) -> Resu
 }
 
 /// Parses `text` as TOML, so that two texts can be compared regardless of layout.
-fn meaning(text: &str) -> Option<toml::Table> {
+fn parse_toml(text: &str) -> Option<toml::Table> {
     text.parse().ok()
 }
 
@@ -73,9 +73,9 @@ fn format(text: &str) -> String {
             quoted ^= toggles % 2 == 1;
             continue;
         }
-        let line = spaced(line.trim_end());
+        let line = space_assignment(line.trim_end());
         if line.starts_with('[') && !line.starts_with("[\"") {
-            separate(&mut lines);
+            separate_table(&mut lines);
         }
         let empty_before = lines.last().is_none_or(String::is_empty);
         if !(line.is_empty() && empty_before) {
@@ -89,7 +89,7 @@ fn format(text: &str) -> String {
 }
 
 /// Puts one empty line before a table's heading and the comments above it.
-fn separate(lines: &mut Vec<String>) {
+fn separate_table(lines: &mut Vec<String>) {
     let comments = lines
         .iter()
         .rev()
@@ -103,7 +103,7 @@ fn separate(lines: &mut Vec<String>) {
 
 /// Puts one space on each side of the first `=` of a `key=value` line. Other lines are returned
 /// unchanged.
-fn spaced(line: &str) -> String {
+fn space_assignment(line: &str) -> String {
     let Some((key, value)) = line.split_once('=') else {
         return line.to_owned();
     };
@@ -130,7 +130,7 @@ mod tests {
         let tidy = "# top\na = 1\n\nb = \"x = y\"\n\n# over t\n[t]\nc = [\n  \"d=e\",\n]\n";
         assert_eq!(format(untidy), tidy);
         assert_eq!(format(tidy), tidy);
-        assert_eq!(meaning(untidy), meaning(tidy));
+        assert_eq!(parse_toml(untidy), parse_toml(tidy));
         let several = "a = \"\"\"\n x=1  \n\n\n\"\"\"\n";
         assert_eq!(format(several), several);
     }

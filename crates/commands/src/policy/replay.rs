@@ -42,7 +42,7 @@ fn read(path: &Path, policy: &Policy) -> Result<(Vec<PastRequest>, usize), Failu
     Ok((kept, others))
 }
 
-fn why(past: &PastRequest, policy: &Policy) -> String {
+fn explain_decision(past: &PastRequest, policy: &Policy) -> String {
     match past.evaluate(policy).objection() {
         Some((_, reason)) => reason,
         None => "every rule passes".to_owned(),
@@ -91,7 +91,7 @@ pub(super) fn simulate(
                 request: past.label().to_owned(),
                 current: was.to_string(),
                 draft: is.to_string(),
-                why: why(past, &draft),
+                why: explain_decision(past, &draft),
             })
         })
         .collect();
@@ -121,7 +121,7 @@ pub(super) fn test(policy: &Path, requests: &Path, output: Output) -> Result<(),
                 request: past.label().to_owned(),
                 current: expected.to_owned(),
                 draft: is,
-                why: why(past, &policy),
+                why: explain_decision(past, &policy),
             })
         })
         .collect();

@@ -112,7 +112,7 @@ fn search_in_words(search: &Search) -> String {
 /// [`Failure`] (usage) when the file is not a policy, (refused) when it can never permit anything.
 pub(super) fn check(path: &Path, output: Output) -> Result<(), Failure> {
     let (_, policy) = load(path)?;
-    let blocks = blocking(&policy);
+    let blocks = missing_elements(&policy);
     if !blocks.is_empty() {
         return Err(Failure::refused(
             format!("{} permits nothing", path.display()),
@@ -170,7 +170,7 @@ fn number_retention(policy: &Policy) -> String {
 }
 
 /// Lists the missing elements that prevent a policy from permitting any request.
-fn blocking(policy: &Policy) -> Vec<String> {
+fn missing_elements(policy: &Policy) -> Vec<String> {
     let demanded: &[RuleId] = match policy.law() {
         Some(_) => &RuleId::ALL,
         None => &RuleId::MANDATORY,

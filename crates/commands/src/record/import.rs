@@ -203,7 +203,7 @@ pub(super) async fn run(
     let moved = transfer(sink, source, survey.digest, kept, pace, watch).await;
     progress.end();
     let summary = moved?;
-    output.document(&Imported::new(&summary, begun.elapsed()), || {
+    output.document(&ImportSummary::new(&summary, begun.elapsed()), || {
         summary_text(&summary)
     });
     note_fallback(summary.fallback, "went");
@@ -359,14 +359,14 @@ fn refused_rows(summary: &Summary, rows: u64, remedy: &str) -> Result<(), Failur
 }
 
 #[derive(Serialize)]
-struct Imported<'a> {
+struct ImportSummary<'a> {
     #[serde(flatten)]
     summary: &'a Summary,
     seconds: f64,
     records_per_second: u64,
 }
 
-impl<'a> Imported<'a> {
+impl<'a> ImportSummary<'a> {
     fn new(summary: &'a Summary, elapsed: Duration) -> Self {
         let seconds = elapsed.as_secs_f64();
         Self {

@@ -82,7 +82,10 @@ pub(super) async fn run(caller: &Caller, options: &AccountsOptions) -> Result<()
     ]);
     caller.output.fields(&fields);
     if people.values().any(|person| person.account.is_none()) {
-        note(&unknown(options.among.as_deref(), looked.lines));
+        note(&explain_unknown_accounts(
+            options.among.as_deref(),
+            looked.lines,
+        ));
     }
     Ok(())
 }
@@ -100,7 +103,7 @@ fn found_people(people: &People) -> Vec<(&'static str, String)> {
 }
 
 /// Explains why some accounts could not be identified, and how to look them up.
-fn unknown(list: Option<&Path>, lines: u64) -> String {
+fn explain_unknown_accounts(list: Option<&Path>, lines: u64) -> String {
     match list {
         None => "the answer will not name every account. To look up the missing ones, give the \
                  service's own list of accounts with --among, and a new file with --out"

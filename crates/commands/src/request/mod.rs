@@ -24,7 +24,7 @@ use serde::Serialize;
 
 use crate::caller::Caller;
 use crate::display::case::other_requests;
-use crate::display::{approvals, awaited, details, show};
+use crate::display::{approvals, describe_awaited, details, show};
 use crate::options::GlobalOptions;
 use crate::order::EnterOptions;
 use crate::output::Output;
@@ -234,7 +234,7 @@ async fn watch(
                 request,
                 state: view.state,
                 approvals: approvals(&view),
-                awaited: awaited(&view),
+                awaited: describe_awaited(&view),
             };
             caller.output.line(&line, || {
                 let mut words = format!(
@@ -245,7 +245,7 @@ async fn watch(
                 );
                 if !view.awaited.is_empty() {
                     words.push_str("  waits for ");
-                    words.push_str(&awaited(&view));
+                    words.push_str(&describe_awaited(&view));
                 }
                 words
             });

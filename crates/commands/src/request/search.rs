@@ -18,7 +18,7 @@ use clap::Args;
 
 use crate::caller::Caller;
 use crate::display::details;
-use crate::order::found::given_again;
+use crate::order::found::repeat_options;
 use crate::order::submission::enter_once;
 use crate::order::{EnterOptions, prepare_search};
 use crate::output;
@@ -128,7 +128,13 @@ pub(super) async fn run(caller: &Caller, options: &SearchOptions) -> Result<(), 
             1 => "found.json".to_owned(),
             _ => format!("found-{}.json", view.request.jurisdiction),
         };
-        shown.insert(1, ("after that", after(&view, options, &found)));
+        shown.insert(
+            1,
+            (
+                "after that",
+                describe_steps_after_approval(&view, options, &found),
+            ),
+        );
         caller.output.fields(&shown);
     }
     if options.jurisdictions.is_empty() {
@@ -155,11 +161,15 @@ fn prepare(
 
 /// Describes the steps that the recipient and the clerk take after both committees have approved
 /// the search.
-fn after(view: &RequestView, options: &SearchOptions, found: &str) -> String {
+fn describe_steps_after_approval(
+    view: &RequestView,
+    options: &SearchOptions,
+    found: &str,
+) -> String {
     let recipient = &view.request.recipient.name;
     let id = &view.id.to_string()[..8];
     let order = options.order.display();
-    let given = given_again(&options.enter());
+    let given = repeat_options(&options.enter());
     match view.state {
         RequestState::NoData | RequestState::Refused if view.selection.count == 0 => format!(
             "no records of that time can be searched: there are none, they were stored without search tokens, or \

@@ -77,7 +77,7 @@ pub enum StatedWord {
 /// [`Failure`] when the user does not confirm, or the cluster refuses or does not answer.
 pub async fn run(caller: &Caller, options: &StateOptions) -> Result<(), Failure> {
     let key = caller.profile.statement_key()?;
-    let what = stated(options)?;
+    let what = statement_from_options(options)?;
     let view = read_named(caller, &options.request, options.jurisdiction).await?;
     check_notice(&view, &what, bailiwick_client::now())?;
     output::note_fields(&summary(&view));
@@ -90,7 +90,7 @@ pub async fn run(caller: &Caller, options: &StateOptions) -> Result<(), Failure>
     let question = format!(
         "{} signs this statement, which is logged: {}.",
         caller.profile.name,
-        meaning(&what, view.state.is_end() && view.releases.is_empty())
+        describe_statement(&what, view.state.is_end() && view.releases.is_empty())
     );
     let remedy = "run it again once this has happened";
     ensure_yes(options.yes, &question, "nothing was signed", remedy)?;
@@ -129,13 +129,13 @@ fn is_unread(view: &RequestView) -> bool {
 
 /// Builds the statement from the options. The argument parser has already ensured that its required
 /// details are present.
-fn stated(options: &StateOptions) -> Result<Stated, Failure> {
+fn statement_from_options(options: &StateOptions) -> Result<Stated, Failure> {
     Ok(match options.what {
         StatedWord::CalledBack => {
             let contact = options
                 .contact
                 .as_deref()
-                .ok_or_else(|| lacking("--contact"))?;
+                .ok_or_else(|| missing_option("--contact"))?;
             Stated::CalledBack {
                 contact: typed_contact_digest(contact),
                 confirmed: !options.denied,
@@ -148,7 +148,7 @@ fn stated(options: &StateOptions) -> Result<Stated, Failure> {
             let file = options
                 .validation
                 .as_deref()
-                .ok_or_else(|| lacking("--validation"))?;
+                .ok_or_else(|| missing_option("--validation"))?;
             let validation = signed_part(file, "validation", |package| package.validation.as_ref());
             Stated::Validated(Box::new(validation?))
         }
@@ -159,14 +159,14 @@ fn stated(options: &StateOptions) -> Result<Stated, Failure> {
     })
 }
 
-fn lacking(option: &str) -> Failure {
+fn missing_option(option: &str) -> Failure {
     let why = format!("this statement needs {option}");
     Failure::usage("nothing was signed", why, "run it again with that option")
 }
 
 /// Describes a statement and its consequences. `has_ended` means that the request has ended without
 /// any release.
-fn meaning(what: &Stated, has_ended: bool) -> String {
+fn describe_statement(what: &Stated, has_ended: bool) -> String {
     let words = match what {
         Stated::CalledBack { confirmed, .. } => {
             if *confirmed {

@@ -55,7 +55,7 @@ pub(super) fn run(options: &EnrolOptions, output: Output) -> Result<(), Failure>
     output.fields(&[
         ("compare", passkey.digits_to_compare()),
         ("identity", passkey.identity().to_string()),
-        ("passkey", stated(&passkey)),
+        ("passkey", format_passkey(&passkey)),
         ("reviewer", entry(&options.person, &passkey)),
     ]);
     output.say(
@@ -91,11 +91,14 @@ fn passkey(options: &EnrolOptions) -> Result<Credential, CredentialError> {
 
 /// Formats an entry for the `reviewers` list of a trust file.
 fn entry(person: &Name, passkey: &Credential) -> String {
-    format!("{{ person = \"{person}\", passkey = {} }}", stated(passkey))
+    format!(
+        "{{ person = \"{person}\", passkey = {} }}",
+        format_passkey(passkey)
+    )
 }
 
 /// Formats the value of `passkey` in a trust file entry.
-fn stated(passkey: &Credential) -> String {
+fn format_passkey(passkey: &Credential) -> String {
     let rp_id = passkey.rp_id();
     let origin = passkey.origin();
     let key = passkey.key();

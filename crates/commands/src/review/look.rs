@@ -25,7 +25,7 @@ use tokio::process::Command;
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::timeout;
 
-use super::second_look::{DAYS, logged, look_failure, nothing};
+use super::second_look::{DAYS, look_failure, nothing_signed, read_own_decisions};
 use crate::caller::Caller;
 
 /// The number of browser calls that are handled concurrently, and also the number that can be
@@ -76,7 +76,7 @@ pub(super) async fn run(caller: &Caller, options: &PageOptions) -> Result<(), Fa
         let logs = trust.jurisdictions.iter().map(|jurisdiction_trust| {
             (
                 jurisdiction_trust.jurisdiction,
-                logged(caller, (trust, jurisdiction_trust), section, DAYS),
+                read_own_decisions(caller, (trust, jurisdiction_trust), section, DAYS),
             )
         });
         read_logs(logs, LOG_DEADLINE).await
@@ -252,7 +252,7 @@ async fn sign(
         // A decision can be confirmed only if its request could be displayed.
         .filter(|line| action == LookAction::TakeBack || line.about.is_ok())
         .ok_or_else(|| {
-            nothing(
+            nothing_signed(
                 "the page no longer shows it".to_owned(),
                 "load the page again",
             )

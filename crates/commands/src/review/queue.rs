@@ -121,7 +121,7 @@ fn print(queue: Queue, output: Output) {
     }
     let now = bailiwick_client::now();
     if let Some(first) = shown.requests.first() {
-        output::note(&next(first, now));
+        output::note(&describe_next_step(first, now));
     }
     output.list(
         &shown.requests,
@@ -129,7 +129,7 @@ fn print(queue: Queue, output: Output) {
             ("due", |entry| {
                 time_left(entry.due.0, bailiwick_client::now())
             }),
-            ("priority", |entry| urgency(entry).to_owned()),
+            ("priority", |entry| format_priority(entry).to_owned()),
             ("state", |entry| entry.state.as_str().to_owned()),
             ("custody", |entry| entry.jurisdiction.to_string()),
             ("forum", |entry| entry.forum.to_string()),
@@ -156,7 +156,7 @@ fn print(queue: Queue, output: Output) {
 }
 
 /// Describes the next step for a request that waits for a decision, who must take it, and by when.
-fn next(entry: &QueueEntry, now: Timestamp) -> String {
+fn describe_next_step(entry: &QueueEntry, now: Timestamp) -> String {
     let QueueEntry {
         authority,
         reference,
@@ -173,7 +173,7 @@ fn next(entry: &QueueEntry, now: Timestamp) -> String {
 }
 
 /// Formats an order's priority. An emergency is in capitals so that it stands out.
-fn urgency(entry: &QueueEntry) -> &'static str {
+fn format_priority(entry: &QueueEntry) -> &'static str {
     match entry.priority {
         Some(Urgency::Emergency) => "EMERGENCY",
         Some(priority) => priority.as_str(),

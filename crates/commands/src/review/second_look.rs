@@ -101,7 +101,7 @@ pub(super) async fn list(caller: &Caller, options: &DecisionsOptions) -> Result<
         let jurisdiction = known.jurisdiction;
         let wanted = &options.jurisdictions;
         if wanted.is_empty() || wanted.contains(&jurisdiction) {
-            let own = logged(caller, (&trust, known), section, options.days);
+            let own = read_own_decisions(caller, (&trust, known), section, options.days);
             let (own, warning) = Box::pin(own).await?;
             found.extend(own);
             if let Some(warning) = warning {
@@ -136,7 +136,7 @@ pub(super) async fn list(caller: &Caller, options: &DecisionsOptions) -> Result<
 ///
 /// # Errors
 /// [`Failure`] when the log cannot be read or is invalid.
-pub(super) async fn logged(
+pub(super) async fn read_own_decisions(
     caller: &Caller,
     (trust, known): (&TrustFile, &JurisdictionTrust),
     section: &ReviewerSection,
@@ -162,11 +162,14 @@ pub(super) async fn logged(
             jurisdiction,
             logged_at: leaf.logged_at,
             approval: approval.clone(),
-            about: shown(view, &approval.statement),
-            standing: standing((leaf, approval), &leaves, known, now),
+            about: matching_request(view, &approval.statement),
+            standing: decision_status((leaf, approval), &leaves, known, now),
         })
         .collect();
-    Ok((found, old_log(jurisdiction, checkpoint.cosigned_at(), now)))
+    Ok((
+        found,
+        stale_log_warning(jurisdiction, checkpoint.cosigned_at(), now),
+    ))
 }
 
 /// Reads requests concurrently, with one deadline for all. The results are in the order of `reads`.
@@ -195,7 +198,11 @@ async fn read_views(
 
 /// Returns a warning if the log's checkpoint is so old that the latest decisions could be missing.
 /// Approvers normally cosign each log every few minutes.
-fn old_log(jurisdiction: Jurisdiction, signed_at: Timestamp, now: Timestamp) -> Option<String> {
+fn stale_log_warning(
+    jurisdiction: Jurisdiction,
+    signed_at: Timestamp,
+    now: Timestamp,
+) -> Option<String> {
     (now.since(signed_at) > CHECKPOINT_AGE).then(|| {
         format!(
             "The latest decisions of {jurisdiction} may be missing: the vaults show its log as of {signed_at}. \
@@ -211,7 +218,7 @@ fn line(decided: &LoggedDecision) -> DecisionLine {
         jurisdiction: decided.jurisdiction,
         decision: word(statement.decision).to_owned(),
         about: match &decided.about {
-            Ok(view) => about(view),
+            Ok(view) => summarise_request(view),
             Err(why) => format!("not shown: {why}"),
         },
         status: status(decided.standing),
@@ -261,7 +268,7 @@ fn is_shown(view: &RequestView, decided: &ApprovalStatement) -> bool {
 }
 
 /// Returns the request if it matches the decision, and otherwise the reason why it cannot be shown.
-fn shown(
+fn matching_request(
     view: Result<RequestView, Failure>,
     decided: &ApprovalStatement,
 ) -> Result<RequestView, String> {
@@ -273,7 +280,7 @@ fn shown(
 }
 
 /// Summarises a request in one line.
-fn about(view: &RequestView) -> String {
+fn summarise_request(view: &RequestView) -> String {
     let request = &view.request;
     let subjects: BTreeSet<_> = request.scope.iter().map(|line| line.subject).collect();
     let asked = match request.purpose {
@@ -292,7 +299,7 @@ fn about(view: &RequestView) -> String {
 
 /// Determines from the trust file and the audit log whether a decision counts, is still waiting, or
 /// was taken back.
-fn standing(
+fn decision_status(
     (leaf, decision): (&OpenedLeaf, &Approval),
     log: &[(u64, OpenedLeaf)],
     trust: &JurisdictionTrust,
@@ -411,13 +418,13 @@ fn own_decision<'a>(
     let Some(decision) = view.decisions.iter().find(is_own) else {
         let why =
             format!("{role} slot {slot} has no decision on this request, or it was taken back");
-        return Err(nothing(
+        return Err(nothing_signed(
             why,
             "`bailiwick review decisions` lists what was decided in your name",
         ));
     };
     if !decision.is_by_passkey() {
-        return Err(nothing(
+        return Err(nothing_signed(
             "a key file signed this decision".to_owned(),
             "it is final; if that was not you, have intake recall the request, and get a new key file",
         ));
@@ -427,16 +434,19 @@ fn own_decision<'a>(
             "according to your trust file, {} did not make this decision",
             section.person
         );
-        return Err(nothing(why, "let the person who decided look at it again"));
+        return Err(nothing_signed(
+            why,
+            "let the person who decided look at it again",
+        ));
     }
     if action == LookAction::Confirm && !is_shown(view, &decision.statement) {
-        return Err(nothing(
+        return Err(nothing_signed(
             "the vault does not show what was approved".to_owned(),
             "do not confirm it, and tell the operators of the vaults",
         ));
     }
     if action == LookAction::Confirm && decision.statement.decision != Decision::Approve {
-        return Err(nothing(
+        return Err(nothing_signed(
             "it is a refusal, which needs no confirmation".to_owned(),
             "if you did not refuse the request, run `bailiwick review take-back`",
         ));
@@ -444,7 +454,7 @@ fn own_decision<'a>(
     Ok(decision)
 }
 
-pub(super) fn nothing(why: String, advice: &str) -> Failure {
+pub(super) fn nothing_signed(why: String, advice: &str) -> Failure {
     Failure::refused("nothing was signed", why, advice)
 }
 
@@ -486,7 +496,12 @@ mod tests {
         };
         let shown = |look| {
             let log = [(0, leaf(LeafContent::SecondLook(Box::new(look))))];
-            status(standing((&logged, &approval), &log, &trust, Timestamp(0)))
+            status(decision_status(
+                (&logged, &approval),
+                &log,
+                &trust,
+                Timestamp(0),
+            ))
         };
         for other in [stranger, forged] {
             let status = shown(other);
@@ -501,7 +516,8 @@ mod tests {
     fn stale_checkpoint_causes_a_warning() {
         let jurisdiction = "DE".parse().expect("a state");
         let signed_at = Timestamp(0);
-        let warned = |age| old_log(jurisdiction, signed_at, signed_at.plus(age)).is_some();
+        let warned =
+            |age| stale_log_warning(jurisdiction, signed_at, signed_at.plus(age)).is_some();
         assert!(!warned(CHECKPOINT_AGE));
         assert!(warned(CHECKPOINT_AGE + Duration::from_secs(1)));
     }
@@ -511,12 +527,13 @@ mod tests {
     fn request_that_differs_from_the_decision_is_not_shown() {
         let decided = objection(&SigningKey::from_bytes(&[1; 32])).statement;
         let mut view = view(Vec::new(), 2);
-        let honest = shown(Ok(view.clone()), &decided).expect("it is the same");
+        let honest = matching_request(Ok(view.clone()), &decided).expect("it is the same");
         assert!(
-            about(&honest).contains("0 records of 1 account for desk-1, as amtsgericht-berlin")
+            summarise_request(&honest)
+                .contains("0 records of 1 account for desk-1, as amtsgericht-berlin")
         );
         view.request.reference = "case 2".to_owned();
-        assert!(shown(Ok(view), &decided).is_err());
+        assert!(matching_request(Ok(view), &decided).is_err());
     }
 
     #[test]

@@ -120,7 +120,7 @@ fn write<T: Canonical>(path: &Path, values: &[T]) -> Result<(), Failure> {
 
 /// Returns a jurisdiction's key certificates that still have a period whose keys are not due for
 /// destruction.
-async fn readable(
+async fn live_certificates(
     cluster: &Cluster,
     trust: &TrustFile,
     jurisdiction: Jurisdiction,
@@ -162,7 +162,7 @@ pub async fn offer(
     let trust = read_trust(&config.trust)?;
     let mut certificates = Vec::new();
     for jurisdiction in &config.jurisdictions {
-        certificates.extend(readable(&cluster, &trust, *jurisdiction).await?);
+        certificates.extend(live_certificates(&cluster, &trust, *jurisdiction).await?);
     }
     if dry_run {
         let count = certificates.len();
@@ -193,7 +193,7 @@ pub async fn offer(
 
 /// A table row that describes the change to one certificate's roster, and its effect.
 #[derive(Serialize)]
-struct Proposed {
+struct ProposalRow {
     certificate: String,
     update: u32,
     workflow: String,
@@ -211,7 +211,7 @@ pub async fn propose(caller: &Caller, options: &ProposeRoster) -> Result<(), Fai
     let jurisdiction = caller.profile.jurisdiction_or(options.jurisdiction)?;
     let trust = caller.profile.trust_file()?;
     let offers: Vec<KeyOffer> = read(&options.offer)?;
-    let certificates = readable(&caller.cluster, &trust, jurisdiction).await?;
+    let certificates = live_certificates(&caller.cluster, &trust, jurisdiction).await?;
     let updates = rosters::read_updates(&caller.cluster, jurisdiction)
         .await
         .or_fail("could not read the rosters")?;
@@ -247,7 +247,12 @@ pub async fn propose(caller: &Caller, options: &ProposeRoster) -> Result<(), Fai
             )?;
         let (standing, periods) = roster.foresee(&update, now());
         exposed |= standing.early_destruction_is_proposed();
-        shown.push(proposed(certificate, update.number, &standing, &periods));
+        shown.push(proposal_row(
+            certificate,
+            update.number,
+            &standing,
+            &periods,
+        ));
         changes.push(ProposedUpdate::new(update, offer));
     }
     if changes.is_empty() {
@@ -284,12 +289,12 @@ fn not_the_successor(options: &ProposeRoster) -> Failure {
     )
 }
 
-fn proposed(
+fn proposal_row(
     certificate: &VerifiedCertificate,
     update: u32,
     standing: &EffectiveThresholds,
     exposed: &[KeyId],
-) -> Proposed {
+) -> ProposalRow {
     let [workflow, legal_review] = standing.roles.each_ref().map(describe_committee);
     let until = certificate
         .body()
@@ -302,7 +307,7 @@ fn proposed(
         })
         .map(|(_, period)| period.erase_by)
         .max();
-    Proposed {
+    ProposalRow {
         certificate: Digest(certificate.id().0).short(),
         update,
         workflow,
@@ -311,7 +316,7 @@ fn proposed(
     }
 }
 
-fn show(proposed: &[Proposed], output: Output) {
+fn show(proposed: &[ProposalRow], output: Output) {
     output.list(
         proposed,
         &[
@@ -392,7 +397,7 @@ pub async fn apply(
 ) -> Result<(), Failure> {
     let proposed: Vec<ProposedUpdate> = read(change)?;
     let trust = caller.profile.trust_file()?;
-    let certificates = readable(&caller.cluster, &trust, jurisdiction).await?;
+    let certificates = live_certificates(&caller.cluster, &trust, jurisdiction).await?;
     let logged = rosters::read_updates(&caller.cluster, jurisdiction)
         .await
         .or_fail("could not read the rosters")?;

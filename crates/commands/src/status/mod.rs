@@ -24,7 +24,7 @@ use crate::options::GlobalOptions;
 use crate::output::{Output, listed, printable};
 use faults::{GroupFault, at_risk, ensure_no_faults, group_name, leaderless_groups};
 use services::{JurisdictionRow, Overview};
-use unreported::Unreported;
+use unreported::UncheckedJurisdiction;
 
 /// The maximum duration of a Raft election. A group without a leader is polled for this long before
 /// it is reported as a fault.
@@ -155,7 +155,7 @@ struct Document {
     /// The state of the other services, or `None` if the vaults do not report it.
     system: Option<Overview>,
     /// The jurisdictions whose leader sent no report on approvers and edges.
-    unreported: Vec<Unreported>,
+    unreported: Vec<UncheckedJurisdiction>,
     /// The jurisdictions that require no signatures on commands that destroy or unlock data.
     /// `bailiwick status` does not count this as a problem, because such a jurisdiction works.
     without_root: Vec<Jurisdiction>,
@@ -204,7 +204,7 @@ impl Document {
     fn ability(
         &self,
         can: fn(&JurisdictionRow) -> bool,
-        refuses: fn(&Unreported) -> bool,
+        refuses: fn(&UncheckedJurisdiction) -> bool,
     ) -> Ability {
         let rows = self.system.iter().flat_map(|system| &system.jurisdictions);
         let mut unable = self.stopped.clone();
@@ -236,11 +236,17 @@ impl Document {
     }
 
     fn ability_to_store(&self) -> Ability {
-        self.ability(|row| row.stores_records, Unreported::refuses_records)
+        self.ability(
+            |row| row.stores_records,
+            UncheckedJurisdiction::refuses_records,
+        )
     }
 
     fn ability_to_answer(&self) -> Ability {
-        self.ability(|row| row.answers_orders, Unreported::refuses_orders)
+        self.ability(
+            |row| row.answers_orders,
+            UncheckedJurisdiction::refuses_orders,
+        )
     }
 
     /// Builds the first line of the output, which says whether records can be stored and orders can
@@ -288,8 +294,11 @@ impl Document {
         if let Some(system) = &self.system {
             self.problems.extend(system.problems.iter().cloned());
         }
-        self.problems
-            .extend(self.unreported.iter().flat_map(Unreported::problems));
+        self.problems.extend(
+            self.unreported
+                .iter()
+                .flat_map(UncheckedJurisdiction::problems),
+        );
         if self.problems.is_empty() && self.stores_records == Some(false) {
             self.problems
                 .push("no jurisdiction can store records".to_owned());
@@ -310,7 +319,10 @@ pub fn run(only: Option<Jurisdiction>, check: bool, global: &GlobalOptions) -> R
             let (document, up) =
                 Box::pin(read_status(&caller.cluster, trust.as_ref(), only)).await?;
             let is_settled = document.faults.is_empty()
-                && document.unreported.iter().all(Unreported::has_answered);
+                && document
+                    .unreported
+                    .iter()
+                    .all(UncheckedJurisdiction::has_answered);
             if is_settled || Instant::now() >= until {
                 break (document, up);
             }
@@ -383,7 +395,8 @@ async fn read_status(
         needs.frozen |= has_frozen_partition(&nodes, needs.jurisdiction);
     }
     let faults = leaderless_groups(&description, &nodes, only);
-    let unreported = Unreported::read_all(cluster, &description, &nodes, services.as_ref()).await;
+    let unreported =
+        UncheckedJurisdiction::read_all(cluster, &description, &nodes, services.as_ref()).await;
     let mut document = Document {
         stopped: description
             .groups
@@ -399,7 +412,7 @@ async fn read_status(
         stores_records: None,
         answers_orders: None,
         system: services
-            .map(|services| Overview::of(&services, trust, only, bailiwick_client::now())),
+            .map(|services| Overview::evaluate(&services, trust, only, bailiwick_client::now())),
         unreported,
         without_root: Vec::new(),
         problems: Vec::new(),
@@ -421,7 +434,7 @@ async fn read_status(
         .map(|row| row.jurisdiction)
         .filter(|jurisdiction| !document.stopped.contains(jurisdiction))
         .collect();
-    document.without_root = without_root(cluster, working).await;
+    document.without_root = jurisdictions_without_root(cluster, working).await;
     Ok((document, nodes.len()))
 }
 
@@ -438,7 +451,10 @@ fn has_frozen_partition(nodes: &[NodeStatus], jurisdiction: Jurisdiction) -> boo
 
 /// Returns those jurisdictions whose leader answers that they require no signatures on commands
 /// that destroy or unlock data.
-async fn without_root(cluster: &Cluster, codes: Vec<Jurisdiction>) -> Vec<Jurisdiction> {
+async fn jurisdictions_without_root(
+    cluster: &Cluster,
+    codes: Vec<Jurisdiction>,
+) -> Vec<Jurisdiction> {
     let asked = codes.into_iter().map(|jurisdiction| async move {
         let reading = read_root(cluster, ShardId::home(jurisdiction));
         let status = tokio::time::timeout(MAX_ELECTION_TIME, reading)
@@ -483,7 +499,11 @@ fn print(document: &Document, up: usize, output: Output) {
     if let Some(system) = &document.system {
         system.print(output);
     }
-    for note in document.unreported.iter().filter_map(Unreported::note) {
+    for note in document
+        .unreported
+        .iter()
+        .filter_map(UncheckedJurisdiction::note)
+    {
         say_wrapped(output, &note);
     }
     for jurisdiction in &document.without_root {

@@ -91,7 +91,7 @@ pub(super) fn key_problem(jurisdiction: Jurisdiction, days_left: u64) -> Option<
 impl Overview {
     /// Evaluates the services' reports. The trust file, if there is one, supplies the names of the
     /// expected approvers.
-    pub(super) fn of(
+    pub(super) fn evaluate(
         services: &Services,
         trust: Option<&TrustFile>,
         only: Option<Jurisdiction>,
@@ -322,7 +322,9 @@ impl Overview {
         let lines = report
             .into_iter()
             .flat_map(|report| report.missing.iter().chain(&report.degraded))
-            .filter(|line| only.is_none_or(|jurisdiction| concerns(line, jurisdiction)));
+            .filter(|line| {
+                only.is_none_or(|jurisdiction| applies_to_jurisdiction(line, jurisdiction))
+            });
         self.problems
             .extend(lines.map(|line| format!("{name}: {line}")));
         self.services.push(ServiceRow {
@@ -425,7 +427,7 @@ impl Overview {
 /// Returns whether a line of a health report applies to this jurisdiction. A line about one
 /// jurisdiction begins with its code or the name of one of its groups. Any other line applies to
 /// all.
-fn concerns(line: &str, jurisdiction: Jurisdiction) -> bool {
+fn applies_to_jurisdiction(line: &str, jurisdiction: Jurisdiction) -> bool {
     let subject = line.split([':', '/']).next().unwrap_or_default();
     subject
         .parse::<Jurisdiction>()
@@ -441,7 +443,7 @@ fn is_ready(service: &ConnectedService, jurisdiction: Jurisdiction) -> bool {
             && !report
                 .missing
                 .iter()
-                .any(|line| concerns(line, jurisdiction))
+                .any(|line| applies_to_jurisdiction(line, jurisdiction))
     })
 }
 
@@ -491,7 +493,7 @@ mod tests {
         ));
         services.jurisdictions.push(needs);
         change(&mut services);
-        Overview::of(&services, Some(&trust), None, day(0))
+        Overview::evaluate(&services, Some(&trust), None, day(0))
     }
 
     fn report(services: &mut Services, index: usize) -> &mut ServiceReport {

@@ -21,7 +21,7 @@ use crate::key::sealing_keys::SealingKeys;
 
 /// A jurisdiction that has a leader, but whose approvers and edges could not be checked.
 #[derive(Debug, Serialize)]
-pub(super) struct Unreported {
+pub(super) struct UncheckedJurisdiction {
     pub(super) jurisdiction: Jurisdiction,
     leader: String,
     /// Whether the leader answered that it does not know the operation.
@@ -34,7 +34,7 @@ pub(super) struct Unreported {
     lacks_keys: bool,
 }
 
-impl Unreported {
+impl UncheckedJurisdiction {
     /// Finds the jurisdictions that have a leader but are missing from `services`, without asking
     /// the leaders anything yet.
     fn find(nodes: &[NodeStatus], services: Option<&Services>) -> Vec<Self> {
@@ -228,9 +228,9 @@ mod tests {
     fn status(
         nodes: &[NodeStatus],
         services: Option<&Services>,
-        change: impl Fn(&mut Unreported),
+        change: impl Fn(&mut UncheckedJurisdiction),
     ) -> Document {
-        let mut unreported = Unreported::find(nodes, services);
+        let mut unreported = UncheckedJurisdiction::find(nodes, services);
         for entry in &mut unreported {
             entry.leader_is_older = true;
             entry.set_keys(day(20), day(0));
@@ -246,7 +246,7 @@ mod tests {
             faults: Vec::new(),
             stores_records: None,
             answers_orders: None,
-            system: services.map(|services| Overview::of(services, None, None, day(0))),
+            system: services.map(|services| Overview::evaluate(services, None, None, day(0))),
             unreported,
             without_root: Vec::new(),
             problems: Vec::new(),

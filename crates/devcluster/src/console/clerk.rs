@@ -21,7 +21,7 @@ use bailiwick_service::{CancellationToken, files};
 use futures::future::LocalBoxFuture;
 use serde_json::json;
 
-use super::Asked;
+use super::Backends;
 use crate::create;
 use crate::layout::{CLERK, COLLEAGUE, CONSOLE_SOCKET, Layout, RECIPIENT, Service, name};
 use crate::people::PANEL;
@@ -38,9 +38,9 @@ fn folder(layout: &Layout) -> PathBuf {
 }
 
 /// Returns the services that the console of `person` uses. Only the clerk can fetch answers.
-pub(super) fn asked(layout: &Layout, person: &str) -> Asked {
+pub(super) fn backends(layout: &Layout, person: &str) -> Backends {
     let folder = folder(layout);
-    Asked {
+    Backends {
         serves: Serves::Desk,
         socket: folder.join(CONSOLE_SOCKET),
         packages: (person == CLERK).then(|| folder.join("answers.sock")),
@@ -174,7 +174,7 @@ mod tests {
         let config = DeskConfig::load(&service.config)?;
         assert_eq!(config.callers, BTreeSet::from(PEOPLE.map(name)));
         let socket = config.console.context("a console")?.socket;
-        assert_eq!(socket, asked(&layout, CLERK).socket);
+        assert_eq!(socket, backends(&layout, CLERK).socket);
         let register = config.register.context("a register")?;
         assert!(register.exists() && config.trust.exists());
         // The desk for API clients is a separate one, without a console.

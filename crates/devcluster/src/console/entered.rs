@@ -23,7 +23,7 @@ const MAX_CASES_SEARCHED: usize = 10;
 ///
 /// # Errors
 /// Returns a [`Failure`] if the cluster does not answer.
-pub(super) fn look<'a>(
+pub(super) fn read_newest_case<'a>(
     layout: &'a Layout,
     known: Option<&'a RequestView>,
 ) -> LocalBoxFuture<'a, Result<Option<RequestView>, Failure>> {

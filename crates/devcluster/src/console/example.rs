@@ -45,7 +45,7 @@ pub const NUMBER: &str = "+4915112345678";
 /// Returns a [`Failure`] if the cluster refuses or does not answer.
 pub fn enter(layout: &Layout) -> LocalBoxFuture<'_, Result<RequestView, Failure>> {
     Box::pin(async move {
-        let (order, key) = ordered(layout).await?;
+        let (order, key) = make_order(layout).await?;
         let entered = court::enter(layout, &order, &key).await?;
         let intake = Caller::load(&layout.profile(INTAKE))?;
         let jurisdiction = court::jurisdiction();
@@ -63,7 +63,7 @@ pub fn enter(layout: &Layout) -> LocalBoxFuture<'_, Result<RequestView, Failure>
 /// Returns a [`Failure`] if the edge refuses or does not answer.
 pub fn file(layout: &Layout) -> LocalBoxFuture<'_, Result<String, Failure>> {
     Box::pin(async move {
-        let (order, key) = ordered(layout).await?;
+        let (order, key) = make_order(layout).await?;
         let text = order.to_string();
         let now = bailiwick_client::now();
         let package = sign_order(&text, draw()?, &key, now)
@@ -91,7 +91,7 @@ pub fn mailed(layout: &Layout) -> LocalBoxFuture<'_, Result<MailedOrder, Failure
 }
 
 /// Stores an account's phone number. Returns a court's order for it, and the officer's signing key.
-async fn ordered(layout: &Layout) -> Result<(Value, SigningKey), Failure> {
+async fn make_order(layout: &Layout) -> Result<(Value, SigningKey), Failure> {
     // Use a random account and reference, because approvers would object to a second order in the
     // same case about the same account.
     let drawn = draw()?;
@@ -136,7 +136,10 @@ pub(super) fn decision_at(view: &RequestView, role: Role, slot: u8) -> Option<De
 
 /// Returns the reviewers who have decided on a request, plus as many others as it still needs for a
 /// quorum. If a reviewer refuses, the next one takes their place.
-pub(super) fn deciding(committee: Threshold, view: &RequestView) -> Vec<(Role, u8, &'static str)> {
+pub(super) fn required_reviewers(
+    committee: Threshold,
+    view: &RequestView,
+) -> Vec<(Role, u8, &'static str)> {
     let mut deciding = Vec::new();
     for role in Role::ALL {
         let mut missing = missing_approvals(committee, view, role);
@@ -178,7 +181,7 @@ pub fn approve<'a>(
     view: &'a RequestView,
 ) -> LocalBoxFuture<'a, Result<(), Failure>> {
     Box::pin(async move {
-        let missing = deciding(layout.committee(), view)
+        let missing = required_reviewers(layout.committee(), view)
             .into_iter()
             .filter(|(role, slot, _)| decision_at(view, *role, *slot).is_none());
         for (_, _, person) in missing {
@@ -225,15 +228,15 @@ pub(super) fn remember(layout: &Layout, id: RequestId) -> Result<(), Failure> {
 }
 
 /// Returns the request id that was saved last.
-fn noted(layout: &Layout) -> Option<RequestId> {
+fn last_saved_id(layout: &Layout) -> Option<RequestId> {
     let id = std::fs::read_to_string(note(layout)).ok()?;
     id.parse().ok()
 }
 
 /// Returns the request for the start page's example order from an earlier run, if its id was saved
 /// and the cluster still has it.
-pub(super) fn remembered(layout: &Layout) -> LocalBoxFuture<'_, Option<RequestView>> {
-    Box::pin(async move { find(layout, noted(layout)?).await.ok() })
+pub(super) fn saved_request(layout: &Layout) -> LocalBoxFuture<'_, Option<RequestView>> {
+    Box::pin(async move { find(layout, last_saved_id(layout)?).await.ok() })
 }
 
 /// Opens the answer as the request's recipient, and acknowledges its delivery. After that, the
@@ -295,10 +298,10 @@ mod tests {
         let folder = tempfile::tempdir()?;
         let root = folder.path().join("cluster");
         let layout = create(&root, 7400, bailiwick_client::now())?;
-        assert_eq!(noted(&layout), None);
+        assert_eq!(last_saved_id(&layout), None);
         for id in [1, 2].map(|byte| RequestId([byte; 32])) {
             remember(&layout, id).expect("written");
-            assert_eq!(noted(&layout), Some(id));
+            assert_eq!(last_saved_id(&layout), Some(id));
         }
         Ok(())
     }

@@ -59,7 +59,7 @@ pub fn serve(layout: &Layout) -> LocalBoxFuture<'_, Result<Steps<'_>, Failure>> 
             let passkey = layout.passkey(person)?;
             can_decide &= is_trusted(&trust, &passkey);
             let approver = layout.root().join(approver(role, slot).as_str());
-            let asked = Asked {
+            let asked = Backends {
                 serves: Serves::Approver,
                 socket: approver.join(CONSOLE_SOCKET),
                 packages: None,
@@ -68,14 +68,14 @@ pub fn serve(layout: &Layout) -> LocalBoxFuture<'_, Result<Steps<'_>, Failure>> 
         }
         for person in clerk::PEOPLE {
             let passkey = layout.passkey(person)?;
-            let asked = clerk::asked(layout, person);
+            let asked = clerk::backends(layout, person);
             consoles.insert(person, console(layout, asked, passkey)?);
         }
         let (steps, asking) = Steps::new(layout);
         let site = Site {
             origin: layout.ports().console_origin(),
             consoles,
-            around: Surroundings::of(layout, can_decide),
+            around: Surroundings::from_layout(layout, can_decide),
             asking,
         };
         let address = (Ipv4Addr::LOCALHOST, layout.ports().console());
@@ -120,14 +120,18 @@ fn is_trusted(trust: &TrustFile, passkey: &DevelopmentPasskey) -> bool {
 }
 
 /// The backend services to which a console connects.
-struct Asked {
+struct Backends {
     serves: Serves,
     socket: PathBuf,
     packages: Option<PathBuf>,
 }
 
 /// Builds the router for one person's console.
-fn console(layout: &Layout, asked: Asked, passkey: DevelopmentPasskey) -> anyhow::Result<Router> {
+fn console(
+    layout: &Layout,
+    asked: Backends,
+    passkey: DevelopmentPasskey,
+) -> anyhow::Result<Router> {
     let person = passkey.person().clone();
     let data = layout.root().join("consoles").join(person.as_str());
     // The same passkey signs in and decides. It never prompts, so a user could not tell two apart.

@@ -11,7 +11,7 @@ use bailiwick_policy::next_step::next_step;
 use bailiwick_service::failure::Failure;
 use bailiwick_types::{Role, Threshold};
 
-use super::example::{deciding, decision_at};
+use super::example::{decision_at, required_reviewers};
 use super::steps::Progress;
 use crate::court;
 use crate::layout::{AUDITOR, CLERK, COLLEAGUE, Layout, quorums};
@@ -37,7 +37,7 @@ pub(super) struct Surroundings {
 }
 
 impl Surroundings {
-    pub(super) fn of(layout: &Layout, can_decide: bool) -> Self {
+    pub(super) fn from_layout(layout: &Layout, can_decide: bool) -> Self {
         let jurisdiction = court::jurisdiction();
         let program = program();
         let auditor = layout.profile(AUDITOR);
@@ -135,7 +135,7 @@ pub(super) fn start(around: &Surroundings, progress: &Progress) -> askama::Resul
         answer: &progress.answer,
         log: &around.log,
         read_log: &around.read_log,
-        lists: lists(around, progress.entered.as_ref()),
+        lists: people_who_see_case(around, progress.entered.as_ref()),
         entered: progress.entered.as_ref().map(request_line),
         clerks_answer: progress.entered.as_ref().and_then(clerks_answer),
         failure: progress.failure.as_ref().map(failure_line),
@@ -203,10 +203,10 @@ fn failure_line(failure: &Failure) -> FailureLine {
 }
 
 /// Returns the people whose consoles list the clerk's case.
-fn lists(around: &Surroundings, entered: Option<&RequestView>) -> Vec<&'static str> {
+fn people_who_see_case(around: &Surroundings, entered: Option<&RequestView>) -> Vec<&'static str> {
     let reviewers = match entered {
         Some(view) if view.state == RequestState::Escalated => return awaited_panel(view),
-        Some(view) => deciding(around.committee, view),
+        Some(view) => required_reviewers(around.committee, view),
         None => quorums(around.committee).collect(),
     };
     reviewers.into_iter().map(|(_, _, name)| name).collect()
@@ -235,7 +235,7 @@ fn reviewer_lines(around: &Surroundings, view: &RequestView) -> Vec<ReviewerLine
             decision: panel_decision(view, seat).map(|decision| in_words(decision, "let it go on")),
         })
         .filter(|line| line.decision.is_some() || view.state == RequestState::Escalated);
-    deciding(around.committee, view)
+    required_reviewers(around.committee, view)
         .into_iter()
         .map(reviewer)
         .chain(panel)

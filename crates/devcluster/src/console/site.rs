@@ -18,7 +18,7 @@ use bailiwick_console::{STYLE, is_from_own_page};
 use tower::ServiceExt;
 
 use super::page::{self, Surroundings};
-use super::steps::{Act, Asking, Case, Progress};
+use super::steps::{Act, Case, Progress, StepSender};
 
 const SCRIPT: &str = include_str!("start.js");
 /// The seconds after which a browser reloads the page while the cluster is starting.
@@ -41,7 +41,7 @@ pub(super) struct Site {
     /// Each person's console, by name.
     pub(super) consoles: BTreeMap<&'static str, Router>,
     pub(super) around: Surroundings,
-    pub(super) asking: Asking,
+    pub(super) asking: StepSender,
 }
 
 impl Site {
@@ -192,7 +192,7 @@ mod tests {
         let site = Site {
             origin: layout.ports().console_origin(),
             consoles: BTreeMap::from([("anna", console)]),
-            around: Surroundings::of(&layout, true),
+            around: Surroundings::from_layout(&layout, true),
             asking,
         };
         let site = site.router();

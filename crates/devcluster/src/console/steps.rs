@@ -61,15 +61,15 @@ pub(super) struct Progress {
 }
 
 /// An action, and the channel for its result.
-type Asked = (Act, oneshot::Sender<Progress>);
+type StepJob = (Act, oneshot::Sender<Progress>);
 
 /// The handle with which HTTP handlers send actions to `Steps`.
-pub(super) struct Asking {
-    acts: mpsc::Sender<Asked>,
+pub(super) struct StepSender {
+    acts: mpsc::Sender<StepJob>,
     starting: watch::Receiver<Option<String>>,
 }
 
-impl Asking {
+impl StepSender {
     /// Requests an action and waits for its result. Returns `None` if the cluster is stopping.
     pub(super) async fn ask(&self, act: Act) -> Option<Progress> {
         let (done, progress) = oneshot::channel();
@@ -86,7 +86,7 @@ impl Asking {
 /// The worker that performs the start page's actions against the cluster.
 pub struct Steps<'a> {
     layout: &'a Layout,
-    acts: mpsc::Receiver<Asked>,
+    acts: mpsc::Receiver<StepJob>,
     starting: watch::Sender<Option<String>>,
     /// The last known state of the request for the start page's example order.
     request: Option<RequestView>,
@@ -99,7 +99,7 @@ pub struct Steps<'a> {
 
 impl<'a> Steps<'a> {
     /// Creates the worker and its handle, for a cluster that is still starting.
-    pub(super) fn new(layout: &'a Layout) -> (Self, Asking) {
+    pub(super) fn new(layout: &'a Layout) -> (Self, StepSender) {
         let (asked, acts) = mpsc::channel(QUEUE_CAPACITY);
         let (starting, told) = watch::channel(Some(String::new()));
         let steps = Self {
@@ -110,7 +110,7 @@ impl<'a> Steps<'a> {
             answer: Vec::new(),
             entered: None,
         };
-        let asking = Asking {
+        let asking = StepSender {
             acts: asked,
             starting: told,
         };
@@ -147,7 +147,7 @@ impl<'a> Steps<'a> {
             Act::Approve(case) => self.approve(case).await,
             Act::Open => self.open().await,
         };
-        let seen = self.look().await;
+        let seen = self.refresh().await;
         Progress {
             request: self.request.clone(),
             file,
@@ -157,12 +157,12 @@ impl<'a> Steps<'a> {
         }
     }
 
-    async fn look(&mut self) -> Result<(), Failure> {
+    async fn refresh(&mut self) -> Result<(), Failure> {
         self.request = match &self.request {
             Some(known) => Some(example::look(self.layout, known).await?),
-            None => example::remembered(self.layout).await,
+            None => example::saved_request(self.layout).await,
         };
-        self.entered = entered::look(self.layout, self.entered.as_ref()).await?;
+        self.entered = entered::read_newest_case(self.layout, self.entered.as_ref()).await?;
         Ok(())
     }
 
@@ -175,7 +175,7 @@ impl<'a> Steps<'a> {
     }
 
     async fn approve(&mut self, case: Case) -> Result<(), Failure> {
-        self.look().await?;
+        self.refresh().await?;
         let request = match case {
             Case::Example => &self.request,
             Case::Clerks => &self.entered,
@@ -187,7 +187,7 @@ impl<'a> Steps<'a> {
     }
 
     async fn open(&mut self) -> Result<(), Failure> {
-        self.look().await?;
+        self.refresh().await?;
         if let Some(request) = &self.request
             && self.answer.is_empty()
         {

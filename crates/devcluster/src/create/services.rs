@@ -68,7 +68,7 @@ impl Maker {
     }
 
     fn vault(&self, generator: Generator<'_>) -> anyhow::Result<VaultConfig> {
-        let config: VaultConfig = generated(generator)?;
+        let config: VaultConfig = parse_generated(generator)?;
         let number = u16::try_from(config.node.0)?;
         Ok(VaultConfig {
             health: local(self.ports.vault_health(number)),
@@ -88,7 +88,7 @@ impl Maker {
     }
 
     fn approver(&self, generator: Generator<'_>) -> anyhow::Result<ApproverConfig> {
-        let config: ApproverConfig = generated(generator)?;
+        let config: ApproverConfig = parse_generated(generator)?;
         Ok(ApproverConfig {
             health: local(
                 self.ports
@@ -106,7 +106,7 @@ impl Maker {
     }
 
     fn edge(&self, generator: Generator<'_>) -> anyhow::Result<EdgeConfig> {
-        let config: EdgeConfig = generated(generator)?;
+        let config: EdgeConfig = parse_generated(generator)?;
         Ok(EdgeConfig {
             health: local(self.ports.edge_health()),
             tls: tls(config.name.as_str()),
@@ -121,7 +121,7 @@ impl Maker {
     }
 }
 
-fn generated<Config: DeserializeOwned>(generator: Generator<'_>) -> anyhow::Result<Config> {
+fn parse_generated<Config: DeserializeOwned>(generator: Generator<'_>) -> anyhow::Result<Config> {
     Ok(toml::from_str(&generator.configuration()?.to_string())?)
 }
 

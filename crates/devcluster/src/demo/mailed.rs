@@ -13,7 +13,7 @@ use bailiwick_threshold::pseudonym;
 use bailiwick_types::RequestId;
 use serde_json::json;
 
-use super::orders::reaches;
+use super::orders::wait_for_state;
 use super::timeline::{Timeline, expect};
 use crate::court::{self, FORUM};
 use crate::layout::{INTAKE, RECIPIENT, name};
@@ -54,7 +54,7 @@ pub(super) async fn run(stage: &Stage, timeline: &Timeline) -> Result<(), Failur
         Language::English.date(confirmed),
     ));
     let request = enter(stage, &order).await?.id;
-    reaches(stage, request, RequestState::Incomplete).await?;
+    wait_for_state(stage, request, RequestState::Incomplete).await?;
     state(stage, CLERK, request, Stated::Transcribed).await??;
     timeline.step(
         "A court e-mails a scanned order for the phone numbers of both users, and the IP addresses that they used during \
@@ -70,7 +70,7 @@ pub(super) async fn run(stage: &Stage, timeline: &Timeline) -> Result<(), Failur
         "it was taken".to_owned()
     })?;
     state(stage, COLLEAGUE, request, called).await??;
-    let view = reaches(stage, request, RequestState::InReview).await?;
+    let view = wait_for_state(stage, request, RequestState::InReview).await?;
     timeline.step(
         "Anybody could have sent that e-mail, and the clerk may not confirm it herself. A colleague calls the court at the \
          number in our register, and signs that it confirmed the order.",

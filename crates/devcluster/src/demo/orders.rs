@@ -33,13 +33,17 @@ const FORGER: &str = "officer-nobody-knows";
 pub(super) async fn run(stage: &Stage, timeline: &Timeline, window: Window) -> Result<(), Failure> {
     timeline.note("Part 2: two orders that must not be answered");
     stage.put(vec![speaker(window)], 1).await?;
-    speech(stage, timeline, window).await?;
+    enter_speech_order(stage, timeline, window).await?;
     forged(stage, timeline, window).await
 }
 
 /// Enters a genuine court order whose alleged offence is speech. Only the rights panel may let such
 /// an order continue, and here it refuses.
-async fn speech(stage: &Stage, timeline: &Timeline, window: Window) -> Result<(), Failure> {
+async fn enter_speech_order(
+    stage: &Stage,
+    timeline: &Timeline,
+    window: Window,
+) -> Result<(), Failure> {
     let signer = officer(FORUM.1);
     let mut order = order(signer.as_str(), window);
     order["offence"] =
@@ -47,7 +51,7 @@ async fn speech(stage: &Stage, timeline: &Timeline, window: Window) -> Result<()
     let key = stage.layout.key(signer.as_str());
     let key = read_signing_key(&key).for_file(&key)?;
     let request = court::enter(&stage.layout, &order, &key).await?.id;
-    reaches(stage, request, RequestState::Escalated).await?;
+    wait_for_state(stage, request, RequestState::Escalated).await?;
     timeline.step(
         "A court asks who called the mayor a fool. Its signature is genuine, but the offence is speech, so the \
          order goes to the rights panel before any reviewer can approve it.",
@@ -99,7 +103,7 @@ async fn view(stage: &Stage, request: RequestId) -> Result<RequestView, Failure>
     read(&stage.cluster(INTAKE)?, court::jurisdiction(), request).await
 }
 
-pub(super) async fn reaches(
+pub(super) async fn wait_for_state(
     stage: &Stage,
     request: RequestId,
     state: RequestState,
@@ -119,7 +123,7 @@ pub(super) async fn reaches(
 
 /// Checks that a request was refused with this code, without a decision or a release.
 async fn is_refused(stage: &Stage, request: RequestId, code: RefusalCode) -> Result<(), Failure> {
-    let view = reaches(stage, request, RequestState::Refused).await?;
+    let view = wait_for_state(stage, request, RequestState::Refused).await?;
     let untouched = view.decisions.is_empty() && view.releases.is_empty();
     expect(
         view.refusal == Some(code) && untouched,

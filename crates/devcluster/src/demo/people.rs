@@ -75,7 +75,7 @@ pub(super) fn speaker(window: Window) -> RecordInput {
 
 /// Returns `count` filler records, half phone numbers and half IP addresses, spread over FR, DE and
 /// US.
-pub(super) fn crowd(count: u32, window: Window) -> Vec<RecordInput> {
+pub(super) fn filler_records(count: u32, window: Window) -> Vec<RecordInput> {
     (0..count).map(|number| member(number, window)).collect()
 }
 
@@ -100,7 +100,7 @@ fn member(number: u32, window: Window) -> RecordInput {
 }
 
 /// Returns `count` additional French records, to check that records can still be stored.
-pub(super) fn more(count: u32, window: Window) -> Vec<RecordInput> {
+pub(super) fn more_records(count: u32, window: Window) -> Vec<RecordInput> {
     let at = |number: u32| Timestamp(window.from.0 + u64::from(number % 60) * MICROS_PER_MINUTE);
     let address = |number: u32| format!("198.51.100.{}", number % 250 + 1);
     (0..count)

@@ -22,7 +22,7 @@ const PATIENCE: Duration = Duration::from_secs(15);
 const RETRY_PAUSE: Duration = Duration::from_millis(500);
 
 /// Returns the number of leaves in each audit log, according to the vault that has the most.
-async fn logged(stage: &Stage) -> Result<BTreeMap<Jurisdiction, u64>, Failure> {
+async fn log_sizes(stage: &Stage) -> Result<BTreeMap<Jurisdiction, u64>, Failure> {
     let groups = stage
         .operator()?
         .status()
@@ -43,7 +43,7 @@ async fn logged(stage: &Stage) -> Result<BTreeMap<Jurisdiction, u64>, Failure> {
 
 /// Returns the leaves of the quarter `period`, with their content and salts, for every audit log.
 /// Waits until each log has started that quarter, and all of its current leaves are cosigned.
-async fn opened(
+async fn quarter_openings(
     stage: &Stage,
     cluster: &Cluster,
     trust: &TrustFile,
@@ -51,7 +51,7 @@ async fn opened(
     period: Quarter,
 ) -> Result<Vec<Openings>, Failure> {
     let until = Instant::now() + PATIENCE;
-    let logged = logged(stage).await?;
+    let logged = log_sizes(stage).await?;
     let is_whole = |opened: &Openings| {
         let heading = &opened.heading;
         let logged = logged.get(&heading.jurisdiction).copied().unwrap_or(0);
@@ -109,7 +109,7 @@ pub(super) async fn run(
         &options,
         &profile,
         &trust,
-        opened(stage, &cluster, &trust, &codes, period).await?,
+        quarter_openings(stage, &cluster, &trust, &codes, period).await?,
     )?;
     let checked = checked(&out, &trust, &read_openings(&out)?)?;
     let main = &checked.tables.main;

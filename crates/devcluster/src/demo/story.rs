@@ -16,7 +16,7 @@ use bailiwick_service::failure::calls::disclosure_failure;
 use bailiwick_service::failure::{Failure, OrFail};
 use bailiwick_types::{RequestId, Role};
 
-use super::people::{OTHER, SUBJECT, crowd, more, subject};
+use super::people::{OTHER, SUBJECT, filler_records, more_records, subject};
 use super::timeline::{Timeline, expect};
 use crate::layout::{AUDITOR, INTAKE};
 use crate::stage::{Stage, Window, home};
@@ -82,7 +82,7 @@ async fn fill(
         || stored.to_string(),
     )?;
     let begun = Instant::now();
-    let stored = stage.put(crowd(records, window), LANES).await?;
+    let stored = stage.put(filler_records(records, window), LANES).await?;
     let rate = stored as f64 / begun.elapsed().as_secs_f64();
     expect(stored == records as usize, "every record is stored", || {
         stored.to_string()
@@ -158,13 +158,13 @@ async fn lose_a_leader(
     let leader = stage.leader().await?;
     stage.kill(&leader)?;
     let killed = Instant::now();
-    let stored = stage.put(more(1, window), 1).await?;
+    let stored = stage.put(more_records(1, window), 1).await?;
     let gap = killed.elapsed();
     expect(stored == 1, "records are still stored", || {
         stored.to_string()
     })?;
     stage.stop("workflow-3")?;
-    let stored = stage.put(more(1000, window), 1).await?;
+    let stored = stage.put(more_records(1000, window), 1).await?;
     expect(stored == 1000, "records are still stored", || {
         stored.to_string()
     })?;
@@ -188,7 +188,7 @@ async fn disclose(
         stage.approve(person, request).await?;
     }
     let approved = Instant::now();
-    let quick = opened(stage, request, false).await?;
+    let quick = open_as_recipient(stage, request, false).await?;
     let quorum = approved.elapsed();
     compare(&quick, expected)?;
     timeline.step(&format!(
@@ -203,7 +203,7 @@ async fn disclose(
         ));
     }
     wait_for_releases(stage, request, 5).await?;
-    let all = opened(stage, request, true).await?;
+    let all = open_as_recipient(stage, request, true).await?;
     compare(&all, expected)?;
     let is_liar_alone = matches!(
         &contradicted(&all.opening)[..],
@@ -241,7 +241,7 @@ async fn freeze(stage: &Stage, timeline: &Timeline, window: Window) -> Result<()
         .freeze(home(), false, "the demonstration")
         .await
         .or_fail("could not unfreeze the jurisdiction")?;
-    let disclosure = opened(stage, third, false).await?;
+    let disclosure = open_as_recipient(stage, third, false).await?;
     expect(
         disclosure.opening.records.len() == 1,
         "one record after the freeze",
@@ -356,7 +356,11 @@ async fn opens_nothing(stage: &Stage, request: RequestId) -> Result<(), Failure>
     }
 }
 
-async fn opened(stage: &Stage, request: RequestId, everybody: bool) -> Result<Disclosure, Failure> {
+async fn open_as_recipient(
+    stage: &Stage,
+    request: RequestId,
+    everybody: bool,
+) -> Result<Disclosure, Failure> {
     let (_, opened) = stage.open(request, PATIENCE, everybody).await?;
     opened.map_err(|error| disclosure_failure(&error))
 }

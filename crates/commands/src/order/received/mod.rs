@@ -103,12 +103,12 @@ struct ReadView<'a> {
     order: &'a Received,
     missing: Vec<Missing>,
     assumed: Vec<Assumption>,
-    rules: Option<Tried>,
+    rules: Option<RuleCheck>,
 }
 
 /// The result of checking an order against a policy's rules.
 #[derive(Serialize)]
-struct Tried {
+struct RuleCheck {
     policy: Jurisdiction,
     /// The policy rules' objections to the order, or `None` if too many of its fields are missing
     /// to check it.
@@ -308,7 +308,7 @@ fn draft_of(
             let what = format!("no such part: {}", options.part);
             Failure::usage(what, why, "name one of them with --part")
         })?
-        .with(&stated(&options.set)?);
+        .with(&draft_from_settings(&options.set)?);
     name_people(&mut draft, &received.parts[options.part - 1], policies);
     let missing: Vec<_> = draft
         .missing()
@@ -359,12 +359,12 @@ fn try_rules(
     draft: &Draft,
     policy: Option<&Path>,
     profile: Option<&Path>,
-) -> Result<Option<Tried>, Failure> {
+) -> Result<Option<RuleCheck>, Failure> {
     if received.aim == Aim::Preserve {
         return Ok(None);
     }
     let policy = policy_of(received.forum, policy, profile)?;
-    Ok(policy.map(|policy| Tried {
+    Ok(policy.map(|policy| RuleCheck {
         policy: policy.jurisdiction(),
         objections: assess(draft, &policy, bailiwick_client::now()),
     }))
@@ -418,7 +418,7 @@ fn policy_of(
 }
 
 /// Parses the `--set FIELD=VALUE` options into a draft order.
-fn stated(set: &[String]) -> Result<Draft, Failure> {
+fn draft_from_settings(set: &[String]) -> Result<Draft, Failure> {
     let mut draft = Draft::default();
     for setting in set {
         let wrong = |why: String| {

@@ -321,7 +321,7 @@ impl Admin<'_> {
         known: &Autopilot,
         options: &AutopilotOptions,
     ) -> Result<(), Failure> {
-        let changed = merged(known, options);
+        let changed = merge_settings(known, options);
         if changed != *known {
             if !self.confirm(options.confirm, &describe_changes(known, &changed))? {
                 return Ok(());
@@ -450,7 +450,7 @@ fn describe_changes(known: &Autopilot, changed: &Autopilot) -> Vec<String> {
     lines
 }
 
-fn merged(known: &Autopilot, options: &AutopilotOptions) -> Autopilot {
+fn merge_settings(known: &Autopilot, options: &AutopilotOptions) -> Autopilot {
     let millis = |seconds: Option<f64>, known: u64| {
         seconds.map_or(known, |seconds| (seconds.max(0.0) * 1000.0) as u64)
     };

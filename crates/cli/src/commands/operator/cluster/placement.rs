@@ -228,13 +228,13 @@ fn replicas(
                 Some(_) => "learner",
                 None => "none yet",
             },
-            why: why(view, group, node, report),
+            why: explain_replica(view, group, node, report),
         }
     };
     nodes.into_iter().map(row).collect()
 }
 
-fn why(
+fn explain_replica(
     view: &ClusterView,
     group: &GroupEntry,
     node: NodeId,

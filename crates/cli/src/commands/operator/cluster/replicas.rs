@@ -98,8 +98,8 @@ impl Admin<'_> {
                 let wait = Duration::from_secs(*wait_seconds);
                 self.check_replicas(*jurisdiction, wait).await
             }
-            ReplicasVerb::Choose(replica) => self.mend(replica, Mend::Choose).await,
-            ReplicasVerb::Rebuild(replica) => self.mend(replica, Mend::Rebuild).await,
+            ReplicasVerb::Choose(replica) => self.repair_replica(replica, Mend::Choose).await,
+            ReplicasVerb::Rebuild(replica) => self.repair_replica(replica, Mend::Rebuild).await,
         }
     }
 
@@ -171,7 +171,7 @@ impl Admin<'_> {
             content.is_some_and(|content| content.digest.is_none())
         };
         let found = loop {
-            let found = self.standings(view, group).await;
+            let found = self.read_replica_states(view, group).await;
             if !found.values().any(is_digesting) || Instant::now() >= until {
                 break found;
             }
@@ -206,7 +206,7 @@ impl Admin<'_> {
     }
 
     /// Asks each member of a group for the comparison state of its replica.
-    async fn standings(
+    async fn read_replica_states(
         &self,
         view: &ClusterView,
         group: &Group,
@@ -235,7 +235,7 @@ impl Admin<'_> {
             .collect()
     }
 
-    async fn mend(&self, replica: &ReplicaChoice, mend: Mend) -> Result<(), Failure> {
+    async fn repair_replica(&self, replica: &ReplicaChoice, mend: Mend) -> Result<(), Failure> {
         let view = self.view().await?;
         let shard = replica.group.shard();
         let group = group_name(&view, group_of(&view, shard)?);

@@ -71,7 +71,7 @@ impl DeletionRefusal {
 
 impl RemainingData {
     /// Summarises a jurisdiction's remaining data from the statuses of the nodes that answered.
-    pub(super) fn of(jurisdiction: Jurisdiction, statuses: &[NodeStatus]) -> Self {
+    pub(super) fn from_statuses(jurisdiction: Jurisdiction, statuses: &[NodeStatus]) -> Self {
         let mut remaining = Self::default();
         for status in statuses {
             for group in &status.groups {
@@ -182,7 +182,7 @@ mod tests {
         groups: &[ShardId],
         named: Option<u64>,
     ) -> Result<(), DeletionRefusal> {
-        RemainingData::of(french(), nodes).check(french(), groups, named)
+        RemainingData::from_statuses(french(), nodes).check(french(), groups, named)
     }
 
     #[test]

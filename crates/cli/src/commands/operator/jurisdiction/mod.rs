@@ -335,7 +335,7 @@ impl Admin<'_> {
             .map(|group| group.shard)
             .filter(|shard| shard.jurisdiction == jurisdiction)
             .collect();
-        let remaining = RemainingData::of(jurisdiction, &self.statuses(&view).await);
+        let remaining = RemainingData::from_statuses(jurisdiction, &self.statuses(&view).await);
         remaining
             .check(jurisdiction, &groups, force)
             .map_err(|refusal| Failure::refused(&what, refusal.to_string(), refusal.remedy()))?;

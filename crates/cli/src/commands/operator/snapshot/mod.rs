@@ -113,7 +113,7 @@ pub struct SnapshotLine {
 }
 
 impl SnapshotLine {
-    fn of(snapshot: &VerifiedSnapshot) -> Result<Self, Failure> {
+    fn from_snapshot(snapshot: &VerifiedSnapshot) -> Result<Self, Failure> {
         let header = &snapshot.header;
         let path = snapshot.file.path();
         let mut known = KnownCheckpoints::default();
@@ -274,7 +274,7 @@ async fn save_one(
         std::fs::rename(&part, &path).and_then(|()| std::fs::File::open(&options.out)?.sync_all());
     named.for_file(&path)?;
     let verified = backup::verify(&path).map_err(|error| snapshot_failure(&what, &error))?;
-    SnapshotLine::of(&verified)
+    SnapshotLine::from_snapshot(&verified)
 }
 
 /// Returns whether the error means that the node's audit log contradicts the cosigned checkpoint.
@@ -296,7 +296,7 @@ pub fn verify_files(files: &[PathBuf]) -> Result<Vec<SnapshotLine>, Failure> {
     let verify_file = |path: &PathBuf| {
         let what = format!("{} is not a valid snapshot", path.display());
         let verified = backup::verify(path).map_err(|error| snapshot_failure(&what, &error))?;
-        SnapshotLine::of(&verified)
+        SnapshotLine::from_snapshot(&verified)
     };
     files.iter().map(verify_file).collect()
 }
