@@ -258,7 +258,7 @@ impl FoundFile {
         order: &Order,
         key: &PseudonymKey,
     ) -> Result<Vec<(String, Searched)>, FoundError> {
-        let window = order.scope.minutes();
+        let (start, end) = order.scope.minutes();
         let people: Vec<(String, Searched)> = order
             .scope
             .subjects
@@ -266,7 +266,7 @@ impl FoundFile {
             .filter_map(|subject| {
                 Some((
                     subject.clone(),
-                    self.searched_for(subject, key)?.within_window(window),
+                    self.searched_for(subject, key)?.within_window(start, end),
                 ))
             })
             .collect();
@@ -286,7 +286,7 @@ impl FoundFile {
             // Keep subjects who had the number before the order's window. Some numbers can be
             // written in two forms, and such a subject may have taken the number over from an
             // account that had it in the other form.
-            *searched = searched.within_window((Minute(0), end));
+            *searched = searched.within_window(Minute(0), end);
             for person in &mut searched.people {
                 // Keep damaged proofs unchanged. They are reported when the order is entered.
                 if let Ok(proof) = person.proof(end) {
@@ -348,7 +348,7 @@ impl Searched {
     /// Keeps only the subjects who had the number during a window. A subject has a number until
     /// they give it up or another account confirms it. The search for an address has already been
     /// limited to the window.
-    fn within_window(&self, (Minute(start), Minute(end)): (Minute, Minute)) -> Self {
+    fn within_window(&self, Minute(start): Minute, Minute(end): Minute) -> Self {
         let last_before = self
             .people
             .iter()
@@ -614,7 +614,7 @@ mod tests {
     #[test]
     fn later_holders_of_a_number_are_excluded() {
         let first = Timestamp::parse_rfc3339("2026-12-01T08:00:00Z").expect("an instant");
-        let found = |end: Minute| searched(&[1]).within_window((Minute(0), end)).people.len();
+        let found = |end: Minute| searched(&[1]).within_window(Minute(0), end).people.len();
         assert_eq!(found(first.minute()), 0);
         assert_eq!(found(Minute(first.minute().0 + 1)), 1);
     }
@@ -636,7 +636,7 @@ mod tests {
             ((50, 70), &[]),
             ((80, 90), &[1]),
         ] {
-            let during = number.within_window((Minute(window.0), Minute(window.1)));
+            let during = number.within_window(Minute(window.0), Minute(window.1));
             let found: Vec<u8> = during
                 .people
                 .iter()

@@ -130,7 +130,7 @@ pub fn run(verb: &AuthorityVerb, global: &GlobalOptions) -> Result<(), Failure> 
                 name,
                 officer,
                 confirm,
-            } => suspend(caller, *jurisdiction, (name, officer.as_ref()), *confirm).await,
+            } => suspend(caller, *jurisdiction, name, officer.as_ref(), *confirm).await,
             AuthorityVerb::List { code: jurisdiction } => {
                 let page = read(&caller.cluster, *jurisdiction).await?;
                 list(&page, caller.output);
@@ -228,7 +228,8 @@ async fn propose_entry(caller: &Caller, options: &ProposeAuthority) -> Result<()
 async fn suspend(
     caller: &Caller,
     jurisdiction: Jurisdiction,
-    (name, officer): (&Name, Option<&Name>),
+    name: &Name,
+    officer: Option<&Name>,
     confirm: ConfirmOptions,
 ) -> Result<(), Failure> {
     let page = read(&caller.cluster, jurisdiction).await?;

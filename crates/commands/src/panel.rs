@@ -66,7 +66,7 @@ pub fn run(verb: &PanelVerb, global: &GlobalOptions) -> Result<(), Failure> {
                 jurisdiction,
                 key,
             } => {
-                return Box::pin(show_objections(caller, (request, *jurisdiction), key)).await;
+                return Box::pin(show_objections(caller, request, *jurisdiction, key)).await;
             }
         };
         let (seat, key) = caller.profile.panel()?;
@@ -106,7 +106,8 @@ pub fn run(verb: &PanelVerb, global: &GlobalOptions) -> Result<(), Failure> {
 
 async fn show_objections(
     caller: &Caller,
-    (request, jurisdiction): (&RequestName, Option<Jurisdiction>),
+    request: &RequestName,
+    jurisdiction: Option<Jurisdiction>,
     key: &Path,
 ) -> Result<(), Failure> {
     let secret = read_secret(key).for_file(key)?;

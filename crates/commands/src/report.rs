@@ -174,11 +174,12 @@ pub fn verify_by_logs<'a>(
             })?;
             unchecked.extend(check_counted(&caller.cluster, &trust, opened, &log).await?);
         }
-        let openings = (&openings[..], unchecked);
         conclude(
             options,
-            (&trust, Some(&caller.profile)),
-            openings,
+            &trust,
+            Some(&caller.profile),
+            &openings,
+            unchecked,
             caller.output,
         )
     })
@@ -271,13 +272,15 @@ pub fn verify(
     output: Output,
 ) -> Result<(), Failure> {
     let openings = read_openings(&options.folder)?;
-    conclude(options, (trust, profile), (&openings, Vec::new()), output)
+    conclude(options, trust, profile, &openings, Vec::new(), output)
 }
 
 fn conclude(
     options: &VerifyOptions,
-    (trust, profile): (&TrustFile, Option<&Profile>),
-    (openings, mut unchecked): (&[Openings], Vec<String>),
+    trust: &TrustFile,
+    profile: Option<&Profile>,
+    openings: &[Openings],
+    mut unchecked: Vec<String>,
     output: Output,
 ) -> Result<(), Failure> {
     let checked = checked(&options.folder, trust, openings)?;

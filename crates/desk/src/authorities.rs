@@ -160,8 +160,10 @@ impl Desk {
     /// is their own. `change` is the proposed change, or `None` for a confirmation.
     async fn hand_in_by_passkey(
         &self,
-        (caller, shard): (&Identity, ShardId),
-        (id, change): (Digest, Option<Change>),
+        caller: &Identity,
+        shard: ShardId,
+        id: Digest,
+        change: Option<Change>,
         signed: &str,
     ) -> Result<ChangeTaken, Problem> {
         let consent: PasskeyConsent = canonical("signed", signed)?;
@@ -206,9 +208,8 @@ pub(super) async fn propose(
     check_retention(&change)?;
     if desk.caller.role == PERSON {
         let shard = desk.home_shard(asked.jurisdiction).await?;
-        let change = (change.id(), Some(change));
         return desk
-            .hand_in_by_passkey((&*desk.caller, shard), change, &body.signed)
+            .hand_in_by_passkey(&desk.caller, shard, change.id(), Some(change), &body.signed)
             .await;
     }
     let consent: ChangeConsent = canonical("signed", &body.signed)?;
@@ -224,9 +225,8 @@ pub(super) async fn confirm(
 ) -> Result<ChangeTaken, Problem> {
     if desk.caller.role == PERSON {
         let shard = desk.home_shard(asked.jurisdiction).await?;
-        let change = (asked.change, None);
         return desk
-            .hand_in_by_passkey((&*desk.caller, shard), change, &body.signed)
+            .hand_in_by_passkey(&desk.caller, shard, asked.change, None, &body.signed)
             .await;
     }
     let consent: ChangeConsent = signed(&body)?;

@@ -119,7 +119,7 @@ pub(super) async fn enter(
     desk.home_shard(jurisdiction).await?;
     let is_search = ask.search == Some(true);
     desk.check_officer(&desk.caller, &ask.package).await?;
-    let entered = desk.prepare(asked, &desk.caller, (&ask, &ask), |entry| {
+    let entered = desk.prepare(asked, &desk.caller, &ask, &ask, |entry| {
         if is_search {
             entry.prepare_search(&ask)
         } else {
@@ -167,7 +167,7 @@ pub(super) async fn enter_found(
     }
     let found = accounts_of(proofs)?;
     desk.check_officer(&desk.caller, &enter.package).await?;
-    let entered = desk.prepare(asked, &desk.caller, (enter, &ask), |entry| {
+    let entered = desk.prepare(asked, &desk.caller, enter, &ask, |entry| {
         entry.prepare_found(enter, found)
     })?;
     let reply = desk
@@ -222,7 +222,8 @@ impl Desk {
         &self,
         place: EnterIn,
         caller: &Identity,
-        (ask, asked): (&EnterRequest, &Asked),
+        ask: &EnterRequest,
+        asked: &Asked,
         make: impl FnOnce(Entry<'_>) -> Result<Entered, OrderRefusal>,
     ) -> Result<Entered, Problem> {
         let missing = |field, reason| Problem::input(field, "not_served", reason);

@@ -98,7 +98,7 @@ impl Authority {
         id: &Name,
     ) -> anyhow::Result<Digest> {
         let key = new_tls_key()?;
-        let (certificate, digest) = self.sign((role, region, id), &key)?;
+        let (certificate, digest) = self.sign(role, region, id, &key)?;
         fs::write(self.folder.join(format!("{id}.pem")), certificate)?;
         write_new(&self.folder.join(format!("{id}.key")), key.as_bytes())?;
         Ok(digest)
@@ -117,14 +117,16 @@ impl Authority {
         let key = self.folder.join(format!("{id}.key"));
         let key =
             fs::read_to_string(&key).with_context(|| format!("cannot read {}", key.display()))?;
-        let (certificate, _) = self.sign((role, region, id), &key)?;
+        let (certificate, _) = self.sign(role, region, id, &key)?;
         let path = self.folder.join(format!("{id}.pem"));
         replace(&path, certificate.as_bytes())
     }
 
     fn sign(
         &self,
-        (role, region, id): (PeerRole, Option<&Region>, &Name),
+        role: PeerRole,
+        region: Option<&Region>,
+        id: &Name,
         key: &str,
     ) -> anyhow::Result<(String, Digest)> {
         let identity = Identity {

@@ -132,7 +132,7 @@ pub fn run(verb: &DiscloseVerb, global: &GlobalOptions) -> Result<(), Failure> {
             let answer =
                 Answer::load(&caller.profile, &caller.cluster, &view, &options.answer).await?;
             let kept = Kept { file, text: &text };
-            write_package(caller, &view, &answer, (&options.out, &kept)).await
+            write_package(caller, &view, &answer, &options.out, &kept).await
         }
         DiscloseVerb::Serve(options) => {
             telemetry::start_logging(&LogSection::default()).expect("the default filter is valid");
@@ -242,7 +242,7 @@ async fn open(
         }
         let file = folder.as_path();
         let kept = Kept { file, text: &text };
-        write_package(caller, &view, &answer, (folder, &kept)).await?;
+        write_package(caller, &view, &answer, folder, &kept).await?;
     }
     if acknowledges {
         // Acknowledging the delivery makes the vaults delete the approvers' shares.
@@ -311,7 +311,8 @@ async fn write_package(
     caller: &Caller,
     view: &RequestView,
     answer: &Answer,
-    (folder, kept): (&Path, &Kept<'_>),
+    folder: &Path,
+    kept: &Kept<'_>,
 ) -> Result<(), Failure> {
     let written = answer
         .write_logged(&caller.cluster, view, kept, folder)

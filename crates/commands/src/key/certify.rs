@@ -175,7 +175,14 @@ pub fn plan_for(
     period: (Timestamp, u16),
     keep_days: Option<u16>,
 ) -> Result<CallForKeys, Failure> {
-    plan_by(&profile.trust_of(jurisdiction)?, profile, period, keep_days)
+    let (from, days) = period;
+    plan_by(
+        &profile.trust_of(jurisdiction)?,
+        profile,
+        from,
+        days,
+        keep_days,
+    )
 }
 
 /// Works like `plan_for`, but takes the jurisdiction's entry of a trust file that has already been
@@ -183,7 +190,8 @@ pub fn plan_for(
 pub(crate) fn plan_by(
     trust: &JurisdictionTrust,
     profile: &Profile,
-    (from, days): (Timestamp, u16),
+    from: Timestamp,
+    days: u16,
     keep_days: Option<u16>,
 ) -> Result<CallForKeys, Failure> {
     let jurisdiction = trust.jurisdiction;

@@ -309,7 +309,7 @@ async fn rotate_ordinary(
         .lifetime()
         .filter(|_| matches!(retention, Ok(None)))
         .and_then(|life| u16::try_from(life.as_secs() / DAY).ok());
-    let call = match plan_by(trust, &caller.profile, (from, options.days), keep_days) {
+    let call = match plan_by(trust, &caller.profile, from, options.days, keep_days) {
         Ok(call) => call,
         Err(failure) => return row(Some(keys_until), failure.why, true),
     };

@@ -211,7 +211,8 @@ pub(crate) fn fate_of_new_records(
 /// Describes how replacing a policy's terms affects records, given the current keys. Returns one
 /// sentence for each effect.
 pub(crate) fn policy_effects(
-    (before, after): (&PolicyTerms, &PolicyTerms),
+    before: &PolicyTerms,
+    after: &PolicyTerms,
     keys: &SealingKeys<'_>,
     now: Timestamp,
 ) -> Vec<String> {
@@ -381,7 +382,7 @@ mod tests {
     fn a_change_says_what_is_lost_and_what_stays() {
         let all = certificates(vec![certificate(0, 9, 30)]);
         let keys = SealingKeys::new(&all, None);
-        let said = |before, after| policy_effects((&before, &after), &keys, day(1)).join("; ");
+        let said = |before, after| policy_effects(&before, &after, &keys, day(1)).join("; ");
         let raised = said(terms(5, 30), terms(90, 180));
         assert!(
             raised.contains("lost early") && !raised.contains("deleted"),

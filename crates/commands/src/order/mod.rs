@@ -314,11 +314,17 @@ pub(super) fn prepare(
     } else {
         Some(found::found_accounts(profile, jurisdiction, options)?)
     };
-    let of = (&ask, options.file.as_path());
-    build_request(profile, jurisdiction, of, recipient, |entry| match found {
-        None => entry.prepare(&ask),
-        Some(found) => entry.prepare_found(&ask, found),
-    })
+    build_request(
+        profile,
+        jurisdiction,
+        &ask,
+        &options.file,
+        recipient,
+        |entry| match found {
+            None => entry.prepare(&ask),
+            Some(found) => entry.prepare_found(&ask, found),
+        },
+    )
 }
 
 /// Builds the search request for the subjects who used the order's phone numbers and IP addresses.
@@ -328,10 +334,14 @@ pub(super) fn prepare_search(
     options: &EnterOptions,
 ) -> Result<Entered, Failure> {
     let (ask, recipient) = request_from_options(options)?;
-    let of = (&ask, options.file.as_path());
-    let entered = build_request(profile, jurisdiction, of, recipient, |entry| {
-        entry.prepare_search(&ask)
-    })?;
+    let entered = build_request(
+        profile,
+        jurisdiction,
+        &ask,
+        &options.file,
+        recipient,
+        |entry| entry.prepare_search(&ask),
+    )?;
     found::check_recipient(&profile.trust_of(jurisdiction)?, &ask.recipient)?;
     Ok(entered)
 }
@@ -366,7 +376,8 @@ fn request_from_options(options: &EnterOptions) -> Result<(EnterRequest, Recipie
 fn build_request(
     profile: &Profile,
     jurisdiction: Jurisdiction,
-    (ask, file): (&EnterRequest, &Path),
+    ask: &EnterRequest,
+    file: &Path,
     recipient: Recipient,
     make: impl FnOnce(Entry<'_>) -> Result<Entered, OrderRefusal>,
 ) -> Result<Entered, Failure> {
@@ -400,7 +411,8 @@ pub fn submit<'a>(
         let entered = build_request(
             &caller.profile,
             jurisdiction,
-            (ask, file),
+            ask,
+            file,
             recipient,
             |entry| entry.prepare(ask),
         )?;
@@ -455,7 +467,8 @@ pub async fn submit_transcribed(
     let entered = build_request(
         &caller.profile,
         jurisdiction,
-        (&ask, original),
+        &ask,
+        original,
         recipient,
         |mut entry| {
             entry.entered_by = clerk;

@@ -204,7 +204,7 @@ fn consequences(change: &Change, when: &str, current: Result<&CurrentState, &Fai
 /// Describes how new policy terms affect stored records, with one line per effect.
 fn effects_on_records(current: &CurrentState, terms: &PolicyTerms, now: Timestamp) -> Vec<String> {
     let keys = current.keys();
-    let mut effects = policy_effects((&current.terms, terms), &keys, now);
+    let mut effects = policy_effects(&current.terms, terms, &keys, now);
     let retention = terms
         .retention
         .and_then(|kept| Retention::of_terms(&kept).ok());

@@ -50,7 +50,7 @@ pub(super) async fn run(
         Purpose::Search => prepare_search(&caller.profile, jurisdiction, &options)?,
         Purpose::Identify | Purpose::History => prepare(&caller.profile, jurisdiction, &options)?,
     };
-    if let Err(error) = revise((known.state, &known.request), &mut entered.request) {
+    if let Err(error) = revise(known.state, &known.request, &mut entered.request) {
         return Err(Failure::refused(
             "nothing was entered",
             error.to_string(),
@@ -82,7 +82,8 @@ pub(super) async fn run(
 /// Checks that a request may replace an earlier one. A replacement with a smaller scope never
 /// expires later than the request that it replaces.
 fn revise(
-    (state, earlier): (RequestState, &DisclosureRequest),
+    state: RequestState,
+    earlier: &DisclosureRequest,
     later: &mut DisclosureRequest,
 ) -> Result<(), RevisionError> {
     if state == RequestState::Incomplete {
@@ -112,7 +113,7 @@ mod tests {
     #[test]
     fn only_less_of_the_same_order_takes_a_requests_place() {
         let earlier = request(1, 60);
-        let replaces = |state, later: &mut DisclosureRequest| revise((state, &earlier), later);
+        let replaces = |state, later: &mut DisclosureRequest| revise(state, &earlier, later);
         let reviewed = RequestState::InReview;
         let mut narrower = request(2, 30);
         assert_eq!(replaces(reviewed, &mut narrower), Ok(()));

@@ -76,7 +76,7 @@ pub(super) async fn run(caller: &Caller, options: &PageOptions) -> Result<(), Fa
         let logs = trust.jurisdictions.iter().map(|jurisdiction_trust| {
             (
                 jurisdiction_trust.jurisdiction,
-                read_own_decisions(caller, (trust, jurisdiction_trust), section, DAYS),
+                read_own_decisions(caller, trust, jurisdiction_trust, section, DAYS),
             )
         });
         read_logs(logs, LOG_DEADLINE).await

@@ -135,17 +135,25 @@ pub fn run(verb: &ReviewVerb, global: &GlobalOptions) -> Result<(), Failure> {
                 return Box::pin(second_look::list(caller, options)).await;
             }
             ReviewVerb::Confirm(options) => {
-                let look = (options, LookAction::Confirm);
-                return Box::pin(second_look::look_again(caller, look)).await;
+                return Box::pin(second_look::look_again(
+                    caller,
+                    options,
+                    LookAction::Confirm,
+                ))
+                .await;
             }
             ReviewVerb::TakeBack(options) => {
-                let look = (options, LookAction::TakeBack);
-                return Box::pin(second_look::look_again(caller, look)).await;
+                return Box::pin(second_look::look_again(
+                    caller,
+                    options,
+                    LookAction::TakeBack,
+                ))
+                .await;
             }
             ReviewVerb::Show {
                 request,
                 jurisdiction,
-            } => return show(caller, (request, *jurisdiction)).await,
+            } => return show(caller, request, *jurisdiction).await,
             ReviewVerb::Approve(options) => (options, Decision::Approve, None),
             ReviewVerb::Refuse {
                 review,
@@ -170,7 +178,7 @@ pub fn run(verb: &ReviewVerb, global: &GlobalOptions) -> Result<(), Failure> {
             check_panel(&view)?;
         }
         let trust = caller.profile.trust_of(view.request.jurisdiction).ok();
-        confirm_decision((&view, trust.as_ref()), section, decision, options.yes)?;
+        confirm_decision(&view, trust.as_ref(), section, decision, options.yes)?;
         let kept = KeptAnswers::of(global.profile.as_deref(), view.id);
         let file = options.checklist.as_deref();
         let mut checklist = answers(file, options.yes, decision, &kept)?;
@@ -204,7 +212,8 @@ pub fn run(verb: &ReviewVerb, global: &GlobalOptions) -> Result<(), Failure> {
 
 async fn show(
     caller: &Caller,
-    (request, jurisdiction): (&RequestName, Option<Jurisdiction>),
+    request: &RequestName,
+    jurisdiction: Option<Jurisdiction>,
 ) -> Result<(), Failure> {
     let view = read_named(caller, request, jurisdiction).await?;
     let trust = caller.profile.trust_of(view.request.jurisdiction).ok();
@@ -257,7 +266,8 @@ fn check_panel(view: &RequestView) -> Result<(), Failure> {
 }
 
 fn confirm_decision(
-    (view, trust): (&RequestView, Option<&JurisdictionTrust>),
+    view: &RequestView,
+    trust: Option<&JurisdictionTrust>,
     section: &ReviewerSection,
     decision: Decision,
     yes: bool,

@@ -101,7 +101,7 @@ pub(super) async fn list(caller: &Caller, options: &DecisionsOptions) -> Result<
         let jurisdiction = known.jurisdiction;
         let wanted = &options.jurisdictions;
         if wanted.is_empty() || wanted.contains(&jurisdiction) {
-            let own = read_own_decisions(caller, (&trust, known), section, options.days);
+            let own = read_own_decisions(caller, &trust, known, section, options.days);
             let (own, warning) = Box::pin(own).await?;
             found.extend(own);
             if let Some(warning) = warning {
@@ -138,7 +138,8 @@ pub(super) async fn list(caller: &Caller, options: &DecisionsOptions) -> Result<
 /// [`Failure`] when the log cannot be read or is invalid.
 pub(super) async fn read_own_decisions(
     caller: &Caller,
-    (trust, known): (&TrustFile, &JurisdictionTrust),
+    trust: &TrustFile,
+    known: &JurisdictionTrust,
     section: &ReviewerSection,
     days: u32,
 ) -> Result<(Vec<LoggedDecision>, Option<String>), Failure> {
@@ -163,7 +164,7 @@ pub(super) async fn read_own_decisions(
             logged_at: leaf.logged_at,
             approval: approval.clone(),
             about: matching_request(view, &approval.statement),
-            standing: decision_status((leaf, approval), &leaves, known, now),
+            standing: decision_status(leaf, approval, &leaves, known, now),
         })
         .collect();
     Ok((
@@ -300,7 +301,8 @@ fn summarise_request(view: &RequestView) -> String {
 /// Determines from the trust file and the audit log whether a decision counts, is still waiting, or
 /// was taken back.
 fn decision_status(
-    (leaf, decision): (&OpenedLeaf, &Approval),
+    leaf: &OpenedLeaf,
+    decision: &Approval,
     log: &[(u64, OpenedLeaf)],
     trust: &JurisdictionTrust,
     now: Timestamp,
@@ -352,7 +354,8 @@ fn status(standing: Standing) -> String {
 /// [`Failure`] when there is no such decision, the user does not confirm, or the cluster refuses or does not answer.
 pub(super) async fn look_again(
     caller: &Caller,
-    (options, action): (&LookOptions, LookAction),
+    options: &LookOptions,
+    action: LookAction,
 ) -> Result<(), Failure> {
     let (section, reviewer) = caller.reviewer()?;
     let view = read_named(caller, &options.request, options.jurisdiction).await?;
@@ -497,7 +500,8 @@ mod tests {
         let shown = |look| {
             let log = [(0, leaf(LeafContent::SecondLook(Box::new(look))))];
             status(decision_status(
-                (&logged, &approval),
+                &logged,
+                &approval,
                 &log,
                 &trust,
                 Timestamp(0),

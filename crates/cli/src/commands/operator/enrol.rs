@@ -102,7 +102,7 @@ async fn enrol(caller: &Caller, verb: &EnrolVerb) -> Result<(), Failure> {
             passkey,
         } => (
             *jurisdiction,
-            panel(name.clone(), *seat, (*key, *passkey))?,
+            panel(name.clone(), *seat, *key, *passkey)?,
             "rights panel",
         ),
     };
@@ -124,9 +124,10 @@ async fn enrol(caller: &Caller, verb: &EnrolVerb) -> Result<(), Failure> {
 fn panel(
     name: Name,
     seat: Slot,
-    keys: (Option<IdentityKey>, Option<IdentityKey>),
+    key: Option<IdentityKey>,
+    passkey: Option<IdentityKey>,
 ) -> Result<Enrolment, Failure> {
-    match keys {
+    match (key, passkey) {
         (_, Some(key)) => Ok(Enrolment::PanelPasskey { name, seat, key }),
         (Some(key), None) => Ok(Enrolment::Panel { name, seat, key }),
         (None, None) => Err(Failure::usage(
