@@ -13,7 +13,7 @@
 //! runtime, serving        the runtime, its signals, and running a service
 //! ```
 //!
-//! The commands that start a service, and those for operators, are in `bailiwick-cli`.
+//! The commands that start a service or need the code of the vault are in `bailiwick-cli`.
 
 pub mod authority;
 pub mod bootstrap;

@@ -1,7 +1,7 @@
 //! An approver for the three-year simulation. It uses the same functions as a running approver to
 //! read the log, certify keys, and destroy the keys that are due.
 //!
-//! It has no data folder, which a separate simulation in `bailiwick-node` covers. It does not
+//! It has no data folder, which a separate simulation in `bailiwick-approver` covers. It does not
 //! release shares either, because this simulation's records cannot be decrypted.
 
 use std::convert::Infallible;
