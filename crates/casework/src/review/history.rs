@@ -7,6 +7,7 @@ use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_client::intake::read_request;
 use bailiwick_client::{CallFailure, Cluster};
 use bailiwick_envelope::IdentityKey;
+use bailiwick_envelope::case::RecallReason;
 use bailiwick_envelope::certificate::TrustRoster;
 use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
 use bailiwick_envelope::people::PanelMember;
@@ -147,16 +148,15 @@ fn stop(view: &RequestView, at: Timestamp, reason: &str, by: &Name) -> CaseEvent
         return CaseEvent::new(at, "lapsed", None);
     }
     let by = Some(by.clone());
-    if reason == "not validated in time" {
-        return CaseEvent::new(at, "lapsed", by);
+    match RecallReason::from_words(reason) {
+        Some(RecallReason::NotValidated) => CaseEvent::new(at, "lapsed", by),
+        Some(RecallReason::Superseded(_)) => CaseEvent::new(at, "replaced", by),
+        _ => {
+            let mut event = CaseEvent::new(at, "stopped", by);
+            event.note = Some(reason.to_owned());
+            event
+        }
     }
-    let generation = reason.strip_prefix("superseded by generation ");
-    if generation.is_some_and(|number| number.parse::<u32>().is_ok()) {
-        return CaseEvent::new(at, "replaced", by);
-    }
-    let mut event = CaseEvent::new(at, "stopped", by);
-    event.note = Some(reason.to_owned());
-    event
 }
 
 #[cfg(test)]

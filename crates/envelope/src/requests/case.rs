@@ -249,6 +249,40 @@ impl fmt::Display for Correction {
     }
 }
 
+/// A reason for a recall that Bailiwick itself writes to the log. Logs keep these texts, so they
+/// never change.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum RecallReason {
+    /// An emergency order was not validated before its deadline.
+    NotValidated,
+    /// A request of this later generation has replaced the request.
+    Superseded(u32),
+}
+
+impl RecallReason {
+    /// The text of [`Self::NotValidated`].
+    pub const NOT_VALIDATED: &'static str = "not validated in time";
+    const SUPERSEDED: &'static str = "superseded by generation ";
+
+    /// Parses the reason of a recall. Returns `None` for any other text.
+    pub fn from_words(words: &str) -> Option<Self> {
+        match words.strip_prefix(Self::SUPERSEDED) {
+            Some(generation) => generation.parse().ok().map(Self::Superseded),
+            None => (words == Self::NOT_VALIDATED).then_some(Self::NotValidated),
+        }
+    }
+}
+
+impl fmt::Display for RecallReason {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::NotValidated => formatter.write_str(Self::NOT_VALIDATED),
+            Self::Superseded(generation) => write!(formatter, "{}{generation}", Self::SUPERSEDED),
+        }
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
