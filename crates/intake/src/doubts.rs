@@ -4,10 +4,7 @@
 use bailiwick_policy::vocabulary::{IssuerKind, Priority};
 
 use crate::received::{Aim, Authority, Data, Received};
-
-/// The warning for an order whose boxes disagree on whether the enforcing authority was notified.
-const NOTIFIED: &str = "the order contradicts itself about whether the enforcing authority was \
-                        notified: ask before anything is sent";
+use crate::remark::Remark;
 
 impl Received {
     /// Adds a warning for the clerk if the order asks for content data, which Bailiwick never
@@ -18,8 +15,7 @@ impl Received {
             .iter()
             .any(|part| part.data.contains(&Data::Content))
         {
-            let reason = "the order asks for content, which is not kept: tell the authority";
-            self.doubt("content", reason);
+            self.doubt("content", Remark::AsksForContent);
         }
     }
 
@@ -28,7 +24,7 @@ impl Received {
     /// authority.
     pub(crate) fn check_notified(&mut self, field: &str, waits: bool) {
         if self.priority != Priority::Emergency && waits != self.enforcing.is_some() {
-            self.doubt(field, NOTIFIED);
+            self.doubt(field, Remark::NotificationUnclear);
         }
     }
 
@@ -47,9 +43,7 @@ impl Received {
         };
         let judged = judicial(&self.issuing) || self.validating.as_ref().is_some_and(judicial);
         if self.aim == Aim::Disclose && strict && !judged {
-            let reason = "the order asks for traffic or content data, but no judge or court has \
-                          issued or validated it";
-            self.doubt(field, reason);
+            self.doubt(field, Remark::NoJudge);
         }
     }
 }

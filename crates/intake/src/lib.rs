@@ -30,6 +30,7 @@ mod form;
 mod json;
 mod mail;
 mod received;
+mod remark;
 mod value;
 mod xml;
 
@@ -42,6 +43,7 @@ pub use received::{
     Address, Aim, Authority, Contact, Data, Document, Doubt, Encryption, Identifier, Part,
     Received, Said,
 };
+pub use remark::Remark;
 
 use element::Element;
 use xml::MESSAGE;

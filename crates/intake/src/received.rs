@@ -10,6 +10,7 @@ use serde::{Serialize, Serializer};
 
 use crate::draft::Draft;
 use crate::element::Element;
+use crate::remark::Remark;
 
 /// The action that an order demands.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
@@ -65,8 +66,22 @@ pub struct Said {
 pub struct Doubt {
     /// The path of the field concerned.
     pub field: String,
-    /// A description of the problem.
+    /// The English text of `remark`.
     pub reason: String,
+    /// The problem.
+    #[serde(skip)]
+    pub remark: Remark,
+}
+
+impl Doubt {
+    /// Creates a warning about `field`.
+    pub fn new(field: impl Into<String>, remark: Remark) -> Self {
+        Self {
+            field: field.into(),
+            reason: remark.to_string(),
+            remark,
+        }
+    }
 }
 
 /// Contact details at an authority, as the file claims them. A call-back must use the number in the
@@ -294,11 +309,8 @@ impl Received {
         self.legal_basis = Some("Regulation (EU) 2023/1543".to_owned());
     }
 
-    pub(crate) fn doubt(&mut self, field: impl Into<String>, reason: impl Into<String>) {
-        self.doubts.push(Doubt {
-            field: field.into(),
-            reason: reason.into(),
-        });
+    pub(crate) fn doubt(&mut self, field: impl Into<String>, remark: Remark) {
+        self.doubts.push(Doubt::new(field, remark));
     }
 
     pub(crate) fn with_values_of(mut self, root: &Element) -> Self {

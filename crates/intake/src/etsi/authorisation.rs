@@ -9,6 +9,7 @@ use super::{keep_national, read_note, read_state, time, time_of};
 use crate::element::Element;
 use crate::error::ReadError;
 use crate::received::{Aim, Authority, Contact, Received};
+use crate::remark::Remark;
 use crate::value::{date, international};
 
 /// Known fields that are kept verbatim and do not affect the order.
@@ -80,7 +81,7 @@ fn read_urgency(object: &Element, order: &mut Received) {
             Some("IsEmergency") => order.priority = Priority::Emergency,
             Some("DelayInformingUser") => order.secret = true,
             Some("EnforcingAuthorityNotified") => order.enforcing = Some(Authority::default()),
-            Some("IsTest") => order.doubt(&flag.path, "it is marked as a test"),
+            Some("IsTest") => order.doubt(&flag.path, Remark::Test),
             _ => {}
         }
     }
@@ -112,10 +113,7 @@ pub(super) fn read_approval(approval: &Element, order: &mut Received) {
     }
     // XML Schema allows both `true` and `1`.
     if let Some("true" | "1") = approval.text_of("common:ApprovalIsEmergency") {
-        order.doubt(
-            &approval.path,
-            "it was issued in an emergency, before anybody validated it",
-        );
+        order.doubt(&approval.path, Remark::ApprovedBeforeValidation);
     }
     let details = approval.child("common:ApproverDetails");
     if let Some(identity) = details.and_then(|details| details.child("common:ApproverIdentity")) {
@@ -151,7 +149,7 @@ fn signed_at(approval: &Element, order: &mut Received) -> Option<Timestamp> {
     match date(at.peek()) {
         Ok(signed) => Some(signed),
         Err(reason) => {
-            order.doubt(&at.path, reason);
+            order.doubt(&at.path, Remark::InvalidDate(reason));
             None
         }
     }

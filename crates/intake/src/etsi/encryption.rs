@@ -6,6 +6,7 @@ use base64::prelude::BASE64_STANDARD;
 use crate::element::Element;
 use crate::error::ReadError;
 use crate::received::{Encryption, Received};
+use crate::remark::Remark;
 
 /// Records that an ETSI order demands an encrypted answer, and adds a warning that tells the clerk
 /// about it.
@@ -26,12 +27,12 @@ pub(super) fn read(objects: &[&Element], order: &mut Received) -> Result<(), Rea
         .into_iter()
         .map(decode)
         .collect::<Result<_, _>>()?;
-    let reason = if certificates.is_empty() {
-        "the answer must be encrypted, but the file has no X.509 certificate: ask the authority for one"
+    let remark = if certificates.is_empty() {
+        Remark::NoCertificate
     } else {
-        "the answer will be encrypted to the certificate in this file, if the file is entered with the order"
+        Remark::EncryptedAnswer
     };
-    order.doubt(&demand.path, reason);
+    order.doubt(&demand.path, remark);
     order.encryption = Some(Encryption { certificates });
     Ok(())
 }

@@ -21,6 +21,7 @@ use base64::prelude::BASE64_STANDARD;
 use crate::element::Element;
 use crate::error::ReadError;
 use crate::received::{Document, Doubt, Received};
+use crate::remark::Remark;
 
 /// Fields that every object has, and that do not affect the order.
 const COMMON: [&str; 6] = [
@@ -153,8 +154,7 @@ fn list_unknown(object: &Element, order: &mut Received) {
     let beside = BESIDE_TASKS.iter().map(|(known, _)| known);
     if !TASKS.iter().chain(beside).any(|known| *known == kind) {
         read_common(object);
-        let reason = format!("unknown object: {kind}");
-        order.doubt(&object.path, reason);
+        order.doubt(&object.path, Remark::UnknownObject(kind.to_owned()));
     }
 }
 
@@ -206,17 +206,14 @@ fn check_authorised(
         return Ok(());
     }
     let Some(authorisation) = authorisation else {
-        let reason = "it belongs to an object of another message: find that one first";
-        order.doubt(&associated.path, reason);
+        order.doubt(&associated.path, Remark::OtherMessage);
         return Ok(());
     };
     let authorised = authorisation
         .child("ObjectIdentifier")
         .map_or("", Element::peek);
     if authorised.is_empty() {
-        let reason =
-            "the message's authorisation has no identifier: ask whether this task belongs to it";
-        order.doubt(&associated.path, reason);
+        order.doubt(&associated.path, Remark::UnidentifiedAuthorisation);
         return Ok(());
     }
     if named.any(|id| id.peek() == authorised) {
@@ -240,9 +237,13 @@ fn read_state(object: &Element, order: &mut Received) -> Option<Jurisdiction> {
     if let (Some(before), Some(state)) = (order.forum, state)
         && before != state
     {
-        let reason =
-            format!("it names {state}, but the message names {before}: ask which state issued it");
-        order.doubt(&object.path, reason);
+        order.doubt(
+            &object.path,
+            Remark::OtherState {
+                object: state,
+                message: before,
+            },
+        );
     }
     state
 }
@@ -260,10 +261,7 @@ fn keep_national(object: &Element, name: &str, country: &str) {
 fn read_note(object: &Element, name: &str, order: &mut Received) {
     if let Some(note) = object.child(name).filter(|note| !note.read().is_empty()) {
         let words: Vec<_> = note.peek().split_whitespace().collect();
-        order.doubt(
-            &note.path,
-            format!("the authority adds: {}", words.join(" ")),
-        );
+        order.doubt(&note.path, Remark::Note(words.join(" ")));
     }
 }
 
@@ -334,14 +332,11 @@ fn read_contents(body: &Element, doubts: &mut Vec<Doubt>) -> Result<Vec<u8>, Rea
         && (is_stated || (plain.is_empty() && checksum.len() == 64))
         && !checksum.eq_ignore_ascii_case(&sha256(&contents).to_string())
     {
-        let reason = "the checksum does not match: the contents were changed on the way";
         if is_stated {
+            let reason = "the checksum does not match: the contents were changed on the way";
             return Err(ReadError::field(&body.path, reason));
         }
-        doubts.push(Doubt {
-            field: body.path.clone(),
-            reason: format!("if the checksum is a SHA-256, {reason}"),
-        });
+        doubts.push(Doubt::new(&body.path, Remark::ChecksumDiffers));
     }
     Ok(contents)
 }

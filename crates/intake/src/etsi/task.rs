@@ -10,6 +10,7 @@ use super::{keep_national, read_note, read_state, time, time_of};
 use crate::element::Element;
 use crate::error::ReadError;
 use crate::received::{Address, Aim, Identifier, Part, Received};
+use crate::remark::Remark;
 use crate::value::{NO_ADDRESS, NO_PHONE, etsi_address, international};
 
 /// Known fields that are kept verbatim and do not affect the order.
@@ -69,7 +70,7 @@ fn read(task: &Element, order: &mut Received) -> Result<Part, ReadError> {
     {
         match word(flag, FLAGS) {
             Some("IsEmergency") => order.priority = Priority::Emergency,
-            Some("IsTest") => order.doubt(&flag.path, "it is marked as a test"),
+            Some("IsTest") => order.doubt(&flag.path, Remark::Test),
             _ => {}
         }
     }
@@ -87,8 +88,7 @@ fn read(task: &Element, order: &mut Received) -> Result<Part, ReadError> {
         read_details(details, &mut part, order)?;
     }
     if part.identifiers.len() > 1 {
-        let reason = "there are several identifiers in one task: they may all mean the same person";
-        order.doubt(&task.path, reason);
+        order.doubt(&task.path, Remark::SeveralIdentifiers);
     }
     Ok(part)
 }
@@ -102,10 +102,7 @@ fn read_deadlines(task: &Element, order: &mut Received) {
         let at = deadline
             .child("task:DateTime")
             .map_or("no time", Element::peek);
-        order.doubt(
-            &deadline.path,
-            format!("the authority sets a deadline: {at}"),
-        );
+        order.doubt(&deadline.path, Remark::Deadline(at.to_owned()));
     }
 }
 
@@ -137,12 +134,7 @@ fn read_details(details: &Element, part: &mut Part, order: &mut Received) -> Res
         .child("task:TargetIdentifierSubtype")
         .and_then(|entry| entry.child("common:Value"));
     if let Some(kind) = meant {
-        let reason =
-            "is meant: one of another type may have the same identifier, and be somebody else's";
-        order.doubt(
-            &kind.path,
-            format!("an account of the type {} {reason}", kind.peek()),
-        );
+        order.doubt(&kind.path, Remark::AccountType(kind.peek().to_owned()));
     }
     if let Some(values) = details.single("task:RequestValues")? {
         part.identifiers = read_identifiers(values)?;

@@ -6,6 +6,7 @@ use bailiwick_policy::vocabulary::CaseType;
 
 use crate::element::Element;
 use crate::received::{Data, Doubt};
+use crate::remark::Remark;
 
 /// The values for the legal type of an order.
 pub(super) const LEGAL_TYPES: &[&str] = &["EPOC", "EPOCPR"];
@@ -156,10 +157,7 @@ pub(super) fn check_status(object: &Element, names: &[&str], doubts: &mut Vec<Do
         if let Some((_, status)) = of_etsi(entry)
             && look_up(entry, status, &STATES) == Some(true)
         {
-            doubts.push(Doubt {
-                field: entry.path.clone(),
-                reason: format!("it is {status}, so the order may not be in force"),
-            });
+            doubts.push(Doubt::new(&entry.path, Remark::Status(status.to_owned())));
         }
     }
 }

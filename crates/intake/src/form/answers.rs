@@ -10,6 +10,7 @@ use crate::draft::Draft;
 use crate::element::Element;
 use crate::error::ReadError;
 use crate::received::{Address, Authority, Contact, Data, Identifier, Part, Received};
+use crate::remark::Remark;
 use crate::value::{NO_ADDRESS, NO_PHONE, date, one_of, typed_address, typed_phone, valid};
 
 /// The normalised values of a filled-in form, keyed by path, such as `issuing.name`.
@@ -291,20 +292,16 @@ impl Answers {
     /// that are empty although another box requires them.
     fn find_doubts(&self, order: &mut Received) {
         if self.is_ticked("issuing.before_validation") {
-            let reason = "the order was issued in an emergency, before anybody validated it";
-            order.doubt("issuing.before_validation", reason);
+            order.doubt("issuing.before_validation", Remark::IssuedBeforeValidation);
         }
         if order.priority == Priority::Emergency && order.victim.is_none() {
-            let reason = "this is an emergency, but the order does not say what is threatened: \
-                          ask the authority at once";
-            order.doubt("deadline.emergency", reason);
+            order.doubt("deadline.emergency", Remark::NoThreat);
         }
         if let Some(produce) = self.text("deadline.produce") {
             order.check_notified("deadline.produce", produce == "after-notification");
             let strict = self.is_ticked("data.traffic") || self.is_ticked("data.content");
             if strict && !self.is_ticked("case.threshold") {
-                let reason = "the order asks for traffic or content data, but no offence is ticked";
-                order.doubt("case.threshold", reason);
+                order.doubt("case.threshold", Remark::NoOffence);
             }
         }
     }

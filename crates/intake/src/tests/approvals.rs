@@ -6,7 +6,7 @@ use super::messages::{
     order, part, window,
 };
 use super::writer::{create, entry, group, identifier, json, message, text, xml};
-use crate::{Authority, Contact, read};
+use crate::{Authority, Contact, Remark, read};
 
 /// V1.19 renamed the elements for a contact's name, email and phone. ETSI's example uses old and
 /// new names together.
@@ -129,17 +129,17 @@ fn notes_deadlines_and_new_objects_are_pointed_out() {
         doubt(
             2,
             "/task:Deadlines/task:LDDeadline",
-            "the authority sets a deadline: 2026-12-24T12:00:00Z",
+            Remark::Deadline("2026-12-24T12:00:00Z".to_owned()),
         ),
         doubt(
             2,
             "/task:ManualInformation",
-            "the authority adds: Only what was stored in Kiel.",
+            Remark::Note("Only what was stored in Kiel.".to_owned()),
         ),
         doubt(
             3,
             "",
-            "unknown object: {urn:example:of-another-standard}StatementObject",
+            Remark::UnknownObject("{urn:example:of-another-standard}StatementObject".to_owned()),
         ),
     ];
     assert_eq!(received.doubts, expected);

@@ -3,7 +3,7 @@
 use bailiwick_types::Timestamp;
 
 use super::writer::{Node, create, entry, group, json, text, values, xml};
-use crate::{Data, Doubt, Identifier, Part, ReadError, Received, read};
+use crate::{Data, Doubt, Identifier, Part, ReadError, Received, Remark, read};
 
 pub(super) const AUTHORISATION: &str = "0c7ac5c6-58e4-4b0b-a3b0-2f0f4b9a1c01";
 pub(super) const TASK: &str = "9e6c9d1a-07c8-46b1-8d65-5f1e9a3f2b02";
@@ -113,10 +113,10 @@ pub(super) fn part(data: &[Data], whom: Identifier) -> Part {
 
 /// Asserts the result of reading [`authorisation`] and one task. Skips the list of values, which
 /// [`order`] has already checked.
-pub(super) fn assert_reads(received: &Received, part: Part, doubts: &[(&str, &str)]) {
+pub(super) fn assert_reads(received: &Received, part: Part, doubts: &[(&str, Remark)]) {
     let doubts = doubts
         .iter()
-        .map(|(field, reason)| doubt(2, &format!("/{field}"), reason));
+        .map(|(field, remark)| doubt(2, &format!("/{field}"), remark.clone()));
     let expected = Received {
         forum: "DE".parse().ok(),
         reference: Some("W-77/26".to_owned()),
@@ -132,12 +132,10 @@ pub(super) fn assert_reads(received: &Received, part: Part, doubts: &[(&str, &st
 }
 
 /// Builds the expected doubt for a field in the object of action number `action`.
-pub(super) fn doubt(action: usize, field: &str, reason: &str) -> Doubt {
+pub(super) fn doubt(action: usize, field: &str, remark: Remark) -> Doubt {
     let actions = "Payload/RequestPayload/ActionRequests";
-    Doubt {
-        field: format!("{actions}/ActionRequest[{action}]/CREATE/HI1Object{field}"),
-        reason: reason.to_owned(),
-    }
+    let field = format!("{actions}/ActionRequest[{action}]/CREATE/HI1Object{field}");
+    Doubt::new(field, remark)
 }
 
 pub(super) fn account(id: &str) -> Identifier {

@@ -8,7 +8,7 @@ use super::messages::{
     part, phone, subscriber_data, window,
 };
 use super::writer::{create, entry, group, identifier, json, message, text};
-use crate::{Aim, Data, Identifier, Part, Received, read};
+use crate::{Aim, Data, Identifier, Part, Received, Remark, read};
 
 #[test]
 fn subscriber_data_by_phone_number() {
@@ -73,9 +73,8 @@ fn an_account_of_one_product() {
         ..part(&[Data::Subscriber], account("account-4711"))
     };
     let field = "task:RequestDetails/task:TargetIdentifierSubtype/common:Value";
-    let reason = "an account of the type Business is meant: \
-        one of another type may have the same identifier, and be somebody else's";
-    assert_reads(&received, expected, &[(field, reason)]);
+    let remark = Remark::AccountType("Business".to_owned());
+    assert_reads(&received, expected, &[(field, remark)]);
 }
 
 #[test]
