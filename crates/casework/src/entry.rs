@@ -21,7 +21,7 @@ use bailiwick_envelope::request::{DisclosureRequest, Purpose, Recipient, ScopeLi
 use bailiwick_envelope::ticket::{OrderTicket, OrderValidation, TicketPriority, order_digest};
 use bailiwick_envelope::{Canonical, SigningKey};
 use bailiwick_policy::vocabulary::Priority;
-use bailiwick_policy::{IntakeFindings, Order, OrderRefusal, Policy};
+use bailiwick_policy::{ErrorCause, IntakeFindings, Order, OrderRefusal, Policy};
 use bailiwick_threshold::{PseudonymKey, named_pseudonym};
 use bailiwick_types::account;
 use bailiwick_types::limits::REQUEST_LIFETIME;
@@ -82,11 +82,7 @@ pub(super) struct RequestOptions {
 }
 
 pub(super) fn refuse(code: RefusalCode, field: &'static str, reason: &str) -> OrderRefusal {
-    OrderRefusal {
-        code,
-        field,
-        reason: reason.to_owned(),
-    }
+    OrderRefusal::new(code, field, reason)
 }
 
 fn canonical<T: Canonical>(field: &'static str, text: &str) -> Result<T, OrderRefusal> {
@@ -151,7 +147,8 @@ pub fn validate_order(
     let order = Order::parse(&package.order)?;
     let Some(signed) = signed_parts(&package, &order)? else {
         let reason = "missing: the officer who sends the order signs first";
-        return Err(refuse(RefusalCode::Authenticity, "ticket", reason));
+        let refusal = refuse(RefusalCode::Authenticity, "ticket", reason);
+        return Err(refusal.because(ErrorCause::Unsigned));
     };
     let named = order.validator.as_ref();
     if authority == order.authority || named.is_some_and(|named| named.authority != authority) {
@@ -283,7 +280,8 @@ impl Entry<'_> {
             None if order.priority == Priority::Emergency && self.custody.law().is_some() => {
                 let reason = "missing: nobody can approve an emergency that its officer has not signed. Call the \
                               authority back now, and ask for the signed order";
-                return Err(refuse(RefusalCode::Incomplete, "ticket", reason));
+                let refusal = refuse(RefusalCode::Incomplete, "ticket", reason);
+                return Err(refusal.because(ErrorCause::Unsigned));
             }
             None => self.unsigned_case(&order, ask)?,
             Some(signed) => Some(CaseDocument {
@@ -384,7 +382,12 @@ impl Entry<'_> {
 }
 
 fn beyond(field: &'static str) -> OrderRefusal {
-    refuse(RefusalCode::Overbroad, field, "wider than the order")
+    refuse(RefusalCode::Overbroad, field, "wider than the order").because(ErrorCause::BeyondOrder)
+}
+
+pub(super) fn reversed_window() -> OrderRefusal {
+    let reason = "the window ends before it starts";
+    refuse(RefusalCode::ManifestErrors, "to", reason).because(ErrorCause::EndBeforeStart)
 }
 
 /// Returns the request's time window: the order's, or a shorter one within it.
@@ -403,8 +406,7 @@ pub(super) fn window(
         return Err(beyond("from, to"));
     }
     if from >= to {
-        let reason = "the window ends before it starts";
-        return Err(refuse(RefusalCode::ManifestErrors, "to", reason));
+        return Err(reversed_window());
     }
     Ok((from, to))
 }
@@ -435,7 +437,8 @@ pub(super) fn accounts(order: &Order, ask: &EnterRequest) -> Result<Vec<String>,
             if asked.len() < subjects.len() || !asked.iter().all(|subject| named.contains(subject))
             {
                 let reason = "the order does not name one of them";
-                return Err(refuse(RefusalCode::Overbroad, "subjects", reason));
+                let refusal = refuse(RefusalCode::Overbroad, "subjects", reason);
+                return Err(refusal.because(ErrorCause::BeyondOrder));
             }
             asked
         }
@@ -443,7 +446,7 @@ pub(super) fn accounts(order: &Order, ask: &EnterRequest) -> Result<Vec<String>,
     accounts.sort();
     accounts.dedup();
     if accounts.is_empty() {
-        Err(refuse(RefusalCode::Incomplete, "subjects", "none"))
+        Err(refuse(RefusalCode::Incomplete, "subjects", "none").because(ErrorCause::AccountCount))
     } else {
         Ok(accounts)
     }

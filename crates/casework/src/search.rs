@@ -13,14 +13,16 @@ use bailiwick_client::intake::scope_line;
 use bailiwick_envelope::approval::RefusalCode;
 use bailiwick_envelope::found::FoundAccounts;
 use bailiwick_envelope::request::{Purpose, ScopeLine};
-use bailiwick_policy::{Order, OrderRefusal, Policy};
+use bailiwick_policy::{ErrorCause, Order, OrderRefusal, Policy};
 use bailiwick_service::http::Problem;
 use bailiwick_threshold::{Identifier, named_pseudonym};
 use bailiwick_types::account::AccountError;
 use bailiwick_types::limits::SCOPE_LINES;
 use bailiwick_types::{Category, Jurisdiction, Name, SubjectPseudonym, Timestamp};
 
-use super::entry::{CAP, Entered, Entry, RequestOptions, accounts, refuse, window};
+use super::entry::{
+    CAP, Entered, Entry, RequestOptions, accounts, refuse, reversed_window, window,
+};
 
 /// The maximum lifetime of a search request, in days: ten for the enforcing authority, and four for
 /// the review. A longer lifetime would exclude more records, because their keys must outlast the
@@ -102,6 +104,7 @@ pub fn check_recipient(trust: &JurisdictionTrust, recipient: &Name) -> Result<()
 
 fn no_account(reason: &str) -> OrderRefusal {
     refuse(RefusalCode::ServiceNotCovered, "scope.subjects", reason)
+        .because(ErrorCause::NotAnAccount)
 }
 
 impl Entry<'_> {
@@ -164,7 +167,8 @@ impl Entry<'_> {
             let reason = format!(
                 "the policy lets people look for an IP address over {most} minutes: name the time with --from and --to"
             );
-            return Err(refuse(RefusalCode::Overbroad, "from, to", &reason));
+            let refusal = refuse(RefusalCode::Overbroad, "from, to", &reason);
+            return Err(refusal.because(ErrorCause::SearchTooLong));
         }
         Ok(line)
     }
@@ -183,8 +187,7 @@ impl Entry<'_> {
         if from < to {
             Ok((from, to))
         } else {
-            let reason = "the window ends before it starts";
-            Err(refuse(RefusalCode::ManifestErrors, "to", reason))
+            Err(reversed_window())
         }
     }
 
@@ -373,6 +376,7 @@ mod tests {
             let said = (refused.code, refused.field, refused.reason.as_str());
             let expected = (RefusalCode::ServiceNotCovered, "scope.subjects", reason);
             assert_eq!(said, expected);
+            assert_eq!(refused.cause, Some(ErrorCause::NotAnAccount));
         }
     }
 

@@ -2,8 +2,8 @@
 
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Response};
-use bailiwick_api::edge::FieldError;
 use bailiwick_envelope::passkey::AssertionError;
+use bailiwick_service::http::ApiError;
 
 /// The reason why a request to the console failed. It is attached to the response as an extension,
 /// and [`crate::guard::guard`] renders it as a page in the user's language.
@@ -13,8 +13,8 @@ pub(crate) enum Trouble {
     Refused {
         /// The HTTP status of the service's response.
         status: StatusCode,
-        /// The service's error message.
-        error: FieldError,
+        /// The service's error.
+        error: ApiError,
     },
     /// The service behind the console, such as an approver or intake desk, is unreachable, or its
     /// response is unusable.

@@ -10,7 +10,7 @@ use axum::body::{Body, Bytes};
 use axum::http::header::{CONTENT_TYPE, HOST};
 use axum::http::{Method, Request, Response, StatusCode};
 use bailiwick_api::desk::ARRIVAL_BODY_BYTES;
-use bailiwick_api::edge::ErrorBody;
+use bailiwick_service::http::ApiErrorBody;
 use bailiwick_service::local;
 use bailiwick_transport::http::{HttpConnection, read_body};
 use bailiwick_types::Name;
@@ -141,7 +141,7 @@ async fn whole(body: Incoming) -> anyhow::Result<Bytes> {
 fn refused(status: StatusCode, body: &[u8]) -> Trouble {
     match (status, serde_json::from_slice(body)) {
         (StatusCode::NOT_FOUND, _) => Trouble::NotFound,
-        (_, Ok(ErrorBody { error })) => Trouble::Refused { status, error },
+        (_, Ok(ApiErrorBody { error })) => Trouble::Refused { status, error },
         (_, Err(_)) => away(&anyhow!("it answers {status} in another form")),
     }
 }

@@ -11,10 +11,9 @@ use bailiwick_client::register::read_register;
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::ticket::OrderTicket;
 use bailiwick_policy::vocabulary::AuthorityStatus;
-use bailiwick_policy::{AuthorityEntry, Register};
+use bailiwick_policy::{AttributedText, AuthorityEntry, ErrorCause, Register};
 use bailiwick_service::access::{AccessLog, AccessRole, Post, Service, Table, forbidden, table};
 use bailiwick_service::http::{Problem, canonical};
-use bailiwick_types::limits::TEXT_BYTES;
 use bailiwick_types::{Identity, Jurisdiction, Name, PeerRole, RequestId};
 
 use super::Desk;
@@ -135,7 +134,8 @@ impl Desk {
              or the register is out of date",
             ticket.officer, ticket.authority
         );
-        Err(Problem::input("order.ticket", "authenticity", &reason))
+        Err(Problem::input("order.ticket", "authenticity", &reason)
+            .because(ErrorCause::UnregisteredKey))
     }
 
     /// Returns whether the vaults' register of one of the desk's jurisdictions has the key that
@@ -190,16 +190,16 @@ fn has_signer(entry: &AuthorityEntry, ticket: &OrderTicket) -> bool {
         })
 }
 
-/// Adds the caller's name to a text for the audit log, which otherwise names only the desk. The
-/// name comes last, so that the text cannot imitate it. A text at the length limit is shortened.
+/// Adds the caller's name to a text for the audit log, which otherwise names only the desk.
 pub(super) fn attributed(text: &str, caller: &Name) -> String {
-    let name = format!(" [by {caller}]");
-    let end = text.floor_char_boundary(TEXT_BYTES - name.len());
-    format!("{}{name}", &text[..end])
+    let author = caller.as_str();
+    AttributedText { text, author }.to_string()
 }
 
 #[cfg(test)]
 mod tests {
+    use bailiwick_types::limits::TEXT_BYTES;
+
     use super::*;
 
     #[test]

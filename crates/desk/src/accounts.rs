@@ -18,7 +18,8 @@ use bailiwick_client::intake::read_request;
 use bailiwick_envelope::approval::Decision;
 use bailiwick_envelope::request::{Purpose, Recipient};
 use bailiwick_import::account_list::look_in;
-use bailiwick_policy::Order;
+use bailiwick_import::fault::{FaultKind, FileFault};
+use bailiwick_policy::{ErrorCause, Order};
 use bailiwick_service::clock;
 use bailiwick_service::http::{Call, Problem};
 use bailiwick_threshold::{PseudonymKey, named_pseudonym};
@@ -89,6 +90,13 @@ fn check(
     Err(refusal(reason))
 }
 
+fn unusable_list(fault: &FileFault) -> Problem {
+    let cause = (fault.kind == FaultKind::NoAccountColumn).then_some(ErrorCause::NoAccountColumn);
+    Problem::input("list", "malformed", &fault.to_string())
+        .because(cause)
+        .at_line(fault.line)
+}
+
 fn refusal(reason: &str) -> Problem {
     Problem::new(StatusCode::CONFLICT, "request", "not_opened", reason)
 }
@@ -128,8 +136,7 @@ fn find(
         asked.remove(&named_pseudonym(key, &one));
     }
     let wanted = asked.len();
-    let looked = look_in(list, key, asked)
-        .map_err(|fault| Problem::input("list", "malformed", &fault.to_string()))?;
+    let looked = look_in(list, key, asked).map_err(|fault| unusable_list(&fault))?;
     // Without the mark, the recipient would take an id that looks like a phone number for the
     // number in the order.
     let person = |id: &str| Person {

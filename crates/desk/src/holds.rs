@@ -24,7 +24,7 @@ use bailiwick_envelope::change::PreservationPhase;
 use bailiwick_envelope::hold::{HoldDecision, HoldOrder};
 use bailiwick_envelope::preservation::HoldOrigin;
 use bailiwick_envelope::request::ScopeLine;
-use bailiwick_policy::Law;
+use bailiwick_policy::{ErrorCause, Law};
 use bailiwick_service::access::Post;
 use bailiwick_service::clock;
 use bailiwick_service::http::{Call, Problem, canonical, check_signature, signed};
@@ -119,7 +119,7 @@ fn check_subjects(ask: &PlaceHold) -> Result<(), Problem> {
     let is_account = |subject: &String| (1..=ACCOUNT_BYTES).contains(&subject.len());
     if !(1..=SCOPE_LINES).contains(&ask.subjects.len()) || !ask.subjects.iter().all(is_account) {
         let reason = "1 to 256 accounts of 1 to 128 bytes";
-        return Err(Problem::input("subjects", "length", reason));
+        return Err(Problem::input("subjects", "length", reason).because(ErrorCause::AccountCount));
     }
     if DAYS.contains(&ask.days) {
         Ok(())
@@ -142,7 +142,7 @@ impl Desk {
             let reason = format!(
                 "{error}: name the account, or set accounts_as_written if this really is its id"
             );
-            Err(Problem::input("subjects", error.code(), &reason))
+            Err(Problem::input("subjects", error.code(), &reason).because(ErrorCause::from(error)))
         };
         let key = &self.custody(code)?.pseudonyms;
         let line = |one: &String| {
@@ -248,7 +248,7 @@ pub(super) async fn place(
     let law = desk.policies.get(&code).and_then(|file| file.policy.law());
     if is_unsigned && !law.is_some_and(Law::accepts_call_backs) {
         let reason = "no officer signed it, and no instrument of the policy has accepts_call_backs";
-        return Err(Problem::input("ticket", "authenticity", reason));
+        return Err(Problem::input("ticket", "authenticity", reason).because(ErrorCause::Unsigned));
     }
     let order = desk.hold_order(&desk.caller, code, &ask, &origin)?;
     // Check that a vault will be able to decode the hold, so that a failure is reported as the

@@ -23,7 +23,7 @@ use bailiwick_client::office_queue::office_queue;
 use bailiwick_client::related::is_for_part;
 use bailiwick_client::search::search_gaps;
 use bailiwick_envelope::request::{Purpose, ScopeLine};
-use bailiwick_policy::{Policy, Register};
+use bailiwick_policy::{ErrorCause, Policy, Register};
 use bailiwick_service::access::Post;
 use bailiwick_service::clock;
 use bailiwick_service::http::{Call, Problem};
@@ -398,7 +398,7 @@ impl Desk {
         }
         if ask.from >= ask.to {
             let reason = "the window ends before it starts";
-            return Err(Problem::input("to", "range", reason));
+            return Err(Problem::input("to", "range", reason).because(ErrorCause::EndBeforeStart));
         }
         if !(1..=TEXT_BYTES).contains(&ask.reference.len()) {
             let reason = "outside 1 to 1,024 bytes";
@@ -409,10 +409,14 @@ impl Desk {
             .iter()
             .map(|one| account::named(one))
             .collect::<Result<Vec<_>, _>>()
-            .map_err(|error| Problem::input("accounts", error.code(), &error.to_string()))?
+            .map_err(|error| {
+                Problem::input("accounts", error.code(), &error.to_string())
+                    .because(ErrorCause::from(error))
+            })?
             .concat();
         if !(1..=SCOPE_LINES).contains(&named.len()) {
-            return Err(Problem::input("accounts", "length", "outside 1 to 256"));
+            return Err(Problem::input("accounts", "length", "outside 1 to 256")
+                .because(ErrorCause::AccountCount));
         }
         let line = |account: &String| {
             let subject = named_pseudonym(&custody.pseudonyms, account);

@@ -15,6 +15,18 @@ pub struct FileFault {
     pub cause: String,
     /// Advice on how to fix the problem.
     pub remedy: &'static str,
+    /// The kind of problem.
+    pub kind: FaultKind,
+}
+
+/// The kinds of [`FileFault`] that callers tell apart.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum FaultKind {
+    /// A list of accounts is a table without a column for the account.
+    NoAccountColumn,
+    /// Any other problem.
+    Other,
 }
 
 impl FileFault {
@@ -25,6 +37,7 @@ impl FileFault {
             line,
             cause,
             remedy,
+            kind: FaultKind::Other,
         }
     }
 

@@ -193,6 +193,22 @@ pub enum Disposition {
     Deny,
 }
 
+impl Disposition {
+    /// Parses the text that `Display` writes, such as `refuse overbroad (R16)`.
+    pub fn parse(text: &str) -> Option<Self> {
+        let words = || text.split([' ', '(', ')']);
+        let mut candidates = vec![Self::Review, Self::HoldForAuthority, Self::Deny];
+        if let Some(rule) = words().find_map(|word| word.parse::<RuleId>().ok()) {
+            candidates.extend([Self::Escalate { rule }, Self::Incomplete { rule }]);
+            let codes = words().filter_map(RefusalCode::from_word);
+            candidates.extend(codes.map(|code| Self::Refuse { rule, code }));
+        }
+        candidates
+            .into_iter()
+            .find(|candidate| candidate.to_string() == text)
+    }
+}
+
 impl fmt::Display for Disposition {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {

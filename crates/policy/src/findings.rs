@@ -90,11 +90,8 @@ impl IntakeFindings {
     /// # Errors
     /// Returns an [`OrderRefusal`] that names the invalid field.
     pub fn parse(text: &str) -> Result<Self, OrderRefusal> {
-        let refuse = |field, reason| OrderRefusal {
-            code: RefusalCode::ManifestErrors,
-            field,
-            reason,
-        };
+        let refuse =
+            |field, reason: String| OrderRefusal::new(RefusalCode::ManifestErrors, field, reason);
         if text.len() > ORDER_BYTES {
             return Err(refuse("findings", format!("more than {ORDER_BYTES} bytes")));
         }

@@ -10,7 +10,9 @@
 //! proofs, and passes the results in as facts. `bailiwick-shard` stores and replicates the
 //! requests.
 
+mod attribution;
 pub mod case;
+mod cause;
 pub mod checklist;
 pub mod deadline;
 pub mod evaluation;
@@ -18,6 +20,7 @@ pub mod facts;
 pub mod findings;
 pub mod law;
 pub mod lifecycle;
+mod measurement;
 pub mod next_step;
 pub mod order;
 pub mod policy;
@@ -31,17 +34,20 @@ pub mod vocabulary;
 
 mod rules;
 
+pub use attribution::AttributedText;
 pub use case::CaseFacts;
+pub use cause::ErrorCause;
 pub use deadline::Deadlines;
 pub use evaluation::{Disposition, Evaluation, Finding, evaluate};
 pub use facts::{DecisionFact, InclusionFact, PolicyPins, RecipientFact, RequestFacts, Stage};
 pub use findings::IntakeFindings;
 pub use law::Law;
+pub use measurement::Measurement;
 pub use order::{Order, OrderRefusal};
 pub use policy::{Limits, Policy, PolicyError, Quorum, Reach, Search, describe_toml_error};
 pub use reason::Reason;
 pub use register::{AuthorityEntry, OfficerEntry, Register, RegisterError};
-pub use rule::{Outcome, RuleId};
+pub use rule::{Outcome, OutcomeKind, RuleId};
 pub use rules::{is_same_reference, searchable};
 
 #[cfg(test)]

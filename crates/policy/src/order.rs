@@ -15,6 +15,7 @@ use bailiwick_types::limits::{SCOPE_LINES, TEXT_BYTES};
 use bailiwick_types::{Category, Digest, Jurisdiction, Minute, Name, SubjectPseudonym, Timestamp};
 use serde::Deserialize;
 
+use crate::cause::ErrorCause;
 use crate::policy::Policy;
 use crate::vocabulary::{CaseType, DataCategory, IssuerKind, Priority, SubjectRole, VictimClass};
 
@@ -161,15 +162,39 @@ pub struct OrderRefusal {
     pub field: &'static str,
     /// A description of the problem. It never quotes the value, which could identify a person.
     pub reason: String,
+    /// The specific cause, if the code and the field do not identify it.
+    pub cause: Option<ErrorCause>,
+}
+
+impl OrderRefusal {
+    /// Creates a refusal without a specific cause.
+    pub fn new(code: RefusalCode, field: &'static str, reason: impl Into<String>) -> Self {
+        Self {
+            code,
+            field,
+            reason: reason.into(),
+            cause: None,
+        }
+    }
+
+    /// Adds the specific cause.
+    #[must_use]
+    pub fn because(mut self, cause: ErrorCause) -> Self {
+        self.cause = Some(cause);
+        self
+    }
 }
 
 fn refuse(code: RefusalCode, field: &'static str, reason: impl Into<String>) -> OrderRefusal {
-    let reason = reason.into();
-    OrderRefusal {
-        code,
-        field,
-        reason,
-    }
+    OrderRefusal::new(code, field, reason)
+}
+
+fn missing(field: &'static str, reason: &str) -> OrderRefusal {
+    refuse(RefusalCode::Incomplete, field, reason).because(ErrorCause::Missing)
+}
+
+fn ends_before_start(field: &'static str, reason: &str) -> OrderRefusal {
+    refuse(RefusalCode::ManifestErrors, field, reason).because(ErrorCause::EndBeforeStart)
 }
 
 #[derive(Deserialize)]
@@ -260,8 +285,7 @@ impl Order {
         };
         order.check_texts()?;
         if order.valid_from >= order.valid_until {
-            let reason = "ends before it starts";
-            return Err(refuse(RefusalCode::ManifestErrors, "valid_until", reason));
+            return Err(ends_before_start("valid_until", "ends before it starts"));
         }
         Ok(order)
     }
@@ -297,7 +321,7 @@ impl Order {
             ("threat.statement", threat),
         ] {
             if text.trim().is_empty() {
-                return Err(refuse(RefusalCode::Incomplete, field, "missing"));
+                return Err(missing(field, "missing"));
             }
             if text.len() > TEXT_BYTES {
                 let reason = format!("longer than {TEXT_BYTES} bytes");
@@ -339,7 +363,8 @@ fn instant(field: &'static str, text: &str) -> Result<Timestamp, OrderRefusal> {
 fn scope(file: ScopeFile, [issued_at, valid_until]: [&str; 2]) -> Result<OrderScope, OrderRefusal> {
     let count = file.subjects.len();
     if count == 0 {
-        return Err(refuse(RefusalCode::Incomplete, "scope.subjects", "none"));
+        let refusal = refuse(RefusalCode::Incomplete, "scope.subjects", "none");
+        return Err(refusal.because(ErrorCause::AccountCount));
     }
     if count > SCOPE_LINES {
         let reason = format!("{count} subjects are more than {SCOPE_LINES}");
@@ -354,22 +379,21 @@ fn scope(file: ScopeFile, [issued_at, valid_until]: [&str; 2]) -> Result<OrderSc
     let distinct: BTreeSet<&String> = subjects.iter().collect();
     if distinct.len() < subjects.len() {
         let reason = "a subject is named twice";
-        return Err(refuse(
-            RefusalCode::ManifestErrors,
-            "scope.subjects",
-            reason,
-        ));
+        let refusal = refuse(RefusalCode::ManifestErrors, "scope.subjects", reason);
+        return Err(refusal.because(ErrorCause::DuplicateSubject));
     }
     if file.kinds.is_empty() {
         return Err(refuse(RefusalCode::Incomplete, "scope.kinds", "none"));
     }
-    let missing = |field, reason| refuse(RefusalCode::Incomplete, field, reason);
     let purpose = file
         .purpose
         // An order cannot have the purpose `search`. Intake derives a search from an order.
         .filter(|purpose| *purpose != Purpose::Search)
         .ok_or_else(|| missing("scope.purpose", "missing: identify or history"))?;
-    let unbounded = || refuse(RefusalCode::Overbroad, "scope.to", "the window has no end");
+    let unbounded = || {
+        refuse(RefusalCode::Overbroad, "scope.to", "the window has no end")
+            .because(ErrorCause::NoEnd)
+    };
     let is_current =
         file.from.is_none() && file.to.is_none() && !file.kinds.contains(&Category::Ip);
     let (from, to) = if is_current {
@@ -391,7 +415,7 @@ fn scope(file: ScopeFile, [issued_at, valid_until]: [&str; 2]) -> Result<OrderSc
         } else {
             ("scope.to", "the window ends before it starts")
         };
-        return Err(refuse(RefusalCode::ManifestErrors, field, reason));
+        return Err(ends_before_start(field, reason));
     }
     Ok(OrderScope {
         subjects,
@@ -422,5 +446,5 @@ fn not_an_account(reason: AccountError) -> OrderRefusal {
         | AccountError::ControlCharacter
         | AccountError::Invisible => RefusalCode::ManifestErrors,
     };
-    refuse(code, "scope.subjects", reason.to_string())
+    refuse(code, "scope.subjects", reason.to_string()).because(reason.into())
 }

@@ -8,6 +8,7 @@ use bailiwick_envelope::approval::RefusalCode;
 use bailiwick_envelope::assessment::AssessedDisposition;
 
 use crate::reason::Reason;
+use crate::vocabulary::words;
 
 /// Declares the rules. Each rule's doc comment is also the text that `demand` returns at run time.
 macro_rules! rules {
@@ -193,7 +194,31 @@ pub enum Outcome {
     NotApplicable,
 }
 
+words! {
+    /// An [`Outcome`] without its details, as an approver reports it to its console.
+    OutcomeKind {
+        /// The rule holds.
+        Pass = "pass",
+        /// The rule does not hold.
+        Fail = "fail",
+        /// A person must decide on the rule.
+        NeedsHuman = "needs a human",
+        /// The rule does not apply.
+        NotApplicable = "not applicable",
+    }
+}
+
 impl Outcome {
+    /// Returns the outcome without its details.
+    pub fn kind(&self) -> OutcomeKind {
+        match self {
+            Self::Pass => OutcomeKind::Pass,
+            Self::Fail { .. } => OutcomeKind::Fail,
+            Self::NeedsHuman { .. } => OutcomeKind::NeedsHuman,
+            Self::NotApplicable => OutcomeKind::NotApplicable,
+        }
+    }
+
     /// Returns whether the outcome lets the request proceed, that is, whether it is `Pass` or
     /// `NotApplicable`.
     pub fn lets_pass(&self) -> bool {

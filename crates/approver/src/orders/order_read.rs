@@ -73,16 +73,15 @@ pub struct RuleRead {
 
 impl RuleRead {
     fn of(rule: RuleId, finding: &Finding) -> Self {
-        let (outcome, code, reason) = match &finding.outcome {
-            Outcome::Pass => ("pass", None, None),
-            Outcome::Fail { code, reason } => ("fail", Some(code.as_str()), Some(reason)),
-            Outcome::NeedsHuman { reason } => ("needs a human", None, Some(reason)),
-            Outcome::NotApplicable => ("not applicable", None, None),
+        let (code, reason) = match &finding.outcome {
+            Outcome::Pass | Outcome::NotApplicable => (None, None),
+            Outcome::Fail { code, reason } => (Some(code.as_str()), Some(reason)),
+            Outcome::NeedsHuman { reason } => (None, Some(reason)),
         };
         Self {
             rule: rule.as_str(),
             demand: rule.demand(),
-            outcome,
+            outcome: finding.outcome.kind().as_str(),
             code,
             reason: reason.map(ToString::to_string),
             evidence: finding.evidence.clone(),

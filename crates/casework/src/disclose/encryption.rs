@@ -25,6 +25,7 @@ use aws_lc_rs::key_wrap::{self, AesKek, KeyWrap};
 use aws_lc_rs::rand::SystemRandom;
 use aws_lc_rs::rsa::{OAEP_SHA256_MGF1SHA256, OaepPublicEncryptingKey, PublicEncryptingKey};
 use bailiwick_envelope::sha256;
+use bailiwick_policy::ErrorCause;
 use bailiwick_service::failure::{Failure, ForFile, WithRemedy};
 use bailiwick_types::{Digest, Timestamp};
 use x509_parser::extensions::KeyUsage;
@@ -86,10 +87,11 @@ impl AuthorityCertificate {
     /// used for encryption at `now`.
     pub fn load(file: &Path, now: Timestamp) -> Result<Self, Failure> {
         let bytes = std::fs::read(file).for_file(file)?;
-        Self::read(&bytes, now).or_usage(
+        let certificate = Self::read(&bytes, now).or_usage(
             format!("cannot encrypt to {}", file.display()),
             "ask the authority for its certificate for encryption",
-        )
+        );
+        certificate.map_err(|failure| failure.because(ErrorCause::UnusableCertificate))
     }
 
     /// Chooses the first of an order's certificates that can be used for encryption at `now`.
@@ -110,7 +112,8 @@ impl AuthorityCertificate {
             fault.unwrap_or_else(|| "no certificate of the authority is at hand".to_owned()),
             "ask the authority for its certificate, and give it with --encrypt-to, or add its file in the browser. If the \
              authority accepts an answer in clear text, use --unencrypted",
-        ))
+        )
+        .because(ErrorCause::UnusableCertificate))
     }
 
     fn read(file: &[u8], now: Timestamp) -> Result<Self, CertificateError> {

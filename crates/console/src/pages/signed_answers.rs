@@ -59,7 +59,7 @@ pub(super) async fn send_reason(
     let sent: Result<Nothing, Trouble> = send(visit, &path, &WrittenObjection::new(answers)).await;
     if let Err(Trouble::Refused { error, .. }) = &sent {
         tracing::warn!(
-            cause = error.message,
+            cause = error.basic.message,
             "the reason for an objection was not sent"
         );
     }

@@ -27,6 +27,7 @@ use bailiwick_envelope::request::Purpose;
 use bailiwick_envelope::selection::Selection;
 use bailiwick_envelope::statement::CaseStatement;
 use bailiwick_policy::Policy;
+use bailiwick_service::http::Problem;
 use bailiwick_types::{HoldId, Jurisdiction, RequestId, RequestState, Role, Slot};
 
 use super::approver::{germany, history, moment, request};
@@ -199,11 +200,7 @@ async fn check(Json(package): Json<OrderPackage>) -> Response {
             }
             Json(summary).into_response()
         }
-        Err(refusal) => {
-            let error = FieldError::new(refusal.field, refusal.code.as_str(), &refusal.reason);
-            let body = Json(ErrorBody { error });
-            (StatusCode::UNPROCESSABLE_ENTITY, body).into_response()
-        }
+        Err(refusal) => Problem::from(refusal).into_response(),
     }
 }
 

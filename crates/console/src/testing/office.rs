@@ -16,17 +16,21 @@ use serde_json::Value;
 /// Answers each path with the value that a test has set for it.
 #[derive(Default)]
 pub(crate) struct Office {
-    answers: Mutex<BTreeMap<String, Value>>,
+    answers: Mutex<BTreeMap<String, (StatusCode, Value)>>,
     posted: Mutex<Vec<(String, String)>>,
 }
 
 impl Office {
     pub(crate) fn answer(&self, path: &str, value: &impl Serialize) {
+        self.answer_with(StatusCode::OK, path, value);
+    }
+
+    pub(crate) fn answer_with(&self, status: StatusCode, path: &str, value: &impl Serialize) {
         let value = serde_json::to_value(value).expect("JSON");
         self.answers
             .lock()
             .expect("unpoisoned")
-            .insert(path.to_owned(), value);
+            .insert(path.to_owned(), (status, value));
     }
 
     /// Returns the bodies that were posted to `path`.
@@ -67,7 +71,7 @@ async fn serve(State(office): State<Arc<Office>>, uri: Uri, body: String) -> Res
             .push((uri.path().to_owned(), body));
     }
     match office.answers.lock().expect("unpoisoned").get(uri.path()) {
-        Some(value) => Json(value).into_response(),
+        Some((status, value)) => (*status, Json(value)).into_response(),
         None => StatusCode::NOT_FOUND.into_response(),
     }
 }

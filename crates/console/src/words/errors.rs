@@ -6,11 +6,12 @@ use bailiwick_api::edge::FieldError;
 use bailiwick_envelope::approval::RefusalCode;
 use bailiwick_intake::{Input, ReadError, input};
 use bailiwick_policy::OrderRefusal;
+use bailiwick_service::http::ApiError;
 
 use super::cases::refusal_reason;
 use super::codes::refusal_of;
 use super::desk::tables;
-use super::error_table::{ROWS, Row};
+use super::error_table;
 
 /// An error for people to read. `templates/explained.html` shows it.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -38,24 +39,20 @@ impl Explained {
     }
 }
 
-/// Returns whether a row's list is empty, or has an entry that passes `test`.
-fn allows(list: &[&str], test: impl Fn(&str) -> bool) -> bool {
-    list.is_empty() || list.iter().copied().any(test)
-}
-
-fn applies(row: &Row, error: &FieldError) -> bool {
-    let is_field = |name: &str| error.field == name || error.field.ends_with(&format!(".{name}"));
-    allows(row.codes, |code| error.code.as_str() == code)
-        && allows(row.fields, is_field)
-        && allows(row.phrases, |phrase| error.message.contains(phrase))
-}
-
 /// Explains an error of the service behind the console. If it concerns a field of an order, the
 /// explanation begins with that field's label.
-pub(crate) fn explain(language: Language, error: &FieldError) -> Explained {
-    let known = ROWS.iter().find(|row| applies(row, error));
+pub(crate) fn explain(language: Language, error: &ApiError) -> Explained {
+    let ApiError {
+        basic: error,
+        cause,
+        ..
+    } = error;
+    let known = match cause {
+        Some(cause) => Some(error_table::for_cause(*cause)),
+        None => error_table::for_code(error.code.as_str(), &error.field),
+    };
     let text = match (known, RefusalCode::from_word(error.code.as_str())) {
-        (Some(row), _) => language.of(row.texts).to_owned(),
+        (Some(text), _) => language.of(text).to_owned(),
         (None, Some(code)) => {
             let refused = language.of([
                 "The order cannot be accepted.",
@@ -85,7 +82,11 @@ pub(crate) fn explain(language: Language, error: &FieldError) -> Explained {
 
 /// Explains why an order is not valid.
 pub(crate) fn of_order(language: Language, refusal: &OrderRefusal) -> Explained {
-    let error = FieldError::new(refusal.field, refusal.code.as_str(), &refusal.reason);
+    let error = ApiError {
+        basic: FieldError::new(refusal.field, refusal.code.as_str(), &refusal.reason),
+        cause: refusal.cause,
+        line: None,
+    };
     explain(language, &error)
 }
 
@@ -168,17 +169,19 @@ pub(crate) fn of_field(language: Language, key: &str) -> &'static str {
 mod tests {
     use std::collections::BTreeSet;
 
-    use bailiwick_policy::Order;
+    use bailiwick_policy::{ErrorCause, Order};
 
     use super::*;
 
     #[test]
-    fn every_explanation_has_its_own_words_in_each_language() {
-        let texts: BTreeSet<&str> = ROWS.iter().flat_map(|row| row.texts).collect();
-        assert_eq!(texts.len(), 3 * ROWS.len());
+    fn every_cause_has_its_own_words_in_each_language() {
+        let texts: BTreeSet<&str> = ErrorCause::ALL
+            .iter()
+            .flat_map(|cause| error_table::for_cause(*cause))
+            .collect();
+        assert_eq!(texts.len(), 3 * ErrorCause::ALL.len());
     }
 
-    /// The errors come from the parser itself, so this test notices if its wording changes.
     #[test]
     fn an_invalid_order_is_explained_with_its_field() {
         let sample = include_str!("../../../../config/order.json");
@@ -200,7 +203,8 @@ mod tests {
                 "Die Anordnung kann nicht angenommen werden. Grund: offensichtlicher Fehler.",
             ),
         ] {
-            let refusal = Order::parse(&sample.replace(old, new)).expect_err(new);
+            let mut refusal = Order::parse(&sample.replace(old, new)).expect_err(new);
+            refusal.reason = "the wording makes no difference".to_owned();
             assert_eq!(of_order(Language::German, &refusal).text, german);
         }
     }
@@ -208,7 +212,7 @@ mod tests {
     #[test]
     fn an_unknown_error_is_explained_in_the_pages_language_too() {
         let error = FieldError::new("moon", "eclipse", "it is dark");
-        let explained = explain(Language::French, &error);
+        let explained = explain(Language::French, &error.into());
         assert!(explained.text.starts_with("Le serveur"), "{explained:?}");
         assert!(
             explained

@@ -1,9 +1,7 @@
-//! Says in the page's language which limit a rule found exceeded. A rule reports its values as an
-//! English text that is part of signed data, so this module reads the values from that text.
+//! Says in the page's language which limit a rule found exceeded.
 
 use bailiwick_answer::Language;
-use bailiwick_policy::Reason;
-use bailiwick_types::Timestamp;
+use bailiwick_policy::{Measurement, Reason};
 
 use super::cases::number;
 use crate::moments;
@@ -11,87 +9,107 @@ use crate::moments;
 /// Returns a sentence with the value and the limit behind a failed rule, or `None` if the reason
 /// involves no limit.
 pub(crate) fn limit(language: Language, reason: Reason, evidence: &str) -> Option<String> {
-    if matches!(reason, Reason::OrderExpired | Reason::OrderNotValidYet) {
-        let (from, until) = evidence.strip_prefix("valid ")?.split_once(" to ")?;
-        let at = |text: &str| Some(moments::at(language, Timestamp::parse_rfc3339(text).ok()?));
-        let texts = [
-            "The order is valid from {0} to {1}.",
-            "L'injonction est valable du {0} au {1}.",
-            "Die Anordnung gilt vom {0} bis zum {1}.",
-        ];
-        return Some(filled(language.of(texts), &[at(from)?, at(until)?]));
-    }
-    let numbers: Vec<u32> = evidence
-        .split(|letter: char| !letter.is_ascii_digit())
-        .filter_map(|digits| digits.parse().ok())
-        .collect();
-    let (texts, values) = match (reason, &numbers[..]) {
-        (Reason::WindowTooLong, &[length, limit]) => {
-            let texts = [
+    let numbers = |values: &[u32]| -> Vec<String> {
+        values
+            .iter()
+            .map(|value| number(language, *value))
+            .collect()
+    };
+    let (texts, values) = match (reason, Measurement::parse(evidence)?) {
+        (
+            Reason::OrderExpired | Reason::OrderNotValidYet,
+            Measurement::Validity { from, until },
+        ) => (
+            [
+                "The order is valid from {0} to {1}.",
+                "L'injonction est valable du {0} au {1}.",
+                "Die Anordnung gilt vom {0} bis zum {1}.",
+            ],
+            vec![moments::at(language, from), moments::at(language, until)],
+        ),
+        (
+            Reason::WindowTooLong,
+            Measurement::Window {
+                minutes,
+                max_minutes,
+            },
+        ) => (
+            [
                 "It covers {0}, and the limit is {1}.",
                 "Elle couvre {0}, et la limite est de {1}.",
                 "Er umfasst {0}, erlaubt sind höchstens {1}.",
-            ];
-            return Some(filled(
-                language.of(texts),
-                &lengths(language, length, limit),
-            ));
-        }
-        (Reason::TooManySubjects, &[count, limit, ..])
-        | (Reason::SeveralPeople, &[count, limit]) => (
+            ],
+            lengths(language, minutes, max_minutes).to_vec(),
+        ),
+        (
+            Reason::TooManySubjects,
+            Measurement::RequestSize {
+                subjects: count,
+                max_subjects: limit,
+                ..
+            },
+        )
+        | (
+            Reason::SeveralPeople,
+            Measurement::People {
+                people: count,
+                max_people: limit,
+            },
+        ) => (
             [
                 "It concerns {0} accounts, and the limit is {1}.",
                 "Cela concerne {0} comptes, et la limite est de {1}.",
                 "Betroffen sind {0} Konten, die Grenze liegt bei {1}.",
             ],
-            vec![count, limit],
+            numbers(&[count, limit]),
         ),
-        (Reason::CapOutOfRange, &[_, _, cap, limit, ..]) => (
+        (
+            Reason::CapOutOfRange,
+            Measurement::RequestSize {
+                cap, max_records, ..
+            },
+        ) => (
             [
                 "The request allows {0} records, and the policy allows 1 to {1}.",
                 "La demande permet {0} enregistrements, et les règles en permettent de 1 à {1}.",
                 "Das Ersuchen lässt {0} Datensätze zu, die Regeln erlauben 1 bis {1}.",
             ],
-            vec![cap, limit],
+            numbers(&[cap, max_records]),
         ),
-        (Reason::MoreThanCap, &[_, _, cap, _, found]) => (
+        (Reason::MoreThanCap, Measurement::RequestSize { cap, selected, .. }) => (
             [
                 "{0} records were found, and the request's limit is {1}.",
                 "{0} enregistrements ont été trouvés, et la limite de la demande est de {1}.",
                 "Gefunden wurden {0} Datensätze, die Grenze des Ersuchens liegt bei {1}.",
             ],
-            vec![found, cap],
+            numbers(&[selected?, cap]),
         ),
-        (Reason::OffenceTooMinor, &[years]) => (
+        (Reason::OffenceTooMinor, Measurement::OffenceThreshold { years }) => (
             [
                 "The maximum sentence in years must be at least {0}.",
                 "La peine maximale, en années, doit être d'au moins {0}.",
                 "Die Höchststrafe in Jahren muss mindestens {0} betragen.",
             ],
-            vec![years],
+            numbers(&[years]),
         ),
-        (Reason::GagTooLong, &[days]) => (
+        (Reason::GagTooLong, Measurement::GagLimit { days }) => (
             [
                 "The limit is {0} days.",
                 "La limite est de {0} jours.",
                 "Erlaubt sind höchstens {0} Tage.",
             ],
-            vec![days],
+            numbers(&[days]),
         ),
-        (_, &[hours]) if evidence.ends_with("hours of receipt") => (
+        (_, Measurement::ValidationPeriod { hours }) => (
             [
                 "The time limit is {0} hours from receipt.",
                 "Le délai est de {0} heures après la réception.",
                 "Die Frist beträgt {0} Stunden ab Eingang.",
             ],
-            vec![hours],
+            numbers(&[hours]),
         ),
         _ => return None,
     };
-    let values: Vec<String> = values
-        .into_iter()
-        .map(|one| number(language, one))
-        .collect();
     Some(filled(language.of(texts), &values))
 }
 

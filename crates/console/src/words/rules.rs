@@ -4,7 +4,7 @@
 use bailiwick_answer::Language;
 use bailiwick_api::desk::RequestDetail;
 use bailiwick_envelope::approval::RefusalCode;
-use bailiwick_policy::RuleId;
+use bailiwick_policy::{Disposition, OutcomeKind, RuleId};
 use bailiwick_types::RequestState;
 
 use super::{Text, codes};
@@ -275,32 +275,41 @@ fn failure(rule: RuleId, code: RefusalCode) -> Option<Text> {
 
 /// Returns whether a rule with this outcome lets the request pass.
 pub(crate) fn lets_pass(outcome: &str) -> bool {
-    matches!(outcome, "pass" | "not applicable")
+    matches!(
+        OutcomeKind::from_word(outcome),
+        Some(OutcomeKind::Pass | OutcomeKind::NotApplicable)
+    )
 }
 
 /// Returns the display text and CSS class for a rule's outcome. An unknown outcome is shown as
 /// needing the reviewer's judgement.
 pub(crate) fn outcome(language: Language, outcome: &str) -> (&'static str, &'static str) {
-    let (texts, colour) = match outcome {
-        "pass" => (["Met", "Respecté", "Erfüllt"], "yes"),
-        "not applicable" => (["Does not apply", "Sans objet", "Trifft nicht zu"], ""),
-        "fail" => (["Not met", "Non respecté", "Nicht erfüllt"], "no"),
-        _ => (["For you to judge", "À apprécier", "Zu beurteilen"], "open"),
+    let (texts, colour) = match OutcomeKind::from_word(outcome) {
+        Some(OutcomeKind::Pass) => (["Met", "Respecté", "Erfüllt"], "yes"),
+        Some(OutcomeKind::NotApplicable) => {
+            (["Does not apply", "Sans objet", "Trifft nicht zu"], "")
+        }
+        Some(OutcomeKind::Fail) => (["Not met", "Non respecté", "Nicht erfüllt"], "no"),
+        Some(OutcomeKind::NeedsHuman) | None => {
+            (["For you to judge", "À apprécier", "Zu beurteilen"], "open")
+        }
     };
     (language.of(texts), colour)
 }
 
-/// Translates a policy's overall result, which the approver writes in the form
-/// `refuse overbroad (R16)`.
+/// Translates a policy's overall result, as the approver reports it. An unknown result stays in
+/// English.
 pub(crate) fn follows(language: Language, text: &str) -> String {
-    let (said, rule) = match text.split_once(" (") {
-        Some((said, rule)) => (said, Some(rule.trim_end_matches(')'))),
-        None => (text, None),
+    let (word, rule, code) = match Disposition::parse(text) {
+        Some(Disposition::Review) => ("review", None, None),
+        Some(Disposition::Escalate { rule }) => ("escalate", Some(rule), None),
+        Some(Disposition::HoldForAuthority) => ("hold-for-authority", None, None),
+        Some(Disposition::Incomplete { rule }) => ("incomplete", Some(rule), None),
+        Some(Disposition::Refuse { rule, code }) => ("refuse", Some(rule), Some(code.as_str())),
+        Some(Disposition::Deny) => ("deny", None, None),
+        None => return text.to_owned(),
     };
-    match said.split_once(' ') {
-        Some((word, code)) => disposition(language, word, rule, Some(code)),
-        None => disposition(language, said, rule, None),
-    }
+    disposition(language, word, rule.map(RuleId::as_str), code)
 }
 
 /// Describes an approver's automatic assessment of a request, with the rule behind it and any
@@ -322,9 +331,7 @@ pub(crate) fn disposition(
             "Le collège des droits fondamentaux décide d'abord.",
             "Zuerst entscheidet das Grundrechtsgremium.",
         ]),
-        "hold" | "hold-for-authority" => {
-            codes::state(language, RequestState::HeldForAuthority).meaning
-        }
+        "hold-for-authority" => codes::state(language, RequestState::HeldForAuthority).meaning,
         "incomplete" => codes::state(language, RequestState::Incomplete).meaning,
         "refuse" => language.of([
             "The request must be refused.",
@@ -352,8 +359,6 @@ pub(crate) fn disposition(
 
 #[cfg(test)]
 mod tests {
-    use bailiwick_policy::Disposition;
-
     use super::*;
 
     #[test]
@@ -367,8 +372,6 @@ mod tests {
         assert_eq!(demand(Language::French, "R99", "as it is"), "as it is");
     }
 
-    /// The inputs are formatted by `bailiwick-policy` itself, so this test notices a change of that
-    /// format.
     #[test]
     fn what_follows_is_read_from_the_approvers_words() {
         let rule = RuleId::R16;

@@ -7,6 +7,7 @@ use super::process::{call_back_fault, missing_evidence};
 use super::{Context, Ruling, failed, not_applicable, passed};
 use crate::case::{CaseFacts, SignedBy};
 use crate::law::Law;
+use crate::measurement::Measurement;
 use crate::reason::Reason;
 use crate::vocabulary::AuthorityStatus;
 
@@ -295,7 +296,11 @@ pub(super) fn document_valid(context: &Context<'_>) -> Ruling {
     let request = context.facts.request;
     let order = &case.order;
     let now = context.facts.now;
-    let evidence = format!("valid {} to {}", order.valid_from, order.valid_until);
+    let evidence = Measurement::Validity {
+        from: order.valid_from,
+        until: order.valid_until,
+    }
+    .to_string();
     let fail = |code, reason| failed(code, reason, evidence.clone());
     let Some(document) = &case.document else {
         return fail(Code::Incomplete, Reason::DocumentsMissing);

@@ -11,6 +11,7 @@ use super::{Context, Ruling, failed, needs_human, not_applicable, passed, unknow
 use crate::case::{CaseFacts, EnforcingAnswer, NoticeFact};
 use crate::deadline::hours;
 use crate::facts::Stage;
+use crate::measurement::Measurement;
 use crate::reason::Reason;
 use crate::vocabulary::Party;
 
@@ -171,7 +172,7 @@ pub(super) fn validation_timed(context: &Context<'_>) -> Ruling {
     let Some(within) = forum.terms.validate_within_hours else {
         return not_applicable("no later validation; R06 asks for a validator");
     };
-    let evidence = format!("within {within} hours of receipt");
+    let evidence = Measurement::ValidationPeriod { hours: within }.to_string();
     let received = context.facts.received_at.unwrap_or(context.facts.now);
     match forum.case.validate_by {
         None => {
@@ -230,7 +231,10 @@ pub(super) fn notice_recorded(context: &Context<'_>) -> Ruling {
     let forum = context.forum()?;
     let order = &forum.case.order;
     let notice = forum.law.notice;
-    let evidence = format!("gag of at most {} days", notice.gag_max_days);
+    let evidence = Measurement::GagLimit {
+        days: notice.gag_max_days,
+    }
+    .to_string();
     let most = Duration::from_secs(u64::from(notice.gag_max_days) * 86_400);
     let fail = |code, reason| failed(code, reason, evidence.clone());
     match forum.case.notice {

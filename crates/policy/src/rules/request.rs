@@ -12,6 +12,7 @@ use bailiwick_types::{Category, Digest, Name, Role, Slot};
 use super::{Context, Ruling, failed, not_applicable, passed};
 use crate::case::{AttributionPoint, CaseFacts};
 use crate::facts::{RequestFacts, Stage};
+use crate::measurement::Measurement;
 use crate::policy::Policy;
 use crate::reason::Reason;
 use crate::vocabulary::Route;
@@ -95,7 +96,11 @@ pub(super) fn window_bounded(context: &Context<'_>) -> Ruling {
         .map_or(u32::MAX, |terms| terms.max_window_minutes);
     let limit = allowed.min(most);
     if longest > limit {
-        let evidence = format!("{longest} minutes; the limit is {limit}");
+        let evidence = Measurement::Window {
+            minutes: longest,
+            max_minutes: limit,
+        }
+        .to_string();
         return failed(Code::Overbroad, Reason::WindowTooLong, evidence);
     }
     if let Some(case) = facts.case
@@ -197,13 +202,14 @@ pub(super) fn subjects_and_records(context: &Context<'_>) -> Ruling {
         // A search selects sessions rather than records, and does not disclose them.
         Purpose::Search => SELECTION_RECORDS,
     };
-    let evidence = format!(
-        "{count} of {max_subjects} subjects, cap {} of {max_records} records, {} selected",
-        request.cap,
-        facts
-            .selected
-            .map_or("none yet".to_owned(), |n| n.to_string()),
-    );
+    let evidence = Measurement::RequestSize {
+        subjects: u32::try_from(count).unwrap_or(u32::MAX),
+        max_subjects,
+        cap: request.cap,
+        max_records,
+        selected: facts.selected,
+    }
+    .to_string();
     let reason = if subjects.is_empty() {
         Reason::SubjectsMissing
     } else if count > max_subjects as usize {
@@ -246,7 +252,11 @@ fn several_people(policy: &Policy, facts: &RequestFacts<'_>) -> Option<Ruling> {
     (is_custody && people > allowed).then(|| {
         let code = Code::InsufficientInformation;
         let reason = Reason::SeveralPeople;
-        let evidence = format!("{people} people by one number or address, {allowed} allowed");
+        let evidence = Measurement::People {
+            people,
+            max_people: allowed,
+        }
+        .to_string();
         failed(code, reason, evidence)
     })
 }

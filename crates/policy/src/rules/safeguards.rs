@@ -3,6 +3,7 @@
 use bailiwick_envelope::approval::RefusalCode as Code;
 
 use super::{Context, Ruling, failed, not_applicable, passed, unknown};
+use crate::measurement::Measurement;
 use crate::reason::Reason;
 use crate::vocabulary::{Conflict, SubjectRole};
 
@@ -13,7 +14,7 @@ pub(super) fn offence_threshold(context: &Context<'_>) -> Ruling {
     let Some(minimum) = forum.terms.minimum_offence_years else {
         return passed("any offence");
     };
-    let evidence = format!("at least {minimum} years");
+    let evidence = Measurement::OffenceThreshold { years: minimum }.to_string();
     match &forum.case.order.offence {
         None => failed(Code::Incomplete, Reason::OffenceMissing, evidence),
         Some(offence) if forum.terms.listed_offences.contains(&offence.code) => {

@@ -11,6 +11,7 @@ use std::path::Path;
 use std::process::ExitCode;
 
 use bailiwick_api::Refusal;
+use bailiwick_policy::ErrorCause;
 use bailiwick_types::RejectionCode;
 
 /// The kinds of failure, each with its stable exit code. Success is 0.
@@ -62,6 +63,8 @@ pub struct Failure {
     pub why: String,
     /// Advice on how to fix the problem.
     pub remedy: String,
+    /// The specific cause, which a service passes on to its caller.
+    pub cause: Option<ErrorCause>,
 }
 
 impl Failure {
@@ -77,7 +80,15 @@ impl Failure {
             what: what.into(),
             why: why.into(),
             remedy: remedy.into(),
+            cause: None,
         }
+    }
+
+    /// Adds the specific cause.
+    #[must_use]
+    pub fn because(mut self, cause: ErrorCause) -> Self {
+        self.cause = Some(cause);
+        self
     }
 
     /// Creates a failure for a refusal by the cluster or by a check.

@@ -5,6 +5,7 @@
 //! user are served on a loopback port.
 
 mod admission;
+mod api_error;
 mod body;
 #[cfg(test)]
 mod body_tests;
@@ -19,6 +20,7 @@ mod woken;
 
 pub use crate::access::Service;
 pub use admission::{Listener, accept_connections};
+pub use api_error::{ApiError, ApiErrorBody};
 pub use loopback::serve_own_user;
 pub use problem::{Problem, refuse};
 pub use route::{Call, Route, document, get, post, router};

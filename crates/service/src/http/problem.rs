@@ -6,10 +6,12 @@ use axum::http::header::RETRY_AFTER;
 use axum::http::{HeaderName, HeaderValue, StatusCode};
 use axum::response::{IntoResponse, Response};
 use bailiwick_api::Refusal;
-use bailiwick_api::edge::{ErrorBody, FieldError};
+use bailiwick_api::edge::FieldError;
 use bailiwick_client::CallFailure;
-use bailiwick_policy::OrderRefusal;
+use bailiwick_policy::{ErrorCause, OrderRefusal};
 use bailiwick_types::RejectionCode;
+
+use super::{ApiError, ApiErrorBody};
 
 /// The `Retry-After` value, in seconds, when the cluster is temporarily unavailable.
 const PAUSE: HeaderValue = HeaderValue::from_static("2");
@@ -18,8 +20,8 @@ const PAUSE: HeaderValue = HeaderValue::from_static("2");
 #[derive(Debug)]
 pub struct Problem {
     status: StatusCode,
-    error: FieldError,
-    /// An optional response header. It is boxed to keep handlers' `Result` types small.
+    error: Box<ApiError>,
+    /// An optional response header. The boxes keep handlers' `Result` types small.
     header: Option<Box<(HeaderName, HeaderValue)>>,
 }
 
@@ -40,9 +42,23 @@ impl Problem {
             (status == StatusCode::SERVICE_UNAVAILABLE).then(|| Box::new((RETRY_AFTER, PAUSE)));
         Self {
             status,
-            error: FieldError::new(field, code, reason),
+            error: Box::new(FieldError::new(field, code, reason).into()),
             header,
         }
+    }
+
+    /// Adds the specific cause, if there is one.
+    #[must_use]
+    pub fn because(mut self, cause: impl Into<Option<ErrorCause>>) -> Self {
+        self.error.cause = cause.into();
+        self
+    }
+
+    /// Adds the line of an uploaded file at which the error was found.
+    #[must_use]
+    pub fn at_line(mut self, line: u64) -> Self {
+        self.error.line = Some(line);
+        self
     }
 
     /// Sets a response header that tells the caller how to proceed.
@@ -54,7 +70,7 @@ impl Problem {
 
 impl IntoResponse for Problem {
     fn into_response(self) -> Response {
-        let body = ErrorBody { error: self.error };
+        let body = ApiErrorBody { error: *self.error };
         let mut response = (self.status, Json(body)).into_response();
         response
             .headers_mut()
@@ -162,7 +178,7 @@ impl From<OrderRefusal> for Problem {
             "json" => "order".to_owned(),
             field => format!("order.{field}"),
         };
-        Self::input(&field, refusal.code.as_str(), &refusal.reason)
+        Self::input(&field, refusal.code.as_str(), &refusal.reason).because(refusal.cause)
     }
 }
 
@@ -183,7 +199,7 @@ mod tests {
                 message: message.to_owned(),
             });
             assert_eq!(problem.status, StatusCode::CONFLICT);
-            assert_eq!(problem.error, FieldError::new(field, code, reason));
+            assert_eq!(*problem.error, FieldError::new(field, code, reason).into());
         }
     }
 }

@@ -21,6 +21,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Map, Value, json};
 
+use super::api_error::with_error_details;
 use super::body::{BodyLimits, discard, whole};
 use super::problem::{Problem, refuse};
 use crate::access::{Service, guard};
@@ -282,7 +283,7 @@ pub fn document<S>(title: &str, description: &str, routes: &[Route<S>]) -> Value
         "security": [{ "certificate": [] }],
         "paths": paths,
         "components": {
-            "schemas": schemas.into_components(),
+            "schemas": with_error_details(schemas.into_components()),
             "securitySchemes": { "certificate": { "type": "mutualTLS" } },
         },
     })

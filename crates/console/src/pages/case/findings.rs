@@ -4,7 +4,7 @@
 use bailiwick_answer::Language;
 use bailiwick_api::console::{CaseFile, PolicySheet, RuleSheet};
 use bailiwick_api::desk::AskedElsewhere;
-use bailiwick_policy::Reason;
+use bailiwick_policy::{Disposition, Reason};
 use bailiwick_types::RequestState;
 
 use crate::Console;
@@ -51,18 +51,22 @@ fn policy(language: Language, state: RequestState, sheet: &PolicySheet) -> Polic
     };
     Policy {
         heading: case::policy_of(language, sheet.jurisdiction.as_str()),
-        follows: match (state, sheet.follows.as_str()) {
+        follows: match (state, Disposition::parse(&sheet.follows)) {
             // This policy's rules let the request pass, but a reviewer or another policy has
             // escalated it to the rights panel.
-            (RequestState::Escalated, "review") => {
+            (RequestState::Escalated, Some(Disposition::Review)) => {
                 rules::disposition(language, "escalate", None, None)
             }
-            (_, "review") if state != RequestState::InReview => {
+            (_, Some(Disposition::Review)) if state != RequestState::InReview => {
                 language.of(cases::NO_OBJECTION).to_owned()
             }
             // The request has moved on, so the rules no longer say what comes next.
-            (_, follows) if !state.is_pending() && !follows.starts_with("refuse") => String::new(),
-            (_, follows) => rules::follows(language, follows),
+            (_, follows)
+                if !state.is_pending() && !matches!(follows, Some(Disposition::Refuse { .. })) =>
+            {
+                String::new()
+            }
+            _ => rules::follows(language, &sheet.follows),
         },
         met: case::met(language, passed.len()),
         open: lines(&open),

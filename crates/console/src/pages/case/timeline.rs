@@ -5,6 +5,7 @@ use bailiwick_api::cases::{CaseEvent, CaseHistory};
 use bailiwick_api::console::{CaseFile, ObjectionDetail};
 use bailiwick_api::desk::OfRequest;
 use bailiwick_envelope::request::Purpose;
+use bailiwick_policy::AttributedText;
 use bailiwick_service::clock;
 
 use super::facts::{Value, instant};
@@ -120,9 +121,9 @@ fn entry(language: Language, about: About<'_>, event: &CaseEvent, times: usize) 
         what = format!("{what} ({})", std::mem::take(&mut who));
     }
     // A desk appends the name of its clerk to the reason for a withdrawal.
-    if let Some((reason, clerk)) = attribution(event) {
-        who = format!("{clerk} ({who})");
-        note = Some(reason.to_owned());
+    if let Some(AttributedText { text, author }) = attribution(event) {
+        who = format!("{author} ({who})");
+        note = Some(text.to_owned());
     }
     Some(Event {
         who,
@@ -133,9 +134,9 @@ fn entry(language: Language, about: About<'_>, event: &CaseEvent, times: usize) 
     })
 }
 
-fn attribution(event: &CaseEvent) -> Option<(&str, &str)> {
+fn attribution(event: &CaseEvent) -> Option<AttributedText<'_>> {
     let note = event.note.as_deref().filter(|_| event.what == "stopped")?;
-    note.strip_suffix(']')?.rsplit_once(" [by ")
+    AttributedText::parse(note)
 }
 
 /// Names the person who acted, with their seat if they have one.

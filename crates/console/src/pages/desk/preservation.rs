@@ -123,7 +123,8 @@ pub(super) async fn place_everywhere(
             }
             // An earlier attempt placed the hold in this jurisdiction, and failed in another.
             Err(Trouble::Refused { error, .. })
-                if error.code == RejectionCode::HoldReplayed.as_str() && !is_outdated(&error) =>
+                if error.basic.code == RejectionCode::HoldReplayed.as_str()
+                    && !is_outdated(&error.basic) =>
             {
                 done_before(visit, code)
             }
@@ -146,7 +147,8 @@ async fn place(
 ) -> Result<HoldDetail, Trouble> {
     for _ in 1..HOLDS_OF_ORDER {
         let placed = place_once(visit, code, &ask).await;
-        let is_used = matches!(&placed, Err(Trouble::Refused { error, .. }) if is_outdated(error));
+        let is_used =
+            matches!(&placed, Err(Trouble::Refused { error, .. }) if is_outdated(&error.basic));
         match ask.ticket.as_deref().and_then(next_ticket) {
             Some(next) if is_used => ask.ticket = Some(next),
             _ => return placed,
@@ -166,7 +168,7 @@ async fn place_once(
         let code = RejectionCode::HoldReplayed;
         return Err(Trouble::Refused {
             status: StatusCode::CONFLICT,
-            error: FieldError::new("subjects", code.as_str(), "the same hold has ended"),
+            error: FieldError::new("subjects", code.as_str(), "the same hold has ended").into(),
         });
     }
     Ok(hold)

@@ -5,7 +5,7 @@
 use bailiwick_answer::Language;
 use bailiwick_api::console::CaseFile;
 use bailiwick_intake::{Objection, assess, assess_order};
-use bailiwick_policy::{Order, Reason};
+use bailiwick_policy::{Order, OutcomeKind, Reason};
 use bailiwick_service::clock;
 use bailiwick_types::{Jurisdiction, RequestState};
 
@@ -126,7 +126,7 @@ pub(super) async fn cited(visit: &Visit, file: &CaseFile) -> Vec<Objected> {
         .into_iter()
         .filter(is_cited)
         .map(|objection| Objected {
-            follows: rules::outcome(visit.language, "fail").0,
+            follows: rules::outcome(visit.language, OutcomeKind::Fail.as_str()).0,
             ..objected(visit.language, objection)
         })
         .collect()

@@ -6,6 +6,7 @@ use axum::extract::multipart::{Multipart, MultipartRejection};
 use axum::response::Response;
 use bailiwick_api::desk::{AccountList, NamedAccounts};
 use bailiwick_api::packages::ToOpen;
+use bailiwick_policy::ErrorCause;
 use base64::prelude::{BASE64_STANDARD, Engine};
 
 use super::sheet::{Form, NO_HINT, Part, Sheet, Typed};
@@ -20,11 +21,14 @@ use crate::words::desk;
 use crate::words::office::accounts as w;
 
 /// Builds the page. `line` is the line at which the last list could not be read.
-fn form(visit: &Visit, typed: &Typed, line: Option<&str>) -> Response {
+fn form(visit: &Visit, typed: &Typed, line: Option<u64>) -> Response {
     let mut sheet = Sheet::below(visit, w::TITLE, &visit.path);
     sheet.text(visit.say(w::INTRO));
     if let Some(line) = line {
-        sheet.add(Part::Facts(vec![fact(visit.say(w::LINE), line)]));
+        sheet.add(Part::Facts(vec![fact(
+            visit.say(w::LINE),
+            line.to_string(),
+        )]));
     }
     let file = |name: &str, texts: [Text; 2]| Field {
         kind: "file",
@@ -60,7 +64,7 @@ pub(super) async fn open(
     let mut sent = receive(upload).await?;
     let mut typed = Typed::new(sent.fields.into_iter().collect());
     let may_lack = typed.text("anyway") == "yes";
-    let mut refuse = |error: Text, line: Option<&str>| {
+    let mut refuse = |error: Text, line: Option<u64>| {
         typed.reject("list", error);
         Ok(form(&visit, &typed, line))
     };
@@ -78,9 +82,11 @@ pub(super) async fn open(
             match visit.post::<_, NamedAccounts>(&path, &list).await {
                 Ok(named) if named.missing == 0 || may_lack => Some(named.sealed),
                 Ok(_) => return refuse(w::MISSING, None),
-                Err(Trouble::Refused { error, .. }) if error.field == "list" => {
-                    let (text, line) = explain(&error.message);
-                    return refuse(text, line);
+                Err(Trouble::Refused { error, .. }) if error.basic.field == "list" => {
+                    return match error.cause {
+                        Some(ErrorCause::NoAccountColumn) => refuse(w::NO_COLUMN, None),
+                        _ => refuse(w::UNREADABLE, error.line),
+                    };
                 }
                 Err(trouble) => return Err(trouble),
             }
@@ -94,31 +100,4 @@ pub(super) async fn open(
         certificate: sent.other_files.get("certificate").map(hex::encode),
     };
     have_opened(&visit, &asked).await
-}
-
-/// Returns the text for the desk's message about a list, and the line to show with it.
-fn explain(message: &str) -> (Text, Option<&str>) {
-    if message.contains("there is no column `account`") {
-        (w::NO_COLUMN, None)
-    } else {
-        (w::UNREADABLE, line_of(message))
-    }
-}
-
-/// Returns the line number from a message of the form `line 3: cause`.
-fn line_of(message: &str) -> Option<&str> {
-    Some(message.strip_prefix("line ")?.split_once(':')?.0)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_missing_column_is_told_apart_from_an_unreadable_line() {
-        let missing = explain("line 1: there is no column `account`");
-        assert_eq!(missing, (w::NO_COLUMN, None));
-        let broken = explain("line 2: a quoted value begins here and never ends");
-        assert_eq!(broken, (w::UNREADABLE, Some("2")));
-    }
 }

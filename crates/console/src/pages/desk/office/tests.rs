@@ -558,6 +558,21 @@ async fn records_do_not_open_while_the_list_lacks_an_account() {
     };
     assert!(says(&submit(&[(list.0, "")], 0).await, accounts::NO_LIST));
     assert!(says(&submit(&[list], 1).await, accounts::MISSING));
+    for (cause, text, shows_line) in [
+        (Some("no_account_column"), accounts::NO_COLUMN, false),
+        (None, accounts::UNREADABLE, true),
+    ] {
+        let body = serde_json::json!({ "error": {
+            "field": "list", "code": "malformed", "message": "any", "cause": cause, "line": 70707,
+        } });
+        let status = axum::http::StatusCode::UNPROCESSABLE_ENTITY;
+        world
+            .office
+            .answer_with(status, &format!("/v1{path}"), &body);
+        let page = world.upload(&path, &[list], &[], &ada).await;
+        assert!(says(&page, text), "{}", page.text);
+        assert_eq!(page.text.contains("70707"), shows_line);
+    }
     assert!(desk.opened.lock().expect("unpoisoned").is_empty());
     assert_eq!(submit(&[list], 0).await.status, 303);
     assert_eq!(submit(&[list, ("anyway", "yes")], 1).await.status, 303);
