@@ -59,7 +59,7 @@ impl Console {
                 known.titles = read
                     .authorities
                     .into_iter()
-                    .map(|one| (one.authority, one.title))
+                    .map(|entry| (entry.authority, entry.title))
                     .collect();
             }
             // The service is unreachable or refuses this person, so retry on the next page load.

@@ -57,7 +57,8 @@ impl SignedForm {
     /// Decodes the passkey's response, without verifying it. The caller must do that.
     pub(crate) fn assertion(&self, credential: &Credential) -> Result<Assertion, Trouble> {
         let [data, client_data, signature] =
-            [&self.authenticator_data, &self.client_data, &self.signature].map(|one| decoded(one));
+            [&self.authenticator_data, &self.client_data, &self.signature]
+                .map(|field| decoded(field));
         Assertion::of_browser(credential.clone(), data?, client_data?, &signature?)
             .map_err(Trouble::NotVerified)
     }
@@ -82,8 +83,8 @@ impl Console {
         let people = self.people.now();
         let ids: Vec<&str> = people
             .iter()
-            .filter(|one| Some(&one.person) == person)
-            .flat_map(|one| one.passkeys(use_of))
+            .filter(|enrolled| Some(&enrolled.person) == person)
+            .flat_map(|enrolled| enrolled.passkeys(use_of))
             .map(|passkey| passkey.id.as_str())
             .collect();
         PasskeyForm {
@@ -105,7 +106,7 @@ impl Console {
         form: &SignedForm,
     ) -> Result<(Name, Assertion), Trouble> {
         let people = self.people.now();
-        let (person, passkey) = find(&people, use_of, |one| one.id == form.credential)
+        let (person, passkey) = find(&people, use_of, |passkey| passkey.id == form.credential)
             .ok_or(Trouble::UnknownPasskey)?;
         // A development passkey sends the whole encoded assertion in the `signature` field.
         let assertion = if self.authenticator.is_some() && form.client_data.is_empty() {
@@ -129,7 +130,10 @@ fn find(
     is_it: impl Fn(&EnrolledPasskey) -> bool,
 ) -> Option<(&EnrolledPerson, &EnrolledPasskey)> {
     people.iter().find_map(|person| {
-        let passkey = person.passkeys(use_of).iter().find(|one| is_it(one))?;
+        let passkey = person
+            .passkeys(use_of)
+            .iter()
+            .find(|candidate| is_it(candidate))?;
         Some((person, passkey))
     })
 }
@@ -164,8 +168,8 @@ pub(crate) async fn pretend(
         .as_ref()
         .and_then(|passkeys| passkeys.assert(person, use_of, &challenge))
         .ok_or(Trouble::UnknownPasskey)?;
-    let (_, passkey) = find(&people, use_of, |one| {
-        one.credential == *assertion.credential()
+    let (_, passkey) = find(&people, use_of, |passkey| {
+        passkey.credential == *assertion.credential()
     })
     .ok_or(Trouble::UnknownPasskey)?;
     let form = SignedForm {

@@ -117,13 +117,13 @@ pub fn remove(data: &Path, person: &Name) -> anyhow::Result<(usize, usize)> {
     let (removed, others): (Vec<_>, Vec<_>) = read(data)?
         .iter()
         .cloned()
-        .partition(|one| one.person == *person);
+        .partition(|enrolled| enrolled.person == *person);
     if !removed.is_empty() {
         write_people(data, &others)?;
     }
     let passkeys = removed
         .iter()
-        .map(|one| one.sign_in.len() + one.decide.len())
+        .map(|enrolled| enrolled.sign_in.len() + enrolled.decide.len())
         .sum();
     Ok((passkeys, invitations))
 }
@@ -185,7 +185,10 @@ impl People {
         let _lock = lock(&self.data)?;
         std::fs::remove_file(invitation(&self.data, code)).context("the code was used before")?;
         let mut people = self.now().to_vec();
-        match people.iter_mut().find(|one| one.person == made.person) {
+        match people
+            .iter_mut()
+            .find(|enrolled| enrolled.person == made.person)
+        {
             None => people.push(made.clone()),
             Some(person) => {
                 add(&mut person.sign_in, &made.sign_in);
@@ -323,7 +326,7 @@ mod tests {
         people
             .now()
             .iter()
-            .map(|one| one.person.to_string())
+            .map(|enrolled| enrolled.person.to_string())
             .collect()
     }
 
@@ -335,7 +338,7 @@ mod tests {
         let code = invite(folder.path(), &ada.person, false).expect("a code");
         assert_eq!(code.len(), "abcd-efgh-ijkm-npqr".len());
         let typed = code.to_uppercase().replace('-', " ");
-        let invited = |code: &str| people.invited(code).map(|one| one.person);
+        let invited = |code: &str| people.invited(code).map(|invitation| invitation.person);
         assert_eq!(invited(&typed), Some(ada.person.clone()));
         assert_eq!(invited("abcd-abcd-abcd-abcd"), None);
         people.enrol(&typed, &ada).expect("enrolled");
@@ -381,7 +384,7 @@ mod tests {
         let people = People::open(folder.path()).expect("two");
         let [hers, his] = both
             .each_ref()
-            .map(|one| invite(folder.path(), &one.person, false).expect("a code"));
+            .map(|enrolled| invite(folder.path(), &enrolled.person, false).expect("a code"));
         for removed in [(2, 1), (0, 0)] {
             assert_eq!(remove(folder.path(), &both[0].person).ok(), Some(removed));
         }

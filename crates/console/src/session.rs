@@ -313,7 +313,7 @@ mod tests {
             sessions.find(&token, now).expect("it has begun")
         };
         let orders: Vec<Digest> = (0..=MAX_ORDER_DRAFTS as u8)
-            .map(|one| Digest([one; 32]))
+            .map(|byte| Digest([byte; 32]))
             .collect();
         for order in &orders {
             begin("ada").keep_order(*order, OrderDraft::default());

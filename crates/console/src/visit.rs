@@ -85,8 +85,10 @@ impl Visit {
     /// Returns whether the user has a passkey for signing decisions.
     pub(crate) fn can_sign(&self) -> bool {
         let people = self.console.people.now();
-        let mut own = people.iter().filter(|one| one.person == self.person);
-        own.any(|one| !one.passkeys(PasskeyUse::Decide).is_empty())
+        let mut own = people
+            .iter()
+            .filter(|enrolled| enrolled.person == self.person);
+        own.any(|enrolled| !enrolled.passkeys(PasskeyUse::Decide).is_empty())
     }
 
     /// Sends a `GET` request to the upstream service on the user's behalf.
@@ -219,12 +221,15 @@ impl Console {
         let token = cookie(headers, &self.session_cookie())?;
         let session = self.sessions.find(token, Instant::now())?;
         let people = self.people.now();
-        let Some(person) = people.iter().find(|one| one.person == session.person) else {
+        let Some(person) = people
+            .iter()
+            .find(|enrolled| enrolled.person == session.person)
+        else {
             self.sessions.end_all(&session.person);
             return None;
         };
         let mut passkeys = person.sign_in.iter();
-        if !passkeys.any(|one| one.credential.identity() == session.passkey) {
+        if !passkeys.any(|passkey| passkey.credential.identity() == session.passkey) {
             self.sessions.end(token);
             return None;
         }
@@ -282,7 +287,7 @@ pub(crate) fn language(headers: &HeaderMap) -> Language {
         let listed = headers.get(ACCEPT_LANGUAGE)?.to_str().ok()?;
         listed
             .split(',')
-            .filter_map(|one| one.trim().get(..2))
+            .filter_map(|tag| tag.trim().get(..2))
             .find_map(|code| code.to_ascii_lowercase().parse().ok())
     };
     chosen.or_else(listed).unwrap_or(Language::English)

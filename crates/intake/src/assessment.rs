@@ -158,7 +158,7 @@ mod tests {
         assess(&draft, &policy, now)
             .expect("enough is stated")
             .into_iter()
-            .map(|one| one.rule)
+            .map(|objection| objection.rule)
             .collect()
     }
 

@@ -85,7 +85,7 @@ fn state_kind(key: &'static str, kind: Option<IssuerKind>, draft: &mut Draft) {
 }
 
 fn state_scope(part: &Part, draft: &mut Draft) {
-    let account = |one: &Identifier| match one {
+    let account = |identifier: &Identifier| match identifier {
         Identifier::Account(account) => Some(escaped(account)),
         _ => None,
     };

@@ -239,13 +239,16 @@ mod tests {
         let root = parse(r#"{"@xmlns:x": "x", "a": ["1", 2, true, null], "b": {"c": []}}"#)
             .and_then(|root| root.placed('/'))
             .expect("JSON");
-        let values: Vec<_> = root.all("a").map(|one| (&*one.path, one.peek())).collect();
+        let values: Vec<_> = root
+            .all("a")
+            .map(|element| (&*element.path, element.peek()))
+            .collect();
         assert_eq!(
             values,
             [("a[1]", "1"), ("a[2]", "2"), ("a[3]", "true"), ("a[4]", "")]
         );
         let (said, unread) = root.values();
-        let unread: Vec<_> = unread.iter().map(|one| &*one.field).collect();
+        let unread: Vec<_> = unread.iter().map(|value| &*value.field).collect();
         assert!(said.is_empty(), "nothing was read");
         assert_eq!(unread, ["a[1]", "a[2]", "a[3]", "b"], "null says nothing");
     }
@@ -262,7 +265,10 @@ mod tests {
         );
         let root = parse(&text).expect("JSON");
         let names = |of: &Element| -> Vec<String> {
-            of.children().iter().map(|one| one.name.clone()).collect()
+            of.children()
+                .iter()
+                .map(|child| child.name.clone())
+                .collect()
         };
         assert_eq!(
             names(&root),

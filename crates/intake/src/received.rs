@@ -220,7 +220,7 @@ pub struct Document {
     pub contents: Vec<u8>,
 }
 
-bailiwick_types::debug_as!(Document as one: "Document({:?}, {} bytes)", one.digest, one.contents.len());
+bailiwick_types::debug_as!(Document as document: "Document({:?}, {} bytes)", document.digest, document.contents.len());
 
 /// The sender's demand that the answer be encrypted.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

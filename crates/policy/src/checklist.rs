@@ -89,11 +89,11 @@ pub fn note(answer: &str) -> &str {
 /// `None` for any other text.
 pub fn verdict(answer: &str) -> Option<bool> {
     let answer = answer.to_lowercase();
-    let answer = answer.trim_start_matches(|one: char| !one.is_alphanumeric());
-    let end = answer.find(|one: char| !one.is_alphanumeric());
+    let answer = answer.trim_start_matches(|letter: char| !letter.is_alphanumeric());
+    let end = answer.find(|letter: char| !letter.is_alphanumeric());
     let (word, rest) = answer.split_at(end.unwrap_or(answer.len()));
     let next = rest.split_whitespace().next().unwrap_or_default();
-    let next = next.trim_end_matches(|one: char| one.is_ascii_punctuation() || one == 's');
+    let next = next.trim_end_matches(|letter: char| letter.is_ascii_punctuation() || letter == 's');
     match word {
         "yes" | "oui" | "ja" => Some(true),
         "no" | "non" | "nein" if !HARMLESS_AFTER_NO.contains(&next) => Some(false),
@@ -117,7 +117,7 @@ pub fn text_of(answers: &[String]) -> String {
 /// Returns the index of the first question that has no yes.
 pub fn answered(answers: &[String]) -> Result<String, usize> {
     (0..QUESTIONS.len())
-        .find(|at| answers.get(*at).and_then(|one| verdict(one)) != Some(true))
+        .find(|at| answers.get(*at).and_then(|answer| verdict(answer)) != Some(true))
         .map_or_else(|| Ok(text_of(answers)), Err)
 }
 
@@ -142,7 +142,8 @@ pub fn answer<'a>(text: &'a str, question: &str) -> Option<&'a str> {
 /// Returns the first question that a checklist text does not answer in either wording. Free text
 /// counts as an answer, because files that were written for earlier releases contain it.
 pub fn unanswered(text: &str) -> Option<&'static str> {
-    let is_open = |question| answer(text, question).is_none_or(|one| one.starts_with(UNANSWERED));
+    let is_open =
+        |question| answer(text, question).is_none_or(|answer| answer.starts_with(UNANSWERED));
     QUESTIONS
         .into_iter()
         .zip(EARLIER_QUESTIONS)
@@ -154,7 +155,7 @@ pub fn unanswered(text: &str) -> Option<&'static str> {
 pub fn contradicted(text: &str) -> Option<&'static str> {
     QUESTIONS
         .into_iter()
-        .find(|question| lines_after(text, question).any(|one| verdict(one) == Some(false)))
+        .find(|question| lines_after(text, question).any(|answer| verdict(answer) == Some(false)))
 }
 
 /// Adds the written reason for an objection to a checklist text.
@@ -182,7 +183,9 @@ pub fn salted(text: &str, salt: [u8; 32]) -> String {
 /// Returns whether a checklist text contains only yes, no and its salt, and so no personal data.
 pub fn is_impersonal(text: &str) -> bool {
     let is_bare = |line: &str| {
-        let given = QUESTIONS.iter().find_map(|one| line.strip_prefix(one));
+        let given = QUESTIONS
+            .iter()
+            .find_map(|question| line.strip_prefix(question));
         matches!(given, Some(" yes" | " no")) || line.starts_with(SALT)
     };
     text.lines().all(is_bare)
@@ -202,7 +205,9 @@ mod tests {
     use super::*;
 
     fn file(questions: [&str; 14], answer: &str) -> String {
-        questions.map(|one| format!("{one} {answer}\n")).concat()
+        questions
+            .map(|question| format!("{question} {answer}\n"))
+            .concat()
     }
 
     #[test]

@@ -291,7 +291,9 @@ pub struct Law {
 impl Law {
     /// Returns whether any instrument accepts a call-back in place of the officer's signature.
     pub fn accepts_call_backs(&self) -> bool {
-        self.instruments.values().any(|one| one.accepts_call_backs)
+        self.instruments
+            .values()
+            .any(|instrument| instrument.accepts_call_backs)
     }
 
     /// Returns whether this authority is one of the provider's own offices, which pass on users'
@@ -299,14 +301,14 @@ impl Law {
     pub fn is_own_office(&self, authority: &Name) -> bool {
         self.instruments
             .values()
-            .any(|one| one.offices.contains(authority))
+            .any(|instrument| instrument.offices.contains(authority))
     }
 
     /// Returns the party that informs the subject of a disclosure under this instrument.
     pub fn informs(&self, instrument: &Name) -> Party {
         self.instruments
             .get(instrument)
-            .and_then(|one| one.informs)
+            .and_then(|instrument| instrument.informs)
             .unwrap_or(if self.notice.inform_subject {
                 Party::Provider
             } else {

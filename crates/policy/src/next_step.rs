@@ -33,12 +33,12 @@ pub fn next_step(view: &RequestView) -> Option<NextStep> {
     let is_delivered = matches!(view.state, RequestState::Delivered | RequestState::Closed);
     // After delivery, validation takes priority over informing the subject, because an answered
     // order is recalled if it is not validated.
-    let is_next = |one: &&Awaited| is_delivered && matches!(one, Awaited::Validation(_));
+    let is_next = |step: &&Awaited| is_delivered && matches!(step, Awaited::Validation(_));
     let first = view.awaited.iter().find(is_next).or(view.awaited.first())?;
     let alike: Vec<&Awaited> = view
         .awaited
         .iter()
-        .filter(|one| discriminant(*one) == discriminant(first))
+        .filter(|step| discriminant(*step) == discriminant(first))
         .collect();
     let lapses = view.request.not_after;
     let decide_by = Some(decide_by(view).map_or(lapses, |due| due.min(lapses)));
@@ -98,12 +98,13 @@ pub fn next_step(view: &RequestView) -> Option<NextStep> {
 /// is missing. In that case the authority has nothing to correct.
 pub fn missing_finding(view: &RequestView) -> Option<RuleId> {
     let case = view.case.as_ref()?;
-    let is_incomplete =
-        |one: &AssessedDisposition| matches!(one, AssessedDisposition::Incomplete { .. });
+    let is_incomplete = |disposition: &AssessedDisposition| {
+        matches!(disposition, AssessedDisposition::Incomplete { .. })
+    };
     case.assessments
         .iter()
         .map(|said| said.disposition)
-        .filter(|one| view.state == RequestState::Incomplete && is_incomplete(one))
+        .filter(|disposition| view.state == RequestState::Incomplete && is_incomplete(disposition))
         .filter_map(RuleId::behind)
         .find(|rule| rule.finding().is_some())
 }
@@ -143,7 +144,7 @@ fn in_words(
 ) -> Vec<String> {
     awaited
         .iter()
-        .map(|one| match one {
+        .map(|step| match step {
             Awaited::Correction(by) => {
                 let by = decide_by.map_or(*by, |due| due.min(*by));
                 format!("{} by {by}", correction())
@@ -207,7 +208,7 @@ fn members(awaited: &[&Awaited]) -> String {
     let of = |asked: Role| {
         let slots: Vec<String> = awaited
             .iter()
-            .filter_map(|one| match one {
+            .filter_map(|step| match step {
                 Awaited::Assessment(role, slot) if *role == asked => Some(slot.to_string()),
                 _ => None,
             })
@@ -223,7 +224,7 @@ fn members(awaited: &[&Awaited]) -> String {
 fn of_each_role(awaited: &[&Awaited], who: &str) -> String {
     let roles: Vec<String> = awaited
         .iter()
-        .filter_map(|one| match one {
+        .filter_map(|step| match step {
             Awaited::Approvals(role, more) | Awaited::Releases(role, more) => {
                 Some(counted(*more, &format!("{role} {who}")))
             }

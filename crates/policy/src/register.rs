@@ -268,7 +268,7 @@ impl AuthorityEntry {
         if self
             .officers
             .iter()
-            .any(|one| one.valid_from >= one.valid_until)
+            .any(|officer| officer.valid_from >= officer.valid_until)
         {
             return Err(self.wrong("officers.valid_until", "ends before it starts"));
         }

@@ -31,7 +31,7 @@ macro_rules! words {
             /// Returns the variant with this word, or `None` if this release does not know the
             /// word.
             pub fn from_word(word: &str) -> Option<Self> {
-                Self::ALL.iter().copied().find(|one| one.as_str() == word)
+                Self::ALL.iter().copied().find(|variant| variant.as_str() == word)
             }
         }
 

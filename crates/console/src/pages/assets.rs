@@ -64,7 +64,7 @@ pub(crate) async fn show(
     let Assets { css, js, icon } = &site.assets;
     let Asset { kind, content, .. } = [css, js, icon]
         .into_iter()
-        .find(|one| one.name == name)
+        .find(|asset| asset.name == name)
         .ok_or(Trouble::NotFound)?;
     let headers = [
         (CONTENT_TYPE, *kind),

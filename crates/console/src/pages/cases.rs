@@ -188,8 +188,8 @@ fn cases_page(visit: &Visit, asked: &Asked, list: &CaseList) -> CasesPage {
         Some(link(&asked.state, (name, cursor.as_deref()?)))
     };
     let reader = Reader::new(visit, None);
-    let waiting = list.waiting_arrivals.iter().map(|one| (one, true));
-    let closed = list.closed_arrivals.iter().map(|one| (one, false));
+    let waiting = list.waiting_arrivals.iter().map(|arrival| (arrival, true));
+    let closed = list.closed_arrivals.iter().map(|arrival| (arrival, false));
     CasesPage {
         shell: Shell::of(visit, language.of(cases::TITLE)),
         words: text.to_owned(),

@@ -252,7 +252,7 @@ mod tests {
             for (answer, error) in [("no", "You answered no"), ("x", "1 is missing")] {
                 let fields: Vec<(&str, &str)> = names
                     .iter()
-                    .map(|one| (one.as_str(), if one == name { answer } else { "yes" }))
+                    .map(|field| (field.as_str(), if field == name { answer } else { "yes" }))
                     .chain([("n1", "It is <forged>"), ("decision", "approve")])
                     .collect();
                 let page = world.post(&format!("{CASE}/review"), &fields, &ada).await;
@@ -432,6 +432,6 @@ mod tests {
         assert_eq!(page.location(), CASE);
         let taken = world.approver.decisions.lock().expect("unpoisoned");
         assert_eq!(taken.len(), usize::from(TIMES) + 1);
-        assert!(taken.iter().all(|one| one == &taken[0]));
+        assert!(taken.iter().all(|submission| submission == &taken[0]));
     }
 }

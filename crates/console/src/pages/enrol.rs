@@ -416,7 +416,7 @@ mod tests {
         let people = world.console.people.now();
         let ben = people
             .iter()
-            .find(|one| one.person == name("ben"))
+            .find(|enrolled| enrolled.person == name("ben"))
             .expect("enrolled");
         assert_eq!(
             (ben.sign_in[0].id.as_str(), ben.decide[0].id.as_str()),
@@ -465,7 +465,7 @@ mod tests {
         let people = world.console.people.now();
         let mila = people
             .iter()
-            .find(|one| one.person == name("mila"))
+            .find(|enrolled| enrolled.person == name("mila"))
             .expect("enrolled");
         assert_eq!((mila.sign_in.len(), mila.decide.len()), (1, 0));
 

@@ -80,7 +80,7 @@ impl Shell {
 
     /// Builds the layout data for a page that needs no sign-in.
     pub(crate) fn outside(site: &Site, language: Language, title: &'static str) -> Self {
-        let asset = |one: &assets::Asset| site.address(&format!("/assets/{}", one.name));
+        let asset = |asset: &assets::Asset| site.address(&format!("/assets/{}", asset.name));
         Self {
             language,
             title,
@@ -107,11 +107,14 @@ impl Shell {
 /// empty.
 pub(crate) fn of_places(
     language: Language,
-    codes: &[Jurisdiction],
+    jurisdictions: &[Jurisdiction],
     say: fn(Language, &str) -> String,
 ) -> Option<String> {
-    let codes: Vec<&str> = codes.iter().map(|code| code.as_str()).collect();
-    (!codes.is_empty()).then(|| say(language, &codes.join(", ")))
+    let jurisdictions: Vec<&str> = jurisdictions
+        .iter()
+        .map(|jurisdiction| jurisdiction.as_str())
+        .collect();
+    (!jurisdictions.is_empty()).then(|| say(language, &jurisdictions.join(", ")))
 }
 
 /// Renders a page as an HTTP response.

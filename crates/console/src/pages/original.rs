@@ -153,8 +153,8 @@ fn as_text(contents: &[u8]) -> Option<Cow<'_, str>> {
         return (!text.contains('\0')).then_some(Cow::Borrowed(text));
     }
     let (text, _, has_errors) = WINDOWS_1252.decode(contents);
-    let is_binary =
-        has_errors || text.contains(|one: char| one.is_control() && !one.is_whitespace());
+    let is_binary = has_errors
+        || text.contains(|character: char| character.is_control() && !character.is_whitespace());
     (!is_binary).then_some(text)
 }
 
@@ -242,19 +242,21 @@ async fn show(visit: Visit, InAddress(place): InAddress<Place>) -> Result<Respon
         if let Some(contents) = contents {
             let unpacked = tokio::task::spawn_blocking(move || unpack(contents));
             let (mut mail, within) = unpacked.await.map_err(|_| Trouble::Malformed)?;
-            for (at, one) in within.into_iter().enumerate() {
+            for (at, attachment) in within.into_iter().enumerate() {
                 // Small attachments of an e-mail are also stored as separate files, so list each
                 // content only once.
-                let place = *seen.entry(sha256(&one.contents)).or_insert(items.len());
+                let place = *seen
+                    .entry(sha256(&attachment.contents))
+                    .or_insert(items.len());
                 if let Some(known) = items.get_mut(place) {
-                    if !one.name.is_empty() {
-                        known.name = one.name;
+                    if !attachment.name.is_empty() {
+                        known.name = attachment.name;
                     }
                 } else {
                     items.push(Item {
-                        name: one.name,
+                        name: attachment.name,
                         link: format!("{}/original/{file}/{at}", shell.here),
-                        ..Item::of(&visit, &one.contents, mail.take())
+                        ..Item::of(&visit, &attachment.contents, mail.take())
                     });
                 }
             }
@@ -284,17 +286,17 @@ async fn take(visit: Visit, InAddress(place): InAddress<Place>) -> Result<Respon
     let contents = contents.ok_or(Trouble::NotFound)?;
     let unpacked = tokio::task::spawn_blocking(move || unpack(contents));
     let (mail, within) = unpacked.await.map_err(|_| Trouble::Malformed)?;
-    let one = within
+    let attachment = within
         .into_iter()
         .nth(place.item)
         .ok_or(Trouble::NotFound)?;
-    let (disposition, media_type, ending) = match shown_as(&one.contents) {
+    let (disposition, media_type, ending) = match shown_as(&attachment.contents) {
         Some((media_type, ending)) => ("inline", media_type, ending),
         None if mail.is_some() && place.item == 0 => ("attachment", "message/rfc822", "eml"),
         None => (
             "attachment",
             "application/octet-stream",
-            download_ending(&one),
+            download_ending(&attachment),
         ),
     };
     let name = format!("original-{}-{}.{ending}", place.file + 1, place.item);
@@ -306,7 +308,7 @@ async fn take(visit: Visit, InAddress(place): InAddress<Place>) -> Result<Respon
         ),
         (CONTENT_SECURITY_POLICY, FILE.to_owned()),
     ];
-    Ok((headers, one.contents).into_response())
+    Ok((headers, attachment.contents).into_response())
 }
 
 fn download_ending(file: &Attachment) -> &'static str {

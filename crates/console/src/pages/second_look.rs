@@ -160,7 +160,7 @@ async fn show(
     let shown = shared.call(Call::Show).await?;
     let language = language(&headers);
     let now = clock::now();
-    let as_row = |one| row(language, one, now);
+    let as_row = |decision| row(language, decision, now);
     Ok(page(&SecondLookPage {
         shell: Shell::outside(&shared.site, language, language.of(second_look::TITLE)),
         rows: shown.decisions.iter().map(as_row).collect(),
@@ -294,7 +294,8 @@ mod tests {
             jurisdiction: "FR".parse().expect("a code"),
             ..logged.clone()
         };
-        let [row, other] = [logged, copy].map(|one| row(Language::English, &one, Timestamp(0)));
+        let [row, other] =
+            [logged, copy].map(|decision| row(Language::English, &decision, Timestamp(0)));
         assert!(row.sentence.starts_with("Approved. "), "{}", row.sentence);
         assert_ne!(row.id, other.id);
     }

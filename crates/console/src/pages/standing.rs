@@ -365,7 +365,7 @@ fn awaited_duty(
                     .iter()
                     .flat_map(|whole| &whole.case)
                     .flat_map(|case| &case.panel);
-                if decided.any(|one| one.seat == seat) {
+                if decided.any(|decision| decision.seat == seat) {
                     Duty::Decided
                 } else {
                     Duty::Decide

@@ -195,7 +195,12 @@ async fn check(Json(package): Json<OrderPackage>) -> Response {
     match read_package(&package) {
         Ok((order, signed)) => {
             let mut summary = order_summary(&order, signed);
-            if order.scope.subjects.iter().any(|one| one.starts_with('+')) {
+            if order
+                .scope
+                .subjects
+                .iter()
+                .any(|subject| subject.starts_with('+'))
+            {
                 summary.search.push(germany());
             }
             Json(summary).into_response()
@@ -258,7 +263,9 @@ async fn enter(
     Json(ask): Json<EnterRequest>,
 ) -> Json<RequestDetail> {
     let mut entered = desk.entered.lock().expect("unpoisoned");
-    let is_known = entered.iter().any(|(code, _)| *code == of.jurisdiction);
+    let is_known = entered
+        .iter()
+        .any(|(jurisdiction, _)| *jurisdiction == of.jurisdiction);
     entered.push((of.jurisdiction, ask));
     // In France, simulate that another clerk entered the order first.
     let is_own = of.jurisdiction == germany();
@@ -274,11 +281,11 @@ async fn enter(
 async fn found(Json(asked): Json<AskedFound>) -> Json<FoundPeople> {
     let (order, _) = read_package(&asked.package).expect("an order");
     let file = FoundFile::parse(&asked.found[0]).expect("a file");
-    let people = file.searched[0].people.iter().map(|one| PersonFound {
-        person: one.subject.to_string(),
-        records: one.records as u32,
-        first: moment(&one.first),
-        last: moment(&one.last),
+    let people = file.searched[0].people.iter().map(|person| PersonFound {
+        person: person.subject.to_string(),
+        records: person.records as u32,
+        first: moment(&person.first),
+        last: moment(&person.last),
     });
     let searched = vec![FoundBy {
         subject: order.scope.subjects[0].clone(),

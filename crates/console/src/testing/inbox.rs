@@ -47,7 +47,7 @@ impl Inbox {
         act: impl FnOnce(&mut ArrivalDetail, &[String]) -> T,
     ) -> Result<Json<T>, StatusCode> {
         let mut arrivals = self.arrivals.lock().expect("unpoisoned");
-        let known = arrivals.iter_mut().find(|(one, _)| one.arrival == id);
+        let known = arrivals.iter_mut().find(|(detail, _)| detail.arrival == id);
         let (detail, files) = known.ok_or(StatusCode::NOT_FOUND)?;
         Ok(Json(act(detail, files)))
     }
@@ -86,7 +86,7 @@ async fn list(State(inbox): State<Arc<Inbox>>) -> Json<ArrivalList> {
     let mut list = ArrivalList::default();
     let arrivals = inbox.arrivals.lock().expect("unpoisoned");
     list.arrivals
-        .extend(arrivals.iter().map(|(one, _)| one.clone()));
+        .extend(arrivals.iter().map(|(detail, _)| detail.clone()));
     Json(list)
 }
 
@@ -113,7 +113,7 @@ async fn close(State(inbox): State<Arc<Inbox>>, Path(of): Path<OfArrival>) -> Js
         .arrivals
         .lock()
         .expect("unpoisoned")
-        .retain(|(one, _)| one.arrival != of.arrival);
+        .retain(|(detail, _)| detail.arrival != of.arrival);
     Json(Nothing {})
 }
 

@@ -409,11 +409,11 @@ pub(crate) fn records_of(language: Language, addresses: u32, phones: u32) -> Str
     }
 }
 
-pub(crate) fn policy_of(language: Language, code: &str) -> String {
+pub(crate) fn policy_of(language: Language, jurisdiction: &str) -> String {
     match language {
-        Language::English => format!("Policy of {code}"),
-        Language::French => format!("Règles applicables : {code}"),
-        Language::German => format!("Geltende Regeln: {code}"),
+        Language::English => format!("Policy of {jurisdiction}"),
+        Language::French => format!("Règles applicables : {jurisdiction}"),
+        Language::German => format!("Geltende Regeln: {jurisdiction}"),
     }
 }
 

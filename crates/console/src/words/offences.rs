@@ -57,7 +57,11 @@ mod tests {
             let listed = law
                 .instruments
                 .values()
-                .flat_map(|one| DataCategory::ALL.iter().filter_map(|kind| one.terms(*kind)))
+                .flat_map(|instrument| {
+                    DataCategory::ALL
+                        .iter()
+                        .filter_map(|kind| instrument.terms(*kind))
+                })
                 .flat_map(|terms| &terms.listed_offences);
             for code in listed
                 .chain(&law.safeguards.speech_offences)

@@ -40,18 +40,22 @@ pub(crate) const NONE_OWN: Text = [
 ];
 
 /// Formats the notice that the listed jurisdictions do not answer.
-pub(crate) fn missing(language: Language, codes: &str) -> String {
+pub(crate) fn missing(language: Language, jurisdictions: &str) -> String {
     match language {
         Language::English => {
-            format!("No answer from {codes} at the moment: cases there are missing from this list.")
+            format!(
+                "No answer from {jurisdictions} at the moment: cases there are missing from this list."
+            )
         }
         Language::French => {
             format!(
-                "Pas de réponse de {codes} pour le moment : les dossiers correspondants manquent dans cette liste."
+                "Pas de réponse de {jurisdictions} pour le moment : les dossiers correspondants manquent dans cette liste."
             )
         }
         Language::German => {
-            format!("Derzeit keine Antwort von {codes}: Vorgänge von dort fehlen in dieser Liste.")
+            format!(
+                "Derzeit keine Antwort von {jurisdictions}: Vorgänge von dort fehlen in dieser Liste."
+            )
         }
     }
 }

@@ -728,16 +728,16 @@ mod tests {
     fn every_reason_has_words_in_each_language() {
         let texts: BTreeSet<&str> = Reason::ALL
             .iter()
-            .flat_map(|one| Language::ALL.map(|language| reason(language, *one)))
+            .flat_map(|variant| Language::ALL.map(|language| reason(language, *variant)))
             .collect();
         assert_eq!(texts.len(), 3 * Reason::ALL.len(), "one is there twice");
     }
 
     #[test]
     fn every_reason_is_a_sentence() {
-        for one in Reason::ALL {
+        for variant in Reason::ALL {
             for language in Language::ALL {
-                let text = said(language, one.as_str()).text;
+                let text = said(language, variant.as_str()).text;
                 let is_sentence =
                     text.starts_with(char::is_uppercase) && text.ends_with(['.', '?']);
                 assert!(is_sentence, "{text}");

@@ -247,9 +247,13 @@ issuing = { kind = "prosecutor", date = 2026-12-21, before_validation = true }
 "#;
         let received = bailiwick_intake::read(form.as_bytes()).expect("a form");
         assert!(received.doubts.len() >= 4, "{:?}", received.doubts);
-        for one in &received.doubts {
+        for warning in &received.doubts {
             for language in Language::ALL {
-                assert_eq!(doubt(language, one).language, language.as_str(), "{one:?}");
+                assert_eq!(
+                    doubt(language, warning).language,
+                    language.as_str(),
+                    "{warning:?}"
+                );
             }
         }
     }

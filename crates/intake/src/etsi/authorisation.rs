@@ -173,7 +173,7 @@ fn contacts(details: &Element) -> Vec<Contact> {
     let number = |text: String| international(&text).unwrap_or(text);
     let languages = details
         .all("common:Languages")
-        .filter_map(|one| one.text_of("common:ISO639Set1LanguageIdentifier"));
+        .filter_map(|language| language.text_of("common:ISO639Set1LanguageIdentifier"));
     let mut first = Contact {
         name: text("common:Name"),
         role: text("common:Role"),
@@ -198,6 +198,6 @@ fn contacts(details: &Element) -> Vec<Contact> {
             *second = older;
         }
     }
-    let is_stated = |one: &Contact| *one != Contact::default();
+    let is_stated = |contact: &Contact| *contact != Contact::default();
     [first, second].into_iter().filter(is_stated).collect()
 }

@@ -11,7 +11,8 @@ use crate::remark::Remark;
 /// Records that an ETSI order demands an encrypted answer, and adds a warning that tells the clerk
 /// about it.
 pub(super) fn read(objects: &[&Element], order: &mut Received) -> Result<(), ReadError> {
-    let is_key = |one: &&Element| one.kind.as_deref() == Some("encryption:EncryptionObject");
+    let is_key =
+        |element: &&Element| element.kind.as_deref() == Some("encryption:EncryptionObject");
     let keys: Vec<&Element> = objects.iter().copied().filter(is_key).collect();
     let references = named(objects, "EncryptionReference");
     let Some(demand) = keys.first().or(references.first()) else {

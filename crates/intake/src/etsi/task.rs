@@ -153,7 +153,7 @@ fn read_identifiers(values: &Element) -> Result<Vec<Identifier>, ReadError> {
         && let Some(port) = port(other)
     {
         address.port = Some(port);
-        identifiers.retain(|one| matches!(one, Identifier::Address(_)));
+        identifiers.retain(|identifier| matches!(identifier, Identifier::Address(_)));
     }
     Ok(identifiers)
 }

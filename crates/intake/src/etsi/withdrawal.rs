@@ -24,8 +24,9 @@ pub(super) fn find(requests: &Element) -> Option<ReadError> {
     if objects("CREATE").any(is_task) {
         return None;
     }
-    let authorisation = objects("UPDATE").find(|one| is_authorisation(one) && is_cancelled(one));
-    let task = || objects("UPDATE").find(|one| is_task(one) && is_cancelled(one));
+    let authorisation =
+        objects("UPDATE").find(|object| is_authorisation(object) && is_cancelled(object));
+    let task = || objects("UPDATE").find(|object| is_task(object) && is_cancelled(object));
     Some(ReadError::Withdrawal {
         field: authorisation.or_else(task)?.path.clone(),
         is_whole: authorisation.is_some(),

@@ -25,7 +25,7 @@ impl Answers {
             lines: BTreeMap::new(),
             own: Draft::default(),
         };
-        for section in root.children().iter().filter(|one| one.name != "form") {
+        for section in root.children().iter().filter(|child| child.name != "form") {
             let text = section.read();
             if section.name == OWN {
                 answers.read_own(section)?;

@@ -18,7 +18,7 @@ fn contacts_are_read_from_old_and_new_elements() {
         text("common:ApproverPhoneNumber", "4930901820"),
     ];
     let second = vec![text("common:ApproverEmailAddress", "desk@court.example")];
-    let contacts = [first, second].map(|one| group("common:ApproverContactDetails", one));
+    let contacts = [first, second].map(|contact| group("common:ApproverContactDetails", contact));
     let approval = vec![
         text("common:ApprovalType", "Warrant"),
         group("common:ApproverDetails", contacts.into()),
@@ -73,7 +73,11 @@ fn a_task_that_was_approved_twice() {
     assert_eq!(received.reference, issuing.reference);
     assert_eq!(received.issued_at, issuing.signed_at);
     assert_eq!(received.issuing, issuing);
-    let doubts: Vec<_> = received.doubts.iter().map(|one| &*one.reason).collect();
+    let doubts: Vec<_> = received
+        .doubts
+        .iter()
+        .map(|warning| &*warning.reason)
+        .collect();
     let expected = [
         "it belongs to an object of another message: find that one first",
         "it was issued in an emergency, before anybody validated it",
@@ -143,7 +147,7 @@ fn notes_deadlines_and_new_objects_are_pointed_out() {
         ),
     ];
     assert_eq!(received.doubts, expected);
-    let unread: Vec<_> = received.unread.iter().map(|one| &*one.value).collect();
+    let unread: Vec<_> = received.unread.iter().map(|value| &*value.value).collect();
     assert_eq!(unread, ["Fraud"]);
 }
 

@@ -144,7 +144,7 @@ fn content_data_is_never_requested() {
     let received = read(filled.as_bytes()).unwrap();
     assert_eq!(received.doubts.last().unwrap().field, "content");
     let missing = received.draft(1, &[]).unwrap().missing();
-    assert!(missing.iter().any(|one| one.field == "scope.kinds"));
+    assert!(missing.iter().any(|gap| gap.field == "scope.kinds"));
     assert_eq!(received.draft(2, &[]), None);
 }
 

@@ -139,11 +139,11 @@ proptest! {
             let received = read(file.as_bytes()).unwrap();
             prop_assert_eq!(&received.unread, &[]);
             let mut read: Vec<_> = received.parts.iter().flat_map(|part| {
-                part.identifiers.iter().map(move |one| (one.clone(), part.from, part.to))
+                part.identifiers.iter().map(move |identifier| (identifier.clone(), part.from, part.to))
             }).collect();
-            let mut expected: Vec<_> = asked.iter().map(|one| {
-                let end = minute(one.from + one.minutes);
-                (one.identifier.clone(), Some(minute(one.from)), Some(end))
+            let mut expected: Vec<_> = asked.iter().map(|sample| {
+                let end = minute(sample.from + sample.minutes);
+                (sample.identifier.clone(), Some(minute(sample.from)), Some(end))
             }).collect();
             read.sort();
             expected.sort();
@@ -165,10 +165,10 @@ proptest! {
     fn any_bytes_give_a_value_or_an_error(
         bytes in prop::collection::vec(any::<u8>(), 0..200),
         cut in 0..2000usize,
-        one in asked(),
+        sample in asked(),
     ) {
         let _ = read(&bytes);
-        let written = message(vec![task(&one)]);
+        let written = message(vec![task(&sample)]);
         let form = template(Template::Production).unwrap();
         for file in [xml(&written), json(&written), form] {
             let mut file = file.into_bytes();

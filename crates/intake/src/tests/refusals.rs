@@ -166,7 +166,7 @@ fn wrong_values_are_refused_by_field_and_new_ones_are_listed() {
     let unread: Vec<_> = received
         .unread
         .iter()
-        .map(|one| one.value.as_str())
+        .map(|value| value.value.as_str())
         .collect();
     assert_eq!(unread, ["RequestType", "ETSI", "LocationData", "very"]);
     let path = "Payload/RequestPayload/ActionRequests/ActionRequest[2]/CREATE/HI1Object/task:RequestDetails/task:Urgency";

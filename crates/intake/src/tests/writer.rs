@@ -187,7 +187,7 @@ fn to_json(node: &Node) -> Value {
         match object.get_mut(name) {
             None => _ = object.insert(name.clone(), value),
             Some(Value::Array(list)) => list.push(value),
-            Some(one) => *one = json!([one.clone(), value]),
+            Some(single) => *single = json!([single.clone(), value]),
         }
     }
     Value::Object(object)

@@ -146,7 +146,11 @@ impl<'a> Context<'a> {
             .facts
             .decisions
             .iter()
-            .filter_map(|one| self.facts.roster.reviewer(one.role, one.slot, &one.key))
+            .filter_map(|decision| {
+                self.facts
+                    .roster
+                    .reviewer(decision.role, decision.slot, &decision.key)
+            })
             .chain([&self.facts.request.entered_by])
             .collect();
         needed >= 2 && panel.is_disjoint(&decided) && panel.len() >= usize::from(needed)

@@ -153,7 +153,10 @@ fn sealed_by_authority(
     if Context::is_emergency(case) {
         return failed(Code::Authenticity, Reason::EmergencyUnsigned, evidence);
     }
-    if !context.instrument.is_some_and(|one| one.accepts_seals) {
+    if !context
+        .instrument
+        .is_some_and(|instrument| instrument.accepts_seals)
+    {
         return failed(Code::Authenticity, Reason::SealNotAccepted, evidence);
     }
     let reason = if not_revoked {
@@ -173,7 +176,9 @@ fn confirmed_by_call(context: &Context<'_>, case: &CaseFacts, is_signed: bool) -
     // The custody jurisdiction's policy does not list another forum's instruments, so at least one
     // of its own instruments must accept a call-back in place of a signature.
     let is_accepted = if context.is_forum {
-        context.instrument.is_some_and(|one| one.accepts_call_backs)
+        context
+            .instrument
+            .is_some_and(|instrument| instrument.accepts_call_backs)
     } else {
         context.policy.law().is_some_and(Law::accepts_call_backs)
     };
@@ -346,8 +351,9 @@ pub(super) fn legal_basis_cited(context: &Context<'_>) -> Ruling {
     if case.order.legal_basis.trim() != cited {
         return failed(Code::ManifestErrors, Reason::OtherLegalBasis, evidence);
     }
-    let known = context.instrument.is_some_and(|one| {
-        one.legal_bases
+    let known = context.instrument.is_some_and(|instrument| {
+        instrument
+            .legal_bases
             .iter()
             .any(|basis| cited.contains(basis.as_str()))
     });

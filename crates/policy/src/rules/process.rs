@@ -27,24 +27,24 @@ pub(super) fn not_answered_before(context: &Context<'_>) -> Ruling {
     let evidence = format!("{} earlier requests", earlier.len());
     let known: Vec<&ScopeLine> = earlier
         .iter()
-        .filter(|one| {
-            one.answered
-                && one.authority == request.authority
-                && is_same_reference(&one.reference, &request.reference)
+        .filter(|previous| {
+            previous.answered
+                && previous.authority == request.authority
+                && is_same_reference(&previous.reference, &request.reference)
         })
-        .flat_map(|one| &one.scope)
+        .flat_map(|previous| &previous.scope)
         .collect();
     if !known.is_empty() && request.scope.iter().all(|line| is_covered(line, &known)) {
         return failed(Code::Duplicate, Reason::AnsweredBefore, evidence);
     }
-    let shopped = earlier.iter().any(|one| {
+    let shopped = earlier.iter().any(|previous| {
         let subject = |line: &ScopeLine| {
             request
                 .scope
                 .iter()
                 .any(|asked| asked.subject == line.subject)
         };
-        one.documents == request.documents || one.scope.iter().any(subject)
+        previous.documents == request.documents || previous.scope.iter().any(subject)
     });
     if shopped {
         context.reviewed(Reason::AskedElsewhere, evidence)
@@ -54,14 +54,14 @@ pub(super) fn not_answered_before(context: &Context<'_>) -> Ruling {
 }
 
 /// Returns whether two references name the same case, ignoring separators and letter case.
-pub fn is_same_reference(one: &str, other: &str) -> bool {
+pub fn is_same_reference(first: &str, other: &str) -> bool {
     let parts = |text: &str| -> Vec<String> {
         text.split(|c: char| !c.is_alphanumeric())
             .filter(|part| !part.is_empty())
             .map(str::to_lowercase)
             .collect()
     };
-    one == other || (!parts(one).is_empty() && parts(one) == parts(other))
+    first == other || (!parts(first).is_empty() && parts(first) == parts(other))
 }
 
 /// Returns the form in which a search compares a case reference or a name: only its letters and

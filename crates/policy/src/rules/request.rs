@@ -237,7 +237,7 @@ fn named_subjects(subjects: &[String], purpose: Purpose) -> Option<usize> {
     // Give up if a subject is a phone number or IP address, because it may match several accounts.
     let accounts = subjects
         .iter()
-        .map(|one| bailiwick_types::account::canonical(one).ok())
+        .map(|subject| bailiwick_types::account::canonical(subject).ok())
         .collect::<Option<BTreeSet<_>>>()?;
     (accounts.len() < subjects.len()).then_some(accounts.len())
 }

@@ -36,7 +36,7 @@ pub(super) fn dual_criminality(context: &Context<'_>) -> Ruling {
     }
     let listed = context
         .instrument
-        .and_then(|one| one.terms(context.category));
+        .and_then(|instrument| instrument.terms(context.category));
     let offence = case.order.offence.as_ref();
     if let (Some(terms), Some(offence)) = (listed, offence)
         && terms.listed_offences.contains(&offence.code)

@@ -6,7 +6,7 @@ use bailiwick_envelope::request::Purpose;
 use bailiwick_types::{Digest, RequestState, Role, Timestamp};
 
 use super::world::{
-    DAY, HOUR, NOON, SHIPPED, World, code, line, name, shipped, without_urgent_traffic,
+    DAY, HOUR, NOON, SHIPPED, World, jurisdiction, line, name, shipped, without_urgent_traffic,
 };
 use crate::case::AttributionPoint;
 use crate::replay::parse_past_requests;
@@ -236,7 +236,7 @@ fn order_itself() -> Vec<(&'static str, String)> {
         (
             "forum that does not reach",
             rule(R::R18, |w| {
-                w.request.forum = code("US");
+                w.request.forum = jurisdiction("US");
             }),
         ),
         (

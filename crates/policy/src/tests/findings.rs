@@ -34,8 +34,11 @@ fn findings_survive_encoding() {
         protected: Some(BTreeSet::new()),
         ..IntakeFindings::default()
     };
-    for one in [&found, &nothing, &nobody] {
-        assert_eq!(IntakeFindings::from_bytes(&one.to_bytes()).unwrap(), *one);
+    for findings in [&found, &nothing, &nobody] {
+        assert_eq!(
+            IntakeFindings::from_bytes(&findings.to_bytes()).unwrap(),
+            *findings
+        );
     }
     assert_ne!(nobody.to_bytes(), nothing.to_bytes());
     for rule in RuleId::ALL {

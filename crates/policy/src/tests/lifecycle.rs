@@ -61,7 +61,10 @@ fn each_event_leads_where_the_table_says() {
         .collect();
     assert!(Event::ALL.iter().map(|event| event.as_str()).eq(events));
     // States that are not in the table are final.
-    for ended in State::ALL.into_iter().filter(|one| !states.contains(one)) {
+    for ended in State::ALL
+        .into_iter()
+        .filter(|state| !states.contains(state))
+    {
         assert!(ended.is_end(), "{ended}");
         for event in Event::ALL {
             assert_eq!(next_state(ended, *event), None, "{event} while {ended}");

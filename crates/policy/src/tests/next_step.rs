@@ -10,7 +10,7 @@ use bailiwick_envelope::statement::{CaseStatement, Stated};
 use bailiwick_envelope::ticket::{OrderTicket, TicketPriority};
 use bailiwick_types::{Digest, RequestId, RequestState, Role, Slot, Timestamp};
 
-use super::world::{HOUR, NOON, World, code, name};
+use super::world::{HOUR, NOON, World, jurisdiction, name};
 use crate::next_step::{missing_finding, next_step, unsigned_waits_for, waits_for};
 
 const SOON: Timestamp = Timestamp(NOON.0 + HOUR);
@@ -43,7 +43,7 @@ fn view(state: RequestState, awaited: &[Awaited]) -> RequestView {
 fn emergency(rule: u8) -> CaseView {
     CaseView {
         ticket: OrderTicket {
-            forum: code("DE"),
+            forum: jurisdiction("DE"),
             instrument: name("order"),
             authority: name("court"),
             officer: name("officer"),

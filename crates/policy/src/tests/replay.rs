@@ -13,17 +13,17 @@ fn the_shipped_policies_do_what_the_shipped_requests_expect() {
     for (name, _) in SHIPPED {
         let policy = shipped(name);
         let mut count = 0;
-        for one in past
+        for request in past
             .iter()
-            .filter(|one| one.forum() == policy.jurisdiction())
+            .filter(|request| request.forum() == policy.jurisdiction())
         {
-            let evaluation = one.evaluate(&policy);
+            let evaluation = request.evaluate(&policy);
             let is = evaluation.disposition().to_string();
             assert_eq!(
                 Some(is.as_str()),
-                one.expected(),
+                request.expected(),
                 "{}: {:?}",
-                one.label(),
+                request.label(),
                 evaluation.objection()
             );
             count += 1;
@@ -45,9 +45,11 @@ fn replay_shows_where_a_draft_decides_differently() {
     let past = parse_past_requests(PAST).unwrap();
     let otherwise: Vec<_> = past
         .iter()
-        .filter(|one| one.forum() == current.jurisdiction())
-        .filter(|one| one.evaluate(&current).disposition() != one.evaluate(&draft).disposition())
-        .map(|one| one.label())
+        .filter(|request| request.forum() == current.jurisdiction())
+        .filter(|request| {
+            request.evaluate(&current).disposition() != request.evaluate(&draft).disposition()
+        })
+        .map(|request| request.label())
         .collect();
     assert_eq!(otherwise, ["eu-speech", "eu-overbroad"]);
 }

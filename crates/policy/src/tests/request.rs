@@ -16,7 +16,7 @@ use bailiwick_envelope::{EncapsulationKey, IdentityKey};
 use bailiwick_types::{Category, Digest, Minute, Role, Slot, SubjectPseudonym, Timestamp};
 use proptest::prelude::*;
 
-use super::world::{code, name, reviewer_key as key};
+use super::world::{jurisdiction, name, reviewer_key as key};
 
 use crate::{
     DecisionFact, InclusionFact, Outcome, Policy, PolicyError, PolicyPins, Quorum, RecipientFact,
@@ -94,8 +94,8 @@ impl Story {
         }];
         let mut story = Self {
             request: DisclosureRequest {
-                jurisdiction: code("FR"),
-                forum: code("FR"),
+                jurisdiction: jurisdiction("FR"),
+                forum: jurisdiction("FR"),
                 scope: vec![line(1, -120, 0)],
                 purpose: Purpose::Identify,
                 legal_basis: "CPP 60-1".to_owned(),
@@ -302,16 +302,16 @@ fn r17_kinds_that_the_policy_allows() {
 
 #[test]
 fn r18_forum_reaches_the_custody_or_is_referred() {
-    let story = Story::changed(|s| s.request.forum = code("AE"));
+    let story = Story::changed(|s| s.request.forum = jurisdiction("AE"));
     story.fails(RuleId::R18, RefusalCode::NotReachableUseMla, "forum");
-    let story = Story::changed(|s| s.request.forum = code("DE"));
+    let story = Story::changed(|s| s.request.forum = jurisdiction("DE"));
     assert_eq!(story.outcome(RuleId::R18), Outcome::Pass);
     // The rule does not apply under the forum's own policy, and fails under a third state's.
-    let story = Story::changed(|s| s.request.jurisdiction = code("US"));
+    let story = Story::changed(|s| s.request.jurisdiction = jurisdiction("US"));
     assert_eq!(story.outcome(RuleId::R18), Outcome::NotApplicable);
     let story = Story::changed(|s| {
-        s.request.jurisdiction = code("US");
-        s.request.forum = code("DE");
+        s.request.jurisdiction = jurisdiction("US");
+        s.request.forum = jurisdiction("DE");
     });
     story.fails(RuleId::R18, RefusalCode::NotReachableUseMla, "policy");
 }

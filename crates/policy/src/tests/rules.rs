@@ -5,7 +5,7 @@ use bailiwick_envelope::approval::RefusalCode as Code;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_types::{Category, Digest, Timestamp};
 
-use super::world::{DAY, HOUR, NOON, World, code, european, line, name, shipped};
+use super::world::{DAY, HOUR, NOON, World, european, jurisdiction, line, name, shipped};
 use crate::case::SignedBy;
 use crate::order::Validator;
 use crate::vocabulary::{
@@ -180,7 +180,7 @@ fn r02_seal_where_the_policy_accepts_it() {
 #[test]
 fn r02_call_back_needs_the_custody_policy_too() {
     let mut world = World::changed(|w| {
-        w.request.forum = code("FR");
+        w.request.forum = jurisdiction("FR");
         signed_by(w, SignedBy::Transcription { is_signed: true });
     });
     world.fails(R::R02, Code::Authenticity, "does not accept a call-back");
@@ -233,7 +233,7 @@ fn r04_instrument_for_the_derived_category() {
     history.is_not_about(R::R05);
     // The rule applies only under the forum's own policy, not under another state's custody policy.
     let mut abroad = World::new();
-    abroad.request.forum = code("FR");
+    abroad.request.forum = jurisdiction("FR");
     abroad.is_not_about(R::R04);
 }
 
@@ -569,7 +569,7 @@ fn a_policy_without_instruments_accepts_no_call_back() {
     "#;
     let mut world = World::new();
     world.policy = Policy::parse(custody).unwrap();
-    world.request.jurisdiction = code("FR");
+    world.request.jurisdiction = jurisdiction("FR");
     world.passes(R::R01);
     world.case.document.as_mut().unwrap().signed_by = SignedBy::Transcription { is_signed: true };
     for key_pinned in [true, false] {
@@ -586,7 +586,7 @@ fn the_spellings_of_an_account_count_as_one_subject() {
             world.case.order.scope.subjects = (0..accounts)
                 .flat_map(|number| [format!("u{number}"), format!(" u{number} ")])
                 .collect();
-            world.request.scope = (0..2 * accounts).map(|one| line(one, 30)).collect();
+            world.request.scope = (0..2 * accounts).map(|subject| line(subject, 30)).collect();
         })
     };
     world(10).passes(R::R16);

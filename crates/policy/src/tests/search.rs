@@ -6,7 +6,7 @@ use bailiwick_envelope::request::Purpose;
 use bailiwick_types::limits::SELECTION_RECORDS;
 use bailiwick_types::{Category, Digest};
 
-use super::world::{SHIPPED, World, code, line};
+use super::world::{SHIPPED, World, jurisdiction, line};
 use crate::case::EarlierFact;
 use crate::{Order, Policy, RuleId as R};
 
@@ -100,7 +100,7 @@ fn a_number_or_an_address_stands_for_as_many_people_as_the_policy_says() {
         world.people += 1;
         world.fails(R::R16, Code::InsufficientInformation, "more people");
         // The limit comes from the custody jurisdiction's policy, not from the forum's.
-        world.request.jurisdiction = code("FR");
+        world.request.jurisdiction = jurisdiction("FR");
         world.passes(R::R16);
     }
 }
@@ -145,9 +145,11 @@ fn an_order_names_numbers_and_addresses_in_one_form() {
         let text = ORDER.replace("account-4711", written);
         let order = Order::parse(&text).unwrap();
         assert_eq!(order.scope.subjects, [expected]);
-        let refused = policies.each_ref().map(|one| order.check_subjects(one));
+        let refused = policies
+            .each_ref()
+            .map(|policy| order.check_subjects(policy));
         let is_account = written == expected;
-        assert_eq!(refused.map(|one| one.is_ok()), [is_account, true]);
+        assert_eq!(refused.map(|result| result.is_ok()), [is_account, true]);
     }
     // An order cannot have the purpose `search`.
     let ordered = ORDER.replace("\"history\"", "\"search\"");

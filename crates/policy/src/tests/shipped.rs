@@ -28,7 +28,7 @@ fn the_five_are_illustrative_complete_and_marked() {
             let reached = law
                 .instruments
                 .values()
-                .any(|one| one.terms(*category).is_some());
+                .any(|instrument| instrument.terms(*category).is_some());
             assert!(reached, "{name} {category}");
         }
     }

@@ -61,7 +61,7 @@ pub(super) fn name(text: &str) -> Name {
     text.parse().unwrap()
 }
 
-pub(super) fn code(text: &str) -> Jurisdiction {
+pub(super) fn jurisdiction(text: &str) -> Jurisdiction {
     text.parse().unwrap()
 }
 

@@ -78,7 +78,10 @@ pub(in crate::pages) fn named(language: Language, subjects: &[String]) -> Vec<Fa
     .filter(|(_, people)| !people.is_empty())
     .map(|(name, people)| Fact {
         name,
-        values: people.into_iter().map(|one| one.as_str().into()).collect(),
+        values: people
+            .into_iter()
+            .map(|subject| subject.as_str().into())
+            .collect(),
     })
     .collect()
 }
@@ -319,11 +322,11 @@ mod tests {
         let bars_of = |days: &[FoundDay]| bars(Language::English, days);
         assert!(bars_of(&[]).is_empty());
         let single = bars_of(&[found(0)]);
-        let [one] = &single[..] else {
+        let [bar] = &single[..] else {
             panic!("a day is a bar");
         };
-        assert_eq!((one.name.as_str(), one.width), ("4 Oct 2024", WIDTH));
-        assert_eq!(one.records, "1 IP address");
+        assert_eq!((bar.name.as_str(), bar.width), ("4 Oct 2024", WIDTH));
+        assert_eq!(bar.records, "1 IP address");
 
         let days: Vec<FoundDay> = (0..100).map(found).collect();
         let shown = bars_of(&days);

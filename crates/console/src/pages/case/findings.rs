@@ -47,7 +47,7 @@ fn policy(language: Language, state: RequestState, sheet: &PolicySheet) -> Polic
     let passes = |rule: &&RuleSheet| rules::lets_pass(&rule.outcome);
     let (passed, open): (Vec<&RuleSheet>, Vec<&RuleSheet>) = sheet.rules.iter().partition(passes);
     let lines = |sheets: &[&RuleSheet]| -> Vec<Rule> {
-        sheets.iter().map(|one| rule(language, one)).collect()
+        sheets.iter().map(|sheet| rule(language, sheet)).collect()
     };
     Policy {
         heading: case::policy_of(language, sheet.jurisdiction.as_str()),

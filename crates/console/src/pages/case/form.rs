@@ -190,10 +190,10 @@ fn problem(language: Language, open: &Open, questions: &[Question]) -> Option<(S
             "objection".to_owned(),
             language.of(case::OBJECTION_ERROR).to_owned(),
         ),
-        Open::Questions => match questions.iter().find(|one| one.is_no) {
+        Open::Questions => match questions.iter().find(|question| question.is_no) {
             Some(first) => (id(first), language.of(case::CONTRADICTED).to_owned()),
             None => {
-                let mut missing = questions.iter().filter(|one| !one.is_yes);
+                let mut missing = questions.iter().filter(|question| !question.is_yes);
                 (
                     id(missing.next()?),
                     case::open_questions(language, 1 + missing.count()),

@@ -65,7 +65,7 @@ fn summary(language: Language, authority: &str, purpose: Purpose, order: &Order)
     let needs_search = scope
         .subjects
         .iter()
-        .any(|one| number_or_address(one).is_some());
+        .any(|subject| number_or_address(subject).is_some());
     let period = (!scope.is_current).then(|| {
         let [from, to] = [scope.from, scope.to].map(|at| moments::at(language, at));
         cases::period(language, &from, &to)

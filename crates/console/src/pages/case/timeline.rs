@@ -64,9 +64,10 @@ type About<'a> = (Purpose, Option<&'a str>);
 /// Describes the events. The approvers' servers act within moments of each other, so a run of their
 /// equal steps becomes one entry.
 fn entries(language: Language, about: About<'_>, events: &[CaseEvent]) -> Vec<Event> {
-    let is_repeated = |one: &CaseEvent, other: &CaseEvent| {
-        matches!(one.what.as_str(), "assessed" | "released")
-            && (&one.what, &one.outcome, &one.rule) == (&other.what, &other.outcome, &other.rule)
+    let is_repeated = |event: &CaseEvent, other: &CaseEvent| {
+        matches!(event.what.as_str(), "assessed" | "released")
+            && (&event.what, &event.outcome, &event.rule)
+                == (&other.what, &other.outcome, &other.rule)
     };
     events
         .chunk_by(is_repeated)
@@ -174,7 +175,14 @@ mod tests {
             &history().events,
         )
         .into_iter()
-        .map(|one| format!("{}|{}|{}", one.who, one.what, one.note.unwrap_or_default()))
+        .map(|event| {
+            format!(
+                "{}|{}|{}",
+                event.who,
+                event.what,
+                event.note.unwrap_or_default()
+            )
+        })
         .collect();
         assert_eq!(
             lines,

@@ -101,7 +101,7 @@ pub(super) async fn load(visit: &Visit, id: Digest) -> Result<Arc<OrderDraft>, T
         .notes
         .typed
         .iter()
-        .map(|one| (one.name.clone(), one.value.clone()))
+        .map(|field| (field.name.clone(), field.value.clone()))
         .collect();
     if typed != draft.typed {
         draft.places = None;

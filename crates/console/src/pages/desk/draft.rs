@@ -224,7 +224,7 @@ impl OrderDraft {
     /// than an order to disclose them.
     pub(super) fn missing(&self, stand: &DraftStatus) -> Vec<Missing> {
         let mut missing = stand.filled.missing();
-        missing.retain(|one| !self.is_preservation() || preservation::FIELDS.contains(&one.field));
+        missing.retain(|gap| !self.is_preservation() || preservation::FIELDS.contains(&gap.field));
         missing
     }
 
@@ -241,10 +241,10 @@ impl OrderDraft {
     }
 
     /// Returns the texts of the search result files for one jurisdiction.
-    pub(super) fn found_in(&self, code: Jurisdiction) -> Vec<String> {
+    pub(super) fn found_in(&self, jurisdiction: Jurisdiction) -> Vec<String> {
         self.found
             .iter()
-            .filter(|(of, _)| *of == code)
+            .filter(|(of, _)| *of == jurisdiction)
             .map(|(_, file)| file.clone())
             .collect()
     }
@@ -349,13 +349,17 @@ mod tests {
         let Source::Received(kept) = Source::of(received) else {
             panic!("it was received");
         };
-        assert!(kept.documents.iter().all(|one| one.contents.is_empty()));
+        assert!(
+            kept.documents
+                .iter()
+                .all(|document| document.contents.is_empty())
+        );
         let draft = OrderDraft {
             source: Arc::new(Source::Received(kept)),
             ..OrderDraft::default()
         };
         let missing = draft.stand().filled.missing();
-        let is_missing = |field| missing.iter().any(|one| one.field == field);
+        let is_missing = |field| missing.iter().any(|gap| gap.field == field);
         assert!(is_missing("officer") && !is_missing("forum"));
     }
 }

@@ -78,11 +78,15 @@ pub(super) fn entry_form(
     }
     let (kind, title, likely) = match entering {
         Entering::Accounts(places) => (None, language.of(desk::ENTER), places.found.clone()),
-        Entering::Search(codes) => {
+        Entering::Search(jurisdictions) => {
             // A search covers all kinds of identifier in the order and opens no records, so it
             // needs no kinds and no record limit.
             less.retain(|field| !["kind", "cap"].contains(&field.name.as_str()));
-            (Some(SEARCH), language.of(desk::SEARCH), codes.to_vec())
+            (
+                Some(SEARCH),
+                language.of(desk::SEARCH),
+                jurisdictions.to_vec(),
+            )
         }
         Entering::Found(people) => {
             fields.extend(choices(language, people));
@@ -105,7 +109,9 @@ pub(super) fn entry_form(
             Entering::Found(_) | Entering::Search(_) => &likely,
             Entering::Accounts(_) => &office.jurisdictions,
         };
-        let place = |code: &Jurisdiction| Choice::new(code, code, likely.contains(code));
+        let place = |jurisdiction: &Jurisdiction| {
+            Choice::new(jurisdiction, jurisdiction, likely.contains(jurisdiction))
+        };
         let texts = (language.of(desk::PLACE), language.of(desk::PLACE_HINT));
         let options = places.iter().map(place);
         fields.push(Field::chosen("place", texts, options, true));
@@ -147,14 +153,14 @@ fn findings(language: Language) -> [Field; 3] {
         let text = tables::dual(language, answer);
         Choice::new(word, text, false)
     });
-    let conflicts = Conflict::ALL.iter().map(|one| {
-        let text = tables::conflict(language, *one);
-        Choice::new(one, text, false)
+    let conflicts = Conflict::ALL.iter().map(|conflict| {
+        let text = tables::conflict(language, *conflict);
+        Choice::new(conflict, text, false)
     });
     let nobody = Choice::new(NO_PROTECTED_PERSON, tables::unprotected(language), false);
-    let protected = ProtectedSubject::ALL.iter().map(|one| {
-        let text = tables::protected(language, *one);
-        Choice::new(one, text, false)
+    let protected = ProtectedSubject::ALL.iter().map(|class| {
+        let text = tables::protected(language, *class);
+        Choice::new(class, text, false)
     });
     let protected = [nobody].into_iter().chain(protected);
     let hint = language.of(desk::UNCHECKED_HINT);
@@ -359,12 +365,18 @@ pub(crate) async fn enter(
         return Err(Trouble::Malformed);
     }
     let is_found = given.one(FOUND).is_some();
-    let about = |code| is_found.then(|| about_found(&draft, code, &ask, &given.0));
-    let entries = places
-        .into_iter()
-        .map(|code| enter_in(&visit, code, (id, &draft), &ask, about(code)));
+    let about = |jurisdiction| is_found.then(|| about_found(&draft, jurisdiction, &ask, &given.0));
+    let entries = places.into_iter().map(|jurisdiction| {
+        enter_in(
+            &visit,
+            jurisdiction,
+            (id, &draft),
+            &ask,
+            about(jurisdiction),
+        )
+    });
     let requests: Vec<Entered> = join_all(entries).await;
-    let is_entered = requests.iter().any(|one| one.link.is_some());
+    let is_entered = requests.iter().any(|request| request.link.is_some());
     let (entered, again) = match ask.search {
         Some(true) => (
             visit.say(desk::SEARCH_ENTERED),
@@ -372,7 +384,7 @@ pub(crate) async fn enter(
         ),
         _ => (visit.say(desk::ENTERED), visit.say(desk::ENTERED_AGAIN)),
     };
-    let title = match requests.iter().any(|one| one.is_new) {
+    let title = match requests.iter().any(|request| request.is_new) {
         true => entered,
         false if is_entered => again,
         false => visit.say(desk::NOT_READY),
@@ -384,7 +396,7 @@ pub(crate) async fn enter(
 /// a search found.
 async fn enter_in(
     visit: &Visit,
-    code: Jurisdiction,
+    jurisdiction: Jurisdiction,
     (arrival, draft): (Digest, &OrderDraft),
     ask: &EnterRequest,
     found: Option<EnterFound>,
@@ -392,11 +404,14 @@ async fn enter_in(
     let entered: Result<RequestDetail, Trouble> = match found {
         None => {
             visit
-                .post(&format!("/v1/requests/{code}?arrival={arrival}"), ask)
+                .post(
+                    &format!("/v1/requests/{jurisdiction}?arrival={arrival}"),
+                    ask,
+                )
                 .await
         }
         Some(found) => {
-            let path = format!("/v1/found/{code}/requests?arrival={arrival}");
+            let path = format!("/v1/found/{jurisdiction}/requests?arrival={arrival}");
             visit.post(&path, &found).await
         }
     };
@@ -406,11 +421,11 @@ async fn enter_in(
             if let Some(hold) = draft.follows.as_ref().filter(|_| ask.search.is_none()) {
                 entered
                     .lines
-                    .extend(link_entered(visit, hold, (code, detail.id)).await);
+                    .extend(link_entered(visit, hold, (jurisdiction, detail.id)).await);
             }
             entered
         }
-        Err(trouble) => not_done(visit, code, trouble),
+        Err(trouble) => not_done(visit, jurisdiction, trouble),
     }
 }
 
@@ -433,7 +448,7 @@ fn done(visit: &Visit, detail: &RequestDetail) -> Entered {
     let elsewhere = detail
         .elsewhere
         .as_ref()
-        .map_or(0, |one| one.requests.len());
+        .map_or(0, |others| others.requests.len());
     let elsewhere = (elsewhere > 0).then(|| desk::asked_elsewhere(visit.language, elsewhere));
     let places = detail
         .records
@@ -461,10 +476,10 @@ fn done(visit: &Visit, detail: &RequestDetail) -> Entered {
     }
 }
 
-pub(super) fn not_done(visit: &Visit, code: Jurisdiction, trouble: Trouble) -> Entered {
+pub(super) fn not_done(visit: &Visit, jurisdiction: Jurisdiction, trouble: Trouble) -> Entered {
     let (_, why) = troubles::of_page(visit.language, &trouble, &visit.console.config.origin);
     Entered {
-        jurisdiction: code.to_string(),
+        jurisdiction: jurisdiction.to_string(),
         colour: "problem",
         lines: vec![visit.say(desk::NOT_ENTERED).to_owned()],
         reason: Some(why),

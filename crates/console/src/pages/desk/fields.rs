@@ -193,8 +193,8 @@ impl OrderForm<'_> {
         let assumed = self.stand.stated.as_ref()?.assumptions();
         assumed
             .iter()
-            .find(|one| one.field == key)
-            .map(|one| one.why)
+            .find(|assumption| assumption.field == key)
+            .map(|assumption| assumption.why)
     }
 
     fn is_asked(&self, key: &str) -> bool {
@@ -337,8 +337,9 @@ impl OrderForm<'_> {
             error: wrong.map(|_| errors::of_field(language, key).to_owned()),
             ..Field::typed(key, (label, hint), ("text", String::new()))
         };
-        let choice =
-            |word: &str, text: &str| Choice::new(word, text, value.lines().any(|one| one == word));
+        let choice = |word: &str, text: &str| {
+            Choice::new(word, text, value.lines().any(|line| line == word))
+        };
         let options = |words: Vec<&'static str>| -> Vec<Choice> {
             words
                 .into_iter()

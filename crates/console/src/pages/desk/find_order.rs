@@ -72,7 +72,7 @@ pub(super) fn draft_of(files: &[Vec<u8>]) -> Result<OrderDraft, ReadError> {
     };
     if let Some(own) = read
         .iter()
-        .position(|one| matches!(one, Err(ReadError::Own)))
+        .position(|result| matches!(result, Err(ReadError::Own)))
     {
         let package = package(&files[own]);
         // The e-mail in which an order arrived cannot be one of the attachments that the order
@@ -91,7 +91,7 @@ pub(super) fn draft_of(files: &[Vec<u8>]) -> Result<OrderDraft, ReadError> {
     if let Some((message, received)) = read
         .iter()
         .enumerate()
-        .find_map(|(at, one)| Some((at, one.as_ref().ok()?)))
+        .find_map(|(at, result)| Some((at, result.as_ref().ok()?)))
     {
         // A form into which a clerk has typed the order did not come from the authority, so it is
         // not attached to the order.
@@ -103,7 +103,7 @@ pub(super) fn draft_of(files: &[Vec<u8>]) -> Result<OrderDraft, ReadError> {
             ..paper
         });
     }
-    let errors = || read.iter().filter_map(|one| one.as_ref().err());
+    let errors = || read.iter().filter_map(|result| result.as_ref().err());
     // An authority's message with an invalid field is still an order, and the deadline for
     // answering it is running.
     if let Some(error) = errors().find(|error| matches!(error, ReadError::Field { .. })) {

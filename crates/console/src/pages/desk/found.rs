@@ -32,7 +32,7 @@ pub(super) struct FoundIn {
 impl FoundIn {
     /// Returns whether the search found any subject.
     pub(super) fn has_people(&self) -> bool {
-        self.searched.iter().any(|one| !one.people.is_empty())
+        self.searched.iter().any(|search| !search.people.is_empty())
     }
 }
 
@@ -45,9 +45,13 @@ pub(super) async fn people(visit: &Visit, draft: &OrderDraft) -> Result<Vec<Foun
     let Some(package) = draft.package() else {
         return Ok(Vec::new());
     };
-    let codes: BTreeSet<Jurisdiction> = draft.found.iter().map(|(code, _)| *code).collect();
+    let jurisdictions: BTreeSet<Jurisdiction> = draft
+        .found
+        .iter()
+        .map(|(jurisdiction, _)| *jurisdiction)
+        .collect();
     let mut people = Vec::new();
-    for jurisdiction in codes {
+    for jurisdiction in jurisdictions {
         let ask = AskedFound {
             package: package.clone(),
             found: draft.found_in(jurisdiction),
@@ -66,10 +70,10 @@ pub(super) async fn people(visit: &Visit, draft: &OrderDraft) -> Result<Vec<Foun
 /// found no subject. The command must name the search. Otherwise the letter would claim that no
 /// records exist, even where some could not be searched.
 pub(super) fn letter_commands(draft: &OrderDraft) -> impl Iterator<Item = String> {
-    draft.found.iter().filter_map(|(code, text)| {
+    draft.found.iter().filter_map(|(jurisdiction, text)| {
         let search = FoundFile::parse(text).ok()?.request;
         Some(format!(
-            "bailiwick request letter {} --jurisdiction {code} --code data_not_held",
+            "bailiwick request letter {} --jurisdiction {jurisdiction} --code data_not_held",
             &search.to_string()[..8]
         ))
     })
@@ -78,9 +82,10 @@ pub(super) fn letter_commands(draft: &OrderDraft) -> impl Iterator<Item = String
 /// Describes how many people were found for each number or address.
 pub(super) fn lines(language: Language, people: &[FoundIn]) -> Vec<String> {
     let of_place = |place: &FoundIn| -> Vec<String> {
-        let code = place.jurisdiction.as_str();
-        let line =
-            |one: &FoundBy| desk::people_found(language, &one.subject, code, one.people.len());
+        let jurisdiction = place.jurisdiction.as_str();
+        let line = |search: &FoundBy| {
+            desk::people_found(language, &search.subject, jurisdiction, search.people.len())
+        };
         place.searched.iter().map(line).collect()
     };
     people.iter().flat_map(of_place).collect()
@@ -91,13 +96,13 @@ pub(super) fn choices(language: Language, people: &[FoundIn]) -> Vec<Field> {
     people
         .iter()
         .flat_map(|place| &place.searched)
-        .filter(|one| one.people.len() > 1)
+        .filter(|search| search.people.len() > 1)
         .enumerate()
-        .map(|(at, one)| {
+        .map(|(at, search)| {
             let name = format!("{PERSON}{at}");
-            let people = one.people.iter().map(|person| choice(language, person));
+            let people = search.people.iter().map(|person| choice(language, person));
             Field {
-                hint: desk::meant_hint(language, &one.subject),
+                hint: desk::meant_hint(language, &search.subject),
                 ..Field::chosen(&name, (language.of(desk::MEANT), ""), people, true)
             }
         })
@@ -116,13 +121,13 @@ fn choice(language: Language, found: &PersonFound) -> Choice {
 /// choice to make, it covers all people found.
 pub(super) fn about_found(
     draft: &OrderDraft,
-    code: Jurisdiction,
+    jurisdiction: Jurisdiction,
     ask: &EnterRequest,
     form: &[(String, String)],
 ) -> EnterFound {
     EnterFound {
         enter: ask.clone(),
-        found: draft.found_in(code),
+        found: draft.found_in(jurisdiction),
         people: form
             .iter()
             .filter(|(name, person)| name.starts_with(PERSON) && !person.is_empty())

@@ -110,7 +110,13 @@ pub(crate) async fn download(
         .escaped
         .iter()
         .take(LISTED)
-        .map(|one| format!("{} (U+{:04X})", one.escape_debug(), u32::from(*one)))
+        .map(|character| {
+            format!(
+                "{} (U+{:04X})",
+                character.escape_debug(),
+                u32::from(*character)
+            )
+        })
         .collect();
     let unprintable = described.join(", ");
     if unprintable.is_empty() || unprintable == edited.warned {

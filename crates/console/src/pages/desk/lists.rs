@@ -25,9 +25,12 @@ pub(super) struct Lists {
 }
 
 /// Fetches a state's policy from the desk.
-pub(super) async fn policy(visit: &Visit, code: Jurisdiction) -> Result<Option<Policy>, Trouble> {
+pub(super) async fn policy(
+    visit: &Visit,
+    jurisdiction: Jurisdiction,
+) -> Result<Option<Policy>, Trouble> {
     match visit
-        .get::<PolicyText>(&format!("/v1/policies/{code}"))
+        .get::<PolicyText>(&format!("/v1/policies/{jurisdiction}"))
         .await
     {
         Err(Trouble::NotFound) => Ok(None),

@@ -53,7 +53,7 @@ pub(super) async fn read(
     if file.order.is_none() {
         file.order = list.order.and_then(sheet);
     }
-    let shown = |one: &OpenedObjection| objection(visit.language, one);
+    let shown = |opened: &OpenedObjection| objection(visit.language, opened);
     Ok(list.objections.iter().map(shown).collect())
 }
 

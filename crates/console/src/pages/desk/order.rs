@@ -158,10 +158,14 @@ pub(crate) async fn show(
     } else {
         problems(&visit, &draft, &stand, &evidence)
     };
-    let rules = rules::tried(&visit, &draft, &stand, !search.is_empty()).unwrap_or_else(|code| {
-        problems.push(problem(desk::no_policy(visit.language, code.as_str())));
-        None
-    });
+    let rules =
+        rules::tried(&visit, &draft, &stand, !search.is_empty()).unwrap_or_else(|jurisdiction| {
+            problems.push(problem(desk::no_policy(
+                visit.language,
+                jurisdiction.as_str(),
+            )));
+            None
+        });
     let people = if search.is_empty() || !problems.is_empty() {
         Vec::new()
     } else {
@@ -194,7 +198,7 @@ pub(crate) async fn show(
     let would_fail = rules
         .iter()
         .flat_map(|tried| &tried.objections)
-        .any(|one| one.refuses);
+        .any(|objection| objection.refuses);
     Ok(page(&OrderPage {
         headline: headline(&visit, &draft, &facts, &stand),
         ready: match evidence {
@@ -314,9 +318,9 @@ fn problems(
         Some(Err(refusal)) => vec![refused(errors::of_order(visit.language, refusal))],
         None => {
             let is_typed = |field: &str| field != "documents";
-            let open = missing.iter().filter(|one| is_typed(one.field)).count();
+            let open = missing.iter().filter(|gap| is_typed(gap.field)).count();
             let open = open + stand.wrong.len();
-            let lacks_paper = missing.iter().any(|one| !is_typed(one.field));
+            let lacks_paper = missing.iter().any(|gap| !is_typed(gap.field));
             let to_type = || Problem {
                 is_typed: true,
                 ..problem(desk::missing(visit.language, open))
@@ -417,7 +421,7 @@ pub(super) async fn look_everywhere(
         .jurisdictions
         .iter()
         .copied()
-        .map(|code| look(visit, code, ask));
+        .map(|jurisdiction| look(visit, jurisdiction, ask));
     let mut places = RecordPlaces::default();
     for looked in join_all(looks).await {
         places.found.extend(looked.found);
@@ -427,10 +431,12 @@ pub(super) async fn look_everywhere(
     places
 }
 
-async fn look(visit: &Visit, code: Jurisdiction, ask: &AskedHoldings) -> RecordPlaces {
-    let looked = visit.post(&format!("/v1/holdings/{code}"), ask).await;
+async fn look(visit: &Visit, jurisdiction: Jurisdiction, ask: &AskedHoldings) -> RecordPlaces {
+    let looked = visit
+        .post(&format!("/v1/holdings/{jurisdiction}"), ask)
+        .await;
     looked.unwrap_or_else(|_| RecordPlaces {
-        unknown: vec![code],
+        unknown: vec![jurisdiction],
         ..RecordPlaces::default()
     })
 }

@@ -72,8 +72,8 @@ pub(crate) async fn show(visit: Visit) -> Result<Response, Trouble> {
     let rows = list.packages.iter().map(|line| Row {
         unsent: entered
             .iter()
-            .find(|one| one.request == line.request)
-            .map(|one| unsent(&visit, one)),
+            .find(|entry| entry.request == line.request)
+            .map(|entry| unsent(&visit, entry)),
         ..row(&visit.console, language, line)
     });
     Ok(page(&PackagesPage {

@@ -109,28 +109,28 @@ pub(super) async fn place_everywhere(
     let office: OfficeDetail = visit.get("/v1/office").await?;
     let mut results = Vec::new();
     let mut is_taken = true;
-    for code in office.jurisdictions {
-        let policy = lists::policy(visit, code).await?;
+    for jurisdiction in office.jurisdictions {
+        let policy = lists::policy(visit, jurisdiction).await?;
         let Some(law) = policy.as_ref().and_then(|policy| policy.law()) else {
             continue;
         };
         ask.days = law.preservation.initial_days;
-        results.push(match place(visit, code, ask.clone()).await {
+        results.push(match place(visit, jurisdiction, ask.clone()).await {
             Ok(hold) => {
                 // The desk has checked the subjects in all jurisdictions, and need not do so again.
                 ask.accounts_as_written = Some(true);
-                done(visit, code, &hold)
+                done(visit, jurisdiction, &hold)
             }
             // An earlier attempt placed the hold in this jurisdiction, and failed in another.
             Err(Trouble::Refused { error, .. })
                 if error.basic.code == RejectionCode::HoldReplayed.as_str()
                     && !is_outdated(&error.basic) =>
             {
-                done_before(visit, code)
+                done_before(visit, jurisdiction)
             }
             Err(trouble) => {
                 is_taken = false;
-                not_done(visit, code, trouble)
+                not_done(visit, jurisdiction, trouble)
             }
         });
     }
@@ -142,11 +142,11 @@ pub(super) async fn place_everywhere(
 /// correction of an outdated hold uses the digest of that hold's digest.
 async fn place(
     visit: &Visit,
-    code: Jurisdiction,
+    jurisdiction: Jurisdiction,
     mut ask: PlaceHold,
 ) -> Result<HoldDetail, Trouble> {
     for _ in 1..HOLDS_OF_ORDER {
-        let placed = place_once(visit, code, &ask).await;
+        let placed = place_once(visit, jurisdiction, &ask).await;
         let is_used =
             matches!(&placed, Err(Trouble::Refused { error, .. }) if is_outdated(&error.basic));
         match ask.ticket.as_deref().and_then(next_ticket) {
@@ -154,16 +154,18 @@ async fn place(
             _ => return placed,
         }
     }
-    place_once(visit, code, &ask).await
+    place_once(visit, jurisdiction, &ask).await
 }
 
 /// Within an hour, the desk answers the same call with the same hold, even if that has ended since.
 async fn place_once(
     visit: &Visit,
-    code: Jurisdiction,
+    jurisdiction: Jurisdiction,
     ask: &PlaceHold,
 ) -> Result<HoldDetail, Trouble> {
-    let hold: HoldDetail = visit.post(&format!("/v1/holds/{code}"), ask).await?;
+    let hold: HoldDetail = visit
+        .post(&format!("/v1/holds/{jurisdiction}"), ask)
+        .await?;
     if ENDED.contains(&hold.state.as_str()) {
         let code = RejectionCode::HoldReplayed;
         return Err(Trouble::Refused {
@@ -185,10 +187,10 @@ fn next_ticket(encoded: &str) -> Option<String> {
     Some(hex::encode(ticket.to_bytes()))
 }
 
-fn done(visit: &Visit, code: Jurisdiction, hold: &HoldDetail) -> Entered {
+fn done(visit: &Visit, jurisdiction: Jurisdiction, hold: &HoldDetail) -> Entered {
     let has_records = hold.state != "not-available";
     Entered {
-        jurisdiction: code.to_string(),
+        jurisdiction: jurisdiction.to_string(),
         colour: "done",
         lines: vec![
             if has_records {
@@ -205,9 +207,9 @@ fn done(visit: &Visit, code: Jurisdiction, hold: &HoldDetail) -> Entered {
     }
 }
 
-fn done_before(visit: &Visit, code: Jurisdiction) -> Entered {
+fn done_before(visit: &Visit, jurisdiction: Jurisdiction) -> Entered {
     Entered {
-        jurisdiction: code.to_string(),
+        jurisdiction: jurisdiction.to_string(),
         colour: "done",
         lines: vec![visit.say(words::arrival::PRESERVED_BEFORE).to_owned()],
         reason: None,

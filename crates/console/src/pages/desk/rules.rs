@@ -56,9 +56,9 @@ pub(super) fn tried(
         None => assess(&stand.filled, policy, clock::now()),
     };
     if let Some(objections) = objections.as_mut().filter(|_| can_search) {
-        objections.retain(|one| {
+        objections.retain(|objection| {
             !matches!(
-                one.reason,
+                objection.reason,
                 Reason::NumberForAccount | Reason::AddressForAccount
             )
         });
@@ -75,7 +75,7 @@ pub(super) fn tried(
         text,
         objections: objections
             .into_iter()
-            .map(|one| objected(visit.language, one))
+            .map(|objection| objected(visit.language, objection))
             .collect(),
     }))
 }

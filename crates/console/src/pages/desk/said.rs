@@ -147,7 +147,7 @@ fn of_received(language: Language, received: &Received) -> Vec<Fact> {
 
 fn of_part(language: Language, part: &Part) -> Vec<Fact> {
     let at = |name, at: Option<Timestamp>| Some(fact(name, instant(language, at?)));
-    let is_account = |one: &Identifier| matches!(one, Identifier::Account(_));
+    let is_account = |identifier: &Identifier| matches!(identifier, Identifier::Account(_));
     let whom = if part.identifiers.iter().all(is_account) {
         language.of(case::ACCOUNTS)
     } else {
@@ -156,11 +156,11 @@ fn of_part(language: Language, part: &Part) -> Vec<Fact> {
     let people = part
         .identifiers
         .iter()
-        .map(|one| remarks::identifier(language, one));
+        .map(|identifier| remarks::identifier(language, identifier));
     let data = part
         .data
         .iter()
-        .map(|one| remarks::data(language, *one).to_owned());
+        .map(|category| remarks::data(language, *category).to_owned());
     [
         Some(texts(whom, people)),
         Some(texts(language.of(desk::ASKED_DATA), data)),
@@ -190,11 +190,11 @@ pub(super) fn remarks(language: Language, draft: &OrderDraft) -> Vec<LocalisedRe
     let doubts = received
         .doubts
         .iter()
-        .map(|one| remarks::doubt(language, one));
+        .map(|doubt| remarks::doubt(language, doubt));
     let unread = received
         .unread
         .iter()
         .take(MAX_UNREAD_VALUES)
-        .map(|one| remarks::unread(language, one));
+        .map(|value| remarks::unread(language, value));
     parts.into_iter().chain(doubts).chain(unread).collect()
 }

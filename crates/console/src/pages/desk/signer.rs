@@ -11,13 +11,17 @@ use crate::visit::Visit;
 ///
 /// # Errors
 /// [`Trouble`] when the desk refuses or does not answer.
-pub(super) async fn signer(visit: &Visit, code: Jurisdiction) -> Result<SignerDetail, Trouble> {
+pub(super) async fn signer(
+    visit: &Visit,
+    jurisdiction: Jurisdiction,
+) -> Result<SignerDetail, Trouble> {
     let nothing = |ready| SignerDetail {
         ready,
         seat: None,
         states: Vec::new(),
     };
-    let named: Result<SignerDetail, Trouble> = visit.get(&format!("/v1/signers/{code}")).await;
+    let named: Result<SignerDetail, Trouble> =
+        visit.get(&format!("/v1/signers/{jurisdiction}")).await;
     match named {
         Ok(signer) if visit.can_sign() => Ok(signer),
         Ok(signer) => Ok(nothing(signer.ready)),

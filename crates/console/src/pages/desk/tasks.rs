@@ -100,7 +100,7 @@ pub(crate) async fn show(visit: Visit, Query(part): Query<Part>) -> Result<Respo
                 .map(|step| row(&visit, &list, detail, (step, standing.is_emergency))),
         );
         let is_entered =
-            visit.is_clerk() && list.entered.iter().any(|one| one.request == detail.id);
+            visit.is_clerk() && list.entered.iter().any(|entry| entry.request == detail.id);
         if rows.len() == listed && is_entered && !is_panel && cases.len() < IN_PROGRESS {
             cases.push(CaseRow::new(&visit, detail, standing));
         }
@@ -108,7 +108,7 @@ pub(crate) async fn show(visit: Visit, Query(part): Query<Part>) -> Result<Respo
     if !is_panel && visit.is_clerk() {
         let inbox: ArrivalList = visit.get("/v1/arrivals").await?;
         let arrivals = inbox.arrivals.iter();
-        rows.extend(arrivals.map(|one| to_enter(&visit, one, clock::now())));
+        rows.extend(arrivals.map(|waiting| to_enter(&visit, waiting, clock::now())));
     }
     let (reminders, incomplete) = if is_panel {
         (Vec::new(), None)
@@ -118,7 +118,7 @@ pub(crate) async fn show(visit: Visit, Query(part): Query<Part>) -> Result<Respo
     rows.extend(
         reminders
             .into_iter()
-            .map(|one| reminder_row(&visit, one, clock::now())),
+            .map(|reminder| reminder_row(&visit, reminder, clock::now())),
     );
     rows.sort_by_key(|row| (!row.is_emergency, row.instant));
 
@@ -160,7 +160,7 @@ fn wanted(list: &TaskList, is_panel: bool) -> (WantedRequests, bool) {
         .entered
         .iter()
         .filter(|_| !is_panel)
-        .map(|one| (one.jurisdiction, one.request));
+        .map(|entry| (entry.jurisdiction, entry.request));
     let tasks = list
         .tasks
         .iter()
@@ -170,7 +170,7 @@ fn wanted(list: &TaskList, is_panel: bool) -> (WantedRequests, bool) {
     let mut wanted = WantedRequests::default();
     wanted
         .requests
-        .extend(entered.chain(tasks).filter(|one| seen.insert(*one)).map(
+        .extend(entered.chain(tasks).filter(|key| seen.insert(*key)).map(
             |(jurisdiction, request)| OfRequest {
                 jurisdiction,
                 request,
@@ -183,29 +183,33 @@ fn wanted(list: &TaskList, is_panel: bool) -> (WantedRequests, bool) {
 
 /// Returns the jurisdictions that did not answer, or of which a request could not be read.
 fn missing(list: &TaskList, wanted: &WantedRequests, read: &ReadRequests) -> Vec<Jurisdiction> {
-    let codes: BTreeSet<Jurisdiction> = wanted
+    let jurisdictions: BTreeSet<Jurisdiction> = wanted
         .requests
         .iter()
         .filter(|of| read.requests.iter().all(|detail| detail.id != of.request))
         .map(|of| of.jurisdiction)
         .chain(list.missing.iter().copied())
         .collect();
-    codes.into_iter().collect()
+    jurisdictions.into_iter().collect()
 }
 
 /// Returns the user's seat on each rights panel for which a request waits. Failures are ignored, so
 /// that the to-do list is still shown.
 async fn seats(visit: &Visit, list: &TaskList) -> BTreeMap<Jurisdiction, Slot> {
-    let codes: BTreeSet<Jurisdiction> = list
+    let jurisdictions: BTreeSet<Jurisdiction> = list
         .tasks
         .iter()
         .filter(|task| task.kind == TaskKind::Panel)
         .map(|task| task.jurisdiction)
         .collect();
     let mut seats = BTreeMap::new();
-    for code in codes {
-        if let Some(seat) = signer(visit, code).await.ok().and_then(|own| own.seat) {
-            seats.insert(code, seat);
+    for jurisdiction in jurisdictions {
+        if let Some(seat) = signer(visit, jurisdiction)
+            .await
+            .ok()
+            .and_then(|own| own.seat)
+        {
+            seats.insert(jurisdiction, seat);
         }
     }
     seats

@@ -104,10 +104,10 @@ async fn a_clerk_enters_an_order_from_its_file() {
         assert_says(&page, &texts);
     }
     let entered = desk.entered.lock().expect("unpoisoned");
-    let [(code, ask), _, _] = &entered[..] else {
+    let [(jurisdiction, ask), _, _] = &entered[..] else {
         panic!("{} were entered", entered.len());
     };
-    assert_eq!(code.as_str(), "DE");
+    assert_eq!(jurisdiction.as_str(), "DE");
     assert!(ask.package.ticket.is_some() && ask.generation.is_none());
     assert_eq!(ask.findings.as_deref(), Some(r#"{"conflict":"none"}"#));
 }

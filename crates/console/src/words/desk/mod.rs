@@ -654,84 +654,103 @@ pub(crate) fn missing(language: Language, count: usize) -> String {
     }
 }
 
-pub(crate) fn no_policy(language: Language, code: &str) -> String {
-    match language {
-        Language::English => format!("It comes from {code}, for which this desk has no policy."),
-        Language::French => format!("Elle vient de {code}, dont ce bureau n'a pas les règles."),
-        Language::German => format!("Sie kommt aus {code}. Dafür hat diese Stelle keine Regeln."),
-    }
-}
-
-pub(crate) fn no_objection(language: Language, code: &str) -> String {
+pub(crate) fn no_policy(language: Language, jurisdiction: &str) -> String {
     match language {
         Language::English => {
-            format!("Judging by the order alone, no rule of {code} stands in its way.")
+            format!("It comes from {jurisdiction}, for which this desk has no policy.")
         }
         Language::French => {
-            format!("D'après l'injonction elle-même, aucune règle de {code} ne s'y oppose.")
+            format!("Elle vient de {jurisdiction}, dont ce bureau n'a pas les règles.")
         }
         Language::German => {
-            format!("Nach der Anordnung selbst zu urteilen, steht keine Regel von {code} entgegen.")
+            format!("Sie kommt aus {jurisdiction}. Dafür hat diese Stelle keine Regeln.")
         }
     }
 }
 
-pub(crate) fn objections(language: Language, code: &str) -> String {
+pub(crate) fn no_objection(language: Language, jurisdiction: &str) -> String {
     match language {
-        Language::English => format!("Under the rules of {code}, it would not pass as it is:"),
-        Language::French => {
-            format!("Selon les règles de {code}, elle ne serait pas recevable en l'état :")
+        Language::English => {
+            format!("Judging by the order alone, no rule of {jurisdiction} stands in its way.")
         }
-        Language::German => format!("Nach den Regeln von {code} wäre sie so nicht zulässig:"),
-    }
-}
-
-pub(crate) fn found_in(language: Language, codes: &str) -> String {
-    match language {
-        Language::English => format!("There are records in {codes}."),
-        Language::French => format!("Données trouvées : {codes}."),
-        Language::German => format!("Es gibt Datensätze in {codes}."),
-    }
-}
-
-pub(crate) fn none_in(language: Language, codes: &str) -> String {
-    match language {
-        Language::English => format!("There are no records in {codes}."),
-        Language::French => format!("Aucune donnée : {codes}."),
-        Language::German => format!("Es gibt keine Datensätze in {codes}."),
-    }
-}
-
-pub(crate) fn unknown_in(language: Language, codes: &str) -> String {
-    match language {
-        Language::English => format!("No answer from {codes}: there may be records there, too."),
         Language::French => {
-            format!("Pas de réponse de {codes} : il peut y avoir des données là aussi.")
+            format!("D'après l'injonction elle-même, aucune règle de {jurisdiction} ne s'y oppose.")
         }
         Language::German => {
-            format!("Keine Antwort von {codes}: Auch dort kann es Datensätze geben.")
+            format!(
+                "Nach der Anordnung selbst zu urteilen, steht keine Regel von {jurisdiction} entgegen."
+            )
+        }
+    }
+}
+
+pub(crate) fn objections(language: Language, jurisdiction: &str) -> String {
+    match language {
+        Language::English => {
+            format!("Under the rules of {jurisdiction}, it would not pass as it is:")
+        }
+        Language::French => {
+            format!("Selon les règles de {jurisdiction}, elle ne serait pas recevable en l'état :")
+        }
+        Language::German => {
+            format!("Nach den Regeln von {jurisdiction} wäre sie so nicht zulässig:")
+        }
+    }
+}
+
+pub(crate) fn found_in(language: Language, jurisdictions: &str) -> String {
+    match language {
+        Language::English => format!("There are records in {jurisdictions}."),
+        Language::French => format!("Données trouvées : {jurisdictions}."),
+        Language::German => format!("Es gibt Datensätze in {jurisdictions}."),
+    }
+}
+
+pub(crate) fn none_in(language: Language, jurisdictions: &str) -> String {
+    match language {
+        Language::English => format!("There are no records in {jurisdictions}."),
+        Language::French => format!("Aucune donnée : {jurisdictions}."),
+        Language::German => format!("Es gibt keine Datensätze in {jurisdictions}."),
+    }
+}
+
+pub(crate) fn unknown_in(language: Language, jurisdictions: &str) -> String {
+    match language {
+        Language::English => {
+            format!("No answer from {jurisdictions}: there may be records there, too.")
+        }
+        Language::French => {
+            format!("Pas de réponse de {jurisdictions} : il peut y avoir des données là aussi.")
+        }
+        Language::German => {
+            format!("Keine Antwort von {jurisdictions}: Auch dort kann es Datensätze geben.")
         }
     }
 }
 
 /// Formats a search result from the number or address, the jurisdiction, and the number of
 /// people found.
-pub(crate) fn people_found(language: Language, subject: &str, code: &str, count: usize) -> String {
+pub(crate) fn people_found(
+    language: Language,
+    subject: &str,
+    jurisdiction: &str,
+    count: usize,
+) -> String {
     match language {
         Language::English => match count {
-            0 => format!("{subject} ({code}): nobody was found."),
-            1 => format!("{subject} ({code}): 1 account was found."),
-            _ => format!("{subject} ({code}): {count} accounts were found."),
+            0 => format!("{subject} ({jurisdiction}): nobody was found."),
+            1 => format!("{subject} ({jurisdiction}): 1 account was found."),
+            _ => format!("{subject} ({jurisdiction}): {count} accounts were found."),
         },
         Language::French => match count {
-            0 => format!("{subject} ({code}) : personne n'a été trouvé."),
-            1 => format!("{subject} ({code}) : 1 compte a été trouvé."),
-            _ => format!("{subject} ({code}) : {count} comptes ont été trouvés."),
+            0 => format!("{subject} ({jurisdiction}) : personne n'a été trouvé."),
+            1 => format!("{subject} ({jurisdiction}) : 1 compte a été trouvé."),
+            _ => format!("{subject} ({jurisdiction}) : {count} comptes ont été trouvés."),
         },
         Language::German => match count {
-            0 => format!("{subject} ({code}): Niemand wurde gefunden."),
-            1 => format!("{subject} ({code}): 1 Konto wurde gefunden."),
-            _ => format!("{subject} ({code}): {count} Konten wurden gefunden."),
+            0 => format!("{subject} ({jurisdiction}): Niemand wurde gefunden."),
+            1 => format!("{subject} ({jurisdiction}): 1 Konto wurde gefunden."),
+            _ => format!("{subject} ({jurisdiction}): {count} Konten wurden gefunden."),
         },
     }
 }

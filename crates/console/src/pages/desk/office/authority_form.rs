@@ -45,8 +45,8 @@ fn prefilled(entry: &AuthorityEntry) -> Typed {
     typed.set("kind", entry.kind.as_str());
     typed.set("status", entry.status.as_str());
     typed.set("contact", &entry.callback_contact);
-    for one in &entry.competences {
-        typed.set("competences", one.as_str());
+    for category in &entry.competences {
+        typed.set("competences", category.as_str());
     }
     for key in &entry.keys {
         typed.set("keys", key);
@@ -69,14 +69,14 @@ fn form(visit: &Visit, before: Option<&AuthorityEntry>, typed: &Typed) -> Respon
     let statuses = || {
         AuthorityStatus::ALL
             .iter()
-            .map(|one| (one.as_str(), visit.say(status(*one))))
+            .map(|state| (state.as_str(), visit.say(status(*state))))
     };
     let kinds = IssuerKind::ALL
         .iter()
-        .map(|one| (one.as_str(), codes::issuer(visit.language, *one)));
+        .map(|kind| (kind.as_str(), codes::issuer(visit.language, *kind)));
     let competences = DataCategory::ALL
         .iter()
-        .map(|one| (one.as_str(), visit.say(competence(*one))));
+        .map(|category| (category.as_str(), visit.say(competence(*category))));
     let mut fields = Vec::new();
     let mut hidden = Vec::new();
     match before {
@@ -137,13 +137,13 @@ fn form(visit: &Visit, before: Option<&AuthorityEntry>, typed: &Typed) -> Respon
 /// `GET /register/{jurisdiction}`: shows the form.
 pub(super) async fn show(
     visit: Visit,
-    InAddress(code): InAddress<Jurisdiction>,
+    InAddress(jurisdiction): InAddress<Jurisdiction>,
     Query(editing): Query<Editing>,
 ) -> Result<Response, Trouble> {
-    let register = Register::read(&visit, code).await?;
+    let register = Register::read(&visit, jurisdiction).await?;
     let Some(name) = editing.authority else {
         let mut typed = Typed::default();
-        typed.set("forum", code);
+        typed.set("forum", jurisdiction);
         typed.set("status", AuthorityStatus::Active.as_str());
         return Ok(form(&visit, None, &typed));
     };
@@ -206,7 +206,10 @@ fn officers(
             .ok()
             .filter(|until| *until > now)
     });
-    if officers.iter().any(|one| Some(&one.name) == name.as_ref()) {
+    if officers
+        .iter()
+        .any(|officer| Some(&officer.name) == name.as_ref())
+    {
         typed.reject("officer", w::NAME_TAKEN);
     } else if let (Some(name), Some(key), Some(valid_until)) = (name, key, until) {
         let valid_from = Timestamp::from_seconds(now.seconds());
@@ -265,10 +268,10 @@ fn entry(
 /// `POST /register/{jurisdiction}`: checks the form, and asks for the proposer's signature.
 pub(super) async fn review(
     visit: Visit,
-    InAddress(code): InAddress<Jurisdiction>,
+    InAddress(jurisdiction): InAddress<Jurisdiction>,
     Fields(values): Fields<Vec<(String, String)>>,
 ) -> Result<Response, Trouble> {
-    let register = Register::read(&visit, code).await?;
+    let register = Register::read(&visit, jurisdiction).await?;
     let mut typed = Typed::new(values);
     let before = match typed.text("replaces").as_str() {
         "" => None,
@@ -299,7 +302,7 @@ pub(super) async fn review(
     sheet.text(visit.say(w::PROPOSE_EFFECT));
     sheet.add(Part::Facts(vec![fact(
         visit.say(forms::JURISDICTION),
-        code.as_str(),
+        jurisdiction.as_str(),
     )]));
     add_proposal(&visit, &mut sheet, (&entry, before), call.as_deref());
     let now = clock::now();
@@ -308,7 +311,7 @@ pub(super) async fn review(
         before,
         call.map(|notes| (visit.person.clone(), now, notes)),
     );
-    let consent = PasskeyConsent::unsigned(code, change.id(), ChangeStep::Propose, now);
+    let consent = PasskeyConsent::unsigned(jurisdiction, change.id(), ChangeStep::Propose, now);
     Ok(signing::ask(
         &visit,
         sheet,

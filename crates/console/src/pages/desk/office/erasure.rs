@@ -34,9 +34,12 @@ pub(super) fn languages() -> [(&'static str, &'static str); 3] {
     [("en", "English"), ("fr", "Français"), ("de", "Deutsch")]
 }
 
-pub(super) fn listed(codes: &[Jurisdiction]) -> String {
-    let codes: Vec<&str> = codes.iter().map(|code| code.as_str()).collect();
-    codes.join(", ")
+pub(super) fn listed(jurisdictions: &[Jurisdiction]) -> String {
+    let jurisdictions: Vec<&str> = jurisdictions
+        .iter()
+        .map(|jurisdiction| jurisdiction.as_str())
+        .collect();
+    jurisdictions.join(", ")
 }
 
 fn form(visit: &Visit, typed: &Typed) -> Response {
@@ -108,12 +111,14 @@ pub(super) async fn review(
     }
     let mut sheet = Sheet::below(&visit, w::TITLE, "/erasure");
     let mut facts = vec![fact(visit.say(w::ACCOUNT), id.as_str())];
-    for (name, codes) in [
+    for (name, jurisdictions) in [
         (w::FOUND_IN, &looked.found),
         (w::EMPTY_IN, &looked.empty),
         (w::UNKNOWN_IN, &looked.unknown),
     ] {
-        facts.extend((!codes.is_empty()).then(|| fact(visit.say(name), listed(codes))));
+        facts.extend(
+            (!jurisdictions.is_empty()).then(|| fact(visit.say(name), listed(jurisdictions))),
+        );
     }
     sheet.add(Part::Facts(facts));
     if looked.found.is_empty() {
@@ -150,14 +155,14 @@ pub(super) async fn erase(
     let mut done = Vec::new();
     let mut failed = Vec::new();
     let mut trouble = Trouble::Away;
-    for code in &erasure.request.jurisdictions {
+    for jurisdiction in &erasure.request.jurisdictions {
         match visit
-            .post::<_, ErasureReceipts>(&format!("/v1/erasures/{code}"), &erasure.request)
+            .post::<_, ErasureReceipts>(&format!("/v1/erasures/{jurisdiction}"), &erasure.request)
             .await
         {
-            Ok(erased) => done.push((*code, erased)),
+            Ok(erased) => done.push((*jurisdiction, erased)),
             Err(error) => {
-                failed.push(*code);
+                failed.push(*jurisdiction);
                 trouble = error;
             }
         }
@@ -168,21 +173,21 @@ pub(super) async fn erase(
     let mut sheet = Sheet::below(visit, w::TITLE, "/erasure");
     let mut rows = Vec::new();
     let mut all: Vec<ErasureReceipt> = Vec::new();
-    for (code, erased) in &done {
+    for (jurisdiction, erased) in &done {
         let receipts: Vec<ErasureReceipt> = erased
             .receipts
             .iter()
-            .map(|one| decoded(one))
+            .map(|receipt| decoded(receipt))
             .collect::<Result<_, _>>()?;
         let sum = |count: fn(&ErasureReceipt) -> u32| -> Value {
             receipts.iter().map(count).sum::<u32>().to_string().into()
         };
         rows.push(Row {
-            first: Link::plain(code),
+            first: Link::plain(jurisdiction),
             values: vec![
-                sum(|one| one.erased),
-                sum(|one| one.owed),
-                sum(|one| one.held),
+                sum(|receipt| receipt.erased),
+                sum(|receipt| receipt.owed),
+                sum(|receipt| receipt.held),
             ],
         });
         all.extend(receipts);
@@ -193,7 +198,7 @@ pub(super) async fn erase(
             name: visit.say(w::RECEIPTS),
             values: all
                 .iter()
-                .map(|one| one.digest().to_string().into())
+                .map(|receipt| receipt.digest().to_string().into())
                 .collect(),
         },
     ]));
@@ -202,7 +207,7 @@ pub(super) async fn erase(
         &[forms::JURISDICTION, w::ERASED, w::OWED, w::HELD],
         rows,
     );
-    if all.iter().any(|one| one.held > 0) {
+    if all.iter().any(|receipt| receipt.held > 0) {
         sheet.note(visit.say(w::SECRET));
     }
     if failed.is_empty() {

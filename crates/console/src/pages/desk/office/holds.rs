@@ -263,7 +263,7 @@ fn add_decisions(visit: &Visit, case: &HoldCase, sheet: &mut Sheet) {
         .filter_map(|(signed, signer)| {
             let action = ACTIONS
                 .into_iter()
-                .find(|one| one.as_str() == signed.step)?;
+                .find(|action| action.as_str() == signed.step)?;
             let seat = codes::seat(visit.language, signed.role, signed.slot);
             Some(Row {
                 first: Link::plain(format!("{signer} ({seat})")),
@@ -348,14 +348,14 @@ fn add_clerks_forms(visit: &Visit, case: &HoldCase, typed: &Typed, sheet: &mut S
     let requests = case
         .requests
         .iter()
-        .filter(|one| one.state.is_open())
-        .map(|one| {
+        .filter(|request| request.state.is_open())
+        .map(|request| {
             (
-                one.id,
+                request.id,
                 format!(
                     "{}, {}",
-                    visit.console.authority(&one.authority),
-                    one.reference
+                    visit.console.authority(&request.authority),
+                    request.reference
                 ),
             )
         });
@@ -415,9 +415,9 @@ async fn post_link(visit: &Visit, of: &OfHold, request: RequestId) -> Result<Hol
 pub(in crate::pages::desk) async fn link_entered(
     visit: &Visit,
     of: &OfHold,
-    (code, request): (Jurisdiction, RequestId),
+    (jurisdiction, request): (Jurisdiction, RequestId),
 ) -> Option<String> {
-    if code != of.jurisdiction {
+    if jurisdiction != of.jurisdiction {
         return None;
     }
     let outcome = post_link(visit, of, request)

@@ -48,7 +48,9 @@ pub(super) async fn enter(
         .map(str::to_owned)
         .collect();
     if !(1..=ACCOUNTS).contains(&subjects.len())
-        || subjects.iter().any(|one| account::stored(one).is_err())
+        || subjects
+            .iter()
+            .any(|subject| account::stored(subject).is_err())
     {
         typed.reject("accounts", w::ACCOUNTS_ERROR);
     }

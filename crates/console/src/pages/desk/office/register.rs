@@ -45,8 +45,8 @@ pub(super) struct Register {
 }
 
 impl Register {
-    pub(super) async fn read(visit: &Visit, code: Jurisdiction) -> Result<Self, Trouble> {
-        let detail: RegisterDetail = visit.get(&format!("/v1/register/{code}")).await?;
+    pub(super) async fn read(visit: &Visit, jurisdiction: Jurisdiction) -> Result<Self, Trouble> {
+        let detail: RegisterDetail = visit.get(&format!("/v1/register/{jurisdiction}")).await?;
         let entries = detail
             .authorities
             .into_iter()
@@ -70,7 +70,7 @@ impl Register {
         let detail = self
             .changes
             .iter()
-            .find(|one| one.id == of.change)
+            .find(|change| change.id == of.change)
             .ok_or(Trouble::NotFound)?;
         let change: Change = decoded(&detail.to_sign)?;
         if change.id() != of.change {
@@ -138,14 +138,14 @@ fn entry_facts(visit: &Visit, entry: &AuthorityEntry) -> Vec<Fact> {
             values,
         }
     };
-    let officer = |one: &OfficerEntry| {
+    let officer = |officer: &OfficerEntry| {
         let [from, until] =
-            [one.valid_from, one.valid_until].map(|at| moments::day(visit.language, at));
+            [officer.valid_from, officer.valid_until].map(|at| moments::day(visit.language, at));
         format!(
             "{} ({}, {from} – {until}): {}",
-            one.name,
-            visit.say(status(one.status)),
-            one.key
+            officer.name,
+            visit.say(status(officer.status)),
+            officer.key
         )
     };
     vec![
@@ -160,7 +160,7 @@ fn entry_facts(visit: &Visit, entry: &AuthorityEntry) -> Vec<Fact> {
             entry
                 .competences
                 .iter()
-                .map(|one| visit.say(competence(*one)).to_owned())
+                .map(|category| visit.say(competence(*category)).to_owned())
                 .collect(),
         ),
         fact(visit.say(w::STATUS), visit.say(status(entry.status))),
@@ -218,23 +218,23 @@ pub(super) async fn list(visit: Visit) -> Result<Response, Trouble> {
     let pending: Pending = visit.get("/v1/pending").await?;
     let mut sheet = Sheet::new(&visit, w::AUTHORITIES);
     sheet.text(visit.say(w::INTRO));
-    for code in pending.jurisdictions {
-        sheet.subheading(format!("{} {code}", visit.say(forms::JURISDICTION)));
-        match Register::read(&visit, code).await {
-            Ok(register) => add_register(&visit, code, &register, &mut sheet),
-            Err(_) => {
-                sheet.note(of_places(visit.language, &[code], queue::missing).unwrap_or_default())
-            }
+    for jurisdiction in pending.jurisdictions {
+        sheet.subheading(format!("{} {jurisdiction}", visit.say(forms::JURISDICTION)));
+        match Register::read(&visit, jurisdiction).await {
+            Ok(register) => add_register(&visit, jurisdiction, &register, &mut sheet),
+            Err(_) => sheet.note(
+                of_places(visit.language, &[jurisdiction], queue::missing).unwrap_or_default(),
+            ),
         }
     }
     Ok(sheet.show())
 }
 
-fn add_register(visit: &Visit, code: Jurisdiction, register: &Register, sheet: &mut Sheet) {
+fn add_register(visit: &Visit, jurisdiction: Jurisdiction, register: &Register, sheet: &mut Sheet) {
     let row = |(entry, _): &(AuthorityEntry, AuthorityRecord)| Row {
         first: link(
             visit,
-            &format!("/authorities/{code}/{}", entry.name),
+            &format!("/authorities/{jurisdiction}/{}", entry.name),
             visit.console.authority(&entry.name),
         ),
         values: vec![
@@ -258,7 +258,11 @@ fn add_register(visit: &Visit, code: Jurisdiction, register: &Register, sheet: &
         .filter_map(|change| {
             let title = visit.console.authority(change.authority.as_ref()?);
             Some(Row {
-                first: link(visit, &format!("/changes/{code}/{}", change.id), title),
+                first: link(
+                    visit,
+                    &format!("/changes/{jurisdiction}/{}", change.id),
+                    title,
+                ),
                 values: vec![
                     change.proposed_by.as_str().into(),
                     visit.say(change_state(change)).into(),
@@ -270,10 +274,10 @@ fn add_register(visit: &Visit, code: Jurisdiction, register: &Register, sheet: &
         sheet.table(visit, &[w::CHANGES, w::PROPOSED_BY, w::STATUS], changes);
     }
     if visit.is_on_panel() {
-        let text = format!("{} ({code})", visit.say(w::ADD));
+        let text = format!("{} ({jurisdiction})", visit.say(w::ADD));
         sheet.add(Part::Links(vec![link(
             visit,
-            &format!("/register/{code}"),
+            &format!("/register/{jurisdiction}"),
             text,
         )]));
     }
@@ -463,11 +467,16 @@ pub(super) async fn page_after(
     consent: &PasskeyConsent,
     authority: &Name,
 ) -> String {
-    let code = consent.jurisdiction;
-    match Register::read(visit, code).await {
-        Ok(register) if register.changes.iter().all(|one| one.id != consent.change) => {
-            format!("/authorities/{code}/{authority}")
+    let jurisdiction = consent.jurisdiction;
+    match Register::read(visit, jurisdiction).await {
+        Ok(register)
+            if register
+                .changes
+                .iter()
+                .all(|change| change.id != consent.change) =>
+        {
+            format!("/authorities/{jurisdiction}/{authority}")
         }
-        _ => format!("/changes/{code}/{}", consent.change),
+        _ => format!("/changes/{jurisdiction}/{}", consent.change),
     }
 }

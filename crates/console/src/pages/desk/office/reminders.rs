@@ -44,8 +44,9 @@ fn task(serves: Serves, case: &HoldCase, now: Timestamp) -> Option<(Text, Timest
     }
     let offers = offers(case).ok().filter(|offers| !offers.is_empty())?;
     let is_begun = offers.iter().map(|offer| offer.statement).any(|offer| {
-        hold.signed.iter().any(|one| {
-            one.step == offer.action.as_str() && one.until.0.seconds() == offer.until.seconds()
+        hold.signed.iter().any(|signature| {
+            signature.step == offer.action.as_str()
+                && signature.until.0.seconds() == offer.until.seconds()
         })
     });
     if is_waiting {
@@ -84,21 +85,28 @@ pub(crate) async fn reminders(visit: &Visit) -> (Vec<Reminder>, Option<String>) 
     let changes = pending
         .changes
         .iter()
-        .filter(|one| one.change.proposed_by != visit.person)
-        .filter_map(|one| {
+        .filter(|proposal| proposal.change.proposed_by != visit.person)
+        .filter_map(|proposal| {
             Some(Reminder {
-                link: console.address(&format!("/changes/{}/{}", one.jurisdiction, one.change.id)),
-                authority: console.authority(one.change.authority.as_ref()?),
-                reference: one.jurisdiction.to_string(),
-                jurisdiction: one.jurisdiction,
+                link: console.address(&format!(
+                    "/changes/{}/{}",
+                    proposal.jurisdiction, proposal.change.id
+                )),
+                authority: console.authority(proposal.change.authority.as_ref()?),
+                reference: proposal.jurisdiction.to_string(),
+                jurisdiction: proposal.jurisdiction,
                 task: visit.say(register::TO_CONFIRM),
                 in_charge: visit.say(desk::PANEL),
-                due: one.change.due.0,
+                due: proposal.change.due.0,
             })
         });
     let mut reminders: Vec<Reminder> = holds.chain(changes).collect();
-    reminders.sort_by_key(|one| one.due);
-    let missing: Vec<&str> = pending.missing.iter().map(|code| code.as_str()).collect();
+    reminders.sort_by_key(|reminder| reminder.due);
+    let missing: Vec<&str> = pending
+        .missing
+        .iter()
+        .map(|jurisdiction| jurisdiction.as_str())
+        .collect();
     let notice = (!missing.is_empty()).then(|| format!("{unread} ({})", missing.join(", ")));
     (reminders, notice)
 }

@@ -46,7 +46,7 @@ pub(super) async fn show(
         &visit,
         "quarter",
         [w::QUARTER, NO_HINT],
-        quarters.iter().map(|one| (one, one)),
+        quarters.iter().map(|quarter| (quarter, quarter)),
     );
     sheet.add(Part::Form(Form {
         method: "get",

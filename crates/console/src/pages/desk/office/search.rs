@@ -32,7 +32,7 @@ pub(super) async fn run(visit: Visit, OfCase(of): OfCase) -> Result<Response, Tr
     let outcome: SearchOutcome = recipient.post(&visit.person, &path, &Nothing {}).await?;
     let result = read_found(outcome.found.as_bytes(), &order).map_err(|_| Trouble::Away)?;
     let results = Arc::make_mut(&mut draft.found);
-    results.retain(|(code, _)| *code != of.jurisdiction);
+    results.retain(|(jurisdiction, _)| *jurisdiction != of.jurisdiction);
     results.push(result);
     let people = found::people(&visit, &draft).await?;
     visit.session.keep_order(kept.arrival, draft);
@@ -64,7 +64,7 @@ fn letter_form(visit: &Visit, order: &Order) -> Form {
     } else {
         "letter"
     };
-    let options = languages().map(|(code, name)| Choice::new(code, name, false));
+    let options = languages().map(|(tag, name)| Choice::new(tag, name, false));
     let language = Field::chosen(
         "language",
         (visit.say(layout::LANGUAGES), visit.say(w::LANGUAGE_HINT)),

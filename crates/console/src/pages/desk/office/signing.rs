@@ -107,9 +107,9 @@ pub(super) async fn decide(
         .verify(&unsigned.challenge())
         .map_err(Trouble::NotVerified)?;
     match unsigned {
-        Unsigned::Hold(code, decision) => {
+        Unsigned::Hold(jurisdiction, decision) => {
             let path = format!(
-                "/v1/preservations/{code}/{}/decisions",
+                "/v1/preservations/{jurisdiction}/{}/decisions",
                 decision.statement.hold
             );
             let signed = hex::encode(decision.by_passkey(assertion).to_bytes());
@@ -121,14 +121,14 @@ pub(super) async fn decide(
             ))
         }
         Unsigned::Proposal(change, consent) => {
-            let code = consent.jurisdiction;
+            let jurisdiction = consent.jurisdiction;
             let proposed = ProposedChange {
                 change: hex::encode(change.to_bytes()),
                 signed: hex::encode(consent.by_passkey(assertion).to_bytes()),
             };
             let taken: ChangeTaken =
-                send(&visit, &format!("/v1/changes/{code}"), &proposed).await?;
-            let next = format!("/changes/{code}/{}", taken.change);
+                send(&visit, &format!("/v1/changes/{jurisdiction}"), &proposed).await?;
+            let next = format!("/changes/{jurisdiction}/{}", taken.change);
             Ok(done(
                 &visit,
                 &next,

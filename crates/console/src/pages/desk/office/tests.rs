@@ -471,8 +471,9 @@ async fn the_desk_accepts_a_signed_erasure_only_as_signed_and_for_a_short_time()
     let asked = world.post("/erasure", &ERASE, &ada).await;
     world.sign_here("/erasure", &asked, &ada).await;
     let mut sent: SignedErasure = world.office.posted("/v1/erasures/DE").remove(0);
-    let is_accepted =
-        |sent: &SignedErasure, code, at| signer(sent, (code, "example.org/log"), at).is_some();
+    let is_accepted = |sent: &SignedErasure, jurisdiction, at| {
+        signer(sent, (jurisdiction, "example.org/log"), at).is_some()
+    };
     let now = clock::now();
     assert!(is_accepted(&sent, germany(), now));
     assert!(!is_accepted(&sent, germany(), now.plus(DAY)));
@@ -577,6 +578,6 @@ async fn records_do_not_open_while_the_list_lacks_an_account() {
     assert_eq!(submit(&[list], 0).await.status, 303);
     assert_eq!(submit(&[list, ("anyway", "yes")], 1).await.status, 303);
     let opened = desk.opened.lock().expect("unpoisoned");
-    let sealed: Vec<_> = opened.iter().map(|one| one.accounts.as_deref()).collect();
+    let sealed: Vec<_> = opened.iter().map(|call| call.accounts.as_deref()).collect();
     assert_eq!(sealed, [Some("sealed without 0"), Some("sealed without 1")]);
 }
