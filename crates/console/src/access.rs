@@ -10,7 +10,7 @@ use axum::middleware::Next;
 use axum::response::Response;
 use bailiwick_service::access::{AccessRole, ROLES_PATH, Rule, Table, table};
 
-use crate::trouble::Trouble;
+use crate::page_error::PageError;
 use crate::{Console, Serves};
 
 /// The roles of the signed-in user, such as clerk or reviewer, which the access check attaches to
@@ -45,10 +45,10 @@ pub(crate) async fn admit(
     pattern: MatchedPath,
     request: Request,
     next: Next,
-) -> Result<Response, Trouble> {
+) -> Result<Response, PageError> {
     let rule = console
         .rule(request.method(), pattern.as_str())
-        .ok_or(Trouble::NotFound)?;
+        .ok_or(PageError::NotFound)?;
     if rule.roles.contains(&AccessRole::Anyone) {
         return Ok(next.run(request).await);
     }
@@ -57,7 +57,7 @@ pub(crate) async fn admit(
         return Ok(console.to_sign_in(&parts));
     };
     let service = if rule.roles.contains(&AccessRole::AnswerClerk) {
-        console.packages.as_ref().ok_or(Trouble::NotFound)?
+        console.packages.as_ref().ok_or(PageError::NotFound)?
     } else {
         &console.upstream
     };
@@ -65,7 +65,7 @@ pub(crate) async fn admit(
     let roles: Vec<AccessRole> = service.get(person, ROLES_PATH).await?;
     if rule.admits(&roles).is_none() {
         tracing::warn!(%person, action = rule.action, "access was refused");
-        return Err(Trouble::NotAllowed);
+        return Err(PageError::NotAllowed);
     }
     parts.extensions.insert(Roles(roles));
     Ok(next.run(Request::from_parts(parts, body)).await)

@@ -9,7 +9,7 @@
 
 use bailiwick_envelope::passkey::PasskeyKey;
 
-use crate::words::enrolment::Failed;
+use crate::words::enrolment::EnrolmentError;
 
 /// The maximum nesting depth of CBOR maps and lists in the data that describes a new passkey (its
 /// WebAuthn attestation object). Real ones have three levels.
@@ -23,13 +23,16 @@ const RS256: i64 = -257;
 
 /// Returns a new passkey's public key from the result of the browser's `getPublicKey()`, or else
 /// from the WebAuthn attestation object. Either may be empty.
-pub(crate) fn public_key(spki: &[u8], attestation: &[u8]) -> Result<PasskeyKey, Failed> {
+pub(crate) fn public_key(spki: &[u8], attestation: &[u8]) -> Result<PasskeyKey, EnrolmentError> {
     if let Ok(key) = PasskeyKey::from_spki(spki) {
         return Ok(key);
     }
     match cose_key(attestation) {
-        None if spki.is_empty() => Err(Failed::NoKey),
-        key => key.as_ref().and_then(convert).ok_or(Failed::OtherKey),
+        None if spki.is_empty() => Err(EnrolmentError::NoKey),
+        key => key
+            .as_ref()
+            .and_then(convert)
+            .ok_or(EnrolmentError::OtherKey),
     }
 }
 
@@ -168,13 +171,19 @@ mod tests {
                 (algorithm, bytes)
             );
             for length in 0..attestation.len() {
-                assert_eq!(public_key(&[], &attestation[..length]), Err(Failed::NoKey));
+                assert_eq!(
+                    public_key(&[], &attestation[..length]),
+                    Err(EnrolmentError::NoKey)
+                );
             }
         }
         let off_the_curve = attestation(&format!("a5010203262001215820{X}225820{X}"));
-        assert_eq!(public_key(&[], &off_the_curve), Err(Failed::OtherKey));
+        assert_eq!(
+            public_key(&[], &off_the_curve),
+            Err(EnrolmentError::OtherKey)
+        );
         for hostile in [&[0x81; 4096][..], &[0xbb; 64], &[0x9b; 64]] {
-            assert_eq!(public_key(&[], hostile), Err(Failed::NoKey));
+            assert_eq!(public_key(&[], hostile), Err(EnrolmentError::NoKey));
         }
     }
 

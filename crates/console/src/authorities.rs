@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use bailiwick_api::console::AuthorityTitles;
 use bailiwick_types::Name;
 
-use crate::trouble::Trouble;
+use crate::page_error::PageError;
 use crate::{Console, Serves};
 
 /// How long the display names of authorities are cached. The register seldom changes.
@@ -16,17 +16,17 @@ const TITLE_CACHE_LIFETIME: Duration = Duration::from_secs(5 * 60);
 
 /// The cache of authorities' titles.
 #[derive(Default)]
-pub(crate) struct Authorities(Mutex<Known>);
+pub(crate) struct Authorities(Mutex<TitleCache>);
 
 #[derive(Default)]
-struct Known {
+struct TitleCache {
     /// When the display names of authorities were last requested.
     asked: Option<Instant>,
     titles: BTreeMap<Name, String>,
 }
 
 impl Authorities {
-    fn known(&self) -> MutexGuard<'_, Known> {
+    fn known(&self) -> MutexGuard<'_, TitleCache> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
@@ -52,7 +52,7 @@ impl Console {
             Serves::Approver => "/v1/authorities",
             Serves::Desk => "/v1/office",
         };
-        let read: Result<AuthorityTitles, Trouble> = self.upstream.get(person, path).await;
+        let read: Result<AuthorityTitles, PageError> = self.upstream.get(person, path).await;
         let mut known = self.authorities.known();
         match read {
             Ok(read) => {
@@ -63,7 +63,7 @@ impl Console {
                     .collect();
             }
             // The service is unreachable or refuses this person, so retry on the next page load.
-            Err(Trouble::Away | Trouble::Refused { .. }) => known.asked = None,
+            Err(PageError::Away | PageError::Refused { .. }) => known.asked = None,
             Err(_) => {}
         }
     }

@@ -14,8 +14,8 @@ use base64::prelude::{BASE64_URL_SAFE_NO_PAD, Engine as _};
 use serde::{Deserialize, Serialize};
 
 use crate::Console;
+use crate::page_error::PageError;
 use crate::people::{EnrolledPasskey, EnrolledPerson};
-use crate::trouble::Trouble;
 use crate::visit::{Fields, Visit};
 
 /// Produces passkey signatures in place of a browser. Only `bailiwick dev` implements it.
@@ -55,20 +55,20 @@ pub(crate) struct SignedForm {
 
 impl SignedForm {
     /// Decodes the passkey's response, without verifying it. The caller must do that.
-    pub(crate) fn assertion(&self, credential: &Credential) -> Result<Assertion, Trouble> {
+    pub(crate) fn assertion(&self, credential: &Credential) -> Result<Assertion, PageError> {
         let [data, client_data, signature] =
             [&self.authenticator_data, &self.client_data, &self.signature]
                 .map(|field| decoded(field));
         Assertion::of_browser(credential.clone(), data?, client_data?, &signature?)
-            .map_err(Trouble::NotVerified)
+            .map_err(PageError::NotVerified)
     }
 }
 
 /// Decodes a base64url field that the page's script has filled in.
-pub(crate) fn decoded(text: &str) -> Result<Vec<u8>, Trouble> {
+pub(crate) fn decoded(text: &str) -> Result<Vec<u8>, PageError> {
     BASE64_URL_SAFE_NO_PAD
         .decode(text.trim_end_matches('='))
-        .map_err(|_| Trouble::Malformed)
+        .map_err(|_| PageError::Malformed)
 }
 
 impl Console {
@@ -99,23 +99,23 @@ impl Console {
     /// verify the response against the challenge that it issued.
     ///
     /// # Errors
-    /// [`Trouble`] when the response is malformed, or the passkey is not enrolled.
+    /// [`PageError`] when the response is malformed, or the passkey is not enrolled.
     pub(crate) fn assertion(
         &self,
         use_of: PasskeyUse,
         form: &SignedForm,
-    ) -> Result<(Name, Assertion), Trouble> {
+    ) -> Result<(Name, Assertion), PageError> {
         let people = self.people.now();
         let (person, passkey) = find(&people, use_of, |passkey| passkey.id == form.credential)
-            .ok_or(Trouble::UnknownPasskey)?;
+            .ok_or(PageError::UnknownPasskey)?;
         // A development passkey sends the whole encoded assertion in the `signature` field.
         let assertion = if self.authenticator.is_some() && form.client_data.is_empty() {
             let whole = decoded(&form.signature)?;
-            let whole = Assertion::from_bytes(&whole).map_err(|_| Trouble::Malformed)?;
+            let whole = Assertion::from_bytes(&whole).map_err(|_| PageError::Malformed)?;
             if *whole.credential() == passkey.credential {
                 whole
             } else {
-                return Err(Trouble::UnknownPasskey);
+                return Err(PageError::UnknownPasskey);
             }
         } else {
             form.assertion(&passkey.credential)?
@@ -149,17 +149,17 @@ pub(crate) async fn pretend(
     State(console): State<Arc<Console>>,
     visit: Result<Visit, Response>,
     Fields(asked): Fields<Development>,
-) -> Result<Response, Trouble> {
+) -> Result<Response, PageError> {
     let challenge: [u8; 32] = decoded(&asked.challenge)?
         .try_into()
-        .map_err(|_| Trouble::Malformed)?;
+        .map_err(|_| PageError::Malformed)?;
     let challenge = Digest(challenge);
     let people = console.people.now();
     // A visitor who has not signed in is taken to be the development console's only user.
     let (person, use_of) = match &visit {
         Ok(visit) => (&visit.person, PasskeyUse::Decide),
         Err(_) => {
-            let first = people.first().ok_or(Trouble::UnknownPasskey)?;
+            let first = people.first().ok_or(PageError::UnknownPasskey)?;
             (&first.person, PasskeyUse::SignIn)
         }
     };
@@ -167,11 +167,11 @@ pub(crate) async fn pretend(
         .authenticator
         .as_ref()
         .and_then(|passkeys| passkeys.assert(person, use_of, &challenge))
-        .ok_or(Trouble::UnknownPasskey)?;
+        .ok_or(PageError::UnknownPasskey)?;
     let (_, passkey) = find(&people, use_of, |passkey| {
         passkey.credential == *assertion.credential()
     })
-    .ok_or(Trouble::UnknownPasskey)?;
+    .ok_or(PageError::UnknownPasskey)?;
     let form = SignedForm {
         credential: passkey.id.clone(),
         authenticator_data: String::new(),

@@ -10,15 +10,15 @@ use axum::http::{HeaderMap, HeaderValue, Method};
 use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
 
+use crate::page_error::PageError;
 use crate::pages;
 use crate::site::Site;
-use crate::trouble::Trouble;
 use crate::visit::language;
 
 impl Site {
     /// Returns the reason to reject a request: a wrong host name, or a cross-site request that
     /// could change state.
-    fn objection(&self, request: &Request) -> Option<Trouble> {
+    fn objection(&self, request: &Request) -> Option<PageError> {
         let headers = request.headers();
         // HTTP/2 carries the host name in the URI instead of a `Host` header.
         let in_address = || request.uri().authority().map(|name| name.as_str());
@@ -26,12 +26,12 @@ impl Site {
             .get(HOST)
             .map_or_else(in_address, |host| host.to_str().ok());
         if host != Some(self.host()) {
-            return Some(Trouble::OtherName);
+            return Some(PageError::OtherName);
         }
         if matches!(*request.method(), Method::GET | Method::HEAD) {
             return None;
         }
-        (!is_from_own_page(headers, &self.origin)).then_some(Trouble::Foreign)
+        (!is_from_own_page(headers, &self.origin)).then_some(PageError::Foreign)
     }
 }
 
@@ -74,10 +74,10 @@ pub(crate) async fn guard(State(site): State<Arc<Site>>, request: Request, next:
     let route = request.extensions().get::<MatchedPath>().cloned();
     let mut response = match site.objection(&request) {
         None => next.run(request).await,
-        Some(trouble) => trouble.into_response(),
+        Some(page_error) => page_error.into_response(),
     };
-    if let Some(trouble) = response.extensions_mut().remove::<Trouble>() {
-        response = pages::trouble(&site, language, &trouble);
+    if let Some(page_error) = response.extensions_mut().remove::<PageError>() {
+        response = pages::error_page(&site, language, &page_error);
     }
     let headers = response.headers_mut();
     for (name, value) in HEADERS {

@@ -26,6 +26,7 @@ mod challenges;
 mod config;
 mod guard;
 mod moments;
+mod page_error;
 mod pages;
 mod people;
 mod server;
@@ -34,7 +35,6 @@ mod site;
 #[cfg(test)]
 mod testing;
 mod tickets;
-mod trouble;
 mod upstream;
 mod visit;
 mod words;
@@ -54,7 +54,7 @@ use tokio::task::JoinSet;
 use authorities::Authorities;
 use challenges::Challenges;
 use pages::enrol::Enrolment;
-use pages::sign::{Signed, ToSign};
+use pages::sign::{PendingStatement, SignedStatement};
 use people::People;
 use session::Sessions;
 use site::Site;
@@ -87,9 +87,9 @@ pub struct Console {
     /// The passkey enrolments that are in progress.
     enrolments: Tickets<Enrolment>,
     /// The statements that are waiting for a signature.
-    prepared: Tickets<ToSign>,
+    prepared: Tickets<PendingStatement>,
     /// The signed statements whose delivery has not been confirmed.
-    signed: Tickets<Signed>,
+    signed: Tickets<SignedStatement>,
     office: pages::desk::office::OfficeTickets,
     authenticator: Option<Arc<dyn Authenticator>>,
 }

@@ -10,8 +10,8 @@ use axum::routing::{get, post};
 
 use crate::config::host_of;
 use crate::guard;
+use crate::page_error::PageError;
 use crate::pages::{self, assets::Assets};
-use crate::trouble::Trouble;
 
 /// The maximum size of a form, in bytes. It allows the checklist's fourteen notes and a reason, or
 /// a letter of 25,000 characters, where each character can take 9 bytes when URL-encoded.
@@ -48,8 +48,8 @@ impl Site {
     /// and adds security headers.
     pub(crate) fn router(self: &Arc<Self>, routes: Router) -> Router {
         let routes = routes
-            .method_not_allowed_fallback(|| async { Trouble::NotFound })
-            .fallback(|| async { Trouble::NotFound })
+            .method_not_allowed_fallback(|| async { PageError::NotFound })
+            .fallback(|| async { PageError::NotFound })
             .layer(DefaultBodyLimit::max(MAX_FORM_BYTES))
             .layer(from_fn_with_state(self.clone(), guard::guard));
         match self.base.as_str() {

@@ -20,7 +20,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use tokio::net::UnixStream;
 
-use crate::trouble::Trouble;
+use crate::page_error::PageError;
 
 /// The timeout for a call from the console to its approver or intake desk. That service allows 15 s
 /// for each of its own calls to the vaults, and a large file takes several.
@@ -39,13 +39,13 @@ impl Upstream {
     /// Sends a `GET` request on behalf of `person`, and parses the JSON response.
     ///
     /// # Errors
-    /// [`Trouble::Refused`] when the service refuses, [`Trouble::NotFound`] when it answers 404,
-    /// and [`Trouble::Away`] when it gives no usable response.
+    /// [`PageError::Refused`] when the service refuses, [`PageError::NotFound`] when it answers 404,
+    /// and [`PageError::Away`] when it gives no usable response.
     pub(crate) async fn get<R: DeserializeOwned>(
         &self,
         person: &Name,
         path: &str,
-    ) -> Result<R, Trouble> {
+    ) -> Result<R, PageError> {
         let answer = self.call(Method::GET, person, path, Vec::new());
         read(&answer.await?)
     }
@@ -59,8 +59,8 @@ impl Upstream {
         person: &Name,
         path: &str,
         body: &B,
-    ) -> Result<R, Trouble> {
-        let body = serde_json::to_vec(body).map_err(|_| Trouble::Malformed)?;
+    ) -> Result<R, PageError> {
+        let body = serde_json::to_vec(body).map_err(|_| PageError::Malformed)?;
         let answer = self.call(Method::POST, person, path, body);
         read(&answer.await?)
     }
@@ -69,7 +69,7 @@ impl Upstream {
     ///
     /// # Errors
     /// As [`Upstream::get`].
-    pub(crate) async fn download(&self, person: &Name, path: &str) -> Result<Body, Trouble> {
+    pub(crate) async fn download(&self, person: &Name, path: &str) -> Result<Body, PageError> {
         let begun = self.begin(Method::GET, person, path, Vec::new());
         let (sender, response) = tokio::time::timeout(CALL_TIMEOUT, begun)
             .await
@@ -95,7 +95,7 @@ impl Upstream {
         person: &Name,
         path: &str,
         body: Vec<u8>,
-    ) -> Result<Bytes, Trouble> {
+    ) -> Result<Bytes, PageError> {
         let exchanged = async {
             let (_sender, response) = self.begin(method, person, path, body).await?;
             let status = response.status();
@@ -137,16 +137,16 @@ async fn whole(body: Incoming) -> anyhow::Result<Bytes> {
         .map_err(|error| anyhow!("the answer broke off: {error}"))
 }
 
-/// Converts the service's error response into a `Trouble`.
-fn refused(status: StatusCode, body: &[u8]) -> Trouble {
+/// Converts the service's error response into a `PageError`.
+fn refused(status: StatusCode, body: &[u8]) -> PageError {
     match (status, serde_json::from_slice(body)) {
-        (StatusCode::NOT_FOUND, _) => Trouble::NotFound,
-        (_, Ok(ApiErrorBody { error })) => Trouble::Refused { status, error },
+        (StatusCode::NOT_FOUND, _) => PageError::NotFound,
+        (_, Ok(ApiErrorBody { error })) => PageError::Refused { status, error },
         (_, Err(_)) => away(&anyhow!("it answers {status} in another form")),
     }
 }
 
-fn read<R: DeserializeOwned>(answer: &[u8]) -> Result<R, Trouble> {
+fn read<R: DeserializeOwned>(answer: &[u8]) -> Result<R, PageError> {
     serde_json::from_slice(answer).map_err(|error| {
         // Log only the position of the error, because its message could quote personal data.
         let line = error.line();
@@ -155,8 +155,8 @@ fn read<R: DeserializeOwned>(answer: &[u8]) -> Result<R, Trouble> {
     })
 }
 
-fn away(error: &anyhow::Error) -> Trouble {
+fn away(error: &anyhow::Error) -> PageError {
     let error = format!("{error:#}");
     tracing::warn!(error, "the service does not answer the console");
-    Trouble::Away
+    PageError::Away
 }

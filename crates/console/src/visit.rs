@@ -21,8 +21,8 @@ use serde::de::DeserializeOwned;
 use crate::access::Roles;
 use crate::ceremony::PasskeyUse;
 use crate::guard::fetch_site;
+use crate::page_error::PageError;
 use crate::session::Session;
-use crate::trouble::Trouble;
 use crate::words::Text;
 use crate::{Console, Serves};
 
@@ -94,8 +94,8 @@ impl Visit {
     /// Sends a `GET` request to the upstream service on the user's behalf.
     ///
     /// # Errors
-    /// [`Trouble`] when the service refuses or does not answer.
-    pub(crate) async fn get<R: DeserializeOwned>(&self, path: &str) -> Result<R, Trouble> {
+    /// [`PageError`] when the service refuses or does not answer.
+    pub(crate) async fn get<R: DeserializeOwned>(&self, path: &str) -> Result<R, PageError> {
         self.console.upstream.get(&self.person, path).await
     }
 
@@ -104,12 +104,12 @@ impl Visit {
         &self,
         path: &str,
         body: &B,
-    ) -> Result<R, Trouble> {
+    ) -> Result<R, PageError> {
         self.console.upstream.post(&self.person, path, body).await
     }
 
     /// Reads a case from an approver, or a request from a desk.
-    pub(crate) async fn read<R: DeserializeOwned>(&self, of: &OfRequest) -> Result<R, Trouble> {
+    pub(crate) async fn read<R: DeserializeOwned>(&self, of: &OfRequest) -> Result<R, PageError> {
         self.get(&self.upstream_path(of)).await
     }
 
@@ -137,53 +137,53 @@ impl Visit {
 pub(crate) struct Fields<T>(pub(crate) T);
 
 impl<S: Send + Sync, T: DeserializeOwned> FromRequest<S> for Fields<T> {
-    type Rejection = Trouble;
+    type Rejection = PageError;
 
-    async fn from_request(request: Request, state: &S) -> Result<Self, Trouble> {
+    async fn from_request(request: Request, state: &S) -> Result<Self, PageError> {
         tokio::time::timeout(FORM_TIMEOUT, Form::<T>::from_request(request, state))
             .await
-            .map_err(|_| Trouble::Malformed)?
+            .map_err(|_| PageError::Malformed)?
             .map(|Form(fields)| Self(fields))
-            .map_err(|_| Trouble::Malformed)
+            .map_err(|_| PageError::Malformed)
     }
 }
 
 /// An extractor for URL path parameters, which rejects invalid ones as `NotFound`.
-pub(crate) struct InAddress<T>(pub(crate) T);
+pub(crate) struct PathParameters<T>(pub(crate) T);
 
-impl<T: DeserializeOwned + Send> FromRequestParts<Arc<Console>> for InAddress<T> {
-    type Rejection = Trouble;
+impl<T: DeserializeOwned + Send> FromRequestParts<Arc<Console>> for PathParameters<T> {
+    type Rejection = PageError;
 
     async fn from_request_parts(
         parts: &mut Parts,
         console: &Arc<Console>,
-    ) -> Result<Self, Trouble> {
+    ) -> Result<Self, PageError> {
         Path::<T>::from_request_parts(parts, console)
             .await
             .map(|Path(named)| Self(named))
-            .map_err(|_| Trouble::NotFound)
+            .map_err(|_| PageError::NotFound)
     }
 }
 
 /// An extractor for the jurisdiction and request id in a URL.
-pub(crate) struct OfCase(pub(crate) OfRequest);
+pub(crate) struct CasePath(pub(crate) OfRequest);
 
-impl FromRequestParts<Arc<Console>> for OfCase {
-    type Rejection = Trouble;
+impl FromRequestParts<Arc<Console>> for CasePath {
+    type Rejection = PageError;
 
     async fn from_request_parts(
         parts: &mut Parts,
         console: &Arc<Console>,
-    ) -> Result<Self, Trouble> {
-        InAddress::from_request_parts(parts, console)
+    ) -> Result<Self, PageError> {
+        PathParameters::from_request_parts(parts, console)
             .await
-            .map(|InAddress(of)| Self(of))
+            .map(|PathParameters(of)| Self(of))
     }
 }
 
 /// Parses the text of a form field, such as a jurisdiction code.
-pub(crate) fn parsed<T: FromStr>(text: &str) -> Result<T, Trouble> {
-    text.parse().map_err(|_| Trouble::Malformed)
+pub(crate) fn parsed<T: FromStr>(text: &str) -> Result<T, PageError> {
+    text.parse().map_err(|_| PageError::Malformed)
 }
 
 /// Returns the path of the page to which a URL belongs. The URL of a form of a case, request or

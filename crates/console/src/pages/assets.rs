@@ -8,8 +8,8 @@ use axum::http::header::{CACHE_CONTROL, CONTENT_TYPE};
 use axum::response::{IntoResponse, Response};
 use bailiwick_envelope::sha256;
 
+use crate::page_error::PageError;
 use crate::site::Site;
-use crate::trouble::Trouble;
 
 /// The style sheet of all consoles. It shares its colours and typography with the public report
 /// pages.
@@ -60,12 +60,12 @@ impl Assets {
 pub(crate) async fn show(
     State(site): State<Arc<Site>>,
     Path(name): Path<String>,
-) -> Result<Response, Trouble> {
+) -> Result<Response, PageError> {
     let Assets { css, js, icon } = &site.assets;
     let Asset { kind, content, .. } = [css, js, icon]
         .into_iter()
         .find(|asset| asset.name == name)
-        .ok_or(Trouble::NotFound)?;
+        .ok_or(PageError::NotFound)?;
     let headers = [
         (CONTENT_TYPE, *kind),
         (CACHE_CONTROL, "public, max-age=31536000, immutable"),

@@ -10,10 +10,10 @@ use bailiwick_types::{RequestId, RequestState};
 use serde::Deserialize;
 
 use super::case::facts::{Value, instant};
-use super::standing::{Reader, Standing};
+use super::standing::{Reader, RequestStatus};
 use super::{Shell, of_places, page};
 use crate::moments;
-use crate::trouble::Trouble;
+use crate::page_error::PageError;
 use crate::visit::Visit;
 use crate::words::{self, arrival, cases, codes, queue};
 
@@ -23,7 +23,7 @@ const GROUPS: [&str; 4] = ["", "open", "granted", "ended"];
 /// The query parameters of a search.
 #[derive(Default, Deserialize)]
 #[serde(default)]
-pub(crate) struct Asked {
+pub(crate) struct SearchQuery {
     q: String,
     /// The name of a state or of a group of states.
     state: String,
@@ -67,7 +67,7 @@ pub(super) struct CaseRow {
     pub(super) number: String,
     pub(super) received: String,
     pub(super) clerk: String,
-    pub(super) standing: Standing,
+    pub(super) standing: RequestStatus,
 }
 
 /// Files that an authority sent, and for which no request was entered.
@@ -84,7 +84,7 @@ pub(super) fn case_number(id: RequestId) -> String {
 }
 
 impl CaseRow {
-    pub(super) fn new(visit: &Visit, detail: &RequestDetail, standing: Standing) -> Self {
+    pub(super) fn new(visit: &Visit, detail: &RequestDetail, standing: RequestStatus) -> Self {
         Self {
             link: visit.case_link(detail.jurisdiction, detail.id),
             authority: visit.console.authority(&detail.authority),
@@ -132,16 +132,16 @@ fn query(fields: &[(&str, &str)]) -> String {
 /// `GET /cases`: shows a page of the cases that match a search.
 pub(crate) async fn show(
     visit: Visit,
-    asked: Result<Query<Asked>, QueryRejection>,
-) -> Result<Response, Trouble> {
-    let Query(asked) = asked.map_err(|_| Trouble::Malformed)?;
+    asked: Result<Query<SearchQuery>, QueryRejection>,
+) -> Result<Response, PageError> {
+    let Query(asked) = asked.map_err(|_| PageError::Malformed)?;
     let states: Vec<&str> = RequestState::ALL
         .into_iter()
         .filter(|state| includes(&asked.state, *state))
         .map(RequestState::as_str)
         .collect();
     if states.is_empty() {
-        return Err(Trouble::NotFound);
+        return Err(PageError::NotFound);
     }
     let states = match asked.state.as_str() {
         "" => String::new(),
@@ -157,7 +157,7 @@ pub(crate) async fn show(
     Ok(page(&cases_page(&visit, &asked, &list)))
 }
 
-fn cases_page(visit: &Visit, asked: &Asked, list: &CaseList) -> CasesPage {
+fn cases_page(visit: &Visit, asked: &SearchQuery, list: &CaseList) -> CasesPage {
     let language = visit.language;
     let text = asked.q.trim();
     let link = |state: &str, cursor: (&str, &str)| {
@@ -218,7 +218,7 @@ fn cases_page(visit: &Visit, asked: &Asked, list: &CaseList) -> CasesPage {
         cases: list
             .requests
             .iter()
-            .map(|detail| CaseRow::new(visit, detail, Standing::of(&reader, detail)))
+            .map(|detail| CaseRow::new(visit, detail, RequestStatus::of(&reader, detail)))
             .collect(),
         holds: format!(
             "{}{}",

@@ -13,9 +13,9 @@ use bailiwick_envelope::second_look::{LookAction, SecondLookStatement};
 use super::case::facts::found;
 use super::case::{Answers, incomplete};
 use super::sign::{SigningPrompt, Statement, path_of, to_sign};
+use crate::page_error::PageError;
 use crate::session::SignedAction;
-use crate::trouble::Trouble;
-use crate::visit::{Fields, OfCase, Visit};
+use crate::visit::{CasePath, Fields, Visit};
 use crate::words::decide::DecisionSummary;
 use crate::words::{codes, decide};
 
@@ -23,9 +23,9 @@ use crate::words::{codes, decide};
 /// input is missing, shows the case again instead.
 pub(crate) async fn review(
     visit: Visit,
-    OfCase(of): OfCase,
+    CasePath(of): CasePath,
     Fields(answers): Fields<Answers>,
-) -> Result<Response, Trouble> {
+) -> Result<Response, PageError> {
     visit.session.keep_draft(of.request, answers.text());
     let file: CaseFile = visit.read(&of).await?;
     let (decision, text) = match answers.decided(file.now.panel)? {
@@ -44,7 +44,7 @@ pub(crate) async fn review(
 
 /// `POST /cases/{jurisdiction}/{request}/take-back`: shows the statement with which the reviewer
 /// takes back their own decision.
-pub(crate) async fn take_back(visit: Visit, OfCase(of): OfCase) -> Result<Response, Trouble> {
+pub(crate) async fn take_back(visit: Visit, CasePath(of): CasePath) -> Result<Response, PageError> {
     let file: CaseFile = visit.read(&of).await?;
     let path = format!(
         "{}/{}",
@@ -78,7 +78,7 @@ async fn prepare(
     of: &OfRequest,
     decision: Decision,
     text: &str,
-) -> Result<ApprovalStatement, Trouble> {
+) -> Result<ApprovalStatement, PageError> {
     let asked = ToPrepare {
         decision: decision.as_str().to_owned(),
         checklist: checklist_digest(text),
@@ -99,9 +99,9 @@ async fn prepare(
     }
 }
 
-fn other_statement() -> Trouble {
+fn other_statement() -> PageError {
     tracing::error!("the approver has prepared another statement than it was asked for");
-    Trouble::Away
+    PageError::Away
 }
 
 fn sentence(visit: &Visit, file: &CaseFile, decision: Decision) -> String {

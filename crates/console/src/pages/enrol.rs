@@ -22,10 +22,10 @@ use serde::Deserialize;
 use super::{Shell, page};
 use crate::attestation::public_key;
 use crate::ceremony::{PasskeyForm, PasskeyUse, SignedForm, decoded};
+use crate::page_error::PageError;
 use crate::people::{EnrolledPasskey, EnrolledPerson};
-use crate::trouble::Trouble;
 use crate::visit::{Fields, language};
-use crate::words::enrolment::Failed;
+use crate::words::enrolment::EnrolmentError;
 use crate::words::{self, enrol};
 use crate::{Console, Serves};
 
@@ -61,16 +61,16 @@ struct EnrolPage {
     text: &'static str,
     is_first: bool,
     ticket: String,
-    make: Option<Make>,
+    make: Option<CreationOptions>,
     asked: Option<PasskeyForm>,
     button: &'static str,
-    made: Option<Made>,
+    made: Option<EnrolmentCommand>,
     /// Whether the enrolment is complete, so that the person can sign in.
     is_done: bool,
 }
 
 /// The options with which the browser creates a passkey.
-struct Make {
+struct CreationOptions {
     challenge: String,
     rp_id: String,
     user: String,
@@ -84,7 +84,7 @@ struct Make {
 
 /// The `review enrol` command for a new passkey and its check digits, which the person passes to
 /// the trust file's owner.
-struct Made {
+struct EnrolmentCommand {
     command: String,
     digits: String,
 }
@@ -137,7 +137,7 @@ pub(crate) async fn begin(
     State(console): State<Arc<Console>>,
     headers: HeaderMap,
     Fields(form): Fields<Code>,
-) -> Result<Response, Trouble> {
+) -> Result<Response, PageError> {
     let language = language(&headers);
     let Some(invited) = console.people.invited(&form.code) else {
         let problem = language.of(enrol::UNKNOWN_CODE);
@@ -189,7 +189,7 @@ fn next_page(
 }
 
 impl Console {
-    fn make(&self, person: &Name, is_second: bool) -> Make {
+    fn make(&self, person: &Name, is_second: bool) -> CreationOptions {
         // An authenticator keeps one passkey per user id and site. The two passkeys get different
         // user ids, so that the second does not replace the first.
         let (of, resident, hint) = if is_second {
@@ -198,7 +198,7 @@ impl Console {
             ("sign in", "required", "client-device")
         };
         let user = sha256(format!("{of} {person}").as_bytes());
-        Make {
+        CreationOptions {
             // The challenge for creating a passkey is never verified. Only the test signature that
             // the new passkey makes afterwards is.
             challenge: BASE64_URL_SAFE_NO_PAD.encode(bailiwick_random::bytes::<32>()),
@@ -228,13 +228,13 @@ pub(crate) async fn made(
     State(console): State<Arc<Console>>,
     headers: HeaderMap,
     Fields(form): Fields<NewPasskey>,
-) -> Result<Response, Trouble> {
+) -> Result<Response, PageError> {
     let enrolment = console
         .enrolments
         .take(&form.ticket)
-        .ok_or(Trouble::Expired)?;
+        .ok_or(PageError::Expired)?;
     if decoded(&form.credential)?.len() > ID_BYTES {
-        return Err(Trouble::Malformed);
+        return Err(PageError::Malformed);
     }
     let language = language(&headers);
     let key = match public_key(&decoded(&form.public_key)?, &decoded(&form.attestation)?) {
@@ -250,7 +250,7 @@ pub(crate) async fn made(
     };
     let rp_id = console.config.rp_id();
     let origin = &console.config.origin;
-    let credential = Credential::new(rp_id, origin, key).map_err(|_| Trouble::Malformed)?;
+    let credential = Credential::new(rp_id, origin, key).map_err(|_| PageError::Malformed)?;
     let enrolment = Enrolment {
         step: Step::Try {
             passkey: EnrolledPasskey {
@@ -267,7 +267,7 @@ pub(crate) async fn made(
 /// The form with a new passkey's test signature, and the token that identifies the unfinished
 /// enrolment.
 #[derive(Deserialize)]
-pub(crate) struct Tried {
+pub(crate) struct TrialForm {
     ticket: String,
     #[serde(flatten)]
     signed: SignedForm,
@@ -278,20 +278,20 @@ pub(crate) struct Tried {
 pub(crate) async fn tried(
     State(console): State<Arc<Console>>,
     headers: HeaderMap,
-    Fields(form): Fields<Tried>,
-) -> Result<Response, Trouble> {
+    Fields(form): Fields<TrialForm>,
+) -> Result<Response, PageError> {
     let language = language(&headers);
     let mut enrolment = console
         .enrolments
         .take(&form.ticket)
-        .ok_or(Trouble::Expired)?;
+        .ok_or(PageError::Expired)?;
     let Step::Try { passkey, challenge } = std::mem::replace(&mut enrolment.step, Step::Make)
     else {
-        return Err(Trouble::Expired);
+        return Err(PageError::Expired);
     };
     if let Some(error) = trial_error(&passkey, &form.signed, &challenge)? {
         // Let the person create another passkey.
-        let problem = Failed::from(error).text(language);
+        let problem = EnrolmentError::from(error).text(language);
         return Ok(next_page(&console, language, enrolment, Some(problem)));
     }
     let (sign_in, decide) = match enrolment.sign_in {
@@ -314,7 +314,7 @@ pub(crate) async fn tried(
     if let Err(error) = console.people.enrol(&enrolment.code, &enrolled) {
         let error = format!("{error:#}");
         tracing::error!(error, "nobody was enrolled");
-        return Err(Trouble::Expired);
+        return Err(PageError::Expired);
     }
     let text = if made.is_some() {
         language.of(enrol::MADE)
@@ -333,19 +333,19 @@ fn trial_error(
     passkey: &EnrolledPasskey,
     form: &SignedForm,
     challenge: &Digest,
-) -> Result<Option<AssertionError>, Trouble> {
+) -> Result<Option<AssertionError>, PageError> {
     match form.assertion(&passkey.credential) {
         Ok(assertion) => Ok(assertion.verify(challenge).err()),
-        Err(Trouble::NotVerified(error)) => Ok(Some(error)),
-        Err(trouble) => Err(trouble),
+        Err(PageError::NotVerified(error)) => Ok(Some(error)),
+        Err(page_error) => Err(page_error),
     }
 }
 
 impl Console {
-    fn made(&self, person: &Name, passkey: &EnrolledPasskey) -> Made {
+    fn made(&self, person: &Name, passkey: &EnrolledPasskey) -> EnrolmentCommand {
         let origin = &self.config.origin;
         let key = BASE64_STANDARD.encode(passkey.credential.key().to_spki());
-        Made {
+        EnrolmentCommand {
             command: format!(
                 "bailiwick review enrol --person {person} --origin {origin} --key {key}"
             ),

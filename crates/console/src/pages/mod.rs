@@ -29,11 +29,11 @@ use bailiwick_types::Jurisdiction;
 use serde::Deserialize;
 
 use crate::moments;
+use crate::page_error::PageError;
 use crate::site::Site;
-use crate::trouble::Trouble;
 use crate::visit::{Fields, Visit, own_path, parsed};
-use crate::words::errors::Explained;
-use crate::words::{self, Text, layout, troubles};
+use crate::words::errors::Explanation;
+use crate::words::{self, Text, layout, page_errors};
 use navigation::Tab;
 
 /// The data for `templates/layout.html`, which every page has in its field `shell`.
@@ -129,38 +129,38 @@ pub(crate) fn page<T: Template>(page: &T) -> Response {
 }
 
 #[derive(Template)]
-#[template(path = "trouble.html")]
-struct TroublePage {
+#[template(path = "error.html")]
+struct ErrorPage {
     shell: Shell,
-    explained: Explained,
-    again: Option<Again>,
+    explained: Explanation,
+    again: Option<ResendOffer>,
 }
 
 /// A form with which an unconfirmed signature can be sent again.
-struct Again {
+struct ResendOffer {
     action: String,
     ticket: String,
 }
 
-/// Renders the error page for `trouble`.
-pub(crate) fn trouble(site: &Site, language: Language, trouble: &Trouble) -> Response {
-    let (title, explained) = troubles::of_page(language, trouble, &site.origin);
-    let again = match trouble.clone() {
-        Trouble::Unconfirmed { action, ticket } => Some(Again { action, ticket }),
+/// Renders the error page for `page_error`.
+pub(crate) fn error_page(site: &Site, language: Language, page_error: &PageError) -> Response {
+    let (title, explained) = page_errors::of_page(language, page_error, &site.origin);
+    let again = match page_error.clone() {
+        PageError::Unconfirmed { action, ticket } => Some(ResendOffer { action, ticket }),
         _ => None,
     };
-    let mut response = page(&TroublePage {
+    let mut response = page(&ErrorPage {
         shell: Shell::outside(site, language, title),
         explained,
         again,
     });
-    *response.status_mut() = trouble.status();
+    *response.status_mut() = page_error.status();
     response
 }
 
 /// The form with which a user chooses a language.
 #[derive(Deserialize)]
-pub(crate) struct Chosen {
+pub(crate) struct LanguageForm {
     language: String,
     back: String,
 }
@@ -168,8 +168,8 @@ pub(crate) struct Chosen {
 /// `POST /language`: stores the chosen language in a cookie for a year, and redirects back.
 pub(crate) async fn choose_language(
     State(site): State<Arc<Site>>,
-    Fields(chosen): Fields<Chosen>,
-) -> Result<Response, Trouble> {
+    Fields(chosen): Fields<LanguageForm>,
+) -> Result<Response, PageError> {
     let language: Language = parsed(&chosen.language)?;
     let cookie = site.cookie("language", language.as_str(), 365 * 24 * 60 * 60);
     let back = Redirect::to(&site.address(own_path(&chosen.back)));

@@ -27,8 +27,8 @@ use serde::Deserialize;
 use super::case::facts::{Fact, fact, instant};
 use super::{Shell, page};
 use crate::Console;
-use crate::trouble::Trouble;
-use crate::visit::{InAddress, Visit};
+use crate::page_error::PageError;
+use crate::visit::{PathParameters, Visit};
 use crate::words::{self, arrival};
 
 /// The content security policy of the page inside the frame.
@@ -77,14 +77,14 @@ struct Place {
 
 impl Place {
     /// Returns the upstream service's path of the arrival or request that has the files.
-    fn upstream(&self, visit: &Visit) -> Result<String, Trouble> {
+    fn upstream(&self, visit: &Visit) -> Result<String, PageError> {
         match (self.order, self.jurisdiction, self.request) {
             (Some(arrival), ..) => Ok(format!("/v1/arrivals/{arrival}")),
             (None, Some(jurisdiction), Some(request)) => Ok(visit.upstream_path(&OfRequest {
                 jurisdiction,
                 request,
             })),
-            _ => Err(Trouble::NotFound),
+            _ => Err(PageError::NotFound),
         }
     }
 }
@@ -95,12 +95,12 @@ pub(super) async fn fetch(
     visit: &Visit,
     path: &str,
     file: usize,
-) -> Result<(usize, Option<Vec<u8>>), Trouble> {
+) -> Result<(usize, Option<Vec<u8>>), PageError> {
     let read: OrderFile = visit.get(&format!("{path}/files/{file}")).await?;
     let contents = read.contents.map(|text| BASE64_STANDARD.decode(text));
     Ok((
         read.count as usize,
-        contents.transpose().map_err(|_| Trouble::Away)?,
+        contents.transpose().map_err(|_| PageError::Away)?,
     ))
 }
 
@@ -232,7 +232,10 @@ fn name_the_unnamed(items: &mut [Item], word: &str) {
 }
 
 /// `GET ../original`: shows all of an order's files, one below the other.
-async fn show(visit: Visit, InAddress(place): InAddress<Place>) -> Result<Response, Trouble> {
+async fn show(
+    visit: Visit,
+    PathParameters(place): PathParameters<Place>,
+) -> Result<Response, PageError> {
     let path = place.upstream(&visit)?;
     let shell = Shell::of(&visit, visit.say(arrival::ORIGINAL));
     let mut items: Vec<Item> = Vec::new();
@@ -241,7 +244,7 @@ async fn show(visit: Visit, InAddress(place): InAddress<Place>) -> Result<Respon
         let (count, contents) = fetch(&visit, &path, file).await?;
         if let Some(contents) = contents {
             let unpacked = tokio::task::spawn_blocking(move || unpack(contents));
-            let (mut mail, within) = unpacked.await.map_err(|_| Trouble::Malformed)?;
+            let (mut mail, within) = unpacked.await.map_err(|_| PageError::Malformed)?;
             for (at, attachment) in within.into_iter().enumerate() {
                 // Small attachments of an e-mail are also stored as separate files, so list each
                 // content only once.
@@ -281,15 +284,18 @@ async fn show(visit: Visit, InAddress(place): InAddress<Place>) -> Result<Respon
 }
 
 /// `GET ../original/{file}/{item}`: serves one file unchanged.
-async fn take(visit: Visit, InAddress(place): InAddress<Place>) -> Result<Response, Trouble> {
+async fn take(
+    visit: Visit,
+    PathParameters(place): PathParameters<Place>,
+) -> Result<Response, PageError> {
     let (_, contents) = fetch(&visit, &place.upstream(&visit)?, place.file).await?;
-    let contents = contents.ok_or(Trouble::NotFound)?;
+    let contents = contents.ok_or(PageError::NotFound)?;
     let unpacked = tokio::task::spawn_blocking(move || unpack(contents));
-    let (mail, within) = unpacked.await.map_err(|_| Trouble::Malformed)?;
+    let (mail, within) = unpacked.await.map_err(|_| PageError::Malformed)?;
     let attachment = within
         .into_iter()
         .nth(place.item)
-        .ok_or(Trouble::NotFound)?;
+        .ok_or(PageError::NotFound)?;
     let (disposition, media_type, ending) = match shown_as(&attachment.contents) {
         Some((media_type, ending)) => ("inline", media_type, ending),
         None if mail.is_some() && place.item == 0 => ("attachment", "message/rfc822", "eml"),

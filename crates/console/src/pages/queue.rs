@@ -12,9 +12,9 @@ use bailiwick_types::Timestamp;
 use serde::Deserialize;
 
 use super::desk::office::reminders::{Reminder, reminders};
-use super::standing::{Due, Duty, Reader, Standing};
+use super::standing::{Deadline, Duty, Reader, RequestStatus};
 use super::{Shell, of_places, page};
-use crate::trouble::Trouble;
+use crate::page_error::PageError;
 use crate::visit::Visit;
 use crate::words::{self, codes, office, queue};
 
@@ -52,8 +52,8 @@ struct Row {
     link: String,
     authority: String,
     reference: String,
-    due: Due,
-    standing: Standing,
+    due: Deadline,
+    standing: RequestStatus,
     wanted: &'static str,
     found: String,
     /// The approvals that each committee still has to give.
@@ -61,7 +61,7 @@ struct Row {
 }
 
 /// `GET /`: shows the reviewer's queue.
-pub(crate) async fn show(visit: Visit, Query(part): Query<Part>) -> Result<Response, Trouble> {
+pub(crate) async fn show(visit: Visit, Query(part): Query<Part>) -> Result<Response, PageError> {
     let seat: SeatDetail = visit.get("/v1/seat").await?;
     let own = Seat {
         role: seat.role,
@@ -115,7 +115,7 @@ fn is_bookmark(text: &str) -> bool {
 
 fn row(visit: &Visit, entry: &QueueEntry, now: Timestamp) -> Row {
     let language = visit.language;
-    let standing = Standing::of(&Reader::new(visit, None), entry);
+    let standing = RequestStatus::of(&Reader::new(visit, None), entry);
     let (wanted, found) = match entry.purpose {
         // A search is run only after its approval.
         Purpose::Search => (codes::purpose(language, entry.purpose), "–".to_owned()),
@@ -128,7 +128,7 @@ fn row(visit: &Visit, entry: &QueueEntry, now: Timestamp) -> Row {
         link: visit.case_link(entry.jurisdiction, entry.id),
         authority: visit.console.authority(&entry.authority),
         reference: entry.reference.clone(),
-        due: Due::new(language, entry.due.0, now),
+        due: Deadline::new(language, entry.due.0, now),
         wanted,
         found,
         approvals: standing

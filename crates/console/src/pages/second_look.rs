@@ -31,9 +31,9 @@ use super::case::facts::{Value, instant};
 use super::decide::in_words;
 use super::{Shell, page};
 use crate::moments;
+use crate::page_error::PageError;
 use crate::site::Site;
 use crate::tickets::secret;
-use crate::trouble::Trouble;
 use crate::visit::{Fields, language};
 use crate::words::decide::DecisionSummary;
 use crate::words::{self, capitalised, case, codes, second_look};
@@ -103,12 +103,12 @@ struct SecondLook {
 }
 
 impl SecondLook {
-    async fn call<T>(&self, call: impl FnOnce(oneshot::Sender<T>) -> Call) -> Result<T, Trouble> {
+    async fn call<T>(&self, call: impl FnOnce(oneshot::Sender<T>) -> Call) -> Result<T, PageError> {
         let (answer, answered) = oneshot::channel();
         // If `bailiwick review look` has stopped taking calls from the page, the call is dropped
         // with its reply channel, so waiting for the reply reports the error.
         let _ = self.calls.send(call(answer)).await;
-        answered.await.map_err(|_| Trouble::Ended)
+        answered.await.map_err(|_| PageError::Ended)
     }
 }
 
@@ -156,7 +156,7 @@ struct Row {
 async fn show(
     State(shared): State<Arc<SecondLook>>,
     headers: HeaderMap,
-) -> Result<Response, Trouble> {
+) -> Result<Response, PageError> {
     let shown = shared.call(Call::Show).await?;
     let language = language(&headers);
     let now = clock::now();
@@ -171,19 +171,19 @@ async fn show(
 
 /// The form that is submitted when the reviewer confirms a decision or takes it back.
 #[derive(Deserialize)]
-struct Clicked {
+struct LookForm {
     decision: String,
     action: String,
 }
 
 async fn sign(
     State(shared): State<Arc<SecondLook>>,
-    Fields(clicked): Fields<Clicked>,
-) -> Result<Response, Trouble> {
+    Fields(clicked): Fields<LookForm>,
+) -> Result<Response, PageError> {
     let action = match clicked.action.as_str() {
         "confirm" => LookAction::Confirm,
         "take-back" => LookAction::TakeBack,
-        _ => return Err(Trouble::Malformed),
+        _ => return Err(PageError::Malformed),
     };
     shared
         .call(|done| Call::Sign(clicked.decision, action, done))

@@ -22,9 +22,9 @@ use serde::{Deserialize, Serialize};
 
 use super::{Shell, page, signed_answers};
 use crate::ceremony::{PasskeyForm, PasskeyUse, SignedForm};
+use crate::page_error::PageError;
 use crate::session::SignedAction;
-use crate::trouble::Trouble;
-use crate::visit::{Fields, OfCase, Visit};
+use crate::visit::{CasePath, Fields, Visit};
 use crate::words::{self, case, decide, desk};
 
 /// The maximum number of attempts to send a signed statement (`TIMES`), and the delay between
@@ -75,7 +75,7 @@ impl Statement {
 }
 
 /// A statement that is waiting for a user's signature.
-pub(crate) struct ToSign {
+pub(crate) struct PendingStatement {
     person: Name,
     of: OfRequest,
     statement: Statement,
@@ -84,7 +84,7 @@ pub(crate) struct ToSign {
 }
 
 /// A signed statement, kept so that it can be sent again.
-pub(crate) struct Signed {
+pub(crate) struct SignedStatement {
     person: Name,
     of: OfRequest,
     deed: SignedAction,
@@ -125,7 +125,7 @@ pub(super) fn to_sign(
         shell: Shell::of(visit, shown.title),
         shown,
         asked: console.ask_passkey(Some(person), PasskeyUse::Decide, &challenge),
-        ticket: console.prepared.keep(ToSign {
+        ticket: console.prepared.keep(PendingStatement {
             person: person.clone(),
             of,
             statement,
@@ -138,7 +138,7 @@ pub(super) fn to_sign(
 /// The form with a passkey's signature, and the token under which the console stored the statement
 /// to be signed.
 #[derive(Deserialize)]
-pub(crate) struct Answered {
+pub(crate) struct SignatureForm {
     ticket: String,
     #[serde(flatten)]
     signed: SignedForm,
@@ -148,26 +148,26 @@ pub(crate) struct Answered {
 /// signed statement.
 pub(crate) async fn decide(
     visit: Visit,
-    OfCase(of): OfCase,
-    Fields(form): Fields<Answered>,
-) -> Result<Response, Trouble> {
+    CasePath(of): CasePath,
+    Fields(form): Fields<SignatureForm>,
+) -> Result<Response, PageError> {
     let console = &visit.console;
-    let ToSign {
+    let PendingStatement {
         statement, answers, ..
     } = console
         .prepared
         .take(&form.ticket)
         .filter(|waiting| waiting.person == visit.person && waiting.of == of)
-        .ok_or(Trouble::Expired)?;
+        .ok_or(PageError::Expired)?;
     let (person, assertion) = console.assertion(PasskeyUse::Decide, &form.signed)?;
     if person != visit.person {
-        return Err(Trouble::UnknownPasskey);
+        return Err(PageError::UnknownPasskey);
     }
     assertion
         .verify(&statement.challenge())
-        .map_err(Trouble::NotVerified)?;
+        .map_err(PageError::NotVerified)?;
     signed_answers::keep(&visit, &of, &answers);
-    let signed = Signed {
+    let signed = SignedStatement {
         person,
         of,
         deed: statement.deed(),
@@ -180,7 +180,7 @@ pub(crate) async fn decide(
 /// The form that resends a signed statement whose delivery was not confirmed. It has the token
 /// under which the console stored the statement.
 #[derive(Deserialize)]
-pub(crate) struct Unconfirmed {
+pub(crate) struct ResendForm {
     ticket: String,
 }
 
@@ -188,15 +188,15 @@ pub(crate) struct Unconfirmed {
 /// again would create a second decision.
 pub(crate) async fn again(
     visit: Visit,
-    OfCase(of): OfCase,
-    Fields(form): Fields<Unconfirmed>,
-) -> Result<Response, Trouble> {
+    CasePath(of): CasePath,
+    Fields(form): Fields<ResendForm>,
+) -> Result<Response, PageError> {
     let signed = visit
         .console
         .signed
         .take(&form.ticket)
         .filter(|signed| signed.person == visit.person && signed.of == of)
-        .ok_or(Trouble::Expired)?;
+        .ok_or(PageError::Expired)?;
     hand_in(&visit, signed).await
 }
 
@@ -229,13 +229,13 @@ pub(super) fn logged(visit: &Visit, request: RequestId) -> Option<[&'static str;
     })
 }
 
-async fn hand_in(visit: &Visit, signed: Signed) -> Result<Response, Trouble> {
+async fn hand_in(visit: &Visit, signed: SignedStatement) -> Result<Response, PageError> {
     let console = &visit.console;
     let of = signed.of;
     let path = format!("{}/{}", visit.upstream_path(&of), path_of(signed.deed));
-    let sent: Result<RequestDetail, Trouble> = send(visit, &path, &signed.object).await;
+    let sent: Result<RequestDetail, PageError> = send(visit, &path, &signed.object).await;
     if sent.as_ref().is_err_and(is_transient) {
-        return Err(Trouble::Unconfirmed {
+        return Err(PageError::Unconfirmed {
             action: console.address(&format!("{}/again", visit.path)),
             ticket: console.signed.keep(signed),
         });
@@ -253,10 +253,10 @@ pub(super) async fn send<B: Serialize, R: DeserializeOwned>(
     visit: &Visit,
     path: &str,
     body: &B,
-) -> Result<R, Trouble> {
+) -> Result<R, PageError> {
     for _ in 1..TIMES {
         match visit.post(path, body).await {
-            Err(trouble) if is_transient(&trouble) => {}
+            Err(page_error) if is_transient(&page_error) => {}
             sent => return sent,
         }
         tokio::time::sleep(RETRY_DELAY).await;
@@ -265,10 +265,10 @@ pub(super) async fn send<B: Serialize, R: DeserializeOwned>(
 }
 
 /// Returns whether a failure is transient: the statement may have arrived, or a retry may succeed.
-fn is_transient(trouble: &Trouble) -> bool {
-    match trouble {
-        Trouble::Away => true,
-        Trouble::Refused { status, .. } => status.is_server_error(),
+fn is_transient(page_error: &PageError) -> bool {
+    match page_error {
+        PageError::Away => true,
+        PageError::Refused { status, .. } => status.is_server_error(),
         _ => false,
     }
 }

@@ -13,8 +13,8 @@ use serde::Deserialize;
 
 use super::{Shell, page};
 use crate::ceremony::{PasskeyForm, PasskeyUse, SignedForm};
+use crate::page_error::PageError;
 use crate::session::WORKDAY;
-use crate::trouble::Trouble;
 use crate::visit::{Fields, Visit, cookie, language, own_path};
 use crate::words::{self, sign_in};
 use crate::{Console, Serves};
@@ -38,7 +38,7 @@ struct SignInPage {
 
 /// The query parameter with the page that the user originally asked for.
 #[derive(Default, Deserialize)]
-pub(crate) struct Wanted {
+pub(crate) struct ReturnQuery {
     #[serde(default)]
     next: String,
 }
@@ -48,7 +48,7 @@ pub(crate) async fn show(
     State(console): State<Arc<Console>>,
     visit: Result<Visit, Response>,
     headers: HeaderMap,
-    Query(wanted): Query<Wanted>,
+    Query(wanted): Query<ReturnQuery>,
 ) -> Response {
     if visit.is_ok() {
         return Redirect::to(&console.address("/")).into_response();
@@ -68,7 +68,7 @@ pub(crate) async fn show(
 /// The sign-in form: the token from which the challenge was derived, the passkey's signature, and
 /// the path to redirect to.
 #[derive(Deserialize)]
-pub(crate) struct SigningIn {
+pub(crate) struct SignInForm {
     ticket: String,
     #[serde(default)]
     next: String,
@@ -80,23 +80,25 @@ pub(crate) struct SigningIn {
 /// a signature cannot be guessed, and a stranger could use a limit up.
 pub(crate) async fn sign_in(
     State(console): State<Arc<Console>>,
-    Fields(form): Fields<SigningIn>,
-) -> Result<Response, Trouble> {
+    Fields(form): Fields<SignInForm>,
+) -> Result<Response, PageError> {
     let now = Instant::now();
     let challenge = console.sign_ins.challenge(&form.ticket);
     let (person, assertion) = console.assertion(PasskeyUse::SignIn, &form.signed)?;
-    assertion.verify(&challenge).map_err(Trouble::NotVerified)?;
+    assertion
+        .verify(&challenge)
+        .map_err(PageError::NotVerified)?;
     if !console.sign_ins.spend(&form.ticket, now) {
-        return Err(Trouble::Expired);
+        return Err(PageError::Expired);
     }
     let roles = console
         .upstream
         .get::<Vec<AccessRole>>(&person, ROLES_PATH)
         .await;
     // Any other failure is shown on the next page, which asks the service again.
-    if roles.is_err_and(|trouble| trouble.status() == StatusCode::FORBIDDEN) {
+    if roles.is_err_and(|page_error| page_error.status() == StatusCode::FORBIDDEN) {
         tracing::warn!(%person, action = "POST /sign-in", "access was refused");
-        return Err(Trouble::NotAllowed);
+        return Err(PageError::NotAllowed);
     }
     let passkey = assertion.credential().identity();
     let token = console.sessions.begin(person, passkey, now);

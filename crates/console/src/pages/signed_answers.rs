@@ -10,8 +10,8 @@ use bailiwick_policy::checklist;
 use bailiwick_service::files;
 
 use super::sign::send;
-use crate::trouble::Trouble;
-use crate::visit::{OfCase, Visit};
+use crate::page_error::PageError;
+use crate::visit::{CasePath, Visit};
 
 /// The folder, in the console's data folder, that has signed answers for auditors.
 pub(super) const FOLDER: &str = "answers";
@@ -51,13 +51,14 @@ pub(super) async fn send_reason(
     visit: &Visit,
     of: &OfRequest,
     answers: String,
-) -> Result<(), Trouble> {
+) -> Result<(), PageError> {
     if checklist::objection(&answers).is_empty() {
         return Ok(());
     }
     let path = format!("{}/objection", visit.upstream_path(of));
-    let sent: Result<Nothing, Trouble> = send(visit, &path, &WrittenObjection::new(answers)).await;
-    if let Err(Trouble::Refused { error, .. }) = &sent {
+    let sent: Result<Nothing, PageError> =
+        send(visit, &path, &WrittenObjection::new(answers)).await;
+    if let Err(PageError::Refused { error, .. }) = &sent {
         tracing::warn!(
             cause = error.basic.message,
             "the reason for an objection was not sent"
@@ -68,11 +69,11 @@ pub(super) async fn send_reason(
 
 /// `GET ../answers`, below the URL of a case or a request: downloads the answers that the visitor
 /// has signed.
-pub(crate) async fn download(visit: Visit, OfCase(of): OfCase) -> Result<Response, Trouble> {
+pub(crate) async fn download(visit: Visit, CasePath(of): CasePath) -> Result<Response, PageError> {
     let answers = visit
         .session
         .signed_answers(of.request)
-        .ok_or(Trouble::NotFound)?;
+        .ok_or(PageError::NotFound)?;
     let name = file_name(&visit, &of, &answers);
     let headers = [
         (CONTENT_TYPE, "text/plain; charset=utf-8".to_owned()),

@@ -44,7 +44,7 @@ impl<'a> Reader<'a> {
 }
 
 /// The facts from which a request's standing follows.
-pub(crate) struct Known<'a> {
+pub(crate) struct RequestFacts<'a> {
     state: RequestState,
     purpose: Purpose,
     count: u32,
@@ -59,7 +59,7 @@ pub(crate) struct Known<'a> {
     whole: Option<&'a RequestDetail>,
 }
 
-impl<'a> From<&'a RequestDetail> for Known<'a> {
+impl<'a> From<&'a RequestDetail> for RequestFacts<'a> {
     fn from(detail: &'a RequestDetail) -> Self {
         let case = detail.case.as_ref();
         Self {
@@ -82,7 +82,7 @@ impl<'a> From<&'a RequestDetail> for Known<'a> {
     }
 }
 
-impl<'a> From<&'a QueueEntry> for Known<'a> {
+impl<'a> From<&'a QueueEntry> for RequestFacts<'a> {
     fn from(entry: &'a QueueEntry) -> Self {
         Self {
             state: entry.state,
@@ -167,7 +167,7 @@ pub(crate) struct NextStep {
     pub(crate) name: &'static str,
     /// The person or body that must act.
     pub(crate) in_charge: String,
-    pub(crate) due: Option<Due>,
+    pub(crate) due: Option<Deadline>,
     /// Whether the step is on the reader's to-do list.
     pub(crate) is_yours: bool,
     /// The line of the request's `waits_for` from which the step comes, if any.
@@ -176,14 +176,14 @@ pub(crate) struct NextStep {
 
 /// A deadline, formatted for display.
 #[derive(Clone)]
-pub(crate) struct Due {
+pub(crate) struct Deadline {
     pub(crate) instant: Timestamp,
     pub(crate) text: String,
     pub(crate) left: String,
     pub(crate) is_overdue: bool,
 }
 
-impl Due {
+impl Deadline {
     pub(crate) fn new(language: Language, instant: Timestamp, now: Timestamp) -> Self {
         Self {
             instant,
@@ -195,22 +195,22 @@ impl Due {
 }
 
 /// Where a request stands, for one reader.
-pub(crate) struct Standing {
+pub(crate) struct RequestStatus {
     pub(crate) state: codes::State,
     /// A sentence with the reason for a refusal.
     pub(crate) reason: Option<String>,
     pub(crate) is_emergency: bool,
     /// The legal deadline, for as long as the authority is known to wait for an answer.
-    pub(crate) due: Option<Due>,
+    pub(crate) due: Option<Deadline>,
     /// The words that precede the deadline.
     pub(crate) due_label: &'static str,
     /// The next steps, the reader's own first.
     pub(crate) steps: Vec<NextStep>,
 }
 
-impl Standing {
-    pub(crate) fn of<'a>(reader: &Reader<'_>, request: impl Into<Known<'a>>) -> Self {
-        let detail: &Known<'a> = &request.into();
+impl RequestStatus {
+    pub(crate) fn of<'a>(reader: &Reader<'_>, request: impl Into<RequestFacts<'a>>) -> Self {
+        let detail: &RequestFacts<'a> = &request.into();
         let language = reader.language;
         let deadline = detail.deadline;
         let remaining = duty_after_review(reader, detail);
@@ -235,7 +235,7 @@ impl Standing {
                 duty,
                 name: duty.name(language),
                 in_charge: in_charge(reader, detail, duty),
-                due: due.map(|due| Due::new(language, due, reader.now)),
+                due: due.map(|due| Deadline::new(language, due, reader.now)),
                 is_yours: is_yours(reader, duty),
                 awaited: line.to_owned(),
             });
@@ -249,7 +249,7 @@ impl Standing {
                 .and_then(|whole| rules::refusal_of_request(language, whole))
                 .map(|reason| cases::refusal_reason(language, reason)),
             is_emergency: detail.is_emergency,
-            due: is_waiting.then(|| Due::new(language, deadline, reader.now)),
+            due: is_waiting.then(|| Deadline::new(language, deadline, reader.now)),
             due_label: if detail.state.is_pending() {
                 language.of(case::DUE)
             } else {
@@ -277,13 +277,13 @@ impl Standing {
 }
 
 /// Returns whether a request's records were released, but not opened before it expired.
-fn is_missed(detail: &Known<'_>, now: Timestamp) -> bool {
+fn is_missed(detail: &RequestFacts<'_>, now: Timestamp) -> bool {
     detail.state == RequestState::Disclosed && detail.lapses <= now
 }
 
 /// Returns the state whose name is displayed. The vaults refuse a search that can examine no
 /// records, but that is not a refusal of the order.
-fn shown_state(detail: &Known<'_>) -> RequestState {
+fn shown_state(detail: &RequestFacts<'_>) -> RequestState {
     match (detail.purpose, detail.state) {
         (Purpose::Search, RequestState::Refused) if detail.count == 0 => RequestState::NoData,
         // The case is not closed for the desk until its answer has been sent.
@@ -292,7 +292,7 @@ fn shown_state(detail: &Known<'_>) -> RequestState {
     }
 }
 
-fn label(reader: &Reader<'_>, detail: &Known<'_>) -> codes::State {
+fn label(reader: &Reader<'_>, detail: &RequestFacts<'_>) -> codes::State {
     let state = shown_state(detail);
     let is_sent = detail.unsent == Some(false) && detail.purpose != Purpose::Search;
     let (name, meaning, colour) = match state {
@@ -321,7 +321,7 @@ fn label(reader: &Reader<'_>, detail: &Known<'_>) -> codes::State {
 }
 
 /// Returns the work that remains on a request after it was released or has ended.
-fn duty_after_review(reader: &Reader<'_>, detail: &Known<'_>) -> Option<Duty> {
+fn duty_after_review(reader: &Reader<'_>, detail: &RequestFacts<'_>) -> Option<Duty> {
     let is_search = detail.purpose == Purpose::Search;
     let is_unsent = detail.unsent == Some(true);
     match detail.state {
@@ -343,7 +343,7 @@ fn duty_after_review(reader: &Reader<'_>, detail: &Known<'_>) -> Option<Duty> {
 /// Translates one line of a request's `waits_for` into a duty and its own deadline.
 fn awaited_duty(
     reader: &Reader<'_>,
-    detail: &Known<'_>,
+    detail: &RequestFacts<'_>,
     line: &str,
 ) -> Option<(Duty, Option<Timestamp>)> {
     if let Some((kind, by)) = TaskKind::awaited(line) {
@@ -416,7 +416,7 @@ fn is_yours(reader: &Reader<'_>, duty: Duty) -> bool {
     }
 }
 
-fn in_charge(reader: &Reader<'_>, detail: &Known<'_>, duty: Duty) -> String {
+fn in_charge(reader: &Reader<'_>, detail: &RequestFacts<'_>, duty: Duty) -> String {
     let language = reader.language;
     match (duty, detail.whole) {
         (Duty::Task(TaskKind::Panel) | Duty::Decided, _) => language.of(desk::PANEL).to_owned(),
@@ -468,7 +468,7 @@ mod tests {
         } else {
             detail.received_at
         };
-        let standing = Standing::of(&clerk(&name("mila"), now.0), &detail);
+        let standing = RequestStatus::of(&clerk(&name("mila"), now.0), &detail);
         let has_work = state.is_open() || !standing.steps.is_empty();
         assert_eq!(standing.due.is_some(), has_work, "{state}: the deadline");
         let own = standing.steps.iter().filter(|step| step.is_yours);
@@ -549,7 +549,7 @@ mod tests {
             ],
             ..request()
         };
-        let standing = Standing::of(&clerk(&name("mila"), detail.received_at.0), &detail);
+        let standing = RequestStatus::of(&clerk(&name("mila"), detail.received_at.0), &detail);
         let step = &standing.steps[0];
         assert_eq!(step.in_charge, "A colleague of clerk-1");
         let due = step.due.as_ref().map(|due| due.text.as_str());
@@ -566,7 +566,7 @@ mod tests {
             case: None,
             ..plain
         };
-        let standing = Standing::of(&clerk(&name("mila"), detail.received_at.0), &detail);
+        let standing = RequestStatus::of(&clerk(&name("mila"), detail.received_at.0), &detail);
         for due in [&standing.due, &standing.steps[0].due] {
             let due = due.as_ref().map(|due| due.text.as_str());
             assert_eq!(due, Some("3 Dec 2026, 09:00 UTC"));

@@ -5,7 +5,7 @@ use bailiwick_envelope::passkey::AssertionError;
 
 /// The reason why a new passkey cannot be enrolled.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Failed {
+pub(crate) enum EnrolmentError {
     /// The browser sent no public key.
     NoKey,
     /// The key is invalid, or its algorithm is not supported.
@@ -22,7 +22,7 @@ pub(crate) enum Failed {
     Malformed,
 }
 
-impl From<AssertionError> for Failed {
+impl From<AssertionError> for EnrolmentError {
     fn from(error: AssertionError) -> Self {
         match error {
             AssertionError::NotVerified => Self::NotVerified,
@@ -39,7 +39,7 @@ impl From<AssertionError> for Failed {
     }
 }
 
-impl Failed {
+impl EnrolmentError {
     /// Returns the text that says what went wrong, and what the person can do.
     pub(crate) fn text(self, language: Language) -> &'static str {
         language.of(match self {

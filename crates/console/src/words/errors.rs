@@ -15,14 +15,14 @@ use super::error_table;
 
 /// An error for people to read. `templates/explained.html` shows it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Explained {
+pub(crate) struct Explanation {
     /// The explanation, in the page's language.
     pub(crate) text: String,
     /// The original message, in English.
     pub(crate) detail: Option<String>,
 }
 
-impl Explained {
+impl Explanation {
     /// Creates an explanation that needs no further detail.
     pub(crate) fn plain(text: impl Into<String>) -> Self {
         Self {
@@ -41,7 +41,7 @@ impl Explained {
 
 /// Explains an error of the service behind the console. If it concerns a field of an order, the
 /// explanation begins with that field's label.
-pub(crate) fn explain(language: Language, error: &ApiError) -> Explained {
+pub(crate) fn explain(language: Language, error: &ApiError) -> Explanation {
     let ApiError {
         basic: error,
         cause,
@@ -74,14 +74,14 @@ pub(crate) fn explain(language: Language, error: &ApiError) -> Explained {
     match tables::field(language, key) {
         Some(label) => {
             let colon = language.of([":", " :", ":"]);
-            Explained::with_detail(format!("{label}{colon} {text}"), error)
+            Explanation::with_detail(format!("{label}{colon} {text}"), error)
         }
-        None => Explained::with_detail(text, error),
+        None => Explanation::with_detail(text, error),
     }
 }
 
 /// Explains why an order is not valid.
-pub(crate) fn of_order(language: Language, refusal: &OrderRefusal) -> Explained {
+pub(crate) fn of_order(language: Language, refusal: &OrderRefusal) -> Explanation {
     let error = ApiError {
         basic: FieldError::new(refusal.field, refusal.code.as_str(), &refusal.reason),
         cause: refusal.cause,
@@ -91,7 +91,7 @@ pub(crate) fn of_order(language: Language, refusal: &OrderRefusal) -> Explained 
 }
 
 /// Explains why a file cannot be read as an order.
-pub(crate) fn of_file(language: Language, error: &ReadError) -> Explained {
+pub(crate) fn of_file(language: Language, error: &ReadError) -> Explanation {
     let text = language.of(match error {
         ReadError::TooLong(_) => [
             "The file is too large for an order.",
@@ -114,12 +114,12 @@ pub(crate) fn of_file(language: Language, error: &ReadError) -> Explained {
             "Die Datei ist beschädigt oder hat ein Format, das dieses Programm nicht kennt.",
         ],
     });
-    Explained::with_detail(text, error)
+    Explanation::with_detail(text, error)
 }
 
 /// Explains why an upload has no order: it is empty, or has only the result of a search.
-pub(crate) fn no_order(language: Language, has_found: bool) -> Explained {
-    Explained::plain(language.of(if has_found {
+pub(crate) fn no_order(language: Language, has_found: bool) -> Explanation {
+    Explanation::plain(language.of(if has_found {
         [
             "This is the result of a search: drop the order with it.",
             "Ceci est le résultat d'une recherche : déposez l'injonction avec lui.",

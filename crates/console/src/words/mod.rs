@@ -18,6 +18,7 @@ pub(crate) mod layout;
 pub(crate) mod limits;
 pub(crate) mod offences;
 pub(crate) mod office;
+pub(crate) mod page_errors;
 pub(crate) mod passkey;
 pub(crate) mod queue;
 pub(crate) mod reasons;
@@ -25,7 +26,6 @@ pub(crate) mod remarks;
 pub(crate) mod rules;
 pub(crate) mod second_look;
 pub(crate) mod sign_in;
-pub(crate) mod troubles;
 
 use bailiwick_answer::Language;
 

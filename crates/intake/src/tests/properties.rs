@@ -11,14 +11,14 @@ use crate::{Identifier, Template, read, template};
 
 /// The contents of one generated task: an identifier, and a window in minutes.
 #[derive(Clone, Debug)]
-struct Asked {
+struct SampleTask {
     identifier: Identifier,
     written: (&'static str, String),
     from: u32,
     minutes: u32,
 }
 
-fn asked() -> impl Strategy<Value = Asked> {
+fn asked() -> impl Strategy<Value = SampleTask> {
     let account = "[a-z&<>\"'é][a-z&<>\"' ]{0,20}[a-z]".prop_map(|account| {
         let written = ("ServiceAccessIdentifier", account.clone());
         (Identifier::Account(account), written)
@@ -34,7 +34,7 @@ fn asked() -> impl Strategy<Value = Asked> {
     });
     let identifier = prop_oneof![account, phone, other];
     (identifier, 0..30_000_000u32, 1..600_000u32).prop_map(
-        |((identifier, written), from, minutes)| Asked {
+        |((identifier, written), from, minutes)| SampleTask {
             identifier,
             written,
             from,
@@ -47,7 +47,7 @@ fn minute(minute: u32) -> Timestamp {
     Timestamp::from_seconds(u64::from(minute) * 60)
 }
 
-fn task(asked: &Asked) -> (String, Node) {
+fn task(asked: &SampleTask) -> (String, Node) {
     let (format, value) = &asked.written;
     let details = vec![
         entry("task:Type", "RequestType", "SubscriberData"),

@@ -8,7 +8,7 @@ use bailiwick_envelope::approval::{Decision, RefusalCode};
 use bailiwick_policy::checklist::{self, OBJECTION_CHARS, QUESTIONS};
 use serde::Deserialize;
 
-use crate::trouble::Trouble;
+use crate::page_error::PageError;
 use crate::visit::Visit;
 use crate::words::{capitalised, case, codes};
 
@@ -56,7 +56,7 @@ pub(in crate::pages) struct Question {
 pub(crate) struct Answers(BTreeMap<String, String>);
 
 /// The input that prevents a decision from being signed.
-pub(crate) enum Open {
+pub(crate) enum OpenInput {
     /// An approval needs a yes to every question.
     Questions,
     /// A refusal needs a reason.
@@ -93,17 +93,17 @@ impl Answers {
     /// the rights panel.
     ///
     /// # Errors
-    /// [`Trouble::Malformed`] when the form names no known button.
+    /// [`PageError::Malformed`] when the form names no known button.
     pub(crate) fn decided(
         &self,
         to_panel: bool,
-    ) -> Result<Result<(Decision, String), Open>, Trouble> {
+    ) -> Result<Result<(Decision, String), OpenInput>, PageError> {
         let decided = match self.field("decision") {
             "approve" => checklist::answered(&self.given())
                 .map(|text| (Decision::Approve, text))
-                .map_err(|_| Open::Questions),
+                .map_err(|_| OpenInput::Questions),
             "refuse" => self.refusal(to_panel),
-            _ => return Err(Trouble::Malformed),
+            _ => return Err(PageError::Malformed),
         };
         Ok(decided.map(|(decision, text)| {
             (
@@ -113,8 +113,8 @@ impl Answers {
         }))
     }
 
-    fn refusal(&self, to_panel: bool) -> Result<(Decision, String), Open> {
-        let code = RefusalCode::from_word(self.field("reason")).ok_or(Open::Reason)?;
+    fn refusal(&self, to_panel: bool) -> Result<(Decision, String), OpenInput> {
+        let code = RefusalCode::from_word(self.field("reason")).ok_or(OpenInput::Reason)?;
         if !to_panel {
             return Ok((Decision::Refuse(code), checklist::text_of(&self.given())));
         }
@@ -122,7 +122,7 @@ impl Answers {
         if (1..=OBJECTION_CHARS).contains(&checklist::objection(&text).chars().count()) {
             Ok((Decision::Refuse(code), text))
         } else {
-            Err(Open::Objection(code))
+            Err(OpenInput::Objection(code))
         }
     }
 
@@ -137,7 +137,7 @@ pub(in crate::pages) fn form(
     visit: &Visit,
     now: &Possible,
     draft: &str,
-    open: Option<&Open>,
+    open: Option<&OpenInput>,
 ) -> Form {
     let question = |at: usize| {
         let answer = checklist::answer(draft, QUESTIONS[at]).unwrap_or_default();
@@ -151,7 +151,7 @@ pub(in crate::pages) fn form(
             is_yes: verdict == Some(true),
             is_no: verdict == Some(false),
             note: checklist::note(answer).to_owned(),
-            error: error.filter(|_| matches!(open, Some(Open::Questions))),
+            error: error.filter(|_| matches!(open, Some(OpenInput::Questions))),
         }
     };
     let questions: Vec<Question> = (0..QUESTIONS.len()).map(question).collect();
@@ -166,31 +166,35 @@ pub(in crate::pages) fn form(
         } else {
             visit.say(case::REFUSAL_FINAL)
         },
-        lacks_reason: matches!(open, Some(Open::Reason)),
+        lacks_reason: matches!(open, Some(OpenInput::Reason)),
         reasons: reasons(visit),
         reason: match open {
-            Some(Open::Objection(code)) => Some(*code),
+            Some(OpenInput::Objection(code)) => Some(*code),
             _ => None,
         },
         objection: now.panel.then(|| checklist::objection(draft)),
-        lacks_objection: matches!(open, Some(Open::Objection(_))),
+        lacks_objection: matches!(open, Some(OpenInput::Objection(_))),
     }
 }
 
 /// Returns the id of the first field to correct, and the message about it. A no comes first,
 /// because answering the other questions would not help.
-fn problem(language: Language, open: &Open, questions: &[Question]) -> Option<(String, String)> {
+fn problem(
+    language: Language,
+    open: &OpenInput,
+    questions: &[Question],
+) -> Option<(String, String)> {
     let id = |question: &Question| format!("q{}", question.number);
     Some(match open {
-        Open::Reason => (
+        OpenInput::Reason => (
             "reason".to_owned(),
             language.of(case::CHOOSE_ERROR).to_owned(),
         ),
-        Open::Objection(_) => (
+        OpenInput::Objection(_) => (
             "objection".to_owned(),
             language.of(case::OBJECTION_ERROR).to_owned(),
         ),
-        Open::Questions => match questions.iter().find(|question| question.is_no) {
+        OpenInput::Questions => match questions.iter().find(|question| question.is_no) {
             Some(first) => (id(first), language.of(case::CONTRADICTED).to_owned()),
             None => {
                 let mut missing = questions.iter().filter(|question| !question.is_yes);

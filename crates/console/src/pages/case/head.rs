@@ -12,7 +12,7 @@ use super::facts::order;
 use crate::moments;
 use crate::pages::cases::case_number;
 use crate::pages::sign::logged;
-use crate::pages::standing::{Reader, Standing};
+use crate::pages::standing::{Reader, RequestStatus};
 use crate::visit::Visit;
 use crate::words::cases;
 
@@ -28,7 +28,7 @@ pub(in crate::pages) struct Head {
     pub(in crate::pages) number: String,
     pub(in crate::pages) jurisdiction: String,
     pub(in crate::pages) clerk: String,
-    pub(in crate::pages) standing: Standing,
+    pub(in crate::pages) standing: RequestStatus,
     /// The order in words, if the reader has it.
     pub(in crate::pages) summary: Option<String>,
 }
@@ -47,7 +47,7 @@ impl Head {
             number: case_number(request.id),
             jurisdiction: request.jurisdiction.to_string(),
             clerk: request.entered_by.to_string(),
-            standing: Standing::of(&Reader::new(visit, seat), request),
+            standing: RequestStatus::of(&Reader::new(visit, seat), request),
         }
     }
 }

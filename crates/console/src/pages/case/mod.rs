@@ -15,16 +15,16 @@ use bailiwick_api::console::CaseFile;
 use bailiwick_api::desk::OfRequest;
 
 use super::{Shell, page};
-use crate::trouble::Trouble;
-use crate::visit::{Fields, OfCase, Visit};
-use crate::words::errors::Explained;
+use crate::page_error::PageError;
+use crate::visit::{CasePath, Fields, Visit};
+use crate::words::errors::Explanation;
 use crate::words::{self, case, cases, codes};
 use facts::{Bar, Section, Value};
 use findings::{ListedRequest, Policy};
 use head::Head;
 use timeline::{Event, timeline};
 
-pub(super) use form::{Answers, Form, Open, form};
+pub(super) use form::{Answers, Form, OpenInput, form};
 
 #[derive(Template)]
 #[template(path = "case.html")]
@@ -32,7 +32,7 @@ struct CasePage {
     shell: Shell,
     head: Head,
     /// A problem with the order, under its heading.
-    warning: Option<(&'static str, Explained)>,
+    warning: Option<(&'static str, Explanation)>,
     sections: Vec<Section>,
     days: Vec<Bar>,
     policies: Vec<Policy>,
@@ -59,7 +59,7 @@ struct OrderText {
 }
 
 /// `GET /cases/{jurisdiction}/{request}`: shows a case.
-pub(crate) async fn show(visit: Visit, OfCase(of): OfCase) -> Result<Response, Trouble> {
+pub(crate) async fn show(visit: Visit, CasePath(of): CasePath) -> Result<Response, PageError> {
     let file: CaseFile = visit.read(&of).await?;
     let events = timeline(&visit, &of, &file).await;
     Ok(page(&case_page(&visit, &of, &file, events, None)))
@@ -70,7 +70,7 @@ pub(super) async fn incomplete(
     visit: &Visit,
     of: &OfRequest,
     file: &CaseFile,
-    open: &Open,
+    open: &OpenInput,
 ) -> Response {
     let events = timeline(visit, of, file).await;
     let shown = page(&case_page(visit, of, file, events, Some(open)));
@@ -81,7 +81,7 @@ pub(super) async fn incomplete(
 /// far.
 pub(crate) async fn keep_answers(
     visit: Visit,
-    OfCase(of): OfCase,
+    CasePath(of): CasePath,
     Fields(answers): Fields<Answers>,
 ) -> Response {
     visit.session.keep_draft(of.request, answers.text());
@@ -97,7 +97,7 @@ fn case_page(
     of: &OfRequest,
     file: &CaseFile,
     events: Vec<Event>,
-    open: Option<&Open>,
+    open: Option<&OpenInput>,
 ) -> CasePage {
     let language = visit.language;
     let obstacle = obstacle(visit, file);
@@ -149,16 +149,16 @@ fn obstacle(visit: &Visit, file: &CaseFile) -> Option<&'static str> {
     }
 }
 
-fn warning(language: Language, file: &CaseFile) -> Option<(&'static str, Explained)> {
+fn warning(language: Language, file: &CaseFile) -> Option<(&'static str, Explanation)> {
     let refusal = file.order.as_ref().and_then(|order| order.refusal.as_ref());
     match (&file.order_fault, refusal) {
         (_, Some(reason)) => Some((
             language.of(case::OTHER_ORDER),
-            Explained::with_detail(language.of(cases::OTHER_ORDER), reason),
+            Explanation::with_detail(language.of(cases::OTHER_ORDER), reason),
         )),
         (Some(reason), None) => Some((
             language.of(case::ORDER_FAULT),
-            Explained::with_detail(language.of(cases::UNREADABLE_ORDER), reason),
+            Explanation::with_detail(language.of(cases::UNREADABLE_ORDER), reason),
         )),
         (None, None) => None,
     }

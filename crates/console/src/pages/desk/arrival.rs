@@ -15,9 +15,9 @@ use base64::prelude::{BASE64_STANDARD, Engine};
 use super::draft::OrderDraft;
 use super::find_order::{draft_of, with_attachments};
 use super::lists::Lists;
+use crate::page_error::PageError;
 use crate::pages::original::fetch;
-use crate::trouble::Trouble;
-use crate::visit::{InAddress, Visit};
+use crate::visit::{PathParameters, Visit};
 
 /// The maximum time that a clerk waits for files to be parsed. The parsing need not be cancelled,
 /// because `bailiwick-intake` limits the work that a file can cause.
@@ -31,11 +31,11 @@ fn path(id: Digest) -> String {
 
 async fn reading<T: Send + 'static>(
     work: impl FnOnce() -> T + Send + 'static,
-) -> Result<T, Trouble> {
+) -> Result<T, PageError> {
     tokio::time::timeout(PARSE_TIMEOUT, tokio::task::spawn_blocking(work))
         .await
-        .map_err(|_| Trouble::TooLarge)?
-        .map_err(|_| Trouble::Malformed)
+        .map_err(|_| PageError::TooLarge)?
+        .map_err(|_| PageError::Malformed)
 }
 
 /// Stores files as a new arrival in the desk's inbox, unless they clearly are not an order. `name`
@@ -45,7 +45,7 @@ pub(super) async fn add(
     files: Vec<Vec<u8>>,
     name: String,
     received_at: Option<Moment>,
-) -> Result<Result<Digest, ReadError>, Trouble> {
+) -> Result<Result<Digest, ReadError>, PageError> {
     let read = reading(move || {
         let mail = files.iter().find_map(|file| Mail::parse(file));
         let files = with_attachments(files);
@@ -80,7 +80,7 @@ pub(super) async fn add(
 }
 
 /// Loads the draft of the arrival `id`, including the fields that any clerk has typed so far.
-pub(super) async fn load(visit: &Visit, id: Digest) -> Result<Arc<OrderDraft>, Trouble> {
+pub(super) async fn load(visit: &Visit, id: Digest) -> Result<Arc<OrderDraft>, PageError> {
     let kept: ArrivalDetail = visit.get(&path(id)).await?;
     let mut draft = match visit.session.order(id) {
         Some(known) => OrderDraft::clone(&known),
@@ -88,7 +88,7 @@ pub(super) async fn load(visit: &Visit, id: Digest) -> Result<Arc<OrderDraft>, T
             let mut files = Vec::new();
             for file in 0..kept.files.len() {
                 let (_, contents) = fetch(visit, &path(id), file).await?;
-                files.push(contents.ok_or(Trouble::Away)?);
+                files.push(contents.ok_or(PageError::Away)?);
             }
             // Another program may have added files to the inbox that are not an order.
             reading(move || {
@@ -115,7 +115,11 @@ pub(super) async fn load(visit: &Visit, id: Digest) -> Result<Arc<OrderDraft>, T
 
 /// Saves the fields of an order that a clerk has typed at the intake desk, together with the facts
 /// that determine the deadline for answering it.
-pub(super) async fn save(visit: &Visit, id: Digest, mut draft: OrderDraft) -> Result<(), Trouble> {
+pub(super) async fn save(
+    visit: &Visit,
+    id: Digest,
+    mut draft: OrderDraft,
+) -> Result<(), PageError> {
     draft.lists = Arc::new(Lists::read(visit, &draft).await?);
     let stand = draft.stand();
     let mut notes = ArrivalNotes::default();
@@ -133,7 +137,7 @@ pub(super) async fn save(visit: &Visit, id: Digest, mut draft: OrderDraft) -> Re
 }
 
 /// Closes an arrival, which removes it from the clerks' task list.
-pub(super) async fn settle(visit: &Visit, id: Digest) -> Result<(), Trouble> {
+pub(super) async fn settle(visit: &Visit, id: Digest) -> Result<(), PageError> {
     let _: Nothing = visit
         .post(&format!("{}/closed", path(id)), &Nothing {})
         .await?;
@@ -143,8 +147,8 @@ pub(super) async fn settle(visit: &Visit, id: Digest) -> Result<(), Trouble> {
 /// `POST /orders/{order}/close`: closes an arrival.
 pub(crate) async fn close(
     visit: Visit,
-    InAddress(id): InAddress<Digest>,
-) -> Result<Response, Trouble> {
+    PathParameters(id): PathParameters<Digest>,
+) -> Result<Response, PageError> {
     settle(&visit, id).await?;
     Ok(Redirect::to(&visit.console.address("/")).into_response())
 }

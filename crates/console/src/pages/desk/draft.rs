@@ -48,7 +48,7 @@ pub(crate) struct OrderDraft {
     /// The fields that the clerk has typed, as name-value pairs.
     pub(super) typed: Vec<(String, String)>,
     /// The request that this order will replace, if any.
-    pub(super) replaces: Option<Replaced>,
+    pub(super) replaces: Option<ReplacedRequest>,
     /// The hold that this order follows, if it was uploaded on that hold's page.
     pub(super) follows: Option<OfHold>,
     /// The jurisdictions in which the accounts have records, once they have been looked up.
@@ -60,7 +60,7 @@ pub(crate) struct OrderDraft {
 
 /// A request that a later one replaces.
 #[derive(Clone)]
-pub(super) struct Replaced {
+pub(super) struct ReplacedRequest {
     pub(super) of: OfRequest,
     pub(super) generation: u32,
     pub(super) reference: String,

@@ -15,14 +15,14 @@ use bailiwick_types::{Jurisdiction, RequestId};
 use serde::Deserialize;
 
 use super::arrival;
-use super::draft::{OrderDraft, Replaced};
+use super::draft::{OrderDraft, ReplacedRequest};
 use super::entry::typed_instant;
 use super::find_order::{FOUND, read_found};
 use super::upload::{is_form, receive};
+use crate::page_error::PageError;
 use crate::pages::{Shell, page};
-use crate::trouble::Trouble;
 use crate::visit::{Visit, parsed};
-use crate::words::errors::{self, Explained};
+use crate::words::errors::{self, Explanation};
 use crate::words::{self, desk};
 
 #[derive(Template)]
@@ -30,7 +30,7 @@ use crate::words::{self, desk};
 struct DropPage {
     shell: Shell,
     text: &'static str,
-    problem: Option<Explained>,
+    problem: Option<Explanation>,
     /// The advice to show if the file withdraws an earlier order.
     withdrawal: Option<&'static str>,
     replaced: Option<OfRequest>,
@@ -38,12 +38,12 @@ struct DropPage {
 
 /// The query parameters that identify a request that the uploaded order will replace.
 #[derive(Default, Deserialize)]
-pub(crate) struct Replacing {
+pub(crate) struct ReplacementQuery {
     jurisdiction: Option<Jurisdiction>,
     request: Option<RequestId>,
 }
 
-fn drop_page(visit: &Visit, replaced: Option<OfRequest>, problem: Option<Explained>) -> DropPage {
+fn drop_page(visit: &Visit, replaced: Option<OfRequest>, problem: Option<Explanation>) -> DropPage {
     DropPage {
         shell: Shell::of(visit, visit.say(desk::ORDERS)),
         text: match replaced {
@@ -57,7 +57,7 @@ fn drop_page(visit: &Visit, replaced: Option<OfRequest>, problem: Option<Explain
 }
 
 /// `GET /orders`: shows the upload form.
-pub(crate) async fn show(visit: Visit, Query(replacing): Query<Replacing>) -> Response {
+pub(crate) async fn show(visit: Visit, Query(replacing): Query<ReplacementQuery>) -> Response {
     let replaced = replacing
         .jurisdiction
         .zip(replacing.request)
@@ -72,10 +72,10 @@ pub(crate) async fn show(visit: Visit, Query(replacing): Query<Replacing>) -> Re
 pub(crate) async fn read(
     visit: Visit,
     form: Result<Multipart, MultipartRejection>,
-) -> Result<Response, Trouble> {
+) -> Result<Response, PageError> {
     let sent = receive(form).await?;
     let replaced = replaced(&sent.fields)?;
-    let unreadable = |problem: Explained| {
+    let unreadable = |problem: Explanation| {
         let shown = page(&drop_page(&visit, replaced, Some(problem)));
         Ok((StatusCode::UNPROCESSABLE_ENTITY, shown).into_response())
     };
@@ -120,7 +120,7 @@ pub(crate) async fn read(
     Ok(Redirect::to(&next).into_response())
 }
 
-fn replaced(fields: &BTreeMap<String, String>) -> Result<Option<OfRequest>, Trouble> {
+fn replaced(fields: &BTreeMap<String, String>) -> Result<Option<OfRequest>, PageError> {
     let (Some(jurisdiction), Some(request)) = (fields.get("jurisdiction"), fields.get("request"))
     else {
         return Ok(None);
@@ -132,7 +132,7 @@ fn replaced(fields: &BTreeMap<String, String>) -> Result<Option<OfRequest>, Trou
 }
 
 /// Returns the hold on whose page the files were uploaded, if any.
-fn follows(fields: &BTreeMap<String, String>) -> Result<Option<OfHold>, Trouble> {
+fn follows(fields: &BTreeMap<String, String>) -> Result<Option<OfHold>, PageError> {
     let (Some(jurisdiction), Some(hold)) = (fields.get("hold_jurisdiction"), fields.get("hold"))
     else {
         return Ok(None);
@@ -144,9 +144,9 @@ fn follows(fields: &BTreeMap<String, String>) -> Result<Option<OfHold>, Trouble>
 }
 
 /// Reads the details of the request that is to be replaced.
-async fn earlier(visit: &Visit, of: OfRequest) -> Result<Replaced, Trouble> {
+async fn earlier(visit: &Visit, of: OfRequest) -> Result<ReplacedRequest, PageError> {
     let detail: RequestDetail = visit.read(&of).await?;
-    Ok(Replaced {
+    Ok(ReplacedRequest {
         of,
         generation: detail.generation,
         reference: detail.reference,

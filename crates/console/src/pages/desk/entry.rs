@@ -19,17 +19,17 @@ use serde_json::{Value, json};
 use super::arrival;
 use super::draft::OrderDraft;
 use super::fields::{Choice, Field, local};
-use super::found::{FoundIn, about_found, choices};
+use super::found::{SearchResults, about_found, choices};
 use super::office::holds::link_entered;
 use super::order::place_lines;
+use crate::page_error::PageError;
 use crate::pages::case::facts::found;
-use crate::pages::standing::{Reader, Standing};
+use crate::pages::standing::{Reader, RequestStatus};
 use crate::pages::{Shell, page};
-use crate::trouble::Trouble;
-use crate::visit::{Fields, InAddress, Visit, parsed};
+use crate::visit::{Fields, PathParameters, Visit, parsed};
 use crate::words::desk::tables;
-use crate::words::errors::Explained;
-use crate::words::{self, case, desk, troubles};
+use crate::words::errors::Explanation;
+use crate::words::{self, case, desk, page_errors};
 
 /// The default limit on the number of records that a request may disclose. It matches the intake
 /// desk's default.
@@ -43,13 +43,13 @@ const SEARCH: &str = "search";
 const FOUND: &str = "found";
 
 /// The kind of request to enter for an order, and the jurisdictions that are candidates for it.
-pub(super) enum Entering<'a> {
+pub(super) enum EntryKind<'a> {
     /// A request about the order's accounts, with the jurisdictions in which they have records.
     Accounts(&'a RecordPlaces),
     /// A search for the users of the order's phone numbers and IP addresses.
     Search(&'a [Jurisdiction]),
     /// A request about the subjects that a search has found.
-    Found(&'a [FoundIn]),
+    Found(&'a [SearchResults]),
 }
 
 /// The display data of the form that enters an order or a search.
@@ -69,7 +69,7 @@ pub(super) fn entry_form(
     draft: &OrderDraft,
     order: &Order,
     office: &OfficeDetail,
-    entering: &Entering<'_>,
+    entering: &EntryKind<'_>,
 ) -> EntryForm {
     let mut fields = Vec::new();
     let mut less = less(language, order);
@@ -77,8 +77,8 @@ pub(super) fn entry_form(
         less.retain(|field| !["from", "to"].contains(&field.name.as_str()));
     }
     let (kind, title, likely) = match entering {
-        Entering::Accounts(places) => (None, language.of(desk::ENTER), places.found.clone()),
-        Entering::Search(jurisdictions) => {
+        EntryKind::Accounts(places) => (None, language.of(desk::ENTER), places.found.clone()),
+        EntryKind::Search(jurisdictions) => {
             // A search covers all kinds of identifier in the order and opens no records, so it
             // needs no kinds and no record limit.
             less.retain(|field| !["kind", "cap"].contains(&field.name.as_str()));
@@ -88,7 +88,7 @@ pub(super) fn entry_form(
                 jurisdictions.to_vec(),
             )
         }
-        Entering::Found(people) => {
+        EntryKind::Found(people) => {
             fields.extend(choices(language, people));
             (Some(FOUND), language.of(desk::ENTER), places_of(people))
         }
@@ -106,8 +106,8 @@ pub(super) fn entry_form(
         let places = match entering {
             // Offer only the jurisdictions in which a search found a subject, or in which a search
             // is allowed.
-            Entering::Found(_) | Entering::Search(_) => &likely,
-            Entering::Accounts(_) => &office.jurisdictions,
+            EntryKind::Found(_) | EntryKind::Search(_) => &likely,
+            EntryKind::Accounts(_) => &office.jurisdictions,
         };
         let place = |jurisdiction: &Jurisdiction| {
             Choice::new(jurisdiction, jurisdiction, likely.contains(jurisdiction))
@@ -117,11 +117,11 @@ pub(super) fn entry_form(
         fields.push(Field::chosen("place", texts, options, true));
     }
     let texts = match entering {
-        Entering::Search(_) => (
+        EntryKind::Search(_) => (
             language.of(desk::SEARCHER),
             language.of(desk::SEARCHER_HINT),
         ),
-        Entering::Accounts(_) | Entering::Found(_) => (
+        EntryKind::Accounts(_) | EntryKind::Found(_) => (
             language.of(desk::RECIPIENT),
             language.of(desk::RECIPIENT_HINT),
         ),
@@ -139,7 +139,7 @@ pub(super) fn entry_form(
 }
 
 /// Returns the jurisdictions in which a search found at least one subject.
-fn places_of(people: &[FoundIn]) -> Vec<Jurisdiction> {
+fn places_of(people: &[SearchResults]) -> Vec<Jurisdiction> {
     people
         .iter()
         .filter(|place| place.has_people())
@@ -147,7 +147,7 @@ fn places_of(people: &[FoundIn]) -> Vec<Jurisdiction> {
         .collect()
 }
 
-/// Builds the fields for the clerk's findings about an order. [`Given::findings`] reads them back.
+/// Builds the fields for the clerk's findings about an order. [`EntryFields::findings`] reads them back.
 fn findings(language: Language) -> [Field; 3] {
     let dual = tables::DUAL.map(|(answer, word)| {
         let text = tables::dual(language, answer);
@@ -226,16 +226,16 @@ fn less(language: Language, order: &Order) -> Vec<Field> {
 }
 
 /// Parses a time from a form field, to the minute and in UTC.
-pub(super) fn typed_instant(given: &str) -> Result<Moment, Trouble> {
+pub(super) fn typed_instant(given: &str) -> Result<Moment, PageError> {
     Timestamp::parse_rfc3339(&format!("{}:00Z", local(given)))
         .map(Moment)
-        .map_err(|_| Trouble::Malformed)
+        .map_err(|_| PageError::Malformed)
 }
 
 /// The fields of a submitted entry form.
-struct Given(Vec<(String, String)>);
+struct EntryFields(Vec<(String, String)>);
 
-impl Given {
+impl EntryFields {
     fn all<'a>(&'a self, name: &str) -> impl Iterator<Item = &'a str> {
         self.0
             .iter()
@@ -272,7 +272,7 @@ impl Given {
 
     /// Parses the time in the field `name`. Returns `None` if it is empty or still shows the
     /// order's own time, `own`.
-    fn instant(&self, name: &str, own: Timestamp) -> Result<Option<Moment>, Trouble> {
+    fn instant(&self, name: &str, own: Timestamp) -> Result<Option<Moment>, PageError> {
         match self.one(name) {
             None => Ok(None),
             Some(given) if given == local(&own.to_string()) => Ok(None),
@@ -286,16 +286,16 @@ impl Given {
         draft: &OrderDraft,
         package: &OrderPackage,
         order: &Order,
-    ) -> Result<EnterRequest, Trouble> {
+    ) -> Result<EnterRequest, PageError> {
         let scope = &order.scope;
         let is_search = self.one(SEARCH).is_some();
-        let recipient = self.one("recipient").ok_or(Trouble::Malformed)?;
+        let recipient = self.one("recipient").ok_or(PageError::Malformed)?;
         let subjects: Vec<String> = self.all("account").map(str::to_owned).collect();
         let kinds: Vec<Category> = self.all("kind").map(parsed).collect::<Result<_, _>>()?;
         if kinds.is_empty() && !is_search {
             // Reject a form in which no kind of record is selected, because the desk would
             // interpret an empty list as all kinds.
-            return Err(Trouble::Malformed);
+            return Err(PageError::Malformed);
         }
         Ok(EnterRequest {
             package: package.clone(),
@@ -321,16 +321,16 @@ impl Given {
 #[template(path = "desk/entered.html")]
 struct EnteredPage {
     shell: Shell,
-    requests: Vec<Entered>,
+    requests: Vec<EntryResult>,
 }
 
 /// The result of entering an order in one jurisdiction.
-pub(super) struct Entered {
+pub(super) struct EntryResult {
     pub(super) jurisdiction: String,
     pub(super) colour: &'static str,
     pub(super) lines: Vec<String>,
     /// The explanation of why the order was not entered.
-    pub(super) reason: Option<Explained>,
+    pub(super) reason: Option<Explanation>,
     pub(super) link: Option<String>,
     pub(super) link_text: &'static str,
     /// Whether the request is new, rather than one that was entered earlier.
@@ -338,7 +338,11 @@ pub(super) struct Entered {
 }
 
 /// Renders the page that shows the result of entering an order in each jurisdiction.
-pub(super) fn entered_page(visit: &Visit, title: &'static str, requests: Vec<Entered>) -> Response {
+pub(super) fn entered_page(
+    visit: &Visit,
+    title: &'static str,
+    requests: Vec<EntryResult>,
+) -> Response {
     page(&EnteredPage {
         shell: Shell::of(visit, title),
         requests,
@@ -349,20 +353,20 @@ pub(super) fn entered_page(visit: &Visit, title: &'static str, requests: Vec<Ent
 /// form again does not create a second request.
 pub(crate) async fn enter(
     visit: Visit,
-    InAddress(id): InAddress<Digest>,
+    PathParameters(id): PathParameters<Digest>,
     Fields(given): Fields<Vec<(String, String)>>,
-) -> Result<Response, Trouble> {
+) -> Result<Response, PageError> {
     let draft = arrival::load(&visit, id).await?;
-    let given = Given(given);
-    let package = draft.package().ok_or(Trouble::Malformed)?;
-    let order = Order::parse(&package.order).map_err(|_| Trouble::Malformed)?;
+    let given = EntryFields(given);
+    let package = draft.package().ok_or(PageError::Malformed)?;
+    let order = Order::parse(&package.order).map_err(|_| PageError::Malformed)?;
     let ask = given.request(&draft, &package, &order)?;
     let places: Vec<Jurisdiction> = match &draft.replaces {
         Some(earlier) => vec![earlier.of.jurisdiction],
         None => given.all("place").map(parsed).collect::<Result<_, _>>()?,
     };
     if places.is_empty() {
-        return Err(Trouble::Malformed);
+        return Err(PageError::Malformed);
     }
     let is_found = given.one(FOUND).is_some();
     let about = |jurisdiction| is_found.then(|| about_found(&draft, jurisdiction, &ask, &given.0));
@@ -375,7 +379,7 @@ pub(crate) async fn enter(
             about(jurisdiction),
         )
     });
-    let requests: Vec<Entered> = join_all(entries).await;
+    let requests: Vec<EntryResult> = join_all(entries).await;
     let is_entered = requests.iter().any(|request| request.link.is_some());
     let (entered, again) = match ask.search {
         Some(true) => (
@@ -400,8 +404,8 @@ async fn enter_in(
     (arrival, draft): (Digest, &OrderDraft),
     ask: &EnterRequest,
     found: Option<EnterFound>,
-) -> Entered {
-    let entered: Result<RequestDetail, Trouble> = match found {
+) -> EntryResult {
+    let entered: Result<RequestDetail, PageError> = match found {
         None => {
             visit
                 .post(
@@ -425,13 +429,13 @@ async fn enter_in(
             }
             entered
         }
-        Err(trouble) => not_done(visit, jurisdiction, trouble),
+        Err(page_error) => not_done(visit, jurisdiction, page_error),
     }
 }
 
-fn done(visit: &Visit, detail: &RequestDetail) -> Entered {
+fn done(visit: &Visit, detail: &RequestDetail) -> EntryResult {
     let language = visit.language;
-    let standing = Standing::of(&Reader::new(visit, None), detail);
+    let standing = RequestStatus::of(&Reader::new(visit, None), detail);
     let state = &standing.state;
     let records = found(language, detail);
     let is_search = detail.purpose == Purpose::Search;
@@ -459,7 +463,7 @@ fn done(visit: &Visit, detail: &RequestDetail) -> Entered {
         format!("{}: {}", state.name, state.meaning),
     ];
     let link = format!("/requests/{}/{}", detail.jurisdiction, detail.id);
-    Entered {
+    EntryResult {
         is_new: before.is_none(),
         jurisdiction: detail.jurisdiction.to_string(),
         colour: standing.banner(),
@@ -476,9 +480,13 @@ fn done(visit: &Visit, detail: &RequestDetail) -> Entered {
     }
 }
 
-pub(super) fn not_done(visit: &Visit, jurisdiction: Jurisdiction, trouble: Trouble) -> Entered {
-    let (_, why) = troubles::of_page(visit.language, &trouble, &visit.console.config.origin);
-    Entered {
+pub(super) fn not_done(
+    visit: &Visit,
+    jurisdiction: Jurisdiction,
+    page_error: PageError,
+) -> EntryResult {
+    let (_, why) = page_errors::of_page(visit.language, &page_error, &visit.console.config.origin);
+    EntryResult {
         jurisdiction: jurisdiction.to_string(),
         colour: "problem",
         lines: vec![visit.say(desk::NOT_ENTERED).to_owned()],
@@ -495,9 +503,9 @@ mod tests {
 
     const ORDER: &str = include_str!("../../../../../config/order.json");
 
-    fn given(pairs: &[(&str, &str)]) -> Given {
+    fn given(pairs: &[(&str, &str)]) -> EntryFields {
         let owned = |(key, value): &(&str, &str)| ((*key).to_owned(), (*value).to_owned());
-        Given(pairs.iter().map(owned).collect())
+        EntryFields(pairs.iter().map(owned).collect())
     }
 
     /// An unanswered question must not reach the approvers as if the clerk had checked it.

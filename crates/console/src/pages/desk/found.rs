@@ -14,7 +14,7 @@ use bailiwick_types::Jurisdiction;
 use super::draft::OrderDraft;
 use super::fields::{Choice, Field};
 use crate::moments;
-use crate::trouble::Trouble;
+use crate::page_error::PageError;
 use crate::visit::Visit;
 use crate::words::desk;
 
@@ -24,12 +24,12 @@ const PERSON: &str = "person-";
 const DIGITS: usize = 16;
 
 /// The search results for an order in one jurisdiction.
-pub(super) struct FoundIn {
+pub(super) struct SearchResults {
     pub(super) jurisdiction: Jurisdiction,
     searched: Vec<FoundBy>,
 }
 
-impl FoundIn {
+impl SearchResults {
     /// Returns whether the search found any subject.
     pub(super) fn has_people(&self) -> bool {
         self.searched.iter().any(|search| !search.people.is_empty())
@@ -40,8 +40,11 @@ impl FoundIn {
 /// jurisdiction.
 ///
 /// # Errors
-/// [`Trouble::Refused`] when a file belongs to another order.
-pub(super) async fn people(visit: &Visit, draft: &OrderDraft) -> Result<Vec<FoundIn>, Trouble> {
+/// [`PageError::Refused`] when a file belongs to another order.
+pub(super) async fn people(
+    visit: &Visit,
+    draft: &OrderDraft,
+) -> Result<Vec<SearchResults>, PageError> {
     let Some(package) = draft.package() else {
         return Ok(Vec::new());
     };
@@ -58,7 +61,7 @@ pub(super) async fn people(visit: &Visit, draft: &OrderDraft) -> Result<Vec<Foun
         };
         let path = format!("/v1/found/{jurisdiction}");
         let told: FoundPeople = visit.post(&path, &ask).await?;
-        people.push(FoundIn {
+        people.push(SearchResults {
             jurisdiction,
             searched: told.searched,
         });
@@ -80,8 +83,8 @@ pub(super) fn letter_commands(draft: &OrderDraft) -> impl Iterator<Item = String
 }
 
 /// Describes how many people were found for each number or address.
-pub(super) fn lines(language: Language, people: &[FoundIn]) -> Vec<String> {
-    let of_place = |place: &FoundIn| -> Vec<String> {
+pub(super) fn lines(language: Language, people: &[SearchResults]) -> Vec<String> {
+    let of_place = |place: &SearchResults| -> Vec<String> {
         let jurisdiction = place.jurisdiction.as_str();
         let line = |search: &FoundBy| {
             desk::people_found(language, &search.subject, jurisdiction, search.people.len())
@@ -92,7 +95,7 @@ pub(super) fn lines(language: Language, people: &[FoundIn]) -> Vec<String> {
 }
 
 /// Builds a selection field for each number or address that several people used.
-pub(super) fn choices(language: Language, people: &[FoundIn]) -> Vec<Field> {
+pub(super) fn choices(language: Language, people: &[SearchResults]) -> Vec<Field> {
     people
         .iter()
         .flat_map(|place| &place.searched)

@@ -10,9 +10,9 @@ use bailiwick_answer::pdf::print_letter;
 use bailiwick_api::desk::{LetterKind, LetterPart, LetterText, Nothing};
 use serde::Deserialize;
 
+use crate::page_error::PageError;
 use crate::pages::{Shell, page};
-use crate::trouble::Trouble;
-use crate::visit::{Fields, OfCase, Visit, own_path};
+use crate::visit::{CasePath, Fields, Visit, own_path};
 use crate::words::{self, desk};
 
 /// The maximum number of unprintable characters that a warning lists.
@@ -49,7 +49,7 @@ impl Editor {
 
 /// The form that selects the kind and language of a letter.
 #[derive(Deserialize)]
-pub(crate) struct Wanted {
+pub(crate) struct LetterChoice {
     kind: LetterKind,
     /// The letter's language, or empty for the authority's own.
     #[serde(default)]
@@ -62,9 +62,9 @@ pub(crate) struct Wanted {
 /// `POST /requests/{jurisdiction}/{request}/letter`: shows a draft letter.
 pub(crate) async fn write(
     visit: Visit,
-    OfCase(of): OfCase,
-    Fields(wanted): Fields<Wanted>,
-) -> Result<Response, Trouble> {
+    CasePath(of): CasePath,
+    Fields(wanted): Fields<LetterChoice>,
+) -> Result<Response, PageError> {
     let language = Some(wanted.language).filter(|language| !language.is_empty());
     let part = LetterPart {
         kind: wanted.kind,
@@ -86,7 +86,7 @@ pub(crate) async fn write(
 
 /// The fields of a submitted [`Editor`].
 #[derive(Deserialize)]
-pub(crate) struct Edited {
+pub(crate) struct EditorFields {
     text: String,
     /// The path of the page to which the letter belongs.
     #[serde(default)]
@@ -100,12 +100,12 @@ pub(crate) struct Edited {
 /// characters, first shows the text again with a warning.
 pub(crate) async fn download(
     visit: Visit,
-    Fields(edited): Fields<Edited>,
-) -> Result<Response, Trouble> {
+    Fields(edited): Fields<EditorFields>,
+) -> Result<Response, PageError> {
     let text = edited.text.clone();
     let printed = tokio::task::spawn_blocking(move || print_letter(&text))
         .await
-        .map_err(|_| Trouble::Malformed)?;
+        .map_err(|_| PageError::Malformed)?;
     let described: Vec<String> = printed
         .escaped
         .iter()
@@ -144,12 +144,12 @@ pub(crate) async fn download(
 
 /// `POST /requests/{jurisdiction}/{request}/sent`: marks the letter as sent, which removes it from
 /// the task list.
-pub(crate) async fn sent(visit: Visit, OfCase(of): OfCase) -> Result<Response, Trouble> {
+pub(crate) async fn sent(visit: Visit, CasePath(of): CasePath) -> Result<Response, PageError> {
     let path = format!("/v1/letters/{}/{}/sent", of.jurisdiction, of.request);
     match visit.post(&path, &Nothing {}).await {
         // The desk records nothing for a request that is still open and waiting for the authority.
-        Ok(Nothing {}) | Err(Trouble::NotFound) => {}
-        Err(trouble) => return Err(trouble),
+        Ok(Nothing {}) | Err(PageError::NotFound) => {}
+        Err(page_error) => return Err(page_error),
     }
     let next = visit.console.address("/");
     Ok(Redirect::to(&next).into_response())

@@ -12,7 +12,7 @@ use bailiwick_types::{Jurisdiction, Name, Timestamp};
 
 use super::citation::with_listed_spelling;
 use super::draft::OrderDraft;
-use crate::trouble::Trouble;
+use crate::page_error::PageError;
 use crate::visit::Visit;
 
 /// The registered authorities, and the policy of the state that issued an order.
@@ -28,19 +28,19 @@ pub(super) struct Lists {
 pub(super) async fn policy(
     visit: &Visit,
     jurisdiction: Jurisdiction,
-) -> Result<Option<Policy>, Trouble> {
+) -> Result<Option<Policy>, PageError> {
     match visit
         .get::<PolicyText>(&format!("/v1/policies/{jurisdiction}"))
         .await
     {
-        Err(Trouble::NotFound) => Ok(None),
+        Err(PageError::NotFound) => Ok(None),
         read => Ok(Policy::parse(&read?.text).ok()),
     }
 }
 
 impl Lists {
     /// Fetches the register and the issuing state's policy from the desk.
-    pub(super) async fn read(visit: &Visit, draft: &OrderDraft) -> Result<Self, Trouble> {
+    pub(super) async fn read(visit: &Visit, draft: &OrderDraft) -> Result<Self, PageError> {
         let cards: AuthorityCards = visit.get("/v1/register").await?;
         let mut lists = Self {
             authorities: cards.authorities,

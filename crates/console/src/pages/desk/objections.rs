@@ -10,7 +10,7 @@ use bailiwick_policy::Order;
 use bailiwick_policy::checklist::{self, QUESTIONS};
 use bailiwick_types::RequestState;
 
-use crate::trouble::Trouble;
+use crate::page_error::PageError;
 use crate::visit::Visit;
 use crate::words::{case, cases, codes};
 
@@ -31,7 +31,7 @@ pub(super) async fn read(
     visit: &Visit,
     of: &OfRequest,
     file: &mut CaseFile,
-) -> Result<Vec<Objection>, Trouble> {
+) -> Result<Vec<Objection>, PageError> {
     let request = &file.request;
     let is_before_panel = request.state == RequestState::Escalated
         || request
@@ -44,8 +44,8 @@ pub(super) async fn read(
     let path = format!("{}/objections", visit.upstream_path(of));
     let list: ObjectionList = match visit.get(&path).await {
         // The desk is of an earlier release, or the visitor sits on another jurisdiction's panel.
-        Err(Trouble::NotFound) => return Ok(Vec::new()),
-        Err(Trouble::Refused { status, .. }) if status == StatusCode::FORBIDDEN => {
+        Err(PageError::NotFound) => return Ok(Vec::new()),
+        Err(PageError::Refused { status, .. }) if status == StatusCode::FORBIDDEN => {
             return Ok(Vec::new());
         }
         list => list?,

@@ -18,18 +18,18 @@ use bailiwick_types::{Digest, Jurisdiction, Name};
 use futures::future::join_all;
 
 use super::arrival;
-use super::draft::{AIM, DraftStatus, OrderDraft, Replaced};
-use super::entry::{Entering, EntryForm, entry_form};
+use super::draft::{AIM, DraftStatus, OrderDraft, ReplacedRequest};
+use super::entry::{EntryForm, EntryKind, entry_form};
 use super::fields::{Field, OrderForm};
-use super::found::{self, FoundIn};
-use super::rules::{self, Tried};
+use super::found::{self, SearchResults};
+use super::rules::{self, RuleTrial};
 use super::said;
 use crate::moments;
+use crate::page_error::PageError;
 use crate::pages::case::facts::{Fact, Value, instant};
 use crate::pages::{Shell, of_places, page};
-use crate::trouble::Trouble;
-use crate::visit::{Fields, InAddress, Visit};
-use crate::words::errors::{self, Explained};
+use crate::visit::{Fields, PathParameters, Visit};
+use crate::words::errors::{self, Explanation};
 use crate::words::reasons::LocalisedReason;
 use crate::words::{self, case, desk};
 
@@ -55,7 +55,7 @@ struct OrderPage {
     /// The reasons why the order cannot be entered yet.
     problems: Vec<Problem>,
     facts: Vec<Fact>,
-    rules: Option<Tried>,
+    rules: Option<RuleTrial>,
     places: Vec<String>,
     remarks: Vec<LocalisedReason>,
     fields: Vec<Field>,
@@ -84,7 +84,7 @@ fn problem(text: impl Into<String>) -> Problem {
 }
 
 /// Builds the notice that an order is rejected.
-fn refused(explained: Explained) -> Problem {
+fn refused(explained: Explanation) -> Problem {
     Problem {
         detail: explained.detail,
         ..problem(explained.text)
@@ -106,7 +106,7 @@ enum Evidence {
     /// There is no evidence of the order's authenticity that the policy accepts.
     Missing,
     /// The desk rejects the order, for this reason.
-    Refused(Explained),
+    Refused(Explanation),
 }
 
 impl Evidence {
@@ -137,8 +137,8 @@ impl Evidence {
 /// `GET /orders/{order}`: shows an order, and the form to complete or enter it.
 pub(crate) async fn show(
     visit: Visit,
-    InAddress(id): InAddress<Digest>,
-) -> Result<Response, Trouble> {
+    PathParameters(id): PathParameters<Digest>,
+) -> Result<Response, PageError> {
     let draft = arrival::load(&visit, id).await?;
     let stand = draft.stand();
     let (evidence, search) = evidence(&visit, &draft, &stand).await?;
@@ -185,9 +185,9 @@ pub(crate) async fn show(
                 false => None,
             };
             let entering = match &places {
-                Some(places) => Entering::Accounts(places),
-                None if people.is_empty() => Entering::Search(&search),
-                None => Entering::Found(&people),
+                Some(places) => EntryKind::Accounts(places),
+                None if people.is_empty() => EntryKind::Search(&search),
+                None => EntryKind::Found(&people),
             };
             let entry = entry_form(visit.language, &draft, order, &office, &entering);
             (places, Some(entry))
@@ -257,15 +257,15 @@ async fn people(
     visit: &Visit,
     draft: &OrderDraft,
     problems: &mut Vec<Problem>,
-) -> Result<Vec<FoundIn>, Trouble> {
+) -> Result<Vec<SearchResults>, PageError> {
     let people = match found::people(visit, draft).await {
-        Err(Trouble::Refused { status, error }) if status == INVALID_ORDER_STATUS => {
+        Err(PageError::Refused { status, error }) if status == INVALID_ORDER_STATUS => {
             problems.push(refused(errors::explain(visit.language, &error)));
             return Ok(Vec::new());
         }
         people => people?,
     };
-    if !people.is_empty() && !people.iter().any(FoundIn::has_people) {
+    if !people.is_empty() && !people.iter().any(SearchResults::has_people) {
         problems.extend(found::letter_commands(draft).map(|command| Problem {
             command: Some(command),
             ..problem(visit.say(desk::NOBODY_FOUND))
@@ -283,22 +283,22 @@ async fn evidence(
     visit: &Visit,
     draft: &OrderDraft,
     stand: &DraftStatus,
-) -> Result<(Evidence, Vec<Jurisdiction>), Trouble> {
+) -> Result<(Evidence, Vec<Jurisdiction>), PageError> {
     let Some(package) = draft.package() else {
         return Ok((Evidence::Missing, Vec::new()));
     };
-    let checked: Result<OrderSummary, Trouble> = visit.post("/v1/orders/check", &package).await;
+    let checked: Result<OrderSummary, PageError> = visit.post("/v1/orders/check", &package).await;
     match (checked, &stand.order) {
         (Ok(summary), _) if summary.signed => Ok((Evidence::Signature, summary.search)),
         (Ok(summary), Some(Ok((order, _)))) => {
             Ok((Evidence::without_signature(draft, order), summary.search))
         }
         (Ok(summary), _) => Ok((Evidence::Missing, summary.search)),
-        (Err(Trouble::Refused { status, error }), _) if status == INVALID_ORDER_STATUS => Ok((
+        (Err(PageError::Refused { status, error }), _) if status == INVALID_ORDER_STATUS => Ok((
             Evidence::Refused(errors::explain(visit.language, &error)),
             Vec::new(),
         )),
-        (Err(trouble), _) => Err(trouble),
+        (Err(page_error), _) => Err(page_error),
     }
 }
 
@@ -346,7 +346,8 @@ fn problems_of(
         Priority::Routine | Priority::High => visit.say(desk::UNSIGNED),
     };
     let has_files = attachments_digest(&draft.files) == order.documents;
-    let is_same = |earlier: &Replaced| is_same_reference(&earlier.reference, &order.reference);
+    let is_same =
+        |earlier: &ReplacedRequest| is_same_reference(&earlier.reference, &order.reference);
     [
         (!has_files, visit.say(desk::OTHER_FILES)),
         (
@@ -459,9 +460,9 @@ pub(super) fn place_lines(language: Language, places: Option<&RecordPlaces>) -> 
 /// `POST /orders/{order}`: saves the typed fields, and redirects to the order's page.
 pub(crate) async fn fill_in(
     visit: Visit,
-    InAddress(id): InAddress<Digest>,
+    PathParameters(id): PathParameters<Digest>,
     Fields(typed): Fields<Vec<(String, String)>>,
-) -> Result<Response, Trouble> {
+) -> Result<Response, PageError> {
     let draft = arrival::load(&visit, id).await?;
     let is_given = |(key, value): &(String, String)| {
         !value.trim().is_empty() && (key == AIM || input(key).is_some())
@@ -478,11 +479,11 @@ pub(crate) async fn fill_in(
 /// `GET /orders/{order}/order.json`: downloads the order, so that its officer can sign it.
 pub(crate) async fn take(
     visit: Visit,
-    InAddress(id): InAddress<Digest>,
-) -> Result<Response, Trouble> {
+    PathParameters(id): PathParameters<Digest>,
+) -> Result<Response, PageError> {
     let draft = arrival::load(&visit, id).await?;
     let Some(Ok((_, json))) = draft.stand().order else {
-        return Err(Trouble::NotFound);
+        return Err(PageError::NotFound);
     };
     let headers = [
         (CONTENT_TYPE, "application/json"),

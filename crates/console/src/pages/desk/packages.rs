@@ -13,11 +13,11 @@ use bailiwick_types::RequestId;
 
 use super::upload::{is_form, receive};
 use crate::Console;
+use crate::page_error::PageError;
 use crate::pages::case::facts::{Value, instant};
 use crate::pages::{Shell, page};
-use crate::trouble::Trouble;
 use crate::upstream::Upstream;
-use crate::visit::{InAddress, OfCase, Visit};
+use crate::visit::{CasePath, PathParameters, Visit};
 use crate::words::{self, desk};
 
 /// The prefix of the format name in a file that `bailiwick request accounts` writes. Other uploaded
@@ -52,8 +52,8 @@ struct Unsent {
 }
 
 /// Returns the connection to `bailiwick disclose serve`, or `NotFound` if none is configured.
-fn upstream(console: &Console) -> Result<&Upstream, Trouble> {
-    console.packages.as_ref().ok_or(Trouble::NotFound)
+fn upstream(console: &Console) -> Result<&Upstream, PageError> {
+    console.packages.as_ref().ok_or(PageError::NotFound)
 }
 
 /// Returns the file name of an answer's download. It contains no personal data.
@@ -62,7 +62,7 @@ fn name(request: &RequestId) -> String {
 }
 
 /// `GET /packages`: lists the answers that can be downloaded.
-pub(crate) async fn show(visit: Visit) -> Result<Response, Trouble> {
+pub(crate) async fn show(visit: Visit) -> Result<Response, PageError> {
     let upstream = upstream(&visit.console)?;
     let list: PackageList = upstream.get(&visit.person, "/v1/packages").await?;
     let language = visit.language;
@@ -108,9 +108,9 @@ fn unsent(visit: &Visit, entered: &EnteredRequest) -> Unsent {
 /// names the account of each record.
 pub(crate) async fn open(
     visit: Visit,
-    OfCase(of): OfCase,
+    CasePath(of): CasePath,
     form: Result<Multipart, MultipartRejection>,
-) -> Result<Response, Trouble> {
+) -> Result<Response, PageError> {
     let (certificates, texts): (Vec<Vec<u8>>, Vec<Vec<u8>>) = receive(form)
         .await?
         .files
@@ -118,7 +118,7 @@ pub(crate) async fn open(
         .partition(|file| is_certificate(file));
     let (accounts, orders): (Vec<String>, Vec<String>) = texts
         .into_iter()
-        .map(|file| String::from_utf8(file).map_err(|_| Trouble::Malformed))
+        .map(|file| String::from_utf8(file).map_err(|_| PageError::Malformed))
         .collect::<Result<Vec<_>, _>>()?
         .into_iter()
         .partition(|text| is_form(text.as_bytes(), ACCOUNTS));
@@ -133,7 +133,7 @@ pub(crate) async fn open(
 }
 
 /// Has the recipient open a request's records, and redirects to the list of answers.
-pub(super) async fn have_opened(visit: &Visit, asked: &ToOpen) -> Result<Response, Trouble> {
+pub(super) async fn have_opened(visit: &Visit, asked: &ToOpen) -> Result<Response, PageError> {
     let upstream = upstream(&visit.console)?;
     let _: PackageList = upstream.post(&visit.person, "/v1/packages", asked).await?;
     let next = visit.console.address("/packages");
@@ -151,8 +151,8 @@ fn is_certificate(file: &[u8]) -> bool {
 /// `GET /packages/{request}`: downloads an answer as a ZIP file.
 pub(crate) async fn take(
     visit: Visit,
-    InAddress(request): InAddress<RequestId>,
-) -> Result<Response, Trouble> {
+    PathParameters(request): PathParameters<RequestId>,
+) -> Result<Response, PageError> {
     let upstream = upstream(&visit.console)?;
     let path = format!("/v1/packages/{request}");
     let file = upstream.download(&visit.person, &path).await?;

@@ -13,10 +13,10 @@ use bailiwick_types::{RequestState, Slot};
 
 use super::request::incomplete;
 use super::signer::signer;
-use crate::pages::case::{Answers, Form, Open, form};
+use crate::page_error::PageError;
+use crate::pages::case::{Answers, Form, OpenInput, form};
 use crate::pages::sign::{SigningPrompt, Statement, to_sign};
-use crate::trouble::Trouble;
-use crate::visit::{Fields, OfCase, Visit};
+use crate::visit::{CasePath, Fields, Visit};
 use crate::words::{codes, decide, desk};
 
 /// Builds the checklist and decision form, if the visitor can decide for the panel now.
@@ -24,7 +24,7 @@ pub(super) fn panel_form(
     visit: &Visit,
     detail: &RequestDetail,
     signer: &SignerDetail,
-    open: Option<&Open>,
+    open: Option<&OpenInput>,
 ) -> Option<Form> {
     open_seat(visit, detail, signer)?;
     let now = Possible {
@@ -75,15 +75,15 @@ fn is_decided(detail: &RequestDetail, seat: Slot) -> bool {
 /// signed. If input is missing, shows the request again instead.
 pub(crate) async fn review(
     visit: Visit,
-    OfCase(of): OfCase,
+    CasePath(of): CasePath,
     Fields(answers): Fields<Answers>,
-) -> Result<Response, Trouble> {
+) -> Result<Response, PageError> {
     visit.session.keep_draft(of.request, answers.text());
     let detail: RequestDetail = visit.read(&of).await?;
     let signer = signer(&visit, of.jurisdiction).await?;
     // This member of the rights panel may no longer be able to decide, because another member has
     // decided meanwhile, or this member has in another tab.
-    let seat = open_seat(&visit, &detail, &signer).ok_or(Trouble::Expired)?;
+    let seat = open_seat(&visit, &detail, &signer).ok_or(PageError::Expired)?;
     let (decision, text) = match answers.decided(false)? {
         Ok(decided) => decided,
         Err(open) => return incomplete(&visit, &of, detail, &signer, &open).await,
@@ -108,13 +108,13 @@ pub(crate) async fn review(
 }
 
 /// Decodes the request's selection of records, to which the signed decision is bound.
-fn selection(of: &OfRequest, detail: &RequestDetail) -> Result<Selection, Trouble> {
+fn selection(of: &OfRequest, detail: &RequestDetail) -> Result<Selection, PageError> {
     let bytes = hex::decode(&detail.to_sign.selection).unwrap_or_default();
     match Selection::from_bytes(&bytes) {
         Ok(selection) if selection.request == of.request => Ok(selection),
         _ => {
             tracing::error!("the desk shows another request's selection");
-            Err(Trouble::Away)
+            Err(PageError::Away)
         }
     }
 }

@@ -11,11 +11,11 @@ use bailiwick_intake::Draft;
 use bailiwick_types::account::{has_mark, plain, unmarked};
 use bailiwick_types::{Digest, Jurisdiction, RejectionCode};
 
-use super::entry::{Entered, entered_page, not_done};
+use super::entry::{EntryResult, entered_page, not_done};
 use super::office::holds;
 use super::{arrival, lists};
-use crate::trouble::Trouble;
-use crate::visit::{InAddress, Visit, parsed};
+use crate::page_error::PageError;
+use crate::visit::{PathParameters, Visit, parsed};
 use crate::words;
 use crate::words::office::holds::{SEE_HOLD, SEE_HOLDS};
 
@@ -39,9 +39,9 @@ const ENDED: [&str; 4] = ["cancelled", "rejected", "released", "expired"];
 
 /// Builds the hold for a preservation order. The arrival's id serves as the order's digest, so
 /// entering the same files twice yields only one hold per jurisdiction.
-fn hold(order: &Draft, stated: Option<&Draft>, arrival: Digest) -> Result<PlaceHold, Trouble> {
+fn hold(order: &Draft, stated: Option<&Draft>, arrival: Digest) -> Result<PlaceHold, PageError> {
     let stated = |key| stated.and_then(|stated| stated.value(key));
-    let value = |key| order.value(key).ok_or(Trouble::Malformed);
+    let value = |key| order.value(key).ok_or(PageError::Malformed);
     let ticket = OrderTicket {
         forum: parsed(value("forum")?)?,
         instrument: parsed(stated("instrument").unwrap_or(INSTRUMENT))?,
@@ -80,8 +80,8 @@ fn hold(order: &Draft, stated: Option<&Draft>, arrival: Digest) -> Result<PlaceH
 /// every jurisdiction that is asked accepts its hold.
 pub(crate) async fn enter(
     visit: Visit,
-    InAddress(id): InAddress<Digest>,
-) -> Result<Response, Trouble> {
+    PathParameters(id): PathParameters<Digest>,
+) -> Result<Response, PageError> {
     let stand = arrival::load(&visit, id).await?.stand();
     let ask = hold(&stand.filled, stand.stated.as_ref(), id)?;
     let (results, is_taken) = place_everywhere(&visit, ask).await?;
@@ -105,7 +105,7 @@ pub(crate) async fn enter(
 pub(super) async fn place_everywhere(
     visit: &Visit,
     mut ask: PlaceHold,
-) -> Result<(Vec<Entered>, bool), Trouble> {
+) -> Result<(Vec<EntryResult>, bool), PageError> {
     let office: OfficeDetail = visit.get("/v1/office").await?;
     let mut results = Vec::new();
     let mut is_taken = true;
@@ -122,15 +122,15 @@ pub(super) async fn place_everywhere(
                 done(visit, jurisdiction, &hold)
             }
             // An earlier attempt placed the hold in this jurisdiction, and failed in another.
-            Err(Trouble::Refused { error, .. })
+            Err(PageError::Refused { error, .. })
                 if error.basic.code == RejectionCode::HoldReplayed.as_str()
                     && !is_outdated(&error.basic) =>
             {
                 done_before(visit, jurisdiction)
             }
-            Err(trouble) => {
+            Err(page_error) => {
                 is_taken = false;
-                not_done(visit, jurisdiction, trouble)
+                not_done(visit, jurisdiction, page_error)
             }
         });
     }
@@ -144,11 +144,11 @@ async fn place(
     visit: &Visit,
     jurisdiction: Jurisdiction,
     mut ask: PlaceHold,
-) -> Result<HoldDetail, Trouble> {
+) -> Result<HoldDetail, PageError> {
     for _ in 1..HOLDS_OF_ORDER {
         let placed = place_once(visit, jurisdiction, &ask).await;
         let is_used =
-            matches!(&placed, Err(Trouble::Refused { error, .. }) if is_outdated(&error.basic));
+            matches!(&placed, Err(PageError::Refused { error, .. }) if is_outdated(&error.basic));
         match ask.ticket.as_deref().and_then(next_ticket) {
             Some(next) if is_used => ask.ticket = Some(next),
             _ => return placed,
@@ -162,13 +162,13 @@ async fn place_once(
     visit: &Visit,
     jurisdiction: Jurisdiction,
     ask: &PlaceHold,
-) -> Result<HoldDetail, Trouble> {
+) -> Result<HoldDetail, PageError> {
     let hold: HoldDetail = visit
         .post(&format!("/v1/holds/{jurisdiction}"), ask)
         .await?;
     if ENDED.contains(&hold.state.as_str()) {
         let code = RejectionCode::HoldReplayed;
-        return Err(Trouble::Refused {
+        return Err(PageError::Refused {
             status: StatusCode::CONFLICT,
             error: FieldError::new("subjects", code.as_str(), "the same hold has ended").into(),
         });
@@ -187,9 +187,9 @@ fn next_ticket(encoded: &str) -> Option<String> {
     Some(hex::encode(ticket.to_bytes()))
 }
 
-fn done(visit: &Visit, jurisdiction: Jurisdiction, hold: &HoldDetail) -> Entered {
+fn done(visit: &Visit, jurisdiction: Jurisdiction, hold: &HoldDetail) -> EntryResult {
     let has_records = hold.state != "not-available";
-    Entered {
+    EntryResult {
         jurisdiction: jurisdiction.to_string(),
         colour: "done",
         lines: vec![
@@ -207,8 +207,8 @@ fn done(visit: &Visit, jurisdiction: Jurisdiction, hold: &HoldDetail) -> Entered
     }
 }
 
-fn done_before(visit: &Visit, jurisdiction: Jurisdiction) -> Entered {
-    Entered {
+fn done_before(visit: &Visit, jurisdiction: Jurisdiction) -> EntryResult {
+    EntryResult {
         jurisdiction: jurisdiction.to_string(),
         colour: "done",
         lines: vec![visit.say(words::arrival::PRESERVED_BEFORE).to_owned()],

@@ -19,18 +19,18 @@ use serde::Deserialize;
 
 use super::objections::{self, Objection};
 use super::panel::{panel_form, signed_answers};
-use super::rules::{self, Objected};
+use super::rules::{self, RuleObjection};
 use super::signer::signer;
 use super::statement::{StateForm, facts_in, facts_of, state_form};
 use crate::moments;
+use crate::page_error::PageError;
 use crate::pages::case::facts::{Section, order, sections};
 use crate::pages::case::head::Head;
 use crate::pages::case::timeline::{Event, timeline};
-use crate::pages::case::{Form, Open};
-use crate::pages::standing::{Due, Duty, NextStep, open_rules};
+use crate::pages::case::{Form, OpenInput};
+use crate::pages::standing::{Deadline, Duty, NextStep, open_rules};
 use crate::pages::{Shell, page};
-use crate::trouble::Trouble;
-use crate::visit::{Fields, OfCase, Visit};
+use crate::visit::{CasePath, Fields, Visit};
 use crate::words::desk::tables;
 use crate::words::office::{accounts, search};
 use crate::words::{self, case, cases, desk};
@@ -44,7 +44,7 @@ struct RequestPage {
     steps: Vec<(&'static str, Vec<Step>)>,
     has_own_step: bool,
     /// The rules that the approvers cited against the order.
-    failed: Vec<Objected>,
+    failed: Vec<RuleObjection>,
     sections: Vec<Section>,
     has_original: bool,
     events: Vec<Event>,
@@ -81,7 +81,7 @@ struct RequestPage {
 struct Step {
     task: &'static str,
     in_charge: String,
-    due: Option<Due>,
+    due: Option<Deadline>,
     how: String,
     /// The form with which the user signs a statement that this step towards answering the request,
     /// such as a call-back, is done.
@@ -97,7 +97,7 @@ struct Step {
 }
 
 /// `GET /requests/{jurisdiction}/{request}`: shows a request.
-pub(crate) async fn show(visit: Visit, OfCase(of): OfCase) -> Result<Response, Trouble> {
+pub(crate) async fn show(visit: Visit, CasePath(of): CasePath) -> Result<Response, PageError> {
     let detail: RequestDetail = visit.read(&of).await?;
     let signer = signer(&visit, of.jurisdiction).await?;
     Ok(page(
@@ -111,8 +111,8 @@ pub(super) async fn incomplete(
     of: &OfRequest,
     detail: RequestDetail,
     signer: &SignerDetail,
-    open: &Open,
-) -> Result<Response, Trouble> {
+    open: &OpenInput,
+) -> Result<Response, PageError> {
     let shown = page(&request_page(visit, of, detail, signer, Some(open)).await?);
     Ok((StatusCode::UNPROCESSABLE_ENTITY, shown).into_response())
 }
@@ -123,13 +123,15 @@ async fn with_order(
     visit: &Visit,
     of: &OfRequest,
     detail: RequestDetail,
-) -> Result<CaseFile, Trouble> {
+) -> Result<CaseFile, PageError> {
     let mut file = as_case(detail);
     let path = format!("{}/order", visit.upstream_path(of));
     let kept: KeptOrder = match visit.get(&path).await {
-        Err(Trouble::NotFound) => return Ok(file),
+        Err(PageError::NotFound) => return Ok(file),
         // The rights panel may read only the orders that have come before it.
-        Err(Trouble::Refused { status, .. }) if status == StatusCode::FORBIDDEN => return Ok(file),
+        Err(PageError::Refused { status, .. }) if status == StatusCode::FORBIDDEN => {
+            return Ok(file);
+        }
         kept => kept?,
     };
     file.order = Order::parse(&kept.order).ok().map(|order| OrderSheet {
@@ -147,8 +149,8 @@ async fn request_page(
     of: &OfRequest,
     detail: RequestDetail,
     signer: &SignerDetail,
-    open: Option<&Open>,
-) -> Result<RequestPage, Trouble> {
+    open: Option<&OpenInput>,
+) -> Result<RequestPage, PageError> {
     let mut file = with_order(visit, of, detail).await?;
     let objections = objections::read(visit, of, &mut file).await?;
     let events = timeline(visit, of, &file).await;
@@ -390,9 +392,9 @@ pub(crate) struct Reason {
 /// `POST /requests/{jurisdiction}/{request}/withdraw`: withdraws a request.
 pub(crate) async fn withdraw(
     visit: Visit,
-    OfCase(of): OfCase,
+    CasePath(of): CasePath,
     Fields(form): Fields<Reason>,
-) -> Result<Response, Trouble> {
+) -> Result<Response, PageError> {
     let path = format!("{}/withdrawal", visit.upstream_path(&of));
     let withdrawal = Withdrawal {
         reason: form.reason,

@@ -16,13 +16,13 @@ use crate::words::{desk, limits, reasons, rules};
 
 /// The result of trying a policy's rules on an order before it is entered: a summary, and the rules
 /// that object.
-pub(super) struct Tried {
+pub(super) struct RuleTrial {
     pub(super) text: String,
-    pub(super) objections: Vec<Objected>,
+    pub(super) objections: Vec<RuleObjection>,
 }
 
 /// A rule that the order does not pass outright.
-pub(super) struct Objected {
+pub(super) struct RuleObjection {
     pub(super) name: String,
     pub(super) demand: String,
     pub(super) reason: &'static str,
@@ -45,7 +45,7 @@ pub(super) fn tried(
     draft: &OrderDraft,
     stand: &DraftStatus,
     can_search: bool,
-) -> Result<Option<Tried>, Jurisdiction> {
+) -> Result<Option<RuleTrial>, Jurisdiction> {
     let Some(forum) = stand.forum().filter(|_| !draft.is_preservation()) else {
         return Ok(None);
     };
@@ -71,7 +71,7 @@ pub(super) fn tried(
         Some(_) => desk::objections(visit.language, forum.as_str()),
     };
     let objections = objections.unwrap_or_default();
-    Ok(Some(Tried {
+    Ok(Some(RuleTrial {
         text,
         objections: objections
             .into_iter()
@@ -80,12 +80,12 @@ pub(super) fn tried(
     }))
 }
 
-fn objected(language: Language, objection: Objection) -> Objected {
+fn objected(language: Language, objection: Objection) -> RuleObjection {
     let (follows, colour) = match objection.code {
         Some(_) => (language.of(desk::WOULD_REFUSE), "no"),
         None => (language.of(desk::WOULD_ASK), "open"),
     };
-    Objected {
+    RuleObjection {
         demand: rules::demand(language, &objection.rule, "").to_owned(),
         name: objection.rule,
         reason: reasons::reason(language, objection.reason),
@@ -99,7 +99,7 @@ fn objected(language: Language, objection: Objection) -> Objected {
 /// Explains the rules under which the approvers refused or returned a request. They report only a
 /// rule's number, so the order is checked again, as of its entry. Returns nothing if the visitor
 /// has no access to the order or the policy.
-pub(super) async fn cited(visit: &Visit, file: &CaseFile) -> Vec<Objected> {
+pub(super) async fn cited(visit: &Visit, file: &CaseFile) -> Vec<RuleObjection> {
     let request = &file.request;
     let has_failed = matches!(
         request.state,
@@ -125,7 +125,7 @@ pub(super) async fn cited(visit: &Visit, file: &CaseFile) -> Vec<Objected> {
         .unwrap_or_default()
         .into_iter()
         .filter(is_cited)
-        .map(|objection| Objected {
+        .map(|objection| RuleObjection {
             follows: rules::outcome(visit.language, OutcomeKind::Fail.as_str()).0,
             ..objected(visit.language, objection)
         })

@@ -4,29 +4,29 @@
 use bailiwick_api::desk::SignerDetail;
 use bailiwick_types::Jurisdiction;
 
-use crate::trouble::Trouble;
+use crate::page_error::PageError;
 use crate::visit::Visit;
 
 /// Asks the desk which statements and decisions the visitor may sign in a jurisdiction.
 ///
 /// # Errors
-/// [`Trouble`] when the desk refuses or does not answer.
+/// [`PageError`] when the desk refuses or does not answer.
 pub(super) async fn signer(
     visit: &Visit,
     jurisdiction: Jurisdiction,
-) -> Result<SignerDetail, Trouble> {
+) -> Result<SignerDetail, PageError> {
     let nothing = |ready| SignerDetail {
         ready,
         seat: None,
         states: Vec::new(),
     };
-    let named: Result<SignerDetail, Trouble> =
+    let named: Result<SignerDetail, PageError> =
         visit.get(&format!("/v1/signers/{jurisdiction}")).await;
     match named {
         Ok(signer) if visit.can_sign() => Ok(signer),
         Ok(signer) => Ok(nothing(signer.ready)),
         // A desk of an earlier release lacks this route, and accepts no passkey signatures.
-        Err(Trouble::NotFound) => Ok(nothing(false)),
-        Err(trouble) => Err(trouble),
+        Err(PageError::NotFound) => Ok(nothing(false)),
+        Err(page_error) => Err(page_error),
     }
 }

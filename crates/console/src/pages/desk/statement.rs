@@ -14,10 +14,10 @@ use bailiwick_policy::register::typed_contact_digest;
 use bailiwick_service::clock;
 use bailiwick_types::RequestState;
 
-use super::upload::{Sent, receive};
+use super::upload::{UploadedForm, receive};
+use crate::page_error::PageError;
 use crate::pages::sign::{SigningPrompt, Statement, to_sign};
-use crate::trouble::Trouble;
-use crate::visit::{OfCase, Visit};
+use crate::visit::{CasePath, Visit};
 use crate::words::desk;
 use crate::words::desk::facts::Fact;
 
@@ -109,12 +109,12 @@ pub(super) fn facts_in(detail: &RequestDetail) -> Vec<Fact> {
 /// `POST /requests/{jurisdiction}/{request}/state`: shows the statement that is about to be signed.
 pub(crate) async fn review(
     visit: Visit,
-    OfCase(of): OfCase,
+    CasePath(of): CasePath,
     form: Result<Multipart, MultipartRejection>,
-) -> Result<Response, Trouble> {
+) -> Result<Response, PageError> {
     let sent = receive(form).await?;
     let pressed = sent.fields.get("what").map_or("", String::as_str);
-    let fact = Fact::of_button(pressed).ok_or(Trouble::Malformed)?;
+    let fact = Fact::of_button(pressed).ok_or(PageError::Malformed)?;
     let contact = sent.fields.get("contact").map_or("", |typed| typed.trim());
     let what = stated(fact, contact, &sent)?;
     let detail: RequestDetail = visit.read(&of).await?;
@@ -129,9 +129,9 @@ pub(crate) async fn review(
     Ok(to_sign(&visit, of, shown, Statement::Case(unsigned)))
 }
 
-fn stated(fact: Fact, contact: &str, sent: &Sent) -> Result<Stated, Trouble> {
+fn stated(fact: Fact, contact: &str, sent: &UploadedForm) -> Result<Stated, PageError> {
     let called = |confirmed| match contact {
-        "" => Err(Trouble::Malformed),
+        "" => Err(PageError::Malformed),
         _ => Ok(Stated::CalledBack {
             contact: typed_contact_digest(contact),
             confirmed,
@@ -145,7 +145,7 @@ fn stated(fact: Fact, contact: &str, sent: &Sent) -> Result<Stated, Trouble> {
         Fact::Objected => Stated::EnforcingObjected,
         Fact::Validated => {
             let validation = sent.files.first().and_then(|file| validation(file));
-            Stated::Validated(Box::new(validation.ok_or(Trouble::NoValidation)?))
+            Stated::Validated(Box::new(validation.ok_or(PageError::NoValidation)?))
         }
         Fact::Annulled => Stated::Annulled,
         Fact::NoticeSettled => Stated::NoticeSettled,

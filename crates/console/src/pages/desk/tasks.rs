@@ -18,10 +18,10 @@ use serde::Deserialize;
 use super::office::reminders::{Reminder, reminders};
 use super::signer::signer;
 use crate::moments;
+use crate::page_error::PageError;
 use crate::pages::cases::CaseRow;
-use crate::pages::standing::{Duty, NextStep, Reader, Standing};
+use crate::pages::standing::{Duty, NextStep, Reader, RequestStatus};
 use crate::pages::{Shell, of_places, page};
-use crate::trouble::Trouble;
 use crate::visit::Visit;
 use crate::words::{self, arrival, cases, desk, queue};
 
@@ -73,7 +73,7 @@ pub(super) struct Row {
 }
 
 /// `GET /`: shows the task list.
-pub(crate) async fn show(visit: Visit, Query(part): Query<Part>) -> Result<Response, Trouble> {
+pub(crate) async fn show(visit: Visit, Query(part): Query<Part>) -> Result<Response, PageError> {
     let list: TaskList = visit.get("/v1/tasks").await?;
     let is_panel = part.show == "panel";
     let (wanted, is_cut) = wanted(&list, is_panel);
@@ -84,7 +84,7 @@ pub(crate) async fn show(visit: Visit, Query(part): Query<Part>) -> Result<Respo
     let mut cases = Vec::new();
     for detail in &read.requests {
         let reader = Reader::new(&visit, seats.get(&detail.jurisdiction).copied());
-        let standing = Standing::of(&reader, detail);
+        let standing = RequestStatus::of(&reader, detail);
         let listed = rows.len();
         rows.extend(
             standing

@@ -9,7 +9,7 @@ use axum::http::StatusCode;
 use bailiwick_envelope::order::{ATTACHMENTS, ORIGINALS_BYTES};
 use serde::Deserialize;
 
-use crate::trouble::Trouble;
+use crate::page_error::PageError;
 
 /// The maximum number of bytes that a browser may send before the connection is closed.
 pub(super) const DISCARDED: usize = 64 << 20;
@@ -18,7 +18,7 @@ const UPLOAD_TIMEOUT: Duration = Duration::from_secs(120);
 
 /// The content of a submitted multipart form.
 #[derive(Default)]
-pub(super) struct Sent {
+pub(super) struct UploadedForm {
     pub(super) files: Vec<Vec<u8>>,
     /// The name of the first file.
     pub(super) name: Option<String>,
@@ -29,33 +29,35 @@ pub(super) struct Sent {
 
 /// The `format` field with which a file written by Bailiwick identifies itself.
 #[derive(Deserialize)]
-struct Named {
+struct FormatField {
     format: String,
 }
 
 /// Returns whether `file` was written by Bailiwick and its `format` starts with `name`. Orders and
 /// authorities' files have no such field.
 pub(super) fn is_form(file: &[u8], name: &str) -> bool {
-    serde_json::from_slice(file).is_ok_and(|file: Named| file.format.starts_with(name))
+    serde_json::from_slice(file).is_ok_and(|file: FormatField| file.format.starts_with(name))
 }
 
 /// Receives a multipart form.
 ///
 /// # Errors
-/// [`Trouble`] when the form is malformed, too large or too slow.
-pub(super) async fn receive(form: Result<Multipart, MultipartRejection>) -> Result<Sent, Trouble> {
-    let form = form.map_err(|_| Trouble::Malformed)?;
+/// [`PageError`] when the form is malformed, too large or too slow.
+pub(super) async fn receive(
+    form: Result<Multipart, MultipartRejection>,
+) -> Result<UploadedForm, PageError> {
+    let form = form.map_err(|_| PageError::Malformed)?;
     tokio::time::timeout(UPLOAD_TIMEOUT, parts(form))
         .await
-        .map_err(|_| Trouble::Expired)?
+        .map_err(|_| PageError::Expired)?
 }
 
-async fn parts(mut form: Multipart) -> Result<Sent, Trouble> {
+async fn parts(mut form: Multipart) -> Result<UploadedForm, PageError> {
     let broken = |error: MultipartError| match error.status() {
-        StatusCode::PAYLOAD_TOO_LARGE => Trouble::TooLarge,
-        _ => Trouble::Malformed,
+        StatusCode::PAYLOAD_TOO_LARGE => PageError::TooLarge,
+        _ => PageError::Malformed,
     };
-    let mut sent = Sent::default();
+    let mut sent = UploadedForm::default();
     let mut length = 0;
     while let Some(mut part) = form.next_field().await.map_err(broken)? {
         let name = part.name().unwrap_or_default().to_owned();
@@ -73,7 +75,7 @@ async fn parts(mut form: Multipart) -> Result<Sent, Trouble> {
             sent.other_files
                 .extend((!bytes.is_empty()).then_some((name, bytes)));
         } else if name != "files" {
-            let text = String::from_utf8(bytes).map_err(|_| Trouble::Malformed)?;
+            let text = String::from_utf8(bytes).map_err(|_| PageError::Malformed)?;
             sent.fields.insert(name, text);
         } else if !bytes.is_empty() {
             // Browsers send an empty file if none was selected.
@@ -84,6 +86,6 @@ async fn parts(mut form: Multipart) -> Result<Sent, Trouble> {
     if length <= ORIGINALS_BYTES && sent.files.len() <= ATTACHMENTS {
         Ok(sent)
     } else {
-        Err(Trouble::TooLarge)
+        Err(PageError::TooLarge)
     }
 }

@@ -9,19 +9,19 @@ use bailiwick_api::packages::ToOpen;
 use bailiwick_policy::ErrorCause;
 use base64::prelude::{BASE64_STANDARD, Engine};
 
-use super::sheet::{Form, NO_HINT, Part, Sheet, Typed};
+use super::sheet::{Form, FormInput, NO_HINT, Part, Sheet};
+use crate::page_error::PageError;
 use crate::pages::case::facts::fact;
 use crate::pages::desk::fields::Field;
 use crate::pages::desk::packages::{ACCOUNTS, have_opened};
 use crate::pages::desk::upload::{is_form, receive};
-use crate::trouble::Trouble;
-use crate::visit::{OfCase, Visit};
+use crate::visit::{CasePath, Visit};
 use crate::words::Text;
 use crate::words::desk;
 use crate::words::office::accounts as w;
 
 /// Builds the page. `line` is the line at which the last list could not be read.
-fn form(visit: &Visit, typed: &Typed, line: Option<u64>) -> Response {
+fn form(visit: &Visit, typed: &FormInput, line: Option<u64>) -> Response {
     let mut sheet = Sheet::below(visit, w::TITLE, &visit.path);
     sheet.text(visit.say(w::INTRO));
     if let Some(line) = line {
@@ -50,19 +50,19 @@ fn form(visit: &Visit, typed: &Typed, line: Option<u64>) -> Response {
 }
 
 /// `GET /requests/{jurisdiction}/{request}/accounts`: shows the form.
-pub(super) async fn show(visit: Visit, _: OfCase) -> Response {
-    form(&visit, &Typed::default(), None)
+pub(super) async fn show(visit: Visit, _: CasePath) -> Response {
+    form(&visit, &FormInput::default(), None)
 }
 
 /// `POST /requests/{jurisdiction}/{request}/accounts`: finds the accounts, and opens the records.
 /// Records open only once, so a missing account stops this unless the clerk has allowed it.
 pub(super) async fn open(
     visit: Visit,
-    OfCase(of): OfCase,
+    CasePath(of): CasePath,
     upload: Result<Multipart, MultipartRejection>,
-) -> Result<Response, Trouble> {
+) -> Result<Response, PageError> {
     let mut sent = receive(upload).await?;
-    let mut typed = Typed::new(sent.fields.into_iter().collect());
+    let mut typed = FormInput::new(sent.fields.into_iter().collect());
     let may_lack = typed.text("anyway") == "yes";
     let mut refuse = |error: Text, line: Option<u64>| {
         typed.reject("list", error);
@@ -73,7 +73,7 @@ pub(super) async fn open(
         None => return refuse(w::NO_LIST, None),
         // `bailiwick request accounts` has already searched a list that is too long to upload.
         Some(file) if is_form(&file, ACCOUNTS) => {
-            Some(String::from_utf8(file).map_err(|_| Trouble::Malformed)?)
+            Some(String::from_utf8(file).map_err(|_| PageError::Malformed)?)
         }
         Some(file) => {
             let mut list = AccountList::default();
@@ -82,13 +82,13 @@ pub(super) async fn open(
             match visit.post::<_, NamedAccounts>(&path, &list).await {
                 Ok(named) if named.missing == 0 || may_lack => Some(named.sealed),
                 Ok(_) => return refuse(w::MISSING, None),
-                Err(Trouble::Refused { error, .. }) if error.basic.field == "list" => {
+                Err(PageError::Refused { error, .. }) if error.basic.field == "list" => {
                     return match error.cause {
                         Some(ErrorCause::NoAccountColumn) => refuse(w::NO_COLUMN, None),
                         _ => refuse(w::UNREADABLE, error.line),
                     };
                 }
-                Err(trouble) => return Err(trouble),
+                Err(page_error) => return Err(page_error),
             }
         }
     };

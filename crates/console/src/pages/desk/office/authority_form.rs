@@ -14,12 +14,12 @@ use bailiwick_types::{Jurisdiction, Name, Timestamp};
 use serde::Deserialize;
 
 use super::register::{Register, add_proposal, competence, status};
-use super::sheet::{Form, NO_HINT, Part, Sheet, Typed};
-use super::signing::{self, Unsigned};
+use super::sheet::{Form, FormInput, NO_HINT, Part, Sheet};
+use super::signing::{self, SignableItem};
+use crate::page_error::PageError;
 use crate::pages::case::facts::fact;
 use crate::pages::desk::fields::Field;
-use crate::trouble::Trouble;
-use crate::visit::{Fields, InAddress, Visit, parsed};
+use crate::visit::{Fields, PathParameters, Visit, parsed};
 use crate::words::Text;
 use crate::words::codes;
 use crate::words::office::{forms, register as w};
@@ -31,7 +31,7 @@ const KEYS: usize = 16;
 
 /// The query parameter that selects the authority to change.
 #[derive(Deserialize)]
-pub(super) struct Editing {
+pub(super) struct AuthorityQuery {
     authority: Option<Name>,
 }
 
@@ -39,8 +39,8 @@ fn officer_field(officer: &OfficerEntry) -> String {
     format!("status-{}", officer.name)
 }
 
-fn prefilled(entry: &AuthorityEntry) -> Typed {
-    let mut typed = Typed::default();
+fn prefilled(entry: &AuthorityEntry) -> FormInput {
+    let mut typed = FormInput::default();
     typed.set("forum", entry.forum);
     typed.set("kind", entry.kind.as_str());
     typed.set("status", entry.status.as_str());
@@ -60,7 +60,7 @@ fn prefilled(entry: &AuthorityEntry) -> Typed {
     typed
 }
 
-fn form(visit: &Visit, before: Option<&AuthorityEntry>, typed: &Typed) -> Response {
+fn form(visit: &Visit, before: Option<&AuthorityEntry>, typed: &FormInput) -> Response {
     let mut sheet = Sheet::below(
         visit,
         if before.is_some() { w::CHANGE } else { w::ADD },
@@ -137,25 +137,25 @@ fn form(visit: &Visit, before: Option<&AuthorityEntry>, typed: &Typed) -> Respon
 /// `GET /register/{jurisdiction}`: shows the form.
 pub(super) async fn show(
     visit: Visit,
-    InAddress(jurisdiction): InAddress<Jurisdiction>,
-    Query(editing): Query<Editing>,
-) -> Result<Response, Trouble> {
+    PathParameters(jurisdiction): PathParameters<Jurisdiction>,
+    Query(editing): Query<AuthorityQuery>,
+) -> Result<Response, PageError> {
     let register = Register::read(&visit, jurisdiction).await?;
     let Some(name) = editing.authority else {
-        let mut typed = Typed::default();
+        let mut typed = FormInput::default();
         typed.set("forum", jurisdiction);
         typed.set("status", AuthorityStatus::Active.as_str());
         return Ok(form(&visit, None, &typed));
     };
-    let before = register.entry(&name).ok_or(Trouble::NotFound)?;
+    let before = register.entry(&name).ok_or(PageError::NotFound)?;
     Ok(form(&visit, Some(before), &prefilled(before)))
 }
 
-fn value<T: FromStr>(typed: &mut Typed, name: &str, error: Text) -> Option<T> {
+fn value<T: FromStr>(typed: &mut FormInput, name: &str, error: Text) -> Option<T> {
     typed.check(name, error, |text| text.parse().ok())
 }
 
-fn chosen_status(typed: &mut Typed, name: &str) -> Option<AuthorityStatus> {
+fn chosen_status(typed: &mut FormInput, name: &str) -> Option<AuthorityStatus> {
     typed.check(name, w::STATUS_ERROR, |word| {
         AuthorityStatus::from_word(&word)
     })
@@ -163,7 +163,11 @@ fn chosen_status(typed: &mut Typed, name: &str) -> Option<AuthorityStatus> {
 
 /// Parses a field with one key or fingerprint on each line. Certificate viewers show a fingerprint
 /// in capitals and with separators.
-fn hex_lines<T: FromStr + Ord>(typed: &mut Typed, name: &str, error: Text) -> Option<BTreeSet<T>> {
+fn hex_lines<T: FromStr + Ord>(
+    typed: &mut FormInput,
+    name: &str,
+    error: Text,
+) -> Option<BTreeSet<T>> {
     let lines = typed.lines(name);
     let values: Option<BTreeSet<T>> = lines
         .iter()
@@ -183,7 +187,7 @@ fn short_text(text: String) -> Option<String> {
 /// Returns the officers with their chosen status, and the new officer if there is one. Invalid
 /// fields are noted in `typed`.
 fn officers(
-    typed: &mut Typed,
+    typed: &mut FormInput,
     before: Option<&AuthorityEntry>,
     now: Timestamp,
 ) -> Vec<OfficerEntry> {
@@ -227,7 +231,7 @@ fn officers(
 
 /// Builds the entry from the form. Returns `None` if a field is invalid, after noting every error.
 fn entry(
-    typed: &mut Typed,
+    typed: &mut FormInput,
     register: &Register,
     before: Option<&AuthorityEntry>,
 ) -> Option<AuthorityEntry> {
@@ -268,11 +272,11 @@ fn entry(
 /// `POST /register/{jurisdiction}`: checks the form, and asks for the proposer's signature.
 pub(super) async fn review(
     visit: Visit,
-    InAddress(jurisdiction): InAddress<Jurisdiction>,
+    PathParameters(jurisdiction): PathParameters<Jurisdiction>,
     Fields(values): Fields<Vec<(String, String)>>,
-) -> Result<Response, Trouble> {
+) -> Result<Response, PageError> {
     let register = Register::read(&visit, jurisdiction).await?;
-    let mut typed = Typed::new(values);
+    let mut typed = FormInput::new(values);
     let before = match typed.text("replaces").as_str() {
         "" => None,
         // If the entry has changed since the form was shown, the form would undo that change.
@@ -280,7 +284,7 @@ pub(super) async fn review(
             register
                 .entry(&parsed(&typed.text("name"))?)
                 .filter(|entry| entry.digest().to_string() == shown)
-                .ok_or(Trouble::Expired)?,
+                .ok_or(PageError::Expired)?,
         ),
     };
     let entry = entry(&mut typed, &register, before);
@@ -315,6 +319,6 @@ pub(super) async fn review(
     Ok(signing::ask(
         &visit,
         sheet,
-        Unsigned::Proposal(change, consent),
+        SignableItem::Proposal(change, consent),
     ))
 }

@@ -12,13 +12,13 @@ use bailiwick_envelope::preservation::ErasureReceipt;
 use bailiwick_service::clock;
 use bailiwick_types::{Category, Jurisdiction, Timestamp, account};
 
-use super::sheet::{Form, Link, NO_HINT, Part, Row, Sheet, Typed};
-use super::signing::{self, Unsigned, decoded};
+use super::sheet::{Form, FormInput, Link, NO_HINT, Part, Row, Sheet};
+use super::signing::{self, SignableItem, decoded};
+use crate::page_error::PageError;
 use crate::pages::case::facts::{Fact, Value, fact};
 use crate::pages::desk::fields::Field;
 use crate::pages::desk::letter::Editor;
 use crate::pages::desk::order::look_everywhere;
-use crate::trouble::Trouble;
 use crate::visit::{Fields, Visit};
 use crate::words::office::{erasure as w, forms};
 
@@ -42,7 +42,7 @@ pub(super) fn listed(jurisdictions: &[Jurisdiction]) -> String {
     jurisdictions.join(", ")
 }
 
-fn form(visit: &Visit, typed: &Typed) -> Response {
+fn form(visit: &Visit, typed: &FormInput) -> Response {
     let mut sheet = Sheet::new(visit, w::TITLE);
     sheet.text(visit.say(w::INTRO));
     let fields = vec![
@@ -74,7 +74,7 @@ fn form(visit: &Visit, typed: &Typed) -> Response {
 
 /// `GET /erasure`: shows the form.
 pub(super) async fn show(visit: Visit) -> Response {
-    let mut typed = Typed::default();
+    let mut typed = FormInput::default();
     typed.set("letter_language", visit.language);
     form(&visit, &typed)
 }
@@ -83,8 +83,8 @@ pub(super) async fn show(visit: Visit) -> Response {
 pub(super) async fn review(
     visit: Visit,
     Fields(values): Fields<Vec<(String, String)>>,
-) -> Result<Response, Trouble> {
-    let mut typed = Typed::new(values);
+) -> Result<Response, PageError> {
+    let mut typed = FormInput::new(values);
     let id = typed.check("account", w::ACCOUNT_ERROR, |text| {
         account::stored(&text).is_ok().then_some(text)
     });
@@ -141,7 +141,7 @@ pub(super) async fn review(
     Ok(signing::ask(
         &visit,
         sheet,
-        Unsigned::Erasure(Erasure { request, language }),
+        SignableItem::Erasure(Erasure { request, language }),
     ))
 }
 
@@ -150,11 +150,11 @@ pub(super) async fn erase(
     visit: &Visit,
     mut erasure: Erasure,
     assertion: &Assertion,
-) -> Result<Response, Trouble> {
+) -> Result<Response, PageError> {
     erasure.request.assertion = hex::encode(assertion.to_bytes());
     let mut done = Vec::new();
     let mut failed = Vec::new();
-    let mut trouble = Trouble::Away;
+    let mut page_error = PageError::Away;
     for jurisdiction in &erasure.request.jurisdictions {
         match visit
             .post::<_, ErasureReceipts>(&format!("/v1/erasures/{jurisdiction}"), &erasure.request)
@@ -163,12 +163,12 @@ pub(super) async fn erase(
             Ok(erased) => done.push((*jurisdiction, erased)),
             Err(error) => {
                 failed.push(*jurisdiction);
-                trouble = error;
+                page_error = error;
             }
         }
     }
     let Some((_, first)) = done.first() else {
-        return Err(trouble);
+        return Err(page_error);
     };
     let mut sheet = Sheet::below(visit, w::TITLE, "/erasure");
     let mut rows = Vec::new();

@@ -13,14 +13,14 @@ use bailiwick_types::{Jurisdiction, RequestId, Timestamp};
 use serde::Deserialize;
 
 use super::reminders::ends_soon;
-use super::sheet::{Button, Form, Link, NO_HINT, Part, Row, Sheet, Typed, link};
-use super::signing::{self, Done, Unsigned, decoded, done};
+use super::sheet::{Button, Form, FormInput, Link, NO_HINT, Part, Row, Sheet, link};
+use super::signing::{self, NoticeQuery, SignableItem, decoded, done};
 use crate::Serves;
+use crate::page_error::PageError;
 use crate::pages::case::facts::{Fact, fact, instant};
 use crate::pages::desk::fields::Field;
 use crate::pages::of_places;
-use crate::trouble::Trouble;
-use crate::visit::{Fields, InAddress, Visit};
+use crate::visit::{Fields, PathParameters, Visit};
 use crate::words::Text;
 use crate::words::desk::tables;
 use crate::words::office::{forms, holds as w};
@@ -87,9 +87,9 @@ fn title(visit: &Visit, case: &HoldCase) -> String {
 pub(super) async fn list(
     visit: Visit,
     Query(query): Query<Vec<(String, String)>>,
-) -> Result<Response, Trouble> {
+) -> Result<Response, PageError> {
     let mut listed: HoldCases = visit.get("/v1/preservations").await?;
-    let typed = Typed::new(query);
+    let typed = FormInput::new(query);
     let wanted = typed.text("q").to_lowercase();
     listed
         .holds
@@ -142,7 +142,7 @@ pub(super) async fn list(
     Ok(sheet.show())
 }
 
-async fn read(visit: &Visit, of: &OfHold) -> Result<HoldCase, Trouble> {
+async fn read(visit: &Visit, of: &OfHold) -> Result<HoldCase, PageError> {
     visit
         .get(&format!(
             "/v1/preservations/{}/{}",
@@ -204,16 +204,16 @@ fn facts(visit: &Visit, case: &HoldCase, until: Timestamp) -> Vec<Fact> {
 /// `GET /holds/{jurisdiction}/{hold}`: shows a hold.
 pub(super) async fn show(
     visit: Visit,
-    InAddress(of): InAddress<OfHold>,
-    Query(done): Query<Done>,
-) -> Result<Response, Trouble> {
+    PathParameters(of): PathParameters<OfHold>,
+    Query(done): Query<NoticeQuery>,
+) -> Result<Response, PageError> {
     let case = read(&visit, &of).await?;
-    let mut sheet = hold_page(&visit, &case, &Typed::default())?;
+    let mut sheet = hold_page(&visit, &case, &FormInput::default())?;
     sheet.notice = done.notice(&visit);
     Ok(sheet.show())
 }
 
-fn hold_page(visit: &Visit, case: &HoldCase, typed: &Typed) -> Result<Sheet, Trouble> {
+fn hold_page(visit: &Visit, case: &HoldCase, typed: &FormInput) -> Result<Sheet, PageError> {
     let hold = &case.hold;
     let mut sheet = Sheet::below(visit, w::HOLD, "/holds");
     sheet.heading = title(visit, case);
@@ -281,11 +281,11 @@ fn add_decisions(visit: &Visit, case: &HoldCase, sheet: &mut Sheet) {
 }
 
 /// Returns the decisions that the signed-in reviewer can sign now.
-pub(super) fn offers(case: &HoldCase) -> Result<Vec<SignedHoldDecision>, Trouble> {
+pub(super) fn offers(case: &HoldCase) -> Result<Vec<SignedHoldDecision>, PageError> {
     case.offers.iter().map(|offer| decoded(offer)).collect()
 }
 
-fn add_reviewers_form(visit: &Visit, case: &HoldCase, sheet: &mut Sheet) -> Result<(), Trouble> {
+fn add_reviewers_form(visit: &Visit, case: &HoldCase, sheet: &mut Sheet) -> Result<(), PageError> {
     let button = |offer: &SignedHoldDecision| {
         let action = offer.statement.action;
         Button {
@@ -312,7 +312,7 @@ fn add_reviewers_form(visit: &Visit, case: &HoldCase, sheet: &mut Sheet) -> Resu
     Ok(())
 }
 
-fn add_clerks_forms(visit: &Visit, case: &HoldCase, typed: &Typed, sheet: &mut Sheet) {
+fn add_clerks_forms(visit: &Visit, case: &HoldCase, typed: &FormInput, sheet: &mut Sheet) {
     let hold = &case.hold;
     if hold.state == WAITING {
         sheet.subheading(visit.say(w::CANCEL));
@@ -377,23 +377,23 @@ fn add_clerks_forms(visit: &Visit, case: &HoldCase, typed: &Typed, sheet: &mut S
 
 /// The button that a reviewer has pressed.
 #[derive(Deserialize)]
-pub(super) struct Chosen {
+pub(super) struct ActionForm {
     action: String,
 }
 
 /// `POST /holds/{jurisdiction}/{hold}/review`: describes a decision, and asks for the signature.
 pub(super) async fn review(
     visit: Visit,
-    InAddress(of): InAddress<OfHold>,
-    Fields(chosen): Fields<Chosen>,
-) -> Result<Response, Trouble> {
+    PathParameters(of): PathParameters<OfHold>,
+    Fields(chosen): Fields<ActionForm>,
+) -> Result<Response, PageError> {
     let case = read(&visit, &of).await?;
     let offer = offers(&case)?
         .into_iter()
         .find(|offer| {
             offer.statement.hold == of.hold && offer.statement.action.as_str() == chosen.action
         })
-        .ok_or(Trouble::Expired)?;
+        .ok_or(PageError::Expired)?;
     let [name, effect] = describe(offer.statement.action);
     let mut sheet = Sheet::below(&visit, name, &visit.path);
     sheet.text(visit.say(effect));
@@ -401,11 +401,15 @@ pub(super) async fn review(
     Ok(signing::ask(
         &visit,
         sheet,
-        Unsigned::Hold(of.jurisdiction, offer),
+        SignableItem::Hold(of.jurisdiction, offer),
     ))
 }
 
-async fn post_link(visit: &Visit, of: &OfHold, request: RequestId) -> Result<HoldDetail, Trouble> {
+async fn post_link(
+    visit: &Visit,
+    of: &OfHold,
+    request: RequestId,
+) -> Result<HoldDetail, PageError> {
     let path = format!("/v1/holds/{}/{}/link", of.jurisdiction, of.hold);
     visit.post(&path, &HoldLink::new(request)).await
 }
@@ -429,10 +433,10 @@ pub(in crate::pages::desk) async fn link_entered(
 /// `POST /holds/{jurisdiction}/{hold}/link`: links a hold to a request that was entered earlier.
 pub(super) async fn link_request(
     visit: Visit,
-    InAddress(of): InAddress<OfHold>,
+    PathParameters(of): PathParameters<OfHold>,
     Fields(values): Fields<Vec<(String, String)>>,
-) -> Result<Response, Trouble> {
-    let mut typed = Typed::new(values);
+) -> Result<Response, PageError> {
+    let mut typed = FormInput::new(values);
     let Some(request) = typed.check("request", w::CHOOSE_REQUEST, |text| text.parse().ok()) else {
         return Ok(hold_page(&visit, &read(&visit, &of).await?, &typed)?.show());
     };
@@ -443,8 +447,8 @@ pub(super) async fn link_request(
 /// `POST /holds/{jurisdiction}/{hold}/cancel`: cancels a hold that has not started.
 pub(super) async fn cancel(
     visit: Visit,
-    InAddress(of): InAddress<OfHold>,
-) -> Result<Response, Trouble> {
+    PathParameters(of): PathParameters<OfHold>,
+) -> Result<Response, PageError> {
     let path = format!("/v1/holds/{}/{}/cancellation", of.jurisdiction, of.hold);
     let _: HoldDetail = visit.post(&path, &Nothing {}).await?;
     Ok(done(&visit, &visit.path, [w::CANCELLED, NO_HINT]))

@@ -4,10 +4,10 @@ use axum::response::Response;
 use bailiwick_api::desk::PlaceHold;
 use bailiwick_types::account;
 
-use super::sheet::{Form, Part, Sheet, Typed};
+use super::sheet::{Form, FormInput, Part, Sheet};
+use crate::page_error::PageError;
 use crate::pages::desk::entry::entered_page;
 use crate::pages::desk::preservation::place_everywhere;
-use crate::trouble::Trouble;
 use crate::visit::{Fields, Visit};
 use crate::words::arrival;
 use crate::words::office::{forms, holds as w};
@@ -15,7 +15,7 @@ use crate::words::office::{forms, holds as w};
 /// The maximum number of accounts in a hold.
 const ACCOUNTS: usize = 256;
 
-fn form(visit: &Visit, typed: &Typed) -> Response {
+fn form(visit: &Visit, typed: &FormInput) -> Response {
     let mut sheet = Sheet::below(visit, w::FOR_MODERATION, "/holds");
     let fields = vec![
         typed.list(visit, "accounts", [w::ACCOUNTS, w::ACCOUNTS_HINT]),
@@ -33,15 +33,15 @@ fn form(visit: &Visit, typed: &Typed) -> Response {
 
 /// `GET /moderation`: shows the form.
 pub(super) async fn show(visit: Visit) -> Response {
-    form(&visit, &Typed::default())
+    form(&visit, &FormInput::default())
 }
 
 /// `POST /moderation`: enters the hold in each jurisdiction whose policy allows holds.
 pub(super) async fn enter(
     visit: Visit,
     Fields(values): Fields<Vec<(String, String)>>,
-) -> Result<Response, Trouble> {
-    let mut typed = Typed::new(values);
+) -> Result<Response, PageError> {
+    let mut typed = FormInput::new(values);
     let subjects: Vec<String> = typed
         .lines("accounts")
         .into_iter()

@@ -15,12 +15,12 @@ use bailiwick_types::{Jurisdiction, Name};
 use serde::Deserialize;
 
 use super::sheet::{Form, NO_HINT, Part, Row, Sheet, attachment, link};
-use super::signing::{self, Done, Unsigned, decoded};
+use super::signing::{self, NoticeQuery, SignableItem, decoded};
 use crate::moments;
+use crate::page_error::PageError;
 use crate::pages::case::facts::{Fact, Value, fact, instant};
 use crate::pages::of_places;
-use crate::trouble::Trouble;
-use crate::visit::{InAddress, Visit};
+use crate::visit::{PathParameters, Visit};
 use crate::words::Text;
 use crate::words::office::{forms, register as w};
 use crate::words::{codes, queue};
@@ -45,14 +45,14 @@ pub(super) struct Register {
 }
 
 impl Register {
-    pub(super) async fn read(visit: &Visit, jurisdiction: Jurisdiction) -> Result<Self, Trouble> {
+    pub(super) async fn read(visit: &Visit, jurisdiction: Jurisdiction) -> Result<Self, PageError> {
         let detail: RegisterDetail = visit.get(&format!("/v1/register/{jurisdiction}")).await?;
         let entries = detail
             .authorities
             .into_iter()
             .map(|record| Ok((decoded(&record.entry)?, record)));
         Ok(Self {
-            entries: entries.collect::<Result<_, Trouble>>()?,
+            entries: entries.collect::<Result<_, PageError>>()?,
             changes: detail.changes,
         })
     }
@@ -66,20 +66,20 @@ impl Register {
     }
 
     /// Finds a change, and checks that its content has the id that a second person would sign.
-    fn proposal(&self, of: &OfChange) -> Result<Proposal<'_>, Trouble> {
+    fn proposal(&self, of: &OfChange) -> Result<Proposal<'_>, PageError> {
         let detail = self
             .changes
             .iter()
             .find(|change| change.id == of.change)
-            .ok_or(Trouble::NotFound)?;
+            .ok_or(PageError::NotFound)?;
         let change: Change = decoded(&detail.to_sign)?;
         if change.id() != of.change {
-            return Err(Trouble::Away);
+            return Err(PageError::Away);
         }
         let Change::Authority(statement) = change else {
-            return Err(Trouble::NotFound);
+            return Err(PageError::NotFound);
         };
-        let entry = AuthorityEntry::from_bytes(&statement.entry).map_err(|_| Trouble::Away)?;
+        let entry = AuthorityEntry::from_bytes(&statement.entry).map_err(|_| PageError::Away)?;
         Ok(Proposal {
             detail,
             before: self.entry(&entry.name),
@@ -214,7 +214,7 @@ fn change_state(change: &ChangeDetail) -> Text {
 
 /// `GET /authorities`: lists the authorities and the waiting changes of each of the user's
 /// jurisdictions.
-pub(super) async fn list(visit: Visit) -> Result<Response, Trouble> {
+pub(super) async fn list(visit: Visit) -> Result<Response, PageError> {
     let pending: Pending = visit.get("/v1/pending").await?;
     let mut sheet = Sheet::new(&visit, w::AUTHORITIES);
     sheet.text(visit.say(w::INTRO));
@@ -305,11 +305,11 @@ fn add_download(visit: &Visit, sheet: &mut Sheet) {
 /// `GET /authorities/{jurisdiction}/{authority}`: shows an authority's entry.
 pub(super) async fn show(
     visit: Visit,
-    InAddress(of): InAddress<OfAuthority>,
-    Query(done): Query<Done>,
-) -> Result<Response, Trouble> {
+    PathParameters(of): PathParameters<OfAuthority>,
+    Query(done): Query<NoticeQuery>,
+) -> Result<Response, PageError> {
     let register = Register::read(&visit, of.jurisdiction).await?;
-    let (entry, record) = register.record(&of.authority).ok_or(Trouble::NotFound)?;
+    let (entry, record) = register.record(&of.authority).ok_or(PageError::NotFound)?;
     let mut sheet = Sheet::below(&visit, w::AUTHORITY, "/authorities");
     sheet.heading = visit.console.authority(&entry.name);
     sheet.notice = done.notice(&visit);
@@ -337,9 +337,9 @@ pub(super) async fn show(
 /// `GET /changes/{jurisdiction}/{change}`: shows a change that has not taken effect.
 pub(super) async fn show_change(
     visit: Visit,
-    InAddress(of): InAddress<OfChange>,
-    Query(done): Query<Done>,
-) -> Result<Response, Trouble> {
+    PathParameters(of): PathParameters<OfChange>,
+    Query(done): Query<NoticeQuery>,
+) -> Result<Response, PageError> {
     let register = Register::read(&visit, of.jurisdiction).await?;
     let proposal = register.proposal(&of)?;
     let detail = proposal.detail;
@@ -392,8 +392,8 @@ pub(super) async fn show_change(
 /// `POST /changes/{jurisdiction}/{change}/review`: asks a second person to sign a change.
 pub(super) async fn review(
     visit: Visit,
-    InAddress(of): InAddress<OfChange>,
-) -> Result<Response, Trouble> {
+    PathParameters(of): PathParameters<OfChange>,
+) -> Result<Response, PageError> {
     let register = Register::read(&visit, of.jurisdiction).await?;
     let proposal = register.proposal(&of)?;
     if proposal.detail.proposed_by == visit.person {
@@ -419,7 +419,7 @@ pub(super) async fn review(
     Ok(signing::ask(
         &visit,
         sheet,
-        Unsigned::Confirmation(consent, proposal.entry.name),
+        SignableItem::Confirmation(consent, proposal.entry.name),
     ))
 }
 
@@ -435,21 +435,21 @@ fn section(entry: &AuthorityEntry) -> Response {
 /// register file.
 pub(super) async fn download(
     visit: Visit,
-    InAddress(of): InAddress<OfAuthority>,
-) -> Result<Response, Trouble> {
+    PathParameters(of): PathParameters<OfAuthority>,
+) -> Result<Response, PageError> {
     let register = Register::read(&visit, of.jurisdiction).await?;
     register
         .entry(&of.authority)
         .map(section)
-        .ok_or(Trouble::NotFound)
+        .ok_or(PageError::NotFound)
 }
 
 /// `GET /changes/{jurisdiction}/{change}/entry.toml`: downloads the entry of a change that two people
 /// have signed.
 pub(super) async fn download_change(
     visit: Visit,
-    InAddress(of): InAddress<OfChange>,
-) -> Result<Response, Trouble> {
+    PathParameters(of): PathParameters<OfChange>,
+) -> Result<Response, PageError> {
     let register = Register::read(&visit, of.jurisdiction).await?;
     let proposal = register.proposal(&of)?;
     proposal
@@ -457,7 +457,7 @@ pub(super) async fn download_change(
         .confirmed_by
         .as_ref()
         .map(|_| section(&proposal.entry))
-        .ok_or(Trouble::NotFound)
+        .ok_or(PageError::NotFound)
 }
 
 /// Returns the page that shows the outcome of a confirmed change. A restriction takes effect at once,

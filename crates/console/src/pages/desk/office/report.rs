@@ -8,10 +8,10 @@ use bailiwick_service::clock;
 use bailiwick_types::Quarter;
 
 use super::erasure::listed;
-use super::sheet::{Form, Link, NO_HINT, Part, Row, Sheet, Typed, attachment, link};
+use super::sheet::{Form, FormInput, Link, NO_HINT, Part, Row, Sheet, attachment, link};
+use crate::page_error::PageError;
 use crate::pages::case::facts::{Value, fact};
-use crate::trouble::Trouble;
-use crate::visit::{InAddress, Visit};
+use crate::visit::{PathParameters, Visit};
 use crate::words::office::report as w;
 
 /// The number of quarters that the form offers.
@@ -19,7 +19,7 @@ const QUARTERS: u32 = 12;
 /// The report's file with one line for each country.
 const SUMMARY: &str = "short.csv";
 
-async fn build(visit: &Visit, quarter: Quarter) -> Result<QuarterReport, Trouble> {
+async fn build(visit: &Visit, quarter: Quarter) -> Result<QuarterReport, PageError> {
     visit.get(&format!("/v1/reports/{quarter}")).await
 }
 
@@ -27,13 +27,13 @@ async fn build(visit: &Visit, quarter: Quarter) -> Result<QuarterReport, Trouble
 pub(super) async fn show(
     visit: Visit,
     Query(query): Query<Vec<(String, String)>>,
-) -> Result<Response, Trouble> {
+) -> Result<Response, PageError> {
     let current = Quarter::of(clock::now()).number();
     let quarters: Vec<Quarter> = (0..QUARTERS)
         .filter_map(|back| Quarter::from_number(current - back))
         .collect();
     let is_submitted = !query.is_empty();
-    let mut typed = Typed::new(query);
+    let mut typed = FormInput::new(query);
     let chosen: Option<Quarter> = if is_submitted {
         typed.check("quarter", w::QUARTER_ERROR, |text| text.parse().ok())
     } else {
@@ -113,11 +113,11 @@ fn add_report(visit: &Visit, quarter: Quarter, report: &QuarterReport, sheet: &m
 /// `GET /report/{quarter}`: downloads the report's files as a ZIP file.
 pub(super) async fn download(
     visit: Visit,
-    InAddress(quarter): InAddress<Quarter>,
-) -> Result<Response, Trouble> {
+    PathParameters(quarter): PathParameters<Quarter>,
+) -> Result<Response, PageError> {
     let report = build(&visit, quarter).await?;
     if report.files.is_empty() {
-        return Err(Trouble::NotFound);
+        return Err(PageError::NotFound);
     }
     let entries: Vec<Entry<'_>> = report
         .files
@@ -127,7 +127,7 @@ pub(super) async fn download(
             bytes: file.text.as_bytes(),
         })
         .collect();
-    let zip = archive(&entries).ok_or(Trouble::TooLarge)?;
+    let zip = archive(&entries).ok_or(PageError::TooLarge)?;
     Ok(attachment(
         &format!("report-{quarter}.zip"),
         "application/zip",

@@ -11,26 +11,26 @@ use bailiwick_policy::Order;
 
 use super::erasure::languages;
 use super::sheet::{Form, Part, Sheet, link};
+use crate::page_error::PageError;
 use crate::pages::desk::draft::OrderDraft;
 use crate::pages::desk::fields::{Choice, Field};
 use crate::pages::desk::find_order::read_found;
 use crate::pages::desk::{arrival, found};
-use crate::trouble::Trouble;
-use crate::visit::{OfCase, Visit};
+use crate::visit::{CasePath, Visit};
 use crate::words::office::{forms, search as w};
 use crate::words::{desk, layout};
 
 /// `POST /requests/{jurisdiction}/{request}/search`: runs the search, or fetches its kept result.
-pub(super) async fn run(visit: Visit, OfCase(of): OfCase) -> Result<Response, Trouble> {
-    let recipient = visit.console.packages.as_ref().ok_or(Trouble::NotFound)?;
+pub(super) async fn run(visit: Visit, CasePath(of): CasePath) -> Result<Response, PageError> {
+    let recipient = visit.console.packages.as_ref().ok_or(PageError::NotFound)?;
     let kept: KeptOrder = visit
         .get(&format!("{}/order", visit.upstream_path(&of)))
         .await?;
-    let order = Order::parse(&kept.order).map_err(|_| Trouble::Away)?;
+    let order = Order::parse(&kept.order).map_err(|_| PageError::Away)?;
     let mut draft = OrderDraft::clone(&*arrival::load(&visit, kept.arrival).await?);
     let path = format!("/v1/searches/{}/{}", of.jurisdiction, of.request);
     let outcome: SearchOutcome = recipient.post(&visit.person, &path, &Nothing {}).await?;
-    let result = read_found(outcome.found.as_bytes(), &order).map_err(|_| Trouble::Away)?;
+    let result = read_found(outcome.found.as_bytes(), &order).map_err(|_| PageError::Away)?;
     let results = Arc::make_mut(&mut draft.found);
     results.retain(|(jurisdiction, _)| *jurisdiction != of.jurisdiction);
     results.push(result);
@@ -44,7 +44,7 @@ pub(super) async fn run(visit: Visit, OfCase(of): OfCase) -> Result<Response, Tr
     if outcome.has_more {
         sheet.note(visit.say(w::HAS_MORE));
     }
-    if people.iter().any(found::FoundIn::has_people) {
+    if people.iter().any(found::SearchResults::has_people) {
         sheet.add(Part::Links(vec![link(
             &visit,
             &format!("/orders/{}", kept.arrival),

@@ -202,12 +202,12 @@ pub(super) fn attachment(name: &str, kind: &str, contents: Vec<u8>) -> Response 
 
 /// The values of a form's fields, and the errors that were found in them.
 #[derive(Default)]
-pub(super) struct Typed {
+pub(super) struct FormInput {
     values: Vec<(String, String)>,
     errors: Vec<(String, Text)>,
 }
 
-impl Typed {
+impl FormInput {
     pub(super) fn new(values: Vec<(String, String)>) -> Self {
         Self {
             values,

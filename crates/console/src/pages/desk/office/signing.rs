@@ -14,9 +14,9 @@ use super::erasure::{self, Erasure};
 use super::register::page_after;
 use super::sheet::{NO_HINT, Part, Sheet};
 use crate::ceremony::{PasskeyUse, SignedForm};
+use crate::page_error::PageError;
 use crate::pages::sign::send;
 use crate::tickets::Tickets;
-use crate::trouble::Trouble;
 use crate::visit::{Fields, Visit};
 use crate::words::Text;
 use crate::words::decide;
@@ -25,13 +25,13 @@ use crate::words::office::{forms, holds, register};
 /// The values that the console keeps between two of these pages.
 #[derive(Default)]
 pub(crate) struct OfficeTickets {
-    to_sign: Tickets<Waiting>,
+    to_sign: Tickets<PendingSignature>,
     /// The confirmations to show after a redirect. A link from elsewhere cannot make one appear.
     notices: Tickets<[Text; 2]>,
 }
 
 /// Something that a user can sign on these pages.
-pub(super) enum Unsigned {
+pub(super) enum SignableItem {
     Hold(Jurisdiction, SignedHoldDecision),
     Proposal(Change, PasskeyConsent),
     /// The second person's consent to a change of the named authority.
@@ -39,14 +39,14 @@ pub(super) enum Unsigned {
     Erasure(Erasure),
 }
 
-struct Waiting {
+struct PendingSignature {
     person: Name,
     /// The page that asked for the signature. Its row in the access table decides who may sign.
     path: String,
-    unsigned: Unsigned,
+    unsigned: SignableItem,
 }
 
-impl Unsigned {
+impl SignableItem {
     fn challenge(&self) -> Digest {
         match self {
             Self::Hold(_, decision) => decision.challenge(),
@@ -57,7 +57,7 @@ impl Unsigned {
 }
 
 /// Completes a page that describes `unsigned` with the button that signs it.
-pub(super) fn ask(visit: &Visit, mut sheet: Sheet, unsigned: Unsigned) -> Response {
+pub(super) fn ask(visit: &Visit, mut sheet: Sheet, unsigned: SignableItem) -> Response {
     if !visit.can_sign() {
         sheet.note(visit.say(forms::NO_PASSKEY));
         return sheet.show();
@@ -69,7 +69,7 @@ pub(super) fn ask(visit: &Visit, mut sheet: Sheet, unsigned: Unsigned) -> Respon
             PasskeyUse::Decide,
             &unsigned.challenge(),
         ),
-        ticket: console.office.to_sign.keep(Waiting {
+        ticket: console.office.to_sign.keep(PendingSignature {
             person: visit.person.clone(),
             path: visit.path.clone(),
             unsigned,
@@ -81,7 +81,7 @@ pub(super) fn ask(visit: &Visit, mut sheet: Sheet, unsigned: Unsigned) -> Respon
 
 /// The form with a passkey's signature.
 #[derive(Deserialize)]
-pub(super) struct Answered {
+pub(super) struct SignatureForm {
     ticket: String,
     #[serde(flatten)]
     signed: SignedForm,
@@ -90,24 +90,24 @@ pub(super) struct Answered {
 /// `POST ../decide`: verifies the signature, and submits what was signed.
 pub(super) async fn decide(
     visit: Visit,
-    Fields(form): Fields<Answered>,
-) -> Result<Response, Trouble> {
+    Fields(form): Fields<SignatureForm>,
+) -> Result<Response, PageError> {
     let console = &visit.console;
-    let Waiting { unsigned, .. } = console
+    let PendingSignature { unsigned, .. } = console
         .office
         .to_sign
         .take(&form.ticket)
         .filter(|waiting| waiting.person == visit.person && waiting.path == visit.path)
-        .ok_or(Trouble::Expired)?;
+        .ok_or(PageError::Expired)?;
     let (signer, assertion) = console.assertion(PasskeyUse::Decide, &form.signed)?;
     if signer != visit.person {
-        return Err(Trouble::UnknownPasskey);
+        return Err(PageError::UnknownPasskey);
     }
     assertion
         .verify(&unsigned.challenge())
-        .map_err(Trouble::NotVerified)?;
+        .map_err(PageError::NotVerified)?;
     match unsigned {
-        Unsigned::Hold(jurisdiction, decision) => {
+        SignableItem::Hold(jurisdiction, decision) => {
             let path = format!(
                 "/v1/preservations/{jurisdiction}/{}/decisions",
                 decision.statement.hold
@@ -120,7 +120,7 @@ pub(super) async fn decide(
                 [holds::DECIDED, holds::DECIDED_HINT],
             ))
         }
-        Unsigned::Proposal(change, consent) => {
+        SignableItem::Proposal(change, consent) => {
             let jurisdiction = consent.jurisdiction;
             let proposed = ProposedChange {
                 change: hex::encode(change.to_bytes()),
@@ -135,7 +135,7 @@ pub(super) async fn decide(
                 [register::PROPOSED, register::PROPOSED_HINT],
             ))
         }
-        Unsigned::Confirmation(consent, authority) => {
+        SignableItem::Confirmation(consent, authority) => {
             let path = format!(
                 "/v1/changes/{}/{}/confirmations",
                 consent.jurisdiction, consent.change
@@ -145,7 +145,7 @@ pub(super) async fn decide(
             let next = page_after(&visit, &consent, &authority).await;
             Ok(done(&visit, &next, [register::IS_CONFIRMED, NO_HINT]))
         }
-        Unsigned::Erasure(unsigned) => erasure::erase(&visit, unsigned, &assertion).await,
+        SignableItem::Erasure(unsigned) => erasure::erase(&visit, unsigned, &assertion).await,
     }
 }
 
@@ -157,12 +157,12 @@ pub(super) fn done(visit: &Visit, path: &str, notice: [Text; 2]) -> Response {
 
 /// The query parameter that [`done`] adds.
 #[derive(Deserialize)]
-pub(super) struct Done {
+pub(super) struct NoticeQuery {
     #[serde(default)]
     done: String,
 }
 
-impl Done {
+impl NoticeQuery {
     pub(super) fn notice(&self, visit: &Visit) -> Option<[&'static str; 2]> {
         let notice = visit.console.office.notices.take(&self.done)?;
         Some(notice.map(|text| visit.say(text)))
@@ -170,7 +170,7 @@ impl Done {
 }
 
 /// Decodes canonical bytes that the service behind the console has sent in hexadecimal.
-pub(super) fn decoded<T: Canonical>(text: &str) -> Result<T, Trouble> {
-    let bytes = hex::decode(text).map_err(|_| Trouble::Away)?;
-    T::from_bytes(&bytes).map_err(|_| Trouble::Away)
+pub(super) fn decoded<T: Canonical>(text: &str) -> Result<T, PageError> {
+    let bytes = hex::decode(text).map_err(|_| PageError::Away)?;
+    T::from_bytes(&bytes).map_err(|_| PageError::Away)
 }

@@ -8,7 +8,7 @@ use bailiwick_service::http::ApiError;
 /// The reason why a request to the console failed. It is attached to the response as an extension,
 /// and [`crate::guard::guard`] renders it as a page in the user's language.
 #[derive(Clone, Debug)]
-pub(crate) enum Trouble {
+pub(crate) enum PageError {
     /// The service behind the console, such as an approver or intake desk, refused the call.
     Refused {
         /// The HTTP status of the service's response.
@@ -51,7 +51,7 @@ pub(crate) enum Trouble {
     },
 }
 
-impl Trouble {
+impl PageError {
     /// Returns the HTTP status of the error page.
     pub(crate) fn status(&self) -> StatusCode {
         match self {
@@ -69,7 +69,7 @@ impl Trouble {
     }
 }
 
-impl IntoResponse for Trouble {
+impl IntoResponse for PageError {
     fn into_response(self) -> Response {
         let mut response = self.status().into_response();
         response.extensions_mut().insert(self);

@@ -3,32 +3,32 @@
 use bailiwick_answer::Language;
 use bailiwick_envelope::passkey::AssertionError;
 
-use crate::trouble::Trouble;
+use crate::page_error::PageError;
 use crate::words::Text;
-use crate::words::errors::{self, Explained};
+use crate::words::errors::{self, Explanation};
 
-/// Returns the title and the explanation of the error page for `trouble`. `origin` is the console's
+/// Returns the title and the explanation of the error page for `page_error`. `origin` is the console's
 /// own address.
 pub(crate) fn of_page(
     language: Language,
-    trouble: &Trouble,
+    page_error: &PageError,
     origin: &str,
-) -> (&'static str, Explained) {
-    let (titles, texts) = texts_of(trouble);
+) -> (&'static str, Explanation) {
+    let (titles, texts) = texts_of(page_error);
     let text = language.of(texts);
-    let explained = match trouble {
-        Trouble::Refused { error, .. } => errors::explain(language, error),
-        Trouble::OtherName => Explained::plain(format!("{text} {origin}")),
-        _ => Explained::plain(text),
+    let explained = match page_error {
+        PageError::Refused { error, .. } => errors::explain(language, error),
+        PageError::OtherName => Explanation::plain(format!("{text} {origin}")),
+        _ => Explanation::plain(text),
     };
     (language.of(titles), explained)
 }
 
 #[allow(clippy::too_many_lines, reason = "a table of texts")]
-fn texts_of(trouble: &Trouble) -> (Text, Text) {
-    match trouble {
+fn texts_of(page_error: &PageError) -> (Text, Text) {
+    match page_error {
         // The text depends on the service's error.
-        Trouble::Refused { .. } => (
+        PageError::Refused { .. } => (
             [
                 "That did not work",
                 "Cela n'a pas abouti",
@@ -36,7 +36,7 @@ fn texts_of(trouble: &Trouble) -> (Text, Text) {
             ],
             [""; 3],
         ),
-        Trouble::Away => (
+        PageError::Away => (
             [
                 "No answer at the moment",
                 "Pas de réponse pour le moment",
@@ -48,7 +48,7 @@ fn texts_of(trouble: &Trouble) -> (Text, Text) {
                 "Der Server Ihrer Organisation antwortet nicht. Es wurde nichts entschieden. Versuchen Sie es in einer Minute noch einmal.",
             ],
         ),
-        Trouble::Expired => (
+        PageError::Expired => (
             [
                 "This page has expired",
                 "Cette page a expiré",
@@ -60,7 +60,7 @@ fn texts_of(trouble: &Trouble) -> (Text, Text) {
                 "Sie war länger als zehn Minuten geöffnet oder wurde schon benutzt. Es ist nichts geschehen. Beginnen Sie von vorn.",
             ],
         ),
-        Trouble::Ended => (
+        PageError::Ended => (
             [
                 "This page has expired",
                 "Cette page a expiré",
@@ -72,7 +72,7 @@ fn texts_of(trouble: &Trouble) -> (Text, Text) {
                 "Sie wurde eine halbe Stunde lang nicht benutzt. Es ist nichts geschehen. Schließen Sie diesen Tab, und beginnen Sie neu mit dem Symbol von Bailiwick oder „bailiwick review look“.",
             ],
         ),
-        Trouble::NotVerified(AssertionError::NotVerified) => (
+        PageError::NotVerified(AssertionError::NotVerified) => (
             [
                 "Your key did not check who you are",
                 "Votre clé n'a pas vérifié votre identité",
@@ -84,7 +84,7 @@ fn texts_of(trouble: &Trouble) -> (Text, Text) {
                 "Es ist nichts geschehen. Richten Sie eine PIN oder einen Fingerabdruck für den Schlüssel ein, und unterschreiben Sie noch einmal.",
             ],
         ),
-        Trouble::NotVerified(_) => (
+        PageError::NotVerified(_) => (
             [
                 "The signature does not count",
                 "La signature n'est pas valable",
@@ -96,7 +96,7 @@ fn texts_of(trouble: &Trouble) -> (Text, Text) {
                 "Es ist nichts geschehen. Beginnen Sie noch einmal auf der Seite dieser Konsole. Wiederholt es sich, rufen Sie uns an.",
             ],
         ),
-        Trouble::UnknownPasskey => (
+        PageError::UnknownPasskey => (
             [
                 "Unknown passkey",
                 "Clé d'accès inconnue",
@@ -108,7 +108,7 @@ fn texts_of(trouble: &Trouble) -> (Text, Text) {
                 "Dieser Passkey ist dafür nicht eingetragen. Wenn Sie zwei haben, verwenden Sie den anderen.",
             ],
         ),
-        Trouble::NotFound => (
+        PageError::NotFound => (
             [
                 "Page not found",
                 "Page introuvable",
@@ -120,7 +120,7 @@ fn texts_of(trouble: &Trouble) -> (Text, Text) {
                 "Vielleicht ist die Adresse falsch, oder der Vorgang betrifft Ihre Organisation nicht.",
             ],
         ),
-        Trouble::Malformed => (
+        PageError::Malformed => (
             [
                 "This form cannot be read",
                 "Formulaire illisible",
@@ -132,7 +132,7 @@ fn texts_of(trouble: &Trouble) -> (Text, Text) {
                 "Es ist nichts geschehen. Laden Sie die Seite neu, und versuchen Sie es noch einmal.",
             ],
         ),
-        Trouble::NoValidation => (
+        PageError::NoValidation => (
             [
                 "No validation in this file",
                 "Pas de validation dans ce fichier",
@@ -144,7 +144,7 @@ fn texts_of(trouble: &Trouble) -> (Text, Text) {
                 "Es ist nichts geschehen. Bitten Sie die bestätigende Behörde um die Datei, die sie unterschrieben hat.",
             ],
         ),
-        Trouble::TooLarge => (
+        PageError::TooLarge => (
             [
                 "These files are too large",
                 "Fichiers trop volumineux",
@@ -156,7 +156,7 @@ fn texts_of(trouble: &Trouble) -> (Text, Text) {
                 "Zusammen dürfen sie höchstens 32 MB haben. Es wurde nichts aufbewahrt. Legen Sie die Anordnung allein ab, oder bitten Sie die Behörde um einen kleineren Scan.",
             ],
         ),
-        Trouble::Foreign => (
+        PageError::Foreign => (
             [
                 "This came from another page",
                 "Envoi d'une autre page",
@@ -168,7 +168,7 @@ fn texts_of(trouble: &Trouble) -> (Text, Text) {
                 "Es ist nichts geschehen. Öffnen Sie die Konsole unter ihrer eigenen Adresse. Kam das für Sie unerwartet, rufen Sie uns an.",
             ],
         ),
-        Trouble::OtherName => (
+        PageError::OtherName => (
             ["Another address", "Autre adresse", "Andere Adresse"],
             [
                 "This console answers only at its own address:",
@@ -176,7 +176,7 @@ fn texts_of(trouble: &Trouble) -> (Text, Text) {
                 "Diese Konsole antwortet nur unter ihrer eigenen Adresse:",
             ],
         ),
-        Trouble::NotAllowed => (
+        PageError::NotAllowed => (
             [
                 "You do not have access",
                 "Vous n'avez pas accès",
@@ -188,7 +188,7 @@ fn texts_of(trouble: &Trouble) -> (Text, Text) {
                 "Sie sind angemeldet, aber Ihre Organisation hat Ihnen nicht die Rolle gegeben, die diese Seite verlangt. Wenn Sie neu sind, bitten Sie um Ihren Eintrag in der Vertrauensdatei.",
             ],
         ),
-        Trouble::Unconfirmed { .. } => (
+        PageError::Unconfirmed { .. } => (
             [
                 "It is signed, but not confirmed",
                 "Signé, mais pas encore confirmé",
