@@ -26,7 +26,7 @@ struct TitleCache {
 }
 
 impl Authorities {
-    fn known(&self) -> MutexGuard<'_, TitleCache> {
+    fn lock_cache(&self) -> MutexGuard<'_, TitleCache> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
@@ -35,7 +35,7 @@ impl Console {
     /// Fetches the authorities' titles from the upstream service if the cache has expired.
     pub(crate) async fn learn_titles(&self, person: &Name) {
         {
-            let mut known = self.authorities.known();
+            let mut known = self.authorities.lock_cache();
             if known
                 .asked
                 .is_some_and(|asked| asked.elapsed() < TITLE_CACHE_LIFETIME)
@@ -53,7 +53,7 @@ impl Console {
             Serves::Desk => "/v1/office",
         };
         let read: Result<AuthorityTitles, PageError> = self.upstream.get(person, path).await;
-        let mut known = self.authorities.known();
+        let mut known = self.authorities.lock_cache();
         match read {
             Ok(read) => {
                 known.titles = read
@@ -70,7 +70,7 @@ impl Console {
 
     /// Returns an authority's title, or its id if it has none.
     pub(crate) fn authority(&self, id: &Name) -> String {
-        let known = self.authorities.known();
+        let known = self.authorities.lock_cache();
         known
             .titles
             .get(id)

@@ -58,14 +58,14 @@ impl SignedForm {
     pub(crate) fn assertion(&self, credential: &Credential) -> Result<Assertion, PageError> {
         let [data, client_data, signature] =
             [&self.authenticator_data, &self.client_data, &self.signature]
-                .map(|field| decoded(field));
+                .map(|field| decode_field(field));
         Assertion::of_browser(credential.clone(), data?, client_data?, &signature?)
             .map_err(PageError::NotVerified)
     }
 }
 
 /// Decodes a base64url field that the page's script has filled in.
-pub(crate) fn decoded(text: &str) -> Result<Vec<u8>, PageError> {
+pub(crate) fn decode_field(text: &str) -> Result<Vec<u8>, PageError> {
     BASE64_URL_SAFE_NO_PAD
         .decode(text.trim_end_matches('='))
         .map_err(|_| PageError::Malformed)
@@ -110,7 +110,7 @@ impl Console {
             .ok_or(PageError::UnknownPasskey)?;
         // A development passkey sends the whole encoded assertion in the `signature` field.
         let assertion = if self.authenticator.is_some() && form.client_data.is_empty() {
-            let whole = decoded(&form.signature)?;
+            let whole = decode_field(&form.signature)?;
             let whole = Assertion::from_bytes(&whole).map_err(|_| PageError::Malformed)?;
             if *whole.credential() == passkey.credential {
                 whole
@@ -150,7 +150,7 @@ pub(crate) async fn pretend(
     visit: Result<Visit, Response>,
     Fields(asked): Fields<Development>,
 ) -> Result<Response, PageError> {
-    let challenge: [u8; 32] = decoded(&asked.challenge)?
+    let challenge: [u8; 32] = decode_field(&asked.challenge)?
         .try_into()
         .map_err(|_| PageError::Malformed)?;
     let challenge = Digest(challenge);

@@ -144,8 +144,8 @@ impl Console {
             )
             .route("/sign-out", post(pages::sign_in::sign_out))
             .route("/enrol", get(pages::enrol::show).post(pages::enrol::begin))
-            .route("/enrol/made", post(pages::enrol::made))
-            .route("/enrol/tried", post(pages::enrol::tried));
+            .route("/enrol/made", post(pages::enrol::receive_passkey))
+            .route("/enrol/tried", post(pages::enrol::verify_trial));
         if self.authenticator.is_some() {
             routes = routes.route("/development/assertion", post(ceremony::pretend));
         }
@@ -161,20 +161,20 @@ fn reviewer_routes() -> Router<Arc<Console>> {
         .merge(pages::original::routes(CASE))
         .merge(pages::desk::office::reviewer_routes())
         .route(
-            &of_case("answers"),
+            &case_route("answers"),
             get(pages::signed_answers::download).post(pages::case::keep_answers),
         )
-        .route(&of_case("review"), post(pages::decide::review))
-        .route(&of_case("take-back"), post(pages::decide::take_back))
-        .route(&of_case("decide"), post(pages::sign::decide))
-        .route(&of_case("again"), post(pages::sign::again))
+        .route(&case_route("review"), post(pages::decide::review))
+        .route(&case_route("take-back"), post(pages::decide::take_back))
+        .route(&case_route("decide"), post(pages::sign::decide))
+        .route(&case_route("again"), post(pages::sign::again))
 }
 
 /// The route of a case's page.
 const CASE: &str = "/cases/{jurisdiction}/{request}";
 
 /// Returns the route to which one of a case's forms is submitted.
-fn of_case(form: &str) -> String {
+fn case_route(form: &str) -> String {
     format!("{CASE}/{form}")
 }
 

@@ -34,7 +34,7 @@ pub(crate) fn at(language: Language, at: Timestamp) -> String {
 
 /// Formats the time until a deadline in the largest useful unit, for example as `in 3 hours` or
 /// `overdue by 2 days`.
-pub(crate) fn left(language: Language, due: Timestamp, now: Timestamp) -> String {
+pub(crate) fn time_left(language: Language, due: Timestamp, now: Timestamp) -> String {
     let minutes = due.0.abs_diff(now.0) / MICROS_PER_MINUTE;
     let (count, unit) = match minutes {
         0..120 => (minutes, 0),
@@ -113,7 +113,7 @@ mod tests {
                 ["in 1 minute", "dans 1 minute", "in 1 Minute"],
             ),
         ] {
-            let left = Language::ALL.map(|language| left(language, instant(due), now));
+            let left = Language::ALL.map(|language| time_left(language, instant(due), now));
             assert_eq!(left, said);
         }
     }

@@ -153,12 +153,12 @@ impl People {
 
     /// Returns all people who may currently sign in.
     pub(crate) fn now(&self) -> Arc<[EnrolledPerson]> {
-        self.known().1.clone()
+        self.lock_cache().1.clone()
     }
 
     /// Locks the cache, and reloads the file if it has changed. If the new file is invalid, the
     /// previous list stays in use.
-    fn known(&self) -> MutexGuard<'_, (Stamp, Arc<[EnrolledPerson]>)> {
+    fn lock_cache(&self) -> MutexGuard<'_, (Stamp, Arc<[EnrolledPerson]>)> {
         let mut known = self.read.lock().unwrap_or_else(PoisonError::into_inner);
         let stamp = stamp(&self.data);
         if stamp != known.0 {
@@ -199,7 +199,7 @@ impl People {
     }
 
     /// Returns the invitation for `code`, if it exists and has not expired.
-    pub(crate) fn invited(&self, code: &str) -> Option<Invitation> {
+    pub(crate) fn invitation(&self, code: &str) -> Option<Invitation> {
         let read = std::fs::read_to_string(invitation(&self.data, code));
         let text = read.inspect_err(|error| {
             if error.kind() != ErrorKind::NotFound {
@@ -338,7 +338,7 @@ mod tests {
         let code = invite(folder.path(), &ada.person, false).expect("a code");
         assert_eq!(code.len(), "abcd-efgh-ijkm-npqr".len());
         let typed = code.to_uppercase().replace('-', " ");
-        let invited = |code: &str| people.invited(code).map(|invitation| invitation.person);
+        let invited = |code: &str| people.invitation(code).map(|invitation| invitation.person);
         assert_eq!(invited(&typed), Some(ada.person.clone()));
         assert_eq!(invited("abcd-abcd-abcd-abcd"), None);
         people.enrol(&typed, &ada).expect("enrolled");
@@ -390,7 +390,7 @@ mod tests {
         }
         assert_eq!(names(&people), ["ben"]);
         assert!(people.enrol(&hers, &both[0]).is_err());
-        assert!(people.invited(&his).is_some());
+        assert!(people.invitation(&his).is_some());
     }
 
     /// A typing mistake in the file must not lock all users out.

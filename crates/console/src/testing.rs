@@ -134,15 +134,15 @@ pub(crate) struct World {
 
 impl World {
     pub(crate) fn new() -> Self {
-        Self::of(Serves::Approver, &Arc::default())
+        Self::serving(Serves::Approver, &Arc::default())
     }
 
     /// Creates a console for the mock `desk`, which also provides answers.
     pub(crate) fn at(desk: &Arc<Desk>) -> Self {
-        Self::of(Serves::Desk, desk)
+        Self::serving(Serves::Desk, desk)
     }
 
-    fn of(serves: Serves, desk: &Arc<Desk>) -> Self {
+    fn serving(serves: Serves, desk: &Arc<Desk>) -> Self {
         let folder = tempfile::tempdir().expect("a folder");
         write_people(folder.path(), &[ada()]).expect("written");
         let socket = folder.path().join("approver.sock");

@@ -74,11 +74,14 @@ impl Upstream {
         let (sender, response) = tokio::time::timeout(CALL_TIMEOUT, begun)
             .await
             .unwrap_or_else(|_| Err(anyhow!("it took too long")))
-            .map_err(|error| away(&error))?;
+            .map_err(|error| log_unavailable(&error))?;
         let status = response.status();
         if !status.is_success() {
-            let body = whole(response.into_body()).await;
-            return Err(refused(status, &body.map_err(|error| away(&error))?));
+            let body = read_whole_body(response.into_body()).await;
+            return Err(parse_refusal(
+                status,
+                &body.map_err(|error| log_unavailable(&error))?,
+            ));
         }
         // Move the HTTP connection's sending handle into the response body, because dropping it
         // would close the connection.
@@ -99,13 +102,13 @@ impl Upstream {
         let exchanged = async {
             let (_sender, response) = self.begin(method, person, path, body).await?;
             let status = response.status();
-            anyhow::Ok((status, whole(response.into_body()).await?))
+            anyhow::Ok((status, read_whole_body(response.into_body()).await?))
         };
         let answered = tokio::time::timeout(CALL_TIMEOUT, exchanged).await;
         match answered.unwrap_or_else(|_| Err(anyhow!("it took too long"))) {
             Ok((status, body)) if status.is_success() => Ok(body),
-            Ok((status, body)) => Err(refused(status, &body)),
-            Err(error) => Err(away(&error)),
+            Ok((status, body)) => Err(parse_refusal(status, &body)),
+            Err(error) => Err(log_unavailable(&error)),
         }
     }
 
@@ -131,18 +134,18 @@ impl Upstream {
     }
 }
 
-async fn whole(body: Incoming) -> anyhow::Result<Bytes> {
+async fn read_whole_body(body: Incoming) -> anyhow::Result<Bytes> {
     read_body(body, ARRIVAL_BODY_BYTES)
         .await
         .map_err(|error| anyhow!("the answer broke off: {error}"))
 }
 
 /// Converts the service's error response into a `PageError`.
-fn refused(status: StatusCode, body: &[u8]) -> PageError {
+fn parse_refusal(status: StatusCode, body: &[u8]) -> PageError {
     match (status, serde_json::from_slice(body)) {
         (StatusCode::NOT_FOUND, _) => PageError::NotFound,
         (_, Ok(ApiErrorBody { error })) => PageError::Refused { status, error },
-        (_, Err(_)) => away(&anyhow!("it answers {status} in another form")),
+        (_, Err(_)) => log_unavailable(&anyhow!("it answers {status} in another form")),
     }
 }
 
@@ -151,11 +154,11 @@ fn read<R: DeserializeOwned>(answer: &[u8]) -> Result<R, PageError> {
         // Log only the position of the error, because its message could quote personal data.
         let line = error.line();
         let column = error.column();
-        away(&anyhow!("its answer has another form at {line}:{column}"))
+        log_unavailable(&anyhow!("its answer has another form at {line}:{column}"))
     })
 }
 
-fn away(error: &anyhow::Error) -> PageError {
+fn log_unavailable(error: &anyhow::Error) -> PageError {
     let error = format!("{error:#}");
     tracing::warn!(error, "the service does not answer the console");
     PageError::Away

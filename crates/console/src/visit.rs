@@ -182,7 +182,7 @@ impl FromRequestParts<Arc<Console>> for CasePath {
 }
 
 /// Parses the text of a form field, such as a jurisdiction code.
-pub(crate) fn parsed<T: FromStr>(text: &str) -> Result<T, PageError> {
+pub(crate) fn parse_field<T: FromStr>(text: &str) -> Result<T, PageError> {
     text.parse().map_err(|_| PageError::Malformed)
 }
 

@@ -32,7 +32,7 @@ pub(crate) fn parse(text: &str) -> Result<Element, ReadError> {
     let root = node
         .deserialize(&mut reader)
         .and_then(|elements| reader.end().map(|()| elements))
-        .map_err(|error| refused(&error))?
+        .map_err(|error| unreadable_json(&error))?
         .into_iter()
         .next()
         .ok_or_else(|| ReadError::Unreadable("expected a JSON object".to_owned()))?;
@@ -40,10 +40,10 @@ pub(crate) fn parse(text: &str) -> Result<Element, ReadError> {
         declared: BTreeMap::new(),
         around: None,
     };
-    resolve(root, &nothing, &count).map_err(|reason| refused(&reason))
+    resolve(root, &nothing, &count).map_err(|reason| unreadable_json(&reason))
 }
 
-fn refused(reason: &dyn fmt::Display) -> ReadError {
+fn unreadable_json(reason: &dyn fmt::Display) -> ReadError {
     ReadError::Unreadable(format!("invalid JSON: {reason}"))
 }
 
@@ -76,7 +76,7 @@ impl Scope<'_> {
 }
 
 /// Returns the prefix that an element declares, if it is an `@xmlns` attribute.
-fn declared(value: &Element) -> Option<&str> {
+fn declared_prefix(value: &Element) -> Option<&str> {
     let prefix = match value.name.strip_prefix("@xmlns")? {
         "" => "",
         rest => rest.strip_prefix(':')?,
@@ -95,7 +95,7 @@ fn resolve(mut element: Element, around: &Scope<'_>, count: &Count) -> Result<El
     };
     let mut children = Vec::new();
     for child in element.take_children() {
-        let Some(prefix) = declared(&child) else {
+        let Some(prefix) = declared_prefix(&child) else {
             children.push(child);
             continue;
         };

@@ -76,7 +76,7 @@ impl Mail {
 
     fn add_contents(&mut self, file: &[u8], message: &Message<'_>, depth: usize) {
         for (at, part) in message.text_bodies().enumerate() {
-            let alone = decoded(file, part);
+            let alone = decode_part(file, part);
             let text = match &alone {
                 Some(alone) => alone.body_text(0),
                 None => message.body_text(at),
@@ -96,7 +96,7 @@ impl Mail {
                 Some(_) => self.left_out += 1,
                 None if self.attachments.len() == ATTACHMENTS => self.left_out += 1,
                 None => {
-                    let alone = decoded(file, part);
+                    let alone = decode_part(file, part);
                     let contents = alone
                         .as_ref()
                         .and_then(|alone| alone.parts.first())
@@ -114,7 +114,7 @@ impl Mail {
 
 /// Decodes a MIME part of an e-mail by parsing it separately. Returns `None` unless the part has a
 /// transfer encoding and no nested parts.
-fn decoded<'a>(file: &'a [u8], part: &MessagePart<'_>) -> Option<Message<'a>> {
+fn decode_part<'a>(file: &'a [u8], part: &MessagePart<'_>) -> Option<Message<'a>> {
     let is_encoded = part
         .headers
         .iter()

@@ -57,11 +57,11 @@ fn is_followed(written: &str) -> bool {
 pub(crate) fn etsi_address(text: &str) -> Option<IpAddr> {
     text.parse()
         .ok()
-        .or_else(|| padded(text))
+        .or_else(|| parse_padded_address(text))
         .map(|address: IpAddr| address.to_canonical())
 }
 
-fn padded(text: &str) -> Option<IpAddr> {
+fn parse_padded_address(text: &str) -> Option<IpAddr> {
     let part = |part: &str| {
         let digits = (1..=3).contains(&part.len()) && part.bytes().all(|b| b.is_ascii_digit());
         digits.then(|| part.parse::<u8>().ok()).flatten()

@@ -319,7 +319,7 @@ impl Law {
     /// Takes the sections that describe the law, such as `[instruments]` and `[retention]`, out of
     /// a policy file and validates them. Returns `None` if the file has no instruments. A file must
     /// have all of these sections or none.
-    pub(crate) fn of(file: &mut PolicyFile) -> Result<Option<Self>, PolicyError> {
+    pub(crate) fn from_sections(file: &mut PolicyFile) -> Result<Option<Self>, PolicyError> {
         if file.instruments.is_empty() {
             return check_absent(file).map(|()| None);
         }

@@ -54,7 +54,7 @@ pub fn next_step(view: &RequestView) -> Option<NextStep> {
             (words.to_owned(), Some((*by).min(lapses)))
         }
         Awaited::Panel(more) => {
-            let persons = counted(*more, "person");
+            let persons = format_count(*more, "person");
             (
                 format!("{persons} of the rights panel to decide"),
                 decide_by,
@@ -226,7 +226,7 @@ fn of_each_role(awaited: &[&Awaited], who: &str) -> String {
         .iter()
         .filter_map(|step| match step {
             Awaited::Approvals(role, more) | Awaited::Releases(role, more) => {
-                Some(counted(*more, &format!("{role} {who}")))
+                Some(format_count(*more, &format!("{role} {who}")))
             }
             _ => None,
         })
@@ -234,7 +234,7 @@ fn of_each_role(awaited: &[&Awaited], who: &str) -> String {
     roles.join(" and ")
 }
 
-fn counted(count: u8, what: &str) -> String {
+fn format_count(count: u8, what: &str) -> String {
     match count {
         1 => format!("1 {what}"),
         _ => format!("{count} {what}s"),

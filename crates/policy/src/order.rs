@@ -251,10 +251,10 @@ impl Order {
         }
         let file: OrderFile = serde_json::from_str(text)
             .map_err(|error| refuse(RefusalCode::ManifestErrors, "json", describe(&error)))?;
-        Self::of(file)
+        Self::from_file(file)
     }
 
-    pub(crate) fn of(file: OrderFile) -> Result<Self, OrderRefusal> {
+    pub(crate) fn from_file(file: OrderFile) -> Result<Self, OrderRefusal> {
         let order = Self {
             scope: scope(file.scope, [&file.issued_at, &file.valid_until])?,
             issued_at: instant("issued_at", &file.issued_at)?,

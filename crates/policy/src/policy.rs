@@ -202,7 +202,7 @@ impl Policy {
             check_search(search, &file.limits)?;
         }
         check_unverified(text, &file.unverified)?;
-        let law = Law::of(&mut file)?;
+        let law = Law::from_sections(&mut file)?;
         if law.is_some() && file.limits.max_identify_minutes.is_none() {
             let reason = "missing beside [instruments]: it separates identification from traffic";
             return Err(field("limits.max_identify_minutes", reason));

@@ -182,7 +182,10 @@ pub fn parse_past_requests(text: &str) -> Result<Vec<PastRequest>, ReplayError> 
     if file.requests.len() > REPLAY_REQUESTS {
         return Err(ReplayError::TooLong);
     }
-    file.requests.into_iter().map(PastRequest::of).collect()
+    file.requests
+        .into_iter()
+        .map(PastRequest::from_entry)
+        .collect()
 }
 
 impl PastRequest {
@@ -244,7 +247,7 @@ impl PastRequest {
         evaluate(&policy, &facts)
     }
 
-    fn of(entry: PastEntry) -> Result<Self, ReplayError> {
+    fn from_entry(entry: PastEntry) -> Result<Self, ReplayError> {
         let label = entry.label.clone();
         let wrong = |field: &str, reason: String| ReplayError::Field {
             label: label.clone(),
@@ -254,7 +257,7 @@ impl PastRequest {
         let instant = |field: &str, text: &str| {
             Timestamp::parse_rfc3339(text).map_err(|error| wrong(field, error.to_string()))
         };
-        let order = Order::of(entry.order)
+        let order = Order::from_file(entry.order)
             .map_err(|refusal: OrderRefusal| wrong(refusal.field, refusal.reason))?;
         let received_at = instant("received_at", &entry.received_at)?;
         let request = request(

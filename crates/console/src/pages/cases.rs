@@ -11,7 +11,7 @@ use serde::Deserialize;
 
 use super::case::facts::{Value, instant};
 use super::standing::{Reader, RequestStatus};
-use super::{Shell, of_places, page};
+use super::{Shell, jurisdiction_sentence, page};
 use crate::moments;
 use crate::page_error::PageError;
 use crate::visit::Visit;
@@ -191,7 +191,7 @@ fn cases_page(visit: &Visit, asked: &SearchQuery, list: &CaseList) -> CasesPage 
     let waiting = list.waiting_arrivals.iter().map(|arrival| (arrival, true));
     let closed = list.closed_arrivals.iter().map(|arrival| (arrival, false));
     CasesPage {
-        shell: Shell::of(visit, language.of(cases::TITLE)),
+        shell: Shell::for_visit(visit, language.of(cases::TITLE)),
         words: text.to_owned(),
         groups: GROUPS
             .into_iter()
@@ -208,8 +208,8 @@ fn cases_page(visit: &Visit, asked: &SearchQuery, list: &CaseList) -> CasesPage 
             .filter(|state| count(state.as_str()) > 0 || asked.state == state.as_str())
             .map(|state| filter(state.as_str(), state_name(state)))
             .collect(),
-        missing: of_places(language, &list.missing, queue::missing),
-        counts: cases::shown(
+        missing: jurisdiction_sentence(language, &list.missing, queue::missing),
+        counts: cases::page_range(
             language,
             list.offset,
             list.requests.len() as u32,
@@ -218,7 +218,7 @@ fn cases_page(visit: &Visit, asked: &SearchQuery, list: &CaseList) -> CasesPage 
         cases: list
             .requests
             .iter()
-            .map(|detail| CaseRow::new(visit, detail, RequestStatus::of(&reader, detail)))
+            .map(|detail| CaseRow::new(visit, detail, RequestStatus::new(&reader, detail)))
             .collect(),
         holds: format!(
             "{}{}",

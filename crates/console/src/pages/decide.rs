@@ -10,7 +10,7 @@ use bailiwick_envelope::approval::{ApprovalStatement, Decision, checklist_digest
 use bailiwick_envelope::request::Purpose;
 use bailiwick_envelope::second_look::{LookAction, SecondLookStatement};
 
-use super::case::facts::found;
+use super::case::facts::describe_selection;
 use super::case::{Answers, incomplete};
 use super::sign::{SigningPrompt, Statement, path_of, to_sign};
 use crate::page_error::PageError;
@@ -106,7 +106,7 @@ fn other_statement() -> PageError {
 
 fn sentence(visit: &Visit, file: &CaseFile, decision: Decision) -> String {
     let request = &file.request;
-    let records = found(visit.language, request);
+    let records = describe_selection(visit.language, request);
     let authority = visit.console.authority(&request.authority);
     let asked = DecisionSummary {
         authority: &authority,
@@ -115,11 +115,11 @@ fn sentence(visit: &Visit, file: &CaseFile, decision: Decision) -> String {
         records: &records,
         accounts: file.order.as_ref().map_or(0, |order| order.accounts.len()),
     };
-    in_words(visit.language, (decision, request.purpose), &asked)
+    describe_decision(visit.language, (decision, request.purpose), &asked)
 }
 
 /// Describes a decision in the sentence that the reviewer reads before signing.
-pub(super) fn in_words(
+pub(super) fn describe_decision(
     language: Language,
     (decision, purpose): (Decision, Purpose),
     asked: &DecisionSummary<'_>,

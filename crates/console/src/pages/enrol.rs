@@ -21,7 +21,7 @@ use serde::Deserialize;
 
 use super::{Shell, page};
 use crate::attestation::public_key;
-use crate::ceremony::{PasskeyForm, PasskeyUse, SignedForm, decoded};
+use crate::ceremony::{PasskeyForm, PasskeyUse, SignedForm, decode_field};
 use crate::page_error::PageError;
 use crate::people::{EnrolledPasskey, EnrolledPerson};
 use crate::visit::{Fields, language};
@@ -139,7 +139,7 @@ pub(crate) async fn begin(
     Fields(form): Fields<Code>,
 ) -> Result<Response, PageError> {
     let language = language(&headers);
-    let Some(invited) = console.people.invited(&form.code) else {
+    let Some(invited) = console.people.invitation(&form.code) else {
         let problem = language.of(enrol::UNKNOWN_CODE);
         return Ok(first_page(&console, language, Some(problem)));
     };
@@ -169,7 +169,7 @@ fn next_page(
     .map(|text| language.of(text));
     let shown = match &enrolment.step {
         Step::Make => EnrolPage {
-            make: Some(console.make(&enrolment.person, is_second)),
+            make: Some(console.creation_options(&enrolment.person, is_second)),
             ..empty(console, language, make)
         },
         Step::Try { passkey, challenge } => EnrolPage {
@@ -189,7 +189,7 @@ fn next_page(
 }
 
 impl Console {
-    fn make(&self, person: &Name, is_second: bool) -> CreationOptions {
+    fn creation_options(&self, person: &Name, is_second: bool) -> CreationOptions {
         // An authenticator keeps one passkey per user id and site. The two passkeys get different
         // user ids, so that the second does not replace the first.
         let (of, resident, hint) = if is_second {
@@ -224,7 +224,7 @@ pub(crate) struct NewPasskey {
 }
 
 /// `POST /enrol/made`: receives a new passkey, and asks for its trial signature.
-pub(crate) async fn made(
+pub(crate) async fn receive_passkey(
     State(console): State<Arc<Console>>,
     headers: HeaderMap,
     Fields(form): Fields<NewPasskey>,
@@ -233,11 +233,14 @@ pub(crate) async fn made(
         .enrolments
         .take(&form.ticket)
         .ok_or(PageError::Expired)?;
-    if decoded(&form.credential)?.len() > ID_BYTES {
+    if decode_field(&form.credential)?.len() > ID_BYTES {
         return Err(PageError::Malformed);
     }
     let language = language(&headers);
-    let key = match public_key(&decoded(&form.public_key)?, &decoded(&form.attestation)?) {
+    let key = match public_key(
+        &decode_field(&form.public_key)?,
+        &decode_field(&form.attestation)?,
+    ) {
         Ok(key) => key,
         Err(failed) => {
             let enrolment = Enrolment {
@@ -275,7 +278,7 @@ pub(crate) struct TrialForm {
 
 /// `POST /enrol/tried`: verifies the trial signature, then asks for the next passkey or completes
 /// the enrolment.
-pub(crate) async fn tried(
+pub(crate) async fn verify_trial(
     State(console): State<Arc<Console>>,
     headers: HeaderMap,
     Fields(form): Fields<TrialForm>,
@@ -305,7 +308,7 @@ pub(crate) async fn tried(
     let person = enrolment.person;
     let made = decide
         .as_ref()
-        .map(|passkey| console.made(&person, passkey));
+        .map(|passkey| console.enrolment_command(&person, passkey));
     let enrolled = EnrolledPerson {
         person,
         sign_in: vec![sign_in],
@@ -342,7 +345,7 @@ fn trial_error(
 }
 
 impl Console {
-    fn made(&self, person: &Name, passkey: &EnrolledPasskey) -> EnrolmentCommand {
+    fn enrolment_command(&self, person: &Name, passkey: &EnrolledPasskey) -> EnrolmentCommand {
         let origin = &self.config.origin;
         let key = BASE64_STANDARD.encode(passkey.credential.key().to_spki());
         EnrolmentCommand {

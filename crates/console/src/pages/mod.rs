@@ -31,7 +31,7 @@ use serde::Deserialize;
 use crate::moments;
 use crate::page_error::PageError;
 use crate::site::Site;
-use crate::visit::{Fields, Visit, own_path, parsed};
+use crate::visit::{Fields, Visit, own_path, parse_field};
 use crate::words::errors::Explanation;
 use crate::words::{self, Text, layout, page_errors};
 use navigation::Tab;
@@ -60,7 +60,7 @@ pub(crate) struct Shell {
 
 impl Shell {
     /// Builds the layout data for a visitor who is signed in.
-    pub(crate) fn of(visit: &Visit, title: &'static str) -> Self {
+    pub(crate) fn for_visit(visit: &Visit, title: &'static str) -> Self {
         Self::in_section(visit, title, navigation::section_of(&visit.path))
     }
 
@@ -105,7 +105,7 @@ impl Shell {
 
 /// Formats a sentence about a list of jurisdictions with `say`, or returns `None` if the list is
 /// empty.
-pub(crate) fn of_places(
+pub(crate) fn jurisdiction_sentence(
     language: Language,
     jurisdictions: &[Jurisdiction],
     say: fn(Language, &str) -> String,
@@ -144,7 +144,7 @@ struct ResendOffer {
 
 /// Renders the error page for `page_error`.
 pub(crate) fn error_page(site: &Site, language: Language, page_error: &PageError) -> Response {
-    let (title, explained) = page_errors::of_page(language, page_error, &site.origin);
+    let (title, explained) = page_errors::title_and_explanation(language, page_error, &site.origin);
     let again = match page_error.clone() {
         PageError::Unconfirmed { action, ticket } => Some(ResendOffer { action, ticket }),
         _ => None,
@@ -170,7 +170,7 @@ pub(crate) async fn choose_language(
     State(site): State<Arc<Site>>,
     Fields(chosen): Fields<LanguageForm>,
 ) -> Result<Response, PageError> {
-    let language: Language = parsed(&chosen.language)?;
+    let language: Language = parse_field(&chosen.language)?;
     let cookie = site.cookie("language", language.as_str(), 365 * 24 * 60 * 60);
     let back = Redirect::to(&site.address(own_path(&chosen.back)));
     Ok(([(SET_COOKIE, cookie)], back).into_response())

@@ -237,7 +237,7 @@ async fn show(
     PathParameters(place): PathParameters<Place>,
 ) -> Result<Response, PageError> {
     let path = place.upstream(&visit)?;
-    let shell = Shell::of(&visit, visit.say(arrival::ORIGINAL));
+    let shell = Shell::for_visit(&visit, visit.say(arrival::ORIGINAL));
     let mut items: Vec<Item> = Vec::new();
     let mut seen: BTreeMap<Digest, usize> = BTreeMap::new();
     for file in 0..ATTACHMENTS {

@@ -13,7 +13,7 @@ use serde::Deserialize;
 
 use super::desk::office::reminders::{Reminder, reminders};
 use super::standing::{Deadline, Duty, Reader, RequestStatus};
-use super::{Shell, of_places, page};
+use super::{Shell, jurisdiction_sentence, page};
 use crate::page_error::PageError;
 use crate::visit::Visit;
 use crate::words::{self, codes, office, queue};
@@ -86,9 +86,9 @@ pub(crate) async fn show(visit: Visit, Query(part): Query<Part>) -> Result<Respo
         shell: if is_all {
             Shell::in_section(&visit, visit.say(queue::TITLE_ALL), "/?show=all")
         } else {
-            Shell::of(&visit, visit.say(queue::TITLE))
+            Shell::for_visit(&visit, visit.say(queue::TITLE))
         },
-        notes: of_places(visit.language, &queue.missing, queue::missing)
+        notes: jurisdiction_sentence(visit.language, &queue.missing, queue::missing)
             .into_iter()
             .chain(incomplete)
             .collect(),
@@ -115,7 +115,7 @@ fn is_bookmark(text: &str) -> bool {
 
 fn row(visit: &Visit, entry: &QueueEntry, now: Timestamp) -> Row {
     let language = visit.language;
-    let standing = RequestStatus::of(&Reader::new(visit, None), entry);
+    let standing = RequestStatus::new(&Reader::new(visit, None), entry);
     let (wanted, found) = match entry.purpose {
         // A search is run only after its approval.
         Purpose::Search => (codes::purpose(language, entry.purpose), "–".to_owned()),

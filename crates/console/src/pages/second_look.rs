@@ -28,7 +28,7 @@ use serde::Deserialize;
 use tokio::sync::{mpsc, oneshot};
 
 use super::case::facts::{Value, instant};
-use super::decide::in_words;
+use super::decide::describe_decision;
 use super::{Shell, page};
 use crate::moments;
 use crate::page_error::PageError;
@@ -212,7 +212,7 @@ fn row(language: Language, decided: &LoggedDecision, now: Timestamp) -> Row {
         can_take_back,
         can_confirm,
         counts_from: counts_from
-            .map(|at| (instant(language, at), moments::left(language, at, now))),
+            .map(|at| (instant(language, at), moments::time_left(language, at, now))),
         request: format!("{} {}", decided.jurisdiction, &request[..8]),
     }
 }
@@ -255,7 +255,7 @@ fn sentence(language: Language, decision: Decision, view: Option<&RequestView>) 
         records: &records,
         accounts: subjects.len(),
     };
-    in_words(language, (decision, request.purpose), &asked)
+    describe_decision(language, (decision, request.purpose), &asked)
 }
 
 #[cfg(test)]

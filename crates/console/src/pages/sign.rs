@@ -122,7 +122,7 @@ pub(super) fn to_sign(
     let challenge = statement.challenge();
     let answers = shown.answers.clone();
     page(&SignPage {
-        shell: Shell::of(visit, shown.title),
+        shell: Shell::for_visit(visit, shown.title),
         shown,
         asked: console.ask_passkey(Some(person), PasskeyUse::Decide, &challenge),
         ticket: console.prepared.keep(PendingStatement {
@@ -213,7 +213,7 @@ pub(super) fn path_of(deed: SignedAction) -> &'static str {
 
 /// Returns the heading and text that confirm a statement that the visitor has just signed for
 /// `request`, if any.
-pub(super) fn logged(visit: &Visit, request: RequestId) -> Option<[&'static str; 2]> {
+pub(super) fn confirmation_texts(visit: &Visit, request: RequestId) -> Option<[&'static str; 2]> {
     Some(match visit.session.just_done(request)? {
         SignedAction::Decided => [visit.say(case::LOGGED), visit.say(case::LOGGED_HINT)],
         SignedAction::ObjectedWithoutReason => [

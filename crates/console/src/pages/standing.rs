@@ -188,7 +188,7 @@ impl Deadline {
         Self {
             instant,
             text: moments::at(language, instant),
-            left: moments::left(language, instant, now),
+            left: moments::time_left(language, instant, now),
             is_overdue: instant <= now,
         }
     }
@@ -209,7 +209,7 @@ pub(crate) struct RequestStatus {
 }
 
 impl RequestStatus {
-    pub(crate) fn of<'a>(reader: &Reader<'_>, request: impl Into<RequestFacts<'a>>) -> Self {
+    pub(crate) fn new<'a>(reader: &Reader<'_>, request: impl Into<RequestFacts<'a>>) -> Self {
         let detail: &RequestFacts<'a> = &request.into();
         let language = reader.language;
         let deadline = detail.deadline;
@@ -452,7 +452,7 @@ mod tests {
     }
 
     /// Returns the label and a clerk's own steps for a request in a state.
-    fn shown(
+    fn label_and_steps(
         state: RequestState,
         unsent: Option<bool>,
         is_late: bool,
@@ -468,7 +468,7 @@ mod tests {
         } else {
             detail.received_at
         };
-        let standing = RequestStatus::of(&clerk(&name("mila"), now.0), &detail);
+        let standing = RequestStatus::new(&clerk(&name("mila"), now.0), &detail);
         let has_work = state.is_open() || !standing.steps.is_empty();
         assert_eq!(standing.due.is_some(), has_work, "{state}: the deadline");
         let own = standing.steps.iter().filter(|step| step.is_yours);
@@ -518,7 +518,7 @@ mod tests {
         ] {
             let expected = (label, Vec::from_iter(duty));
             assert_eq!(
-                shown(state, unsent, is_late),
+                label_and_steps(state, unsent, is_late),
                 expected,
                 "{state} {unsent:?}"
             );
@@ -531,9 +531,9 @@ mod tests {
             let needs_reply = !state.is_open()
                 && !matches!(state, RequestState::Withdrawn | RequestState::Recalled);
             for is_late in [false, true] {
-                let (_, duties) = shown(state, Some(true), is_late);
+                let (_, duties) = label_and_steps(state, Some(true), is_late);
                 assert_eq!(duties.len(), usize::from(needs_reply), "{state}");
-                let (_, duties) = shown(state, Some(false), true);
+                let (_, duties) = label_and_steps(state, Some(false), true);
                 assert_eq!(duties, [], "{state}");
             }
         }
@@ -549,7 +549,7 @@ mod tests {
             ],
             ..request()
         };
-        let standing = RequestStatus::of(&clerk(&name("mila"), detail.received_at.0), &detail);
+        let standing = RequestStatus::new(&clerk(&name("mila"), detail.received_at.0), &detail);
         let step = &standing.steps[0];
         assert_eq!(step.in_charge, "A colleague of clerk-1");
         let due = step.due.as_ref().map(|due| due.text.as_str());
@@ -566,7 +566,7 @@ mod tests {
             case: None,
             ..plain
         };
-        let standing = RequestStatus::of(&clerk(&name("mila"), detail.received_at.0), &detail);
+        let standing = RequestStatus::new(&clerk(&name("mila"), detail.received_at.0), &detail);
         for due in [&standing.due, &standing.steps[0].due] {
             let due = due.as_ref().map(|due| due.text.as_str());
             assert_eq!(due, Some("3 Dec 2026, 09:00 UTC"));

@@ -3,7 +3,7 @@
 use bailiwick_answer::Language;
 use bailiwick_policy::checklist;
 
-use super::{Text, counted};
+use super::{Text, format_count};
 
 pub(crate) const TITLE: Text = ["Case", "Dossier", "Vorgang"];
 pub(crate) const BACK: Text = ["Back to the list", "Retour à la liste", "Zurück zur Liste"];
@@ -370,15 +370,15 @@ pub(crate) const NO_WRITTEN_REASON: Text = [
 pub(crate) fn offence_of(language: Language, conduct: &str, code: &str, years: u32) -> String {
     match language {
         Language::English => {
-            let years = counted(language, years, "year", "years");
+            let years = format_count(language, years, "year", "years");
             format!("{conduct} ({code}, up to {years} in prison)")
         }
         Language::French => {
-            let years = counted(language, years, "an", "ans");
+            let years = format_count(language, years, "an", "ans");
             format!("{conduct} ({code}, jusqu'à {years} d'emprisonnement)")
         }
         Language::German => {
-            let years = counted(language, years, "Jahr", "Jahre");
+            let years = format_count(language, years, "Jahr", "Jahre");
             format!("{conduct} ({code}, bis zu {years} Freiheitsstrafe)")
         }
     }
@@ -387,7 +387,8 @@ pub(crate) fn offence_of(language: Language, conduct: &str, code: &str, years: u
 /// Formats the numbers of IP address records and phone number records.
 pub(crate) fn records_of(language: Language, addresses: u32, phones: u32) -> String {
     let count_of = |count: u32, singular: Text, plural: Text| {
-        (count > 0).then(|| counted(language, count, language.of(singular), language.of(plural)))
+        (count > 0)
+            .then(|| format_count(language, count, language.of(singular), language.of(plural)))
     };
     let addresses = count_of(
         addresses,
@@ -438,11 +439,11 @@ pub(crate) fn met(language: Language, count: usize) -> String {
 pub(crate) fn needed(language: Language, committee: &str, more: u8) -> String {
     match language {
         Language::English => {
-            let more = counted(language, more.into(), "more approval", "more approvals");
+            let more = format_count(language, more.into(), "more approval", "more approvals");
             format!("{committee}: {more} needed.")
         }
         Language::French => {
-            let more = counted(
+            let more = format_count(
                 language,
                 more.into(),
                 "approbation encore requise",
@@ -451,7 +452,7 @@ pub(crate) fn needed(language: Language, committee: &str, more: u8) -> String {
             format!("{committee} : {more}.")
         }
         Language::German => {
-            let more = counted(
+            let more = format_count(
                 language,
                 more.into(),
                 "weitere Genehmigung erforderlich",
@@ -481,14 +482,14 @@ pub(crate) fn panel_seat(language: Language, seat: u8) -> String {
 pub(crate) fn open_questions(language: Language, missing: usize) -> String {
     match language {
         Language::English => {
-            let missing = counted(language, missing as u32, "is missing", "are missing");
+            let missing = format_count(language, missing as u32, "is missing", "are missing");
             format!("An approval needs an answer to every question. {missing}.")
         }
         Language::French => {
             format!("Une approbation exige une réponse à chaque question. Il en manque {missing}.")
         }
         Language::German => {
-            let missing = counted(language, missing as u32, "fehlt noch", "fehlen noch");
+            let missing = format_count(language, missing as u32, "fehlt noch", "fehlen noch");
             format!("Für eine Genehmigung muss jede Frage beantwortet sein. {missing}.")
         }
     }

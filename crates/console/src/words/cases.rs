@@ -289,7 +289,7 @@ pub(crate) fn number(language: Language, count: u32) -> String {
 }
 
 /// Says which of `total` cases a page shows.
-pub(crate) fn shown(language: Language, offset: u32, count: u32, total: u32) -> String {
+pub(crate) fn page_range(language: Language, offset: u32, count: u32, total: u32) -> String {
     let all = number(language, total);
     let [first, last] = [1, count].map(|at| number(language, offset.saturating_add(at)));
     match (language, total) {
@@ -341,7 +341,7 @@ fn members(language: Language, count: usize) -> String {
 }
 
 /// Says that `count` approvers have assessed an order.
-pub(crate) fn checked(language: Language, count: usize) -> String {
+pub(crate) fn assessed_by(language: Language, count: usize) -> String {
     let checked = language.of([
         "checked the order automatically",
         "vérifié l'injonction automatiquement",
@@ -351,7 +351,7 @@ pub(crate) fn checked(language: Language, count: usize) -> String {
 }
 
 /// Says that `count` approvers have released their shares.
-pub(crate) fn released(language: Language, count: usize) -> String {
+pub(crate) fn released_by(language: Language, count: usize) -> String {
     let released = language.of(match count {
         1 => [
             "released its share",

@@ -2,7 +2,7 @@
 
 use bailiwick_answer::Language;
 
-use super::{Text, counted};
+use super::{Text, format_count};
 
 pub(crate) const TITLE: Text = [
     "Sign your decision",
@@ -63,21 +63,21 @@ pub(crate) struct DecisionSummary<'a> {
 pub(crate) fn approve(language: Language, asked: &DecisionSummary<'_>) -> String {
     match language {
         Language::English => {
-            let accounts = counted(language, asked.accounts as u32, "account", "accounts");
+            let accounts = format_count(language, asked.accounts as u32, "account", "accounts");
             format!(
                 "You approve the disclosure of {} of {accounts} to {}, as requested by {} ({}).",
                 asked.records, asked.recipient, asked.authority, asked.reference
             )
         }
         Language::French => {
-            let accounts = counted(language, asked.accounts as u32, "compte", "comptes");
+            let accounts = format_count(language, asked.accounts as u32, "compte", "comptes");
             format!(
                 "Vous approuvez la communication de {} concernant {accounts}. Destinataire : {}. Autorité requérante : {} ({}).",
                 asked.records, asked.recipient, asked.authority, asked.reference
             )
         }
         Language::German => {
-            let accounts = counted(language, asked.accounts as u32, "Konto", "Konten");
+            let accounts = format_count(language, asked.accounts as u32, "Konto", "Konten");
             format!(
                 "Sie genehmigen die Herausgabe von {} zu {accounts}. Empfänger: {}. Ersuchende Behörde: {} ({}).",
                 asked.records, asked.recipient, asked.authority, asked.reference
@@ -139,8 +139,8 @@ pub(crate) fn others(language: Language, needed: u8, left: u8) -> String {
                 "Your committee can then no longer approve the case: it is refused at once."
                     .to_owned()
             } else {
-                let more = counted(language, needed.into(), "more approval", "more approvals");
-                let members = counted(language, left.into(), "member", "members");
+                let more = format_count(language, needed.into(), "more approval", "more approvals");
+                let members = format_count(language, left.into(), "member", "members");
                 format!("Your committee then needs {more}. {members} can still give one.")
             }
         }
@@ -149,8 +149,8 @@ pub(crate) fn others(language: Language, needed: u8, left: u8) -> String {
                 "Votre comité ne pourra plus approuver le dossier : il sera refusé aussitôt."
                     .to_owned()
             } else {
-                let more = counted(language, needed.into(), "approbation", "approbations");
-                let members = counted(language, left.into(), "membre peut", "membres peuvent");
+                let more = format_count(language, needed.into(), "approbation", "approbations");
+                let members = format_count(language, left.into(), "membre peut", "membres peuvent");
                 format!("Il faudra encore {more} de votre comité, où {members} en donner une.")
             }
         }
@@ -159,8 +159,9 @@ pub(crate) fn others(language: Language, needed: u8, left: u8) -> String {
                 "Ihr Ausschuss kann den Vorgang dann nicht mehr genehmigen: Er wird sofort abgelehnt."
                 .to_owned()
             } else {
-                let more = counted(language, needed.into(), "Genehmigung", "Genehmigungen");
-                let members = counted(language, left.into(), "Mitglied kann", "Mitglieder können");
+                let more = format_count(language, needed.into(), "Genehmigung", "Genehmigungen");
+                let members =
+                    format_count(language, left.into(), "Mitglied kann", "Mitglieder können");
                 format!("Ihr Ausschuss braucht dann noch {more}. {members} eine erteilen.")
             }
         }

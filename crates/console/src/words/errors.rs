@@ -81,7 +81,7 @@ pub(crate) fn explain(language: Language, error: &ApiError) -> Explanation {
 }
 
 /// Explains why an order is not valid.
-pub(crate) fn of_order(language: Language, refusal: &OrderRefusal) -> Explanation {
+pub(crate) fn explain_refusal(language: Language, refusal: &OrderRefusal) -> Explanation {
     let error = ApiError {
         basic: FieldError::new(refusal.field, refusal.code.as_str(), &refusal.reason),
         cause: refusal.cause,
@@ -91,7 +91,7 @@ pub(crate) fn of_order(language: Language, refusal: &OrderRefusal) -> Explanatio
 }
 
 /// Explains why a file cannot be read as an order.
-pub(crate) fn of_file(language: Language, error: &ReadError) -> Explanation {
+pub(crate) fn explain_read_error(language: Language, error: &ReadError) -> Explanation {
     let text = language.of(match error {
         ReadError::TooLong(_) => [
             "The file is too large for an order.",
@@ -135,7 +135,7 @@ pub(crate) fn no_order(language: Language, has_found: bool) -> Explanation {
 }
 
 /// Says what to enter into a field of the order form whose value is not valid.
-pub(crate) fn of_field(language: Language, key: &str) -> &'static str {
+pub(crate) fn field_advice(language: Language, key: &str) -> &'static str {
     language.of(match (key, input(key)) {
         (_, Some(Input::Instant)) => [
             "Enter a real date and time.",
@@ -205,7 +205,7 @@ mod tests {
         ] {
             let mut refusal = Order::parse(&sample.replace(old, new)).expect_err(new);
             refusal.reason = "the wording makes no difference".to_owned();
-            assert_eq!(of_order(Language::German, &refusal).text, german);
+            assert_eq!(explain_refusal(Language::German, &refusal).text, german);
         }
     }
 

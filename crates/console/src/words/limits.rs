@@ -110,11 +110,11 @@ pub(crate) fn limit(language: Language, reason: Reason, evidence: &str) -> Optio
         ),
         _ => return None,
     };
-    Some(filled(language.of(texts), &values))
+    Some(fill_in(language.of(texts), &values))
 }
 
 /// Replaces `{0}`, `{1}` and so on in a text.
-fn filled(text: &str, values: &[String]) -> String {
+fn fill_in(text: &str, values: &[String]) -> String {
     values
         .iter()
         .enumerate()

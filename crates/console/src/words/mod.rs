@@ -34,7 +34,7 @@ pub(crate) type Text = [&'static str; 3];
 
 /// Formats a count with its singular or plural noun: `1 case`, `2 cases`. French also uses the
 /// singular for zero.
-fn counted(language: Language, count: u32, singular: &str, plural: &str) -> String {
+fn format_count(language: Language, count: u32, singular: &str, plural: &str) -> String {
     let is_singular = count == 1 || (count == 0 && language == Language::French);
     format!("{count} {}", if is_singular { singular } else { plural })
 }

@@ -27,7 +27,7 @@ const NAMES: [[&str; 3]; 18] = [
 
 /// Translates an offence code. Returns `None` in English, which the codes are written in, and for
 /// a code that an operator has added to a policy.
-pub(crate) fn translated(language: Language, code: &str) -> Option<&'static str> {
+pub(crate) fn translate(language: Language, code: &str) -> Option<&'static str> {
     let [_, french, german] = NAMES.into_iter().find(|[known, ..]| *known == code)?;
     match language {
         Language::English => None,
@@ -67,7 +67,7 @@ mod tests {
                 .chain(&law.safeguards.speech_offences)
                 .chain(law.safeguards.refused_offences.keys())
             {
-                let name = translated(Language::French, code.as_str());
+                let name = translate(Language::French, code.as_str());
                 assert!(name.is_some(), "{code}");
             }
         }

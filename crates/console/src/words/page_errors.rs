@@ -9,7 +9,7 @@ use crate::words::errors::{self, Explanation};
 
 /// Returns the title and the explanation of the error page for `page_error`. `origin` is the console's
 /// own address.
-pub(crate) fn of_page(
+pub(crate) fn title_and_explanation(
     language: Language,
     page_error: &PageError,
     origin: &str,

@@ -2,7 +2,7 @@
 
 use bailiwick_answer::Language;
 
-use super::{Text, counted};
+use super::{Text, format_count};
 
 pub(crate) const TITLE: Text = [
     "Cases for you to decide",
@@ -64,21 +64,21 @@ pub(crate) fn missing(language: Language, jurisdictions: &str) -> String {
 pub(crate) fn counts(language: Language, open: u32, overdue: u32) -> String {
     match language {
         Language::English => {
-            let open = counted(language, open, "case is open", "cases are open");
+            let open = format_count(language, open, "case is open", "cases are open");
             match overdue {
                 0 => format!("{open}."),
                 _ => format!("{open}, {overdue} overdue."),
             }
         }
         Language::French => {
-            let open = counted(language, open, "dossier ouvert", "dossiers ouverts");
+            let open = format_count(language, open, "dossier ouvert", "dossiers ouverts");
             match overdue {
                 0 => format!("{open}."),
                 _ => format!("{open}, dont {overdue} en retard."),
             }
         }
         Language::German => {
-            let open = counted(language, open, "offener Vorgang", "offene Vorgänge");
+            let open = format_count(language, open, "offener Vorgang", "offene Vorgänge");
             match overdue {
                 0 => format!("{open}."),
                 _ => format!("{open}, davon {overdue} überfällig."),
@@ -89,8 +89,8 @@ pub(crate) fn counts(language: Language, open: u32, overdue: u32) -> String {
 
 pub(crate) fn records(language: Language, count: u32) -> String {
     match language {
-        Language::English => counted(language, count, "record", "records"),
-        Language::French => counted(language, count, "donnée", "données"),
-        Language::German => counted(language, count, "Datensatz", "Datensätze"),
+        Language::English => format_count(language, count, "record", "records"),
+        Language::French => format_count(language, count, "donnée", "données"),
+        Language::German => format_count(language, count, "Datensatz", "Datensätze"),
     }
 }

@@ -14,7 +14,7 @@ pub(crate) struct LocalisedReason {
 }
 
 /// Translates a reason given in an approver's wording. An unknown reason stays in English.
-pub(crate) fn said(language: Language, words: &str) -> LocalisedReason {
+pub(crate) fn translate(language: Language, words: &str) -> LocalisedReason {
     match Reason::from_word(words) {
         Some(known) => LocalisedReason {
             text: reason(language, known).to_owned(),
@@ -737,7 +737,7 @@ mod tests {
     fn every_reason_is_a_sentence() {
         for variant in Reason::ALL {
             for language in Language::ALL {
-                let text = said(language, variant.as_str()).text;
+                let text = translate(language, variant.as_str()).text;
                 let is_sentence =
                     text.starts_with(char::is_uppercase) && text.ends_with(['.', '?']);
                 assert!(is_sentence, "{text}");
@@ -747,12 +747,12 @@ mod tests {
 
     #[test]
     fn the_words_of_a_later_release_stay_in_english() {
-        let known = said(Language::German, Reason::OrderExpired.as_str());
+        let known = translate(Language::German, Reason::OrderExpired.as_str());
         assert_eq!(
             (known.text.as_str(), known.language),
             ("Die Anordnung gilt nicht mehr.", "de")
         );
-        let new = said(Language::German, "order: written on a Sunday");
+        let new = translate(Language::German, "order: written on a Sunday");
         assert_eq!(
             (new.text.as_str(), new.language),
             ("order: written on a Sunday", "en")

@@ -13,11 +13,11 @@ use super::{Text, codes};
 /// description, `words`.
 pub(crate) fn demand<'a>(language: Language, rule: &str, words: &'a str) -> &'a str {
     let rule: Result<RuleId, _> = rule.parse();
-    rule.map_or(words, |rule| language.of(demanded(rule)))
+    rule.map_or(words, |rule| language.of(demand_text(rule)))
 }
 
 #[allow(clippy::too_many_lines, reason = "a table of texts")]
-fn demanded(rule: RuleId) -> Text {
+fn demand_text(rule: RuleId) -> Text {
     match rule {
         RuleId::R01 => [
             "We know the authority, and it may send us orders.",

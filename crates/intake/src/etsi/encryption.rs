@@ -14,7 +14,7 @@ pub(super) fn read(objects: &[&Element], order: &mut Received) -> Result<(), Rea
     let is_key =
         |element: &&Element| element.kind.as_deref() == Some("encryption:EncryptionObject");
     let keys: Vec<&Element> = objects.iter().copied().filter(is_key).collect();
-    let references = named(objects, "EncryptionReference");
+    let references = descendants_named(objects, "EncryptionReference");
     let Some(demand) = keys.first().or(references.first()) else {
         return Ok(());
     };
@@ -24,7 +24,7 @@ pub(super) fn read(objects: &[&Element], order: &mut Received) -> Result<(), Rea
             .decode(text)
             .map_err(|_| ReadError::field(&element.path, "not base64"))
     };
-    let certificates: Vec<Vec<u8>> = named(&keys, "X509CertificateDER")
+    let certificates: Vec<Vec<u8>> = descendants_named(&keys, "X509CertificateDER")
         .into_iter()
         .map(decode)
         .collect::<Result<_, _>>()?;
@@ -39,7 +39,7 @@ pub(super) fn read(objects: &[&Element], order: &mut Received) -> Result<(), Rea
 }
 
 /// Returns the elements with this name, in any namespace and at any depth, in file order.
-fn named<'a>(roots: &[&'a Element], name: &str) -> Vec<&'a Element> {
+fn descendants_named<'a>(roots: &[&'a Element], name: &str) -> Vec<&'a Element> {
     let mut found = Vec::new();
     let mut waiting: Vec<&Element> = roots.iter().rev().copied().collect();
     while let Some(element) = waiting.pop() {

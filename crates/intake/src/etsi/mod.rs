@@ -91,7 +91,7 @@ pub(crate) fn read(message: &Element) -> Result<Received, ReadError> {
     }
     let objects: Vec<&Element> = requests
         .all("ActionRequest")
-        .map(created)
+        .map(created_object)
         .collect::<Result<_, _>>()?;
 
     let mut order = Received::default();
@@ -160,7 +160,7 @@ fn list_unknown(object: &Element, order: &mut Received) {
 
 /// Returns the object that a `CREATE` action creates. Fails for other actions, and for objects that
 /// are not part of an order.
-fn created(action: &Element) -> Result<&Element, ReadError> {
+fn created_object(action: &Element) -> Result<&Element, ReadError> {
     action.keep_all(&["ActionIdentifier"]);
     for (name, kind) in OTHER_ACTIONS {
         if let Some(other) = action.child(name) {

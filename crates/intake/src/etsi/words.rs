@@ -96,7 +96,7 @@ const REQUESTS: [(&str, &[Data]); 7] = [
 
 /// Returns the dictionary name and the value of a coded field in an ETSI message, if ETSI owns the
 /// dictionary. Returns `None` for a field with two values.
-fn of_etsi(entry: &Element) -> Option<(&str, &str)> {
+fn etsi_entry(entry: &Element) -> Option<(&str, &str)> {
     let part = |name| Some(entry.single(name).ok()?.map_or("", Element::peek));
     let owner = part("common:Owner")?;
     let dictionary = part("common:Name")?;
@@ -113,7 +113,7 @@ fn look_up<T: Copy>(entry: &Element, word: &str, words: &[(&str, T)]) -> Option<
 /// Returns the value of a coded field in an ETSI message and marks it as read, if the value is in
 /// `words`.
 pub(super) fn word<'a>(entry: &'a Element, words: &[&str]) -> Option<&'a str> {
-    let (_, value) = of_etsi(entry)?;
+    let (_, value) = etsi_entry(entry)?;
     words.contains(&value).then(|| {
         entry.keep();
         value
@@ -121,12 +121,12 @@ pub(super) fn word<'a>(entry: &'a Element, words: &[&str]) -> Option<&'a str> {
 }
 
 pub(super) fn case_type(entry: &Element) -> Option<CaseType> {
-    let (_, value) = of_etsi(entry)?;
+    let (_, value) = etsi_entry(entry)?;
     look_up(entry, value, &CASES)
 }
 
 pub(super) fn data(entry: &Element) -> &'static [Data] {
-    let Some((dictionary, value)) = of_etsi(entry) else {
+    let Some((dictionary, value)) = etsi_entry(entry) else {
         return &[];
     };
     let of = |word: &str| {
@@ -154,7 +154,7 @@ pub(super) fn data(entry: &Element) -> &'static [Data] {
 /// force.
 pub(super) fn check_status(object: &Element, names: &[&str], doubts: &mut Vec<Doubt>) {
     for entry in names.iter().filter_map(|name| object.child(name)) {
-        if let Some((_, status)) = of_etsi(entry)
+        if let Some((_, status)) = etsi_entry(entry)
             && look_up(entry, status, &STATES) == Some(true)
         {
             doubts.push(Doubt::new(&entry.path, Remark::Status(status.to_owned())));

@@ -66,7 +66,7 @@ pub(in crate::pages) fn fact(name: &'static str, value: impl Into<Value>) -> Fac
 
 /// Lists the subjects that an order names, with account ids separate from phone numbers and IP
 /// addresses.
-pub(in crate::pages) fn named(language: Language, subjects: &[String]) -> Vec<Fact> {
+pub(in crate::pages) fn subject_facts(language: Language, subjects: &[String]) -> Vec<Fact> {
     let (numbers, accounts): (Vec<&String>, Vec<&String>) = subjects
         .iter()
         .partition(|subject| number_or_address(subject).is_some());
@@ -107,22 +107,30 @@ pub(in crate::pages) fn sections(visit: &Visit, file: &CaseFile) -> Vec<Section>
     let order = order.as_ref();
     let section = |id, heading, facts| Section { id, heading, facts };
     vec![
-        section("who", language.of(case::WHO), who(visit, file, order)),
-        section("whom", language.of(case::WHOM), whom(language, file, order)),
+        section(
+            "who",
+            language.of(case::WHO),
+            authority_facts(visit, file, order),
+        ),
+        section(
+            "whom",
+            language.of(case::WHOM),
+            person_facts(language, file, order),
+        ),
         section(
             "purpose",
             language.of(case::WHAT_FOR),
-            what_for(language, file, order),
+            purpose_facts(language, file, order),
         ),
         section(
             "records",
             language.of(case::WHICH),
-            which(language, file, order),
+            record_facts(language, file, order),
         ),
     ]
 }
 
-fn who(visit: &Visit, file: &CaseFile, order: Option<&Order>) -> Vec<Fact> {
+fn authority_facts(visit: &Visit, file: &CaseFile, order: Option<&Order>) -> Vec<Fact> {
     let language = visit.language;
     let request = &file.request;
     let authority = format!(
@@ -166,9 +174,9 @@ fn who(visit: &Visit, file: &CaseFile, order: Option<&Order>) -> Vec<Fact> {
     facts
 }
 
-fn whom(language: Language, file: &CaseFile, order: Option<&Order>) -> Vec<Fact> {
+fn person_facts(language: Language, file: &CaseFile, order: Option<&Order>) -> Vec<Fact> {
     let accounts = file.order.as_ref().map(|order| order.accounts.as_slice());
-    let mut facts = named(language, accounts.unwrap_or_default());
+    let mut facts = subject_facts(language, accounts.unwrap_or_default());
     if facts.is_empty() {
         facts.push(fact(
             language.of(case::ACCOUNTS),
@@ -184,7 +192,7 @@ fn whom(language: Language, file: &CaseFile, order: Option<&Order>) -> Vec<Fact>
     facts
 }
 
-fn what_for(language: Language, file: &CaseFile, order: Option<&Order>) -> Vec<Fact> {
+fn purpose_facts(language: Language, file: &CaseFile, order: Option<&Order>) -> Vec<Fact> {
     let mut facts = vec![fact(
         language.of(case::PURPOSE),
         codes::purpose(language, file.request.purpose),
@@ -192,7 +200,7 @@ fn what_for(language: Language, file: &CaseFile, order: Option<&Order>) -> Vec<F
     if let Some(order) = order {
         if let Some(offence) = &order.offence {
             let code = offence.code.as_str();
-            let code = offences::translated(language, code).unwrap_or(code);
+            let code = offences::translate(language, code).unwrap_or(code);
             let years = offence.maximum_years;
             facts.push(fact(
                 language.of(case::OFFENCE),
@@ -223,10 +231,13 @@ fn what_for(language: Language, file: &CaseFile, order: Option<&Order>) -> Vec<F
     facts
 }
 
-fn which(language: Language, file: &CaseFile, order: Option<&Order>) -> Vec<Fact> {
+fn record_facts(language: Language, file: &CaseFile, order: Option<&Order>) -> Vec<Fact> {
     let request = &file.request;
     let mut facts = vec![
-        fact(language.of(case::FOUND), found(language, request)),
+        fact(
+            language.of(case::FOUND),
+            describe_selection(language, request),
+        ),
         fact(language.of(case::RECIPIENT), request.recipient.as_str()),
     ];
     facts.extend(order.into_iter().flat_map(|order| period(language, order)));
@@ -248,7 +259,7 @@ pub(in crate::pages) fn period(language: Language, order: &Order) -> Vec<Fact> {
 }
 
 /// Describes how many records would be disclosed.
-pub(in crate::pages) fn found(language: Language, request: &RequestDetail) -> String {
+pub(in crate::pages) fn describe_selection(language: Language, request: &RequestDetail) -> String {
     let addresses = request.count.saturating_sub(request.phones);
     match request.purpose {
         Purpose::Search => codes::no_records(language).to_owned(),

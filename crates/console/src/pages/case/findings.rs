@@ -84,7 +84,7 @@ fn rule(language: Language, sheet: &RuleSheet) -> Rule {
         reason: sheet
             .reason
             .as_deref()
-            .map(|words| reasons::said(language, words)),
+            .map(|words| reasons::translate(language, words)),
         limit: sheet
             .reason
             .as_deref()

@@ -11,7 +11,7 @@ use bailiwick_types::account::number_or_address;
 use super::facts::order;
 use crate::moments;
 use crate::pages::cases::case_number;
-use crate::pages::sign::logged;
+use crate::pages::sign::confirmation_texts;
 use crate::pages::standing::{Reader, RequestStatus};
 use crate::visit::Visit;
 use crate::words::cases;
@@ -39,7 +39,7 @@ impl Head {
         let request = &file.request;
         let authority = visit.console.authority(&request.authority);
         Self {
-            logged: logged(visit, request.id),
+            logged: confirmation_texts(visit, request.id),
             summary: order(file)
                 .map(|order| summary(visit.language, &authority, request.purpose, &order)),
             authority,
@@ -47,7 +47,7 @@ impl Head {
             number: case_number(request.id),
             jurisdiction: request.jurisdiction.to_string(),
             clerk: request.entered_by.to_string(),
-            standing: RequestStatus::of(&Reader::new(visit, seat), request),
+            standing: RequestStatus::new(&Reader::new(visit, seat), request),
         }
     }
 }

@@ -105,7 +105,7 @@ fn case_page(
     let draft = visit.session.draft(of.request);
     let has_decided = file.now.obstacle.as_deref() == Some("decided");
     CasePage {
-        shell: Shell::of(visit, language.of(case::TITLE)),
+        shell: Shell::for_visit(visit, language.of(case::TITLE)),
         head: Head::new(visit, file, None),
         warning: warning(language, file),
         sections: facts::sections(visit, file),

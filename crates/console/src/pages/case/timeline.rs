@@ -37,7 +37,7 @@ pub(in crate::pages) async fn timeline(
         let reason = rules::refusal_of_request(language, &file.request);
         return entries(language, (purpose, reason), &history.events);
     }
-    let objections: Vec<CaseEvent> = file.objections.iter().map(objected).collect();
+    let objections: Vec<CaseEvent> = file.objections.iter().map(objection_event).collect();
     let notice = Event {
         who: String::new(),
         what: language.of(cases::NO_TIMELINE).to_owned(),
@@ -50,7 +50,7 @@ pub(in crate::pages) async fn timeline(
         .collect()
 }
 
-fn objected(objection: &ObjectionDetail) -> CaseEvent {
+fn objection_event(objection: &ObjectionDetail) -> CaseEvent {
     let mut event = CaseEvent::new(objection.at.0, "decided", objection.person.clone());
     event.role = Some(objection.role);
     event.slot = Some(objection.slot);
@@ -94,7 +94,7 @@ fn entry(language: Language, about: About<'_>, event: &CaseEvent, times: usize) 
                 "refuse" => "no",
                 _ => "open",
             };
-            (cases::checked(language, times), colour)
+            (cases::assessed_by(language, times), colour)
         }
         "stated" => (codes::statement(language, outcome).to_owned(), ""),
         "panel-decided" if outcome == "approve" => (language.of(cases::CLEARED).to_owned(), "yes"),
@@ -102,7 +102,7 @@ fn entry(language: Language, about: About<'_>, event: &CaseEvent, times: usize) 
         "decided" | "panel-decided" => (cases::refused_by(language, refusal()), "no"),
         "confirmed" => (language.of(cases::CONFIRMED).to_owned(), ""),
         "taken-back" => (language.of(cases::TAKEN_BACK).to_owned(), "open"),
-        "released" => (cases::released(language, times), "yes"),
+        "released" => (cases::released_by(language, times), "yes"),
         "not-released" => (language.of(cases::NOT_RELEASED).to_owned(), "no"),
         "refused" => {
             note = Some(cases::refusal_reason(language, reason.unwrap_or(refusal())));

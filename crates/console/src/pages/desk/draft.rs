@@ -81,7 +81,7 @@ pub(super) enum Source {
 impl Source {
     /// Wraps an order that was parsed from an authority's file, after dropping its embedded
     /// documents' contents and shortening long values to save memory.
-    pub(super) fn of(mut received: Received) -> Self {
+    pub(super) fn from_received(mut received: Received) -> Self {
         for document in &mut received.documents {
             document.contents = Vec::new();
         }
@@ -346,7 +346,7 @@ mod tests {
     #[test]
     fn a_message_is_kept_without_its_documents() {
         let received = bailiwick_intake::read(FORM.as_bytes()).expect("a form");
-        let Source::Received(kept) = Source::of(received) else {
+        let Source::Received(kept) = Source::from_received(received) else {
             panic!("it was received");
         };
         assert!(

@@ -21,7 +21,7 @@ use super::find_order::{FOUND, read_found};
 use super::upload::{is_form, receive};
 use crate::page_error::PageError;
 use crate::pages::{Shell, page};
-use crate::visit::{Visit, parsed};
+use crate::visit::{Visit, parse_field};
 use crate::words::errors::{self, Explanation};
 use crate::words::{self, desk};
 
@@ -45,7 +45,7 @@ pub(crate) struct ReplacementQuery {
 
 fn drop_page(visit: &Visit, replaced: Option<OfRequest>, problem: Option<Explanation>) -> DropPage {
     DropPage {
-        shell: Shell::of(visit, visit.say(desk::ORDERS)),
+        shell: Shell::for_visit(visit, visit.say(desk::ORDERS)),
         text: match replaced {
             None => visit.say(desk::DROP),
             Some(_) => visit.say(desk::DROP_AGAIN),
@@ -74,7 +74,7 @@ pub(crate) async fn read(
     form: Result<Multipart, MultipartRejection>,
 ) -> Result<Response, PageError> {
     let sent = receive(form).await?;
-    let replaced = replaced(&sent.fields)?;
+    let replaced = replaced_request(&sent.fields)?;
     let unreadable = |problem: Explanation| {
         let shown = page(&drop_page(&visit, replaced, Some(problem)));
         Ok((StatusCode::UNPROCESSABLE_ENTITY, shown).into_response())
@@ -100,14 +100,14 @@ pub(crate) async fn read(
                 ..drop_page(&visit, None, None)
             }));
         }
-        Err(error) => return unreadable(errors::of_file(visit.language, &error)),
+        Err(error) => return unreadable(errors::explain_read_error(visit.language, &error)),
     };
     let mut draft = OrderDraft::clone(&*arrival::load(&visit, id).await?);
     draft.found = Arc::default();
     if let Some(Ok((order, _))) = draft.stand().order {
         match found.iter().map(|file| read_found(file, &order)).collect() {
             Ok(found) => draft.found = Arc::new(found),
-            Err(error) => return unreadable(errors::of_file(visit.language, &error)),
+            Err(error) => return unreadable(errors::explain_read_error(visit.language, &error)),
         }
     }
     draft.follows = follows(&sent.fields)?;
@@ -120,14 +120,14 @@ pub(crate) async fn read(
     Ok(Redirect::to(&next).into_response())
 }
 
-fn replaced(fields: &BTreeMap<String, String>) -> Result<Option<OfRequest>, PageError> {
+fn replaced_request(fields: &BTreeMap<String, String>) -> Result<Option<OfRequest>, PageError> {
     let (Some(jurisdiction), Some(request)) = (fields.get("jurisdiction"), fields.get("request"))
     else {
         return Ok(None);
     };
     Ok(Some(OfRequest {
-        jurisdiction: parsed(jurisdiction)?,
-        request: parsed(request)?,
+        jurisdiction: parse_field(jurisdiction)?,
+        request: parse_field(request)?,
     }))
 }
 
@@ -138,8 +138,8 @@ fn follows(fields: &BTreeMap<String, String>) -> Result<Option<OfHold>, PageErro
         return Ok(None);
     };
     Ok(Some(OfHold {
-        jurisdiction: parsed(jurisdiction)?,
-        hold: parsed(hold)?,
+        jurisdiction: parse_field(jurisdiction)?,
+        hold: parse_field(hold)?,
     }))
 }
 

@@ -23,10 +23,10 @@ use super::found::{SearchResults, about_found, choices};
 use super::office::holds::link_entered;
 use super::order::place_lines;
 use crate::page_error::PageError;
-use crate::pages::case::facts::found;
+use crate::pages::case::facts::describe_selection;
 use crate::pages::standing::{Reader, RequestStatus};
 use crate::pages::{Shell, page};
-use crate::visit::{Fields, PathParameters, Visit, parsed};
+use crate::visit::{Fields, PathParameters, Visit, parse_field};
 use crate::words::desk::tables;
 use crate::words::errors::Explanation;
 use crate::words::{self, case, desk, page_errors};
@@ -243,23 +243,23 @@ impl EntryFields {
             .map(|(_, value)| value.as_str())
     }
 
-    fn one(&self, name: &str) -> Option<&str> {
+    fn first_value(&self, name: &str) -> Option<&str> {
         self.all(name).next()
     }
 
     /// Returns the findings as the JSON that the desk expects. Unanswered questions are omitted.
     fn findings(&self) -> String {
         let mut findings = serde_json::Map::new();
-        let dual = self.one("dual").unwrap_or_default();
+        let dual = self.first_value("dual").unwrap_or_default();
         let dual = tables::DUAL.into_iter().find(|(_, word)| *word == dual);
         if let Some(((custody, establishment), _)) = dual {
             let answer = json!({"custody": custody, "establishment": establishment});
             findings.insert("dual_criminality".to_owned(), answer);
         }
-        if let Some(conflict) = self.one("conflict") {
+        if let Some(conflict) = self.first_value("conflict") {
             findings.insert("conflict".to_owned(), conflict.into());
         }
-        if self.one("protected").is_some() {
+        if self.first_value("protected").is_some() {
             let protected: Vec<Value> = self
                 .all("protected")
                 .filter(|word| *word != NO_PROTECTED_PERSON)
@@ -273,7 +273,7 @@ impl EntryFields {
     /// Parses the time in the field `name`. Returns `None` if it is empty or still shows the
     /// order's own time, `own`.
     fn instant(&self, name: &str, own: Timestamp) -> Result<Option<Moment>, PageError> {
-        match self.one(name) {
+        match self.first_value(name) {
             None => Ok(None),
             Some(given) if given == local(&own.to_string()) => Ok(None),
             Some(given) => typed_instant(given).map(Some),
@@ -288,10 +288,13 @@ impl EntryFields {
         order: &Order,
     ) -> Result<EnterRequest, PageError> {
         let scope = &order.scope;
-        let is_search = self.one(SEARCH).is_some();
-        let recipient = self.one("recipient").ok_or(PageError::Malformed)?;
+        let is_search = self.first_value(SEARCH).is_some();
+        let recipient = self.first_value("recipient").ok_or(PageError::Malformed)?;
         let subjects: Vec<String> = self.all("account").map(str::to_owned).collect();
-        let kinds: Vec<Category> = self.all("kind").map(parsed).collect::<Result<_, _>>()?;
+        let kinds: Vec<Category> = self
+            .all("kind")
+            .map(parse_field)
+            .collect::<Result<_, _>>()?;
         if kinds.is_empty() && !is_search {
             // Reject a form in which no kind of record is selected, because the desk would
             // interpret an empty list as all kinds.
@@ -301,8 +304,8 @@ impl EntryFields {
             package: package.clone(),
             attachments: draft.files.clone(),
             findings: Some(self.findings()),
-            recipient: parsed(recipient)?,
-            cap: self.one("cap").map(parsed).transpose()?,
+            recipient: parse_field(recipient)?,
+            cap: self.first_value("cap").map(parse_field).transpose()?,
             generation: draft
                 .replaces
                 .as_ref()
@@ -344,7 +347,7 @@ pub(super) fn entered_page(
     requests: Vec<EntryResult>,
 ) -> Response {
     page(&EnteredPage {
-        shell: Shell::of(visit, title),
+        shell: Shell::for_visit(visit, title),
         requests,
     })
 }
@@ -363,12 +366,15 @@ pub(crate) async fn enter(
     let ask = given.request(&draft, &package, &order)?;
     let places: Vec<Jurisdiction> = match &draft.replaces {
         Some(earlier) => vec![earlier.of.jurisdiction],
-        None => given.all("place").map(parsed).collect::<Result<_, _>>()?,
+        None => given
+            .all("place")
+            .map(parse_field)
+            .collect::<Result<_, _>>()?,
     };
     if places.is_empty() {
         return Err(PageError::Malformed);
     }
-    let is_found = given.one(FOUND).is_some();
+    let is_found = given.first_value(FOUND).is_some();
     let about = |jurisdiction| is_found.then(|| about_found(&draft, jurisdiction, &ask, &given.0));
     let entries = places.into_iter().map(|jurisdiction| {
         enter_in(
@@ -421,7 +427,7 @@ async fn enter_in(
     };
     match entered {
         Ok(detail) => {
-            let mut entered = done(visit, &detail);
+            let mut entered = success_result(visit, &detail);
             if let Some(hold) = draft.follows.as_ref().filter(|_| ask.search.is_none()) {
                 entered
                     .lines
@@ -433,11 +439,11 @@ async fn enter_in(
     }
 }
 
-fn done(visit: &Visit, detail: &RequestDetail) -> EntryResult {
+fn success_result(visit: &Visit, detail: &RequestDetail) -> EntryResult {
     let language = visit.language;
-    let standing = RequestStatus::of(&Reader::new(visit, None), detail);
+    let standing = RequestStatus::new(&Reader::new(visit, None), detail);
     let state = &standing.state;
-    let records = found(language, detail);
+    let records = describe_selection(language, detail);
     let is_search = detail.purpose == Purpose::Search;
     let before = match detail.entered_by == visit.person {
         false => Some(desk::entered_before(
@@ -485,7 +491,11 @@ pub(super) fn not_done(
     jurisdiction: Jurisdiction,
     page_error: PageError,
 ) -> EntryResult {
-    let (_, why) = page_errors::of_page(visit.language, &page_error, &visit.console.config.origin);
+    let (_, why) = page_errors::title_and_explanation(
+        visit.language,
+        &page_error,
+        &visit.console.config.origin,
+    );
     EntryResult {
         jurisdiction: jurisdiction.to_string(),
         colour: "problem",

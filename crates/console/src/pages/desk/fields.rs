@@ -295,7 +295,7 @@ impl OrderForm<'_> {
                     OTHER_OFFENCE.to_owned(),
                     self.language.of(arrival::OTHER_OFFENCE).to_owned(),
                 );
-                let offence = |code: &Name| match offences::translated(self.language, code.as_str())
+                let offence = |code: &Name| match offences::translate(self.language, code.as_str())
                 {
                     Some(name) => (code.to_string(), capitalised(name)),
                     None => in_words(code),
@@ -334,7 +334,7 @@ impl OrderForm<'_> {
         };
         let wrong = self.stand.wrong.iter().find(|(name, _)| name == key);
         let mut field = Field {
-            error: wrong.map(|_| errors::of_field(language, key).to_owned()),
+            error: wrong.map(|_| errors::field_advice(language, key).to_owned()),
             ..Field::typed(key, (label, hint), ("text", String::new()))
         };
         let choice = |word: &str, text: &str| {

@@ -78,8 +78,8 @@ pub(super) fn draft_of(files: &[Vec<u8>]) -> Result<OrderDraft, ReadError> {
         // The e-mail in which an order arrived cannot be one of the attachments that the order
         // lists.
         let is_listed = |at: usize| at != own && !matches!(read[at], Err(ReadError::Mail));
-        let files = arranged(digests(&|at| at != own), &package)
-            .or_else(|| arranged(digests(&is_listed), &package))
+        let files = match_file_order(digests(&|at| at != own), &package)
+            .or_else(|| match_file_order(digests(&is_listed), &package))
             .unwrap_or_else(|| digests(&|at| at != own));
         let source = Arc::new(Source::Own(package));
         return Ok(OrderDraft {
@@ -96,7 +96,7 @@ pub(super) fn draft_of(files: &[Vec<u8>]) -> Result<OrderDraft, ReadError> {
         // A form into which a clerk has typed the order did not come from the authority, so it is
         // not attached to the order.
         let files = digests(&|at| at != message || !received.typed);
-        let source = Arc::new(Source::of(received.clone()));
+        let source = Arc::new(Source::from_received(received.clone()));
         return Ok(OrderDraft {
             files,
             source,
@@ -168,7 +168,7 @@ fn package(file: &[u8]) -> OrderPackage {
 
 /// Finds the sequence of `files` that matches the order's attachments digest, if there is one.
 /// Browsers upload files in a sequence of their own.
-fn arranged(files: Vec<Digest>, package: &OrderPackage) -> Option<Vec<Digest>> {
+fn match_file_order(files: Vec<Digest>, package: &OrderPackage) -> Option<Vec<Digest>> {
     let listed = Order::parse(&package.order).ok()?.documents;
     if files.len() > MAX_PERMUTED_FILES {
         return (attachments_digest(&files) == listed).then_some(files);

@@ -78,7 +78,7 @@ pub(crate) async fn write(
     let path = format!("/v1/letters/{}/{}{reason}", of.jurisdiction, of.request);
     let letter: LetterText = visit.post(&path, &part).await?;
     Ok(page(&LetterPage {
-        shell: Shell::of(&visit, visit.say(desk::LETTER)),
+        shell: Shell::for_visit(&visit, visit.say(desk::LETTER)),
         letter: Editor::new(letter.text, language),
         is_of_request: true,
     }))
@@ -131,7 +131,7 @@ pub(crate) async fn download(
         shell: Shell {
             here: visit.console.address(back),
             back: back.to_owned(),
-            ..Shell::of(&visit, visit.say(desk::LETTER))
+            ..Shell::for_visit(&visit, visit.say(desk::LETTER))
         },
         letter: Editor {
             unprintable,
@@ -144,7 +144,7 @@ pub(crate) async fn download(
 
 /// `POST /requests/{jurisdiction}/{request}/sent`: marks the letter as sent, which removes it from
 /// the task list.
-pub(crate) async fn sent(visit: Visit, CasePath(of): CasePath) -> Result<Response, PageError> {
+pub(crate) async fn mark_sent(visit: Visit, CasePath(of): CasePath) -> Result<Response, PageError> {
     let path = format!("/v1/letters/{}/{}/sent", of.jurisdiction, of.request);
     match visit.post(&path, &Nothing {}).await {
         // The desk records nothing for a request that is still open and waiting for the authority.

@@ -71,7 +71,7 @@ pub(crate) fn routes() -> Router<Arc<Console>> {
         .route(&request("/withdraw"), post(request::withdraw))
         .route(&request("/letter"), post(letter::write))
         .route("/letter.pdf", post(letter::download))
-        .route(&request("/sent"), post(letter::sent))
+        .route(&request("/sent"), post(letter::mark_sent))
         .route(&request("/answer"), post(packages::open).layer(files))
         .route(&request("/state"), post(statement::review).layer(files))
         .route(

@@ -27,7 +27,7 @@ use super::said;
 use crate::moments;
 use crate::page_error::PageError;
 use crate::pages::case::facts::{Fact, Value, instant};
-use crate::pages::{Shell, of_places, page};
+use crate::pages::{Shell, jurisdiction_sentence, page};
 use crate::visit::{Fields, PathParameters, Visit};
 use crate::words::errors::{self, Explanation};
 use crate::words::reasons::LocalisedReason;
@@ -84,7 +84,7 @@ fn problem(text: impl Into<String>) -> Problem {
 }
 
 /// Builds the notice that an order is rejected.
-fn refused(explained: Explanation) -> Problem {
+fn refusal_notice(explained: Explanation) -> Problem {
     Problem {
         detail: explained.detail,
         ..problem(explained.text)
@@ -158,14 +158,15 @@ pub(crate) async fn show(
     } else {
         problems(&visit, &draft, &stand, &evidence)
     };
-    let rules =
-        rules::tried(&visit, &draft, &stand, !search.is_empty()).unwrap_or_else(|jurisdiction| {
+    let rules = rules::try_rules(&visit, &draft, &stand, !search.is_empty()).unwrap_or_else(
+        |jurisdiction| {
             problems.push(problem(desk::no_policy(
                 visit.language,
                 jurisdiction.as_str(),
             )));
             None
-        });
+        },
+    );
     let people = if search.is_empty() || !problems.is_empty() {
         Vec::new()
     } else {
@@ -219,7 +220,7 @@ pub(crate) async fn show(
         },
         would_fail,
         deadline: draft.arrival.as_ref().map(|arrival| {
-            let left = moments::left(visit.language, arrival.due.0, clock::now());
+            let left = moments::time_left(visit.language, arrival.due.0, clock::now());
             (
                 instant(visit.language, arrival.received_at.0),
                 instant(visit.language, arrival.due.0),
@@ -247,7 +248,7 @@ pub(crate) async fn show(
         fields,
         is_to_sign: matches!(&stand.order, Some(Ok(_))) && evidence == Evidence::Missing,
         entry,
-        shell: Shell::of(&visit, visit.say(desk::AN_ORDER)),
+        shell: Shell::for_visit(&visit, visit.say(desk::AN_ORDER)),
     }))
 }
 
@@ -260,7 +261,7 @@ async fn people(
 ) -> Result<Vec<SearchResults>, PageError> {
     let people = match found::people(visit, draft).await {
         Err(PageError::Refused { status, error }) if status == INVALID_ORDER_STATUS => {
-            problems.push(refused(errors::explain(visit.language, &error)));
+            problems.push(refusal_notice(errors::explain(visit.language, &error)));
             return Ok(Vec::new());
         }
         people => people?,
@@ -310,12 +311,15 @@ fn problems(
     evidence: &Evidence,
 ) -> Vec<Problem> {
     if let Evidence::Refused(reason) = evidence {
-        return vec![refused(reason.clone())];
+        return vec![refusal_notice(reason.clone())];
     }
     let missing = draft.missing(stand);
     match &stand.order {
         Some(Ok((order, _))) => problems_of(visit, draft, order, evidence),
-        Some(Err(refusal)) => vec![refused(errors::of_order(visit.language, refusal))],
+        Some(Err(refusal)) => vec![refusal_notice(errors::explain_refusal(
+            visit.language,
+            refusal,
+        ))],
         None => {
             let is_typed = |field: &str| field != "documents";
             let open = missing.iter().filter(|gap| is_typed(gap.field)).count();
@@ -448,9 +452,9 @@ pub(super) fn place_lines(language: Language, places: Option<&RecordPlaces>) -> 
         return vec![language.of(desk::NOT_LOOKED).to_owned()];
     };
     [
-        of_places(language, &places.found, desk::found_in),
-        of_places(language, &places.empty, desk::none_in),
-        of_places(language, &places.unknown, desk::unknown_in),
+        jurisdiction_sentence(language, &places.found, desk::found_in),
+        jurisdiction_sentence(language, &places.empty, desk::none_in),
+        jurisdiction_sentence(language, &places.unknown, desk::unknown_in),
     ]
     .into_iter()
     .flatten()

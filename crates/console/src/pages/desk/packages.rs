@@ -77,7 +77,7 @@ pub(crate) async fn show(visit: Visit) -> Result<Response, PageError> {
         ..row(&visit.console, language, line)
     });
     Ok(page(&PackagesPage {
-        shell: Shell::of(&visit, language.of(desk::ANSWERS)),
+        shell: Shell::for_visit(&visit, language.of(desk::ANSWERS)),
         rows: rows.collect(),
     }))
 }
@@ -129,11 +129,11 @@ pub(crate) async fn open(
         accounts: accounts.into_iter().next(),
         certificate: certificates.first().map(hex::encode),
     };
-    have_opened(&visit, &asked).await
+    open_records(&visit, &asked).await
 }
 
 /// Has the recipient open a request's records, and redirects to the list of answers.
-pub(super) async fn have_opened(visit: &Visit, asked: &ToOpen) -> Result<Response, PageError> {
+pub(super) async fn open_records(visit: &Visit, asked: &ToOpen) -> Result<Response, PageError> {
     let upstream = upstream(&visit.console)?;
     let _: PackageList = upstream.post(&visit.person, "/v1/packages", asked).await?;
     let next = visit.console.address("/packages");

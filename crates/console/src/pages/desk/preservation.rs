@@ -15,7 +15,7 @@ use super::entry::{EntryResult, entered_page, not_done};
 use super::office::holds;
 use super::{arrival, lists};
 use crate::page_error::PageError;
-use crate::visit::{PathParameters, Visit, parsed};
+use crate::visit::{PathParameters, Visit, parse_field};
 use crate::words;
 use crate::words::office::holds::{SEE_HOLD, SEE_HOLDS};
 
@@ -43,15 +43,18 @@ fn hold(order: &Draft, stated: Option<&Draft>, arrival: Digest) -> Result<PlaceH
     let stated = |key| stated.and_then(|stated| stated.value(key));
     let value = |key| order.value(key).ok_or(PageError::Malformed);
     let ticket = OrderTicket {
-        forum: parsed(value("forum")?)?,
-        instrument: parsed(stated("instrument").unwrap_or(INSTRUMENT))?,
-        authority: parsed(value("authority")?)?,
-        officer: parsed(value("officer")?)?,
+        forum: parse_field(value("forum")?)?,
+        instrument: parse_field(stated("instrument").unwrap_or(INSTRUMENT))?,
+        authority: parse_field(value("authority")?)?,
+        officer: parse_field(value("officer")?)?,
         order: arrival,
         priority: TicketPriority::Routine,
         signature: None,
     };
-    let kinds = order.texts("scope.kinds").iter().map(|kind| parsed(kind));
+    let kinds = order
+        .texts("scope.kinds")
+        .iter()
+        .map(|kind| parse_field(kind));
     // A hold takes ids without an order's mark. If the clerk has marked every subject, the desk need
     // not check that they are accounts. Any other subject could be a phone number, even one that the
     // authority states as a user id.
@@ -119,14 +122,14 @@ pub(super) async fn place_everywhere(
             Ok(hold) => {
                 // The desk has checked the subjects in all jurisdictions, and need not do so again.
                 ask.accounts_as_written = Some(true);
-                done(visit, jurisdiction, &hold)
+                placed_result(visit, jurisdiction, &hold)
             }
             // An earlier attempt placed the hold in this jurisdiction, and failed in another.
             Err(PageError::Refused { error, .. })
                 if error.basic.code == RejectionCode::HoldReplayed.as_str()
                     && !is_outdated(&error.basic) =>
             {
-                done_before(visit, jurisdiction)
+                placed_earlier_result(visit, jurisdiction)
             }
             Err(page_error) => {
                 is_taken = false;
@@ -187,7 +190,7 @@ fn next_ticket(encoded: &str) -> Option<String> {
     Some(hex::encode(ticket.to_bytes()))
 }
 
-fn done(visit: &Visit, jurisdiction: Jurisdiction, hold: &HoldDetail) -> EntryResult {
+fn placed_result(visit: &Visit, jurisdiction: Jurisdiction, hold: &HoldDetail) -> EntryResult {
     let has_records = hold.state != "not-available";
     EntryResult {
         jurisdiction: jurisdiction.to_string(),
@@ -207,7 +210,7 @@ fn done(visit: &Visit, jurisdiction: Jurisdiction, hold: &HoldDetail) -> EntryRe
     }
 }
 
-fn done_before(visit: &Visit, jurisdiction: Jurisdiction) -> EntryResult {
+fn placed_earlier_result(visit: &Visit, jurisdiction: Jurisdiction) -> EntryResult {
     EntryResult {
         jurisdiction: jurisdiction.to_string(),
         colour: "done",

@@ -154,7 +154,7 @@ async fn request_page(
     let mut file = with_order(visit, of, detail).await?;
     let objections = objections::read(visit, of, &mut file).await?;
     let events = timeline(visit, of, &file).await;
-    let failed = rules::cited(visit, &file).await;
+    let failed = rules::explain_cited_rules(visit, &file).await;
 
     let detail = &file.request;
     let state = detail.state;
@@ -196,7 +196,7 @@ async fn request_page(
         .find(needs_no_reply)
         .map(|next| next.name);
     Ok(RequestPage {
-        shell: Shell::of(visit, visit.say(case::TITLE)),
+        shell: Shell::for_visit(visit, visit.say(case::TITLE)),
         has_own_step: standing.steps.iter().any(|next| next.is_yours),
         to_mark_done,
         steps,
@@ -218,7 +218,7 @@ async fn request_page(
             _ if !is_clerk => false,
             RequestState::Refused => detail.wrongly_entered != Some(true),
             RequestState::NoData | RequestState::Lapsed => true,
-            RequestState::Incomplete => is_asked(detail),
+            RequestState::Incomplete => authority_can_complete(detail),
             _ => false,
         },
         can_mark_sent: standing.asks(Duty::Send) || standing.asks(Duty::Task(TaskKind::Letter)),
@@ -325,7 +325,7 @@ fn to_find(language: Language, detail: &RequestDetail) -> Step {
 }
 
 /// Returns whether the authority can supply missing information, so that a letter can ask for it.
-fn is_asked(detail: &RequestDetail) -> bool {
+fn authority_can_complete(detail: &RequestDetail) -> bool {
     open_rules(detail).any(|rule| question(rule as u8, Language::English).is_some())
 }
 
@@ -426,7 +426,7 @@ mod tests {
                 demand: None,
                 code: None,
             });
-            assert_eq!(is_asked(&detail), is_letter, "{rule}");
+            assert_eq!(authority_can_complete(&detail), is_letter, "{rule}");
         }
     }
 

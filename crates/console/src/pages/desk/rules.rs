@@ -40,7 +40,7 @@ pub(super) struct RuleObjection {
 ///
 /// # Errors
 /// Returns the issuing state if the desk has no policy for it.
-pub(super) fn tried(
+pub(super) fn try_rules(
     visit: &Visit,
     draft: &OrderDraft,
     stand: &DraftStatus,
@@ -75,12 +75,12 @@ pub(super) fn tried(
         text,
         objections: objections
             .into_iter()
-            .map(|objection| objected(visit.language, objection))
+            .map(|objection| describe_objection(visit.language, objection))
             .collect(),
     }))
 }
 
-fn objected(language: Language, objection: Objection) -> RuleObjection {
+fn describe_objection(language: Language, objection: Objection) -> RuleObjection {
     let (follows, colour) = match objection.code {
         Some(_) => (language.of(desk::WOULD_REFUSE), "no"),
         None => (language.of(desk::WOULD_ASK), "open"),
@@ -99,7 +99,7 @@ fn objected(language: Language, objection: Objection) -> RuleObjection {
 /// Explains the rules under which the approvers refused or returned a request. They report only a
 /// rule's number, so the order is checked again, as of its entry. Returns nothing if the visitor
 /// has no access to the order or the policy.
-pub(super) async fn cited(visit: &Visit, file: &CaseFile) -> Vec<RuleObjection> {
+pub(super) async fn explain_cited_rules(visit: &Visit, file: &CaseFile) -> Vec<RuleObjection> {
     let request = &file.request;
     let has_failed = matches!(
         request.state,
@@ -127,7 +127,7 @@ pub(super) async fn cited(visit: &Visit, file: &CaseFile) -> Vec<RuleObjection> 
         .filter(is_cited)
         .map(|objection| RuleObjection {
             follows: rules::outcome(visit.language, OutcomeKind::Fail.as_str()).0,
-            ..objected(visit.language, objection)
+            ..describe_objection(visit.language, objection)
         })
         .collect()
 }

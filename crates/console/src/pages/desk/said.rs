@@ -7,7 +7,7 @@ use bailiwick_policy::Order;
 use bailiwick_types::{Name, Timestamp};
 
 use super::draft::{DraftStatus, OrderDraft, Source};
-use crate::pages::case::facts::{Fact, Value, fact, instant, named, officer, period};
+use crate::pages::case::facts::{Fact, Value, fact, instant, officer, period, subject_facts};
 use crate::visit::Visit;
 use crate::words::desk::tables;
 use crate::words::reasons::LocalisedReason;
@@ -20,15 +20,15 @@ const MAX_UNREAD_VALUES: usize = 20;
 /// Returns the facts of an order as far as they are known.
 pub(super) fn facts(visit: &Visit, draft: &OrderDraft, stand: &DraftStatus) -> Vec<Fact> {
     match (&stand.order, &*draft.source) {
-        (Some(Ok((order, _))), _) => of_order(visit, order),
-        (_, Source::Received(received)) => of_received(visit.language, received),
-        _ if draft.is_preservation() => of_preservation(visit, stand),
+        (Some(Ok((order, _))), _) => order_facts(visit, order),
+        (_, Source::Received(received)) => received_facts(visit.language, received),
+        _ if draft.is_preservation() => preservation_facts(visit, stand),
         _ => Vec::new(),
     }
 }
 
 /// Lists the fields that a clerk has typed in from a request to preserve records.
-fn of_preservation(visit: &Visit, stand: &DraftStatus) -> Vec<Fact> {
+fn preservation_facts(visit: &Visit, stand: &DraftStatus) -> Vec<Fact> {
     let typed = |name, key: &str| texts(name, stand.filled.texts(key).to_vec());
     let authority = stand
         .filled
@@ -51,7 +51,7 @@ fn texts(name: &'static str, texts: impl IntoIterator<Item = String>) -> Fact {
     Fact { name, values }
 }
 
-fn of_order(visit: &Visit, order: &Order) -> Vec<Fact> {
+fn order_facts(visit: &Visit, order: &Order) -> Vec<Fact> {
     let language = visit.language;
     let scope = &order.scope;
     let mut facts = vec![
@@ -79,7 +79,7 @@ fn of_order(visit: &Visit, order: &Order) -> Vec<Fact> {
             instant(language, order.valid_until),
         ),
     ];
-    facts.extend(named(language, &scope.subjects));
+    facts.extend(subject_facts(language, &scope.subjects));
     facts.extend([
         fact(
             language.of(case::PART),
@@ -92,7 +92,7 @@ fn of_order(visit: &Visit, order: &Order) -> Vec<Fact> {
     ]);
     if let Some(offence) = &order.offence {
         let code = offence.code.as_str();
-        let code = offences::translated(language, code).unwrap_or(code);
+        let code = offences::translate(language, code).unwrap_or(code);
         let years = offence.maximum_years;
         facts.push(fact(
             language.of(case::OFFENCE),
@@ -115,7 +115,7 @@ fn of_order(visit: &Visit, order: &Order) -> Vec<Fact> {
     facts
 }
 
-fn of_received(language: Language, received: &Received) -> Vec<Fact> {
+fn received_facts(language: Language, received: &Received) -> Vec<Fact> {
     let stated = |name, text: Option<&String>| Some(fact(name, text?.as_str()));
     let known = [
         stated(language.of(case::AUTHORITY), received.issuing.name.as_ref()),
@@ -137,7 +137,7 @@ fn of_received(language: Language, received: &Received) -> Vec<Fact> {
         )),
     ];
     let part = received.parts.first();
-    let asked = part.map(|part| of_part(language, part));
+    let asked = part.map(|part| part_facts(language, part));
     known
         .into_iter()
         .flatten()
@@ -145,7 +145,7 @@ fn of_received(language: Language, received: &Received) -> Vec<Fact> {
         .collect()
 }
 
-fn of_part(language: Language, part: &Part) -> Vec<Fact> {
+fn part_facts(language: Language, part: &Part) -> Vec<Fact> {
     let at = |name, at: Option<Timestamp>| Some(fact(name, instant(language, at?)));
     let is_account = |identifier: &Identifier| matches!(identifier, Identifier::Account(_));
     let whom = if part.identifiers.iter().all(is_account) {
@@ -178,7 +178,7 @@ pub(super) fn remarks(language: Language, draft: &OrderDraft) -> Vec<LocalisedRe
     let Source::Received(received) = &*draft.source else {
         let explain = |fault: &ReadError| {
             let explained = LocalisedReason {
-                text: errors::of_file(language, fault).text,
+                text: errors::explain_read_error(language, fault).text,
                 language: language.as_str(),
             };
             [explained, remarks::in_english(&fault.to_string())]

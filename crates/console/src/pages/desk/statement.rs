@@ -116,7 +116,7 @@ pub(crate) async fn review(
     let pressed = sent.fields.get("what").map_or("", String::as_str);
     let fact = Fact::of_button(pressed).ok_or(PageError::Malformed)?;
     let contact = sent.fields.get("contact").map_or("", |typed| typed.trim());
-    let what = stated(fact, contact, &sent)?;
+    let what = parse_statement(fact, contact, &sent)?;
     let detail: RequestDetail = visit.read(&of).await?;
     let shown = SigningPrompt {
         title: visit.say(desk::SIGN_STATEMENT),
@@ -129,7 +129,7 @@ pub(crate) async fn review(
     Ok(to_sign(&visit, of, shown, Statement::Case(unsigned)))
 }
 
-fn stated(fact: Fact, contact: &str, sent: &UploadedForm) -> Result<Stated, PageError> {
+fn parse_statement(fact: Fact, contact: &str, sent: &UploadedForm) -> Result<Stated, PageError> {
     let called = |confirmed| match contact {
         "" => Err(PageError::Malformed),
         _ => Ok(Stated::CalledBack {

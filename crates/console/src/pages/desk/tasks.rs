@@ -21,7 +21,7 @@ use crate::moments;
 use crate::page_error::PageError;
 use crate::pages::cases::CaseRow;
 use crate::pages::standing::{Duty, NextStep, Reader, RequestStatus};
-use crate::pages::{Shell, of_places, page};
+use crate::pages::{Shell, jurisdiction_sentence, page};
 use crate::visit::Visit;
 use crate::words::{self, arrival, cases, desk, queue};
 
@@ -76,7 +76,7 @@ pub(super) struct Row {
 pub(crate) async fn show(visit: Visit, Query(part): Query<Part>) -> Result<Response, PageError> {
     let list: TaskList = visit.get("/v1/tasks").await?;
     let is_panel = part.show == "panel";
-    let (wanted, is_cut) = wanted(&list, is_panel);
+    let (wanted, is_cut) = requests_to_read(&list, is_panel);
     let read: ReadRequests = visit.post("/v1/cases/read", &wanted).await?;
     let seats = seats(&visit, &list).await;
 
@@ -84,7 +84,7 @@ pub(crate) async fn show(visit: Visit, Query(part): Query<Part>) -> Result<Respo
     let mut cases = Vec::new();
     for detail in &read.requests {
         let reader = Reader::new(&visit, seats.get(&detail.jurisdiction).copied());
-        let standing = RequestStatus::of(&reader, detail);
+        let standing = RequestStatus::new(&reader, detail);
         let listed = rows.len();
         rows.extend(
             standing
@@ -129,9 +129,9 @@ pub(crate) async fn show(visit: Visit, Query(part): Query<Part>) -> Result<Respo
         shell: if is_panel {
             Shell::in_section(&visit, visit.say(desk::PANEL), "/?show=panel")
         } else {
-            Shell::of(&visit, visit.say(desk::TASKS))
+            Shell::for_visit(&visit, visit.say(desk::TASKS))
         },
-        notes: of_places(
+        notes: jurisdiction_sentence(
             visit.language,
             &missing(&list, &wanted, &read),
             queue::missing,
@@ -155,7 +155,7 @@ pub(crate) async fn show(visit: Visit, Query(part): Query<Part>) -> Result<Respo
 
 /// Chooses the requests to read for the clerks' or the panel's list, and returns whether there were
 /// too many.
-fn wanted(list: &TaskList, is_panel: bool) -> (WantedRequests, bool) {
+fn requests_to_read(list: &TaskList, is_panel: bool) -> (WantedRequests, bool) {
     let entered = list
         .entered
         .iter()
@@ -236,7 +236,7 @@ fn row(
             .find(|task| task.request == detail.id && Duty::Task(task.kind) == step.duty)
             .and_then(|task| task.contact.clone())
             .unwrap_or_default(),
-        left: moments::left(visit.language, due, now),
+        left: moments::time_left(visit.language, due, now),
         due: moments::at(visit.language, due),
         instant: due,
         is_overdue: due <= now,
@@ -255,7 +255,7 @@ fn reminder_row(visit: &Visit, reminder: Reminder, now: Timestamp) -> Row {
         task: reminder.task,
         in_charge: reminder.in_charge.to_owned(),
         contact: String::new(),
-        left: moments::left(visit.language, due, now),
+        left: moments::time_left(visit.language, due, now),
         due: moments::at(visit.language, due),
         instant: due,
         is_overdue: due <= now,
@@ -281,7 +281,7 @@ fn to_enter(visit: &Visit, arrival: &ArrivalDetail, now: Timestamp) -> Row {
         },
         in_charge: language.of(cases::ANY_CLERK).to_owned(),
         contact: String::new(),
-        left: moments::left(language, due, now),
+        left: moments::time_left(language, due, now),
         due: moments::at(language, due),
         instant: due,
         is_overdue: due <= now,

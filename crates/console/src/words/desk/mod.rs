@@ -6,7 +6,7 @@ pub(crate) mod tables;
 
 use bailiwick_answer::Language;
 
-use super::{Text, counted};
+use super::{Text, format_count};
 
 /// The accessible name of the navigation tabs.
 pub(crate) const PARTS: Text = [
@@ -614,21 +614,21 @@ pub(crate) const FILE: Text = ["File", "Fichier", "Datei"];
 pub(crate) fn counts(language: Language, tasks: usize, overdue: usize) -> String {
     match language {
         Language::English => {
-            let tasks = counted(language, tasks as u32, "task", "tasks");
+            let tasks = format_count(language, tasks as u32, "task", "tasks");
             match overdue {
                 0 => format!("{tasks}."),
                 _ => format!("{tasks}, {overdue} overdue."),
             }
         }
         Language::French => {
-            let tasks = counted(language, tasks as u32, "tâche", "tâches");
+            let tasks = format_count(language, tasks as u32, "tâche", "tâches");
             match overdue {
                 0 => format!("{tasks}."),
                 _ => format!("{tasks}, dont {overdue} en retard."),
             }
         }
         Language::German => {
-            let tasks = counted(language, tasks as u32, "Aufgabe", "Aufgaben");
+            let tasks = format_count(language, tasks as u32, "Aufgabe", "Aufgaben");
             match overdue {
                 0 => format!("{tasks}."),
                 _ => format!("{tasks}, davon {overdue} überfällig."),

@@ -13,7 +13,7 @@ use super::sheet::{Form, FormInput, NO_HINT, Part, Sheet};
 use crate::page_error::PageError;
 use crate::pages::case::facts::fact;
 use crate::pages::desk::fields::Field;
-use crate::pages::desk::packages::{ACCOUNTS, have_opened};
+use crate::pages::desk::packages::{ACCOUNTS, open_records};
 use crate::pages::desk::upload::{is_form, receive};
 use crate::visit::{CasePath, Visit};
 use crate::words::Text;
@@ -99,5 +99,5 @@ pub(super) async fn open(
         accounts,
         certificate: sent.other_files.get("certificate").map(hex::encode),
     };
-    have_opened(&visit, &asked).await
+    open_records(&visit, &asked).await
 }

@@ -19,7 +19,7 @@ use super::signing::{self, SignableItem};
 use crate::page_error::PageError;
 use crate::pages::case::facts::fact;
 use crate::pages::desk::fields::Field;
-use crate::visit::{Fields, PathParameters, Visit, parsed};
+use crate::visit::{Fields, PathParameters, Visit, parse_field};
 use crate::words::Text;
 use crate::words::codes;
 use crate::words::office::{forms, register as w};
@@ -39,7 +39,7 @@ fn officer_field(officer: &OfficerEntry) -> String {
     format!("status-{}", officer.name)
 }
 
-fn prefilled(entry: &AuthorityEntry) -> FormInput {
+fn input_from_entry(entry: &AuthorityEntry) -> FormInput {
     let mut typed = FormInput::default();
     typed.set("forum", entry.forum);
     typed.set("kind", entry.kind.as_str());
@@ -148,7 +148,7 @@ pub(super) async fn show(
         return Ok(form(&visit, None, &typed));
     };
     let before = register.entry(&name).ok_or(PageError::NotFound)?;
-    Ok(form(&visit, Some(before), &prefilled(before)))
+    Ok(form(&visit, Some(before), &input_from_entry(before)))
 }
 
 fn value<T: FromStr>(typed: &mut FormInput, name: &str, error: Text) -> Option<T> {
@@ -282,7 +282,7 @@ pub(super) async fn review(
         // If the entry has changed since the form was shown, the form would undo that change.
         shown => Some(
             register
-                .entry(&parsed(&typed.text("name"))?)
+                .entry(&parse_field(&typed.text("name"))?)
                 .filter(|entry| entry.digest().to_string() == shown)
                 .ok_or(PageError::Expired)?,
         ),

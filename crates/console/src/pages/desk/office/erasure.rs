@@ -13,7 +13,7 @@ use bailiwick_service::clock;
 use bailiwick_types::{Category, Jurisdiction, Timestamp, account};
 
 use super::sheet::{Form, FormInput, Link, NO_HINT, Part, Row, Sheet};
-use super::signing::{self, SignableItem, decoded};
+use super::signing::{self, SignableItem, decode_canonical};
 use crate::page_error::PageError;
 use crate::pages::case::facts::{Fact, Value, fact};
 use crate::pages::desk::fields::Field;
@@ -34,7 +34,7 @@ pub(super) fn languages() -> [(&'static str, &'static str); 3] {
     [("en", "English"), ("fr", "Français"), ("de", "Deutsch")]
 }
 
-pub(super) fn listed(jurisdictions: &[Jurisdiction]) -> String {
+pub(super) fn join_jurisdictions(jurisdictions: &[Jurisdiction]) -> String {
     let jurisdictions: Vec<&str> = jurisdictions
         .iter()
         .map(|jurisdiction| jurisdiction.as_str())
@@ -117,7 +117,8 @@ pub(super) async fn review(
         (w::UNKNOWN_IN, &looked.unknown),
     ] {
         facts.extend(
-            (!jurisdictions.is_empty()).then(|| fact(visit.say(name), listed(jurisdictions))),
+            (!jurisdictions.is_empty())
+                .then(|| fact(visit.say(name), join_jurisdictions(jurisdictions))),
         );
     }
     sheet.add(Part::Facts(facts));
@@ -177,7 +178,7 @@ pub(super) async fn erase(
         let receipts: Vec<ErasureReceipt> = erased
             .receipts
             .iter()
-            .map(|receipt| decoded(receipt))
+            .map(|receipt| decode_canonical(receipt))
             .collect::<Result<_, _>>()?;
         let sum = |count: fn(&ErasureReceipt) -> u32| -> Value {
             receipts.iter().map(count).sum::<u32>().to_string().into()
@@ -218,7 +219,11 @@ pub(super) async fn erase(
             (&first.letterhead, &first.signatory),
         )));
     } else {
-        sheet.note(format!("{} {}", visit.say(w::PARTLY), listed(&failed)));
+        sheet.note(format!(
+            "{} {}",
+            visit.say(w::PARTLY),
+            join_jurisdictions(&failed)
+        ));
     }
     Ok(sheet.show())
 }

@@ -14,12 +14,12 @@ use serde::Deserialize;
 
 use super::reminders::ends_soon;
 use super::sheet::{Button, Form, FormInput, Link, NO_HINT, Part, Row, Sheet, link};
-use super::signing::{self, NoticeQuery, SignableItem, decoded, done};
+use super::signing::{self, NoticeQuery, SignableItem, decode_canonical, redirect_with_notice};
 use crate::Serves;
 use crate::page_error::PageError;
 use crate::pages::case::facts::{Fact, fact, instant};
 use crate::pages::desk::fields::Field;
-use crate::pages::of_places;
+use crate::pages::jurisdiction_sentence;
 use crate::visit::{Fields, PathParameters, Visit};
 use crate::words::Text;
 use crate::words::desk::tables;
@@ -115,7 +115,7 @@ pub(super) async fn list(
         method: "get",
         ..Form::new(&visit, "/holds", vec![search], w::SEARCH)
     }));
-    if let Some(missing) = of_places(visit.language, &listed.missing, queue::missing) {
+    if let Some(missing) = jurisdiction_sentence(visit.language, &listed.missing, queue::missing) {
         sheet.note(missing);
     }
     if listed.holds.len() > ROWS {
@@ -165,7 +165,7 @@ fn facts(visit: &Visit, case: &HoldCase, until: Timestamp) -> Vec<Fact> {
             .iter()
             .map(|name| fact(visit.say(w::OFFICER), name.as_str())),
     );
-    if let Ok(order) = decoded::<HoldOrder>(&hold.to_sign) {
+    if let Ok(order) = decode_canonical::<HoldOrder>(&hold.to_sign) {
         let accounts: BTreeSet<_> = order.scope.iter().map(|line| line.subject).collect();
         let kinds: BTreeSet<_> = order
             .scope
@@ -282,7 +282,10 @@ fn add_decisions(visit: &Visit, case: &HoldCase, sheet: &mut Sheet) {
 
 /// Returns the decisions that the signed-in reviewer can sign now.
 pub(super) fn offers(case: &HoldCase) -> Result<Vec<SignedHoldDecision>, PageError> {
-    case.offers.iter().map(|offer| decoded(offer)).collect()
+    case.offers
+        .iter()
+        .map(|offer| decode_canonical(offer))
+        .collect()
 }
 
 fn add_reviewers_form(visit: &Visit, case: &HoldCase, sheet: &mut Sheet) -> Result<(), PageError> {
@@ -441,7 +444,11 @@ pub(super) async fn link_request(
         return Ok(hold_page(&visit, &read(&visit, &of).await?, &typed)?.show());
     };
     post_link(&visit, &of, request).await?;
-    Ok(done(&visit, &visit.path, [w::LINKED, NO_HINT]))
+    Ok(redirect_with_notice(
+        &visit,
+        &visit.path,
+        [w::LINKED, NO_HINT],
+    ))
 }
 
 /// `POST /holds/{jurisdiction}/{hold}/cancel`: cancels a hold that has not started.
@@ -451,5 +458,9 @@ pub(super) async fn cancel(
 ) -> Result<Response, PageError> {
     let path = format!("/v1/holds/{}/{}/cancellation", of.jurisdiction, of.hold);
     let _: HoldDetail = visit.post(&path, &Nothing {}).await?;
-    Ok(done(&visit, &visit.path, [w::CANCELLED, NO_HINT]))
+    Ok(redirect_with_notice(
+        &visit,
+        &visit.path,
+        [w::CANCELLED, NO_HINT],
+    ))
 }

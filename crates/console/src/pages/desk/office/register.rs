@@ -15,11 +15,11 @@ use bailiwick_types::{Jurisdiction, Name};
 use serde::Deserialize;
 
 use super::sheet::{Form, NO_HINT, Part, Row, Sheet, attachment, link};
-use super::signing::{self, NoticeQuery, SignableItem, decoded};
+use super::signing::{self, NoticeQuery, SignableItem, decode_canonical};
 use crate::moments;
 use crate::page_error::PageError;
 use crate::pages::case::facts::{Fact, Value, fact, instant};
-use crate::pages::of_places;
+use crate::pages::jurisdiction_sentence;
 use crate::visit::{PathParameters, Visit};
 use crate::words::Text;
 use crate::words::office::{forms, register as w};
@@ -50,7 +50,7 @@ impl Register {
         let entries = detail
             .authorities
             .into_iter()
-            .map(|record| Ok((decoded(&record.entry)?, record)));
+            .map(|record| Ok((decode_canonical(&record.entry)?, record)));
         Ok(Self {
             entries: entries.collect::<Result<_, PageError>>()?,
             changes: detail.changes,
@@ -72,7 +72,7 @@ impl Register {
             .iter()
             .find(|change| change.id == of.change)
             .ok_or(PageError::NotFound)?;
-        let change: Change = decoded(&detail.to_sign)?;
+        let change: Change = decode_canonical(&detail.to_sign)?;
         if change.id() != of.change {
             return Err(PageError::Away);
         }
@@ -223,7 +223,8 @@ pub(super) async fn list(visit: Visit) -> Result<Response, PageError> {
         match Register::read(&visit, jurisdiction).await {
             Ok(register) => add_register(&visit, jurisdiction, &register, &mut sheet),
             Err(_) => sheet.note(
-                of_places(visit.language, &[jurisdiction], queue::missing).unwrap_or_default(),
+                jurisdiction_sentence(visit.language, &[jurisdiction], queue::missing)
+                    .unwrap_or_default(),
             ),
         }
     }
@@ -397,7 +398,7 @@ pub(super) async fn review(
     let register = Register::read(&visit, of.jurisdiction).await?;
     let proposal = register.proposal(&of)?;
     if proposal.detail.proposed_by == visit.person {
-        return Ok(signing::done(
+        return Ok(signing::redirect_with_notice(
             &visit,
             &visit.path,
             [w::OWN_PROPOSAL, NO_HINT],

@@ -7,7 +7,7 @@ use bailiwick_api::desk::QuarterReport;
 use bailiwick_service::clock;
 use bailiwick_types::Quarter;
 
-use super::erasure::listed;
+use super::erasure::join_jurisdictions;
 use super::sheet::{Form, FormInput, Link, NO_HINT, Part, Row, Sheet, attachment, link};
 use crate::page_error::PageError;
 use crate::pages::case::facts::{Value, fact};
@@ -76,10 +76,13 @@ fn add_report(visit: &Visit, quarter: Quarter, report: &QuarterReport, sheet: &m
             sheet.note(visit.say(warning));
         }
     }
-    let mut facts = vec![fact(visit.say(w::COVERS), listed(&report.jurisdictions))];
+    let mut facts = vec![fact(
+        visit.say(w::COVERS),
+        join_jurisdictions(&report.jurisdictions),
+    )];
     facts.extend(
         (!report.left_out.is_empty())
-            .then(|| fact(visit.say(w::LEFT_OUT), listed(&report.left_out))),
+            .then(|| fact(visit.say(w::LEFT_OUT), join_jurisdictions(&report.left_out))),
     );
     sheet.add(Part::Facts(facts));
     let figure = |cell: &str| -> Value {

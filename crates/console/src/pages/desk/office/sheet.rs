@@ -130,7 +130,7 @@ pub(super) fn link(visit: &Visit, path: &str, text: impl ToString) -> Link {
 impl Sheet {
     pub(super) fn new(visit: &Visit, title: Text) -> Self {
         Self {
-            shell: Shell::of(visit, visit.say(title)),
+            shell: Shell::for_visit(visit, visit.say(title)),
             back: None,
             heading: visit.say(title).to_owned(),
             notice: None,

@@ -114,7 +114,7 @@ pub(super) async fn decide(
             );
             let signed = hex::encode(decision.by_passkey(assertion).to_bytes());
             let _: HoldCase = send(&visit, &path, &SignedObject { signed }).await?;
-            Ok(done(
+            Ok(redirect_with_notice(
                 &visit,
                 &visit.path,
                 [holds::DECIDED, holds::DECIDED_HINT],
@@ -129,7 +129,7 @@ pub(super) async fn decide(
             let taken: ChangeTaken =
                 send(&visit, &format!("/v1/changes/{jurisdiction}"), &proposed).await?;
             let next = format!("/changes/{jurisdiction}/{}", taken.change);
-            Ok(done(
+            Ok(redirect_with_notice(
                 &visit,
                 &next,
                 [register::PROPOSED, register::PROPOSED_HINT],
@@ -143,19 +143,23 @@ pub(super) async fn decide(
             let signed = hex::encode(consent.clone().by_passkey(assertion).to_bytes());
             let _: ChangeTaken = send(&visit, &path, &SignedObject { signed }).await?;
             let next = page_after(&visit, &consent, &authority).await;
-            Ok(done(&visit, &next, [register::IS_CONFIRMED, NO_HINT]))
+            Ok(redirect_with_notice(
+                &visit,
+                &next,
+                [register::IS_CONFIRMED, NO_HINT],
+            ))
         }
         SignableItem::Erasure(unsigned) => erasure::erase(&visit, unsigned, &assertion).await,
     }
 }
 
 /// Redirects to `path`, which shows `notice` once.
-pub(super) fn done(visit: &Visit, path: &str, notice: [Text; 2]) -> Response {
+pub(super) fn redirect_with_notice(visit: &Visit, path: &str, notice: [Text; 2]) -> Response {
     let ticket = visit.console.office.notices.keep(notice);
     Redirect::to(&format!("{}?done={ticket}", visit.console.address(path))).into_response()
 }
 
-/// The query parameter that [`done`] adds.
+/// The query parameter that [`redirect_with_notice`] adds.
 #[derive(Deserialize)]
 pub(super) struct NoticeQuery {
     #[serde(default)]
@@ -170,7 +174,7 @@ impl NoticeQuery {
 }
 
 /// Decodes canonical bytes that the service behind the console has sent in hexadecimal.
-pub(super) fn decoded<T: Canonical>(text: &str) -> Result<T, PageError> {
+pub(super) fn decode_canonical<T: Canonical>(text: &str) -> Result<T, PageError> {
     let bytes = hex::decode(text).map_err(|_| PageError::Away)?;
     T::from_bytes(&bytes).map_err(|_| PageError::Away)
 }

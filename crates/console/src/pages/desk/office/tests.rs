@@ -23,7 +23,7 @@ use bailiwick_service::access::AccessRole;
 use bailiwick_service::clock;
 use bailiwick_types::{Digest, HoldId, Jurisdiction, RequestId, Role, SubjectPseudonym};
 
-use super::signing::decoded;
+use super::signing::decode_canonical;
 use crate::testing::{Page, World, name};
 use crate::words::Text;
 use crate::words::office::{accounts, erasure, forms, holds, register, report};
@@ -121,7 +121,7 @@ async fn a_reviewer_signs_only_a_decision_that_the_hold_allows() {
         .office
         .posted(&format!("/v1/preservations/DE/{ID}/decisions"));
     assert_eq!(sent.len(), 1);
-    let decision: SignedHoldDecision = decoded(&sent[0].signed).expect("a decision");
+    let decision: SignedHoldDecision = decode_canonical(&sent[0].signed).expect("a decision");
     assert_eq!(decision.statement.action, HoldAction::Refuse);
     assert!(decision.is_by_passkey() && decision.verify().is_ok());
 }
@@ -274,8 +274,8 @@ async fn only_a_restriction_is_proposed_without_a_call() {
         303
     );
     let sent: Vec<ProposedChange> = world.office.posted("/v1/changes/DE");
-    let proposed: Change = decoded(&sent[0].change).expect("a change");
-    let consent: PasskeyConsent = decoded(&sent[0].signed).expect("a consent");
+    let proposed: Change = decode_canonical(&sent[0].change).expect("a change");
+    let consent: PasskeyConsent = decode_canonical(&sent[0].signed).expect("a consent");
     assert_eq!(
         (consent.change, consent.step),
         (proposed.id(), ChangeStep::Propose)
@@ -325,7 +325,7 @@ async fn a_new_officer_needs_a_key_an_expiry_date_and_a_call() {
     assert!(asked.text.contains(&written), "the signer must see the key");
     world.sign_here("/register/DE", &asked, &ada).await;
     let sent: Vec<ProposedChange> = world.office.posted("/v1/changes/DE");
-    let Ok(Change::Authority(statement)) = decoded(&sent[0].change) else {
+    let Ok(Change::Authority(statement)) = decode_canonical(&sent[0].change) else {
         panic!("the change is not about an authority");
     };
     let mut entry = AuthorityEntry::from_bytes(&statement.entry).expect("an entry");
