@@ -256,7 +256,7 @@ impl Order {
 
     pub(crate) fn from_file(file: OrderFile) -> Result<Self, OrderRefusal> {
         let order = Self {
-            scope: scope(file.scope, [&file.issued_at, &file.valid_until])?,
+            scope: scope(file.scope, &file.issued_at, &file.valid_until)?,
             issued_at: instant("issued_at", &file.issued_at)?,
             valid_from: instant("valid_from", &file.valid_from)?,
             valid_until: instant("valid_until", &file.valid_until)?,
@@ -360,7 +360,7 @@ fn instant(field: &'static str, text: &str) -> Result<Timestamp, OrderRefusal> {
         .map_err(|error| refuse(RefusalCode::ManifestErrors, field, error.to_string()))
 }
 
-fn scope(file: ScopeFile, [issued_at, valid_until]: [&str; 2]) -> Result<OrderScope, OrderRefusal> {
+fn scope(file: ScopeFile, issued_at: &str, valid_until: &str) -> Result<OrderScope, OrderRefusal> {
     let count = file.subjects.len();
     if count == 0 {
         let refusal = refuse(RefusalCode::Incomplete, "scope.subjects", "none");

@@ -263,7 +263,8 @@ impl PastRequest {
         let request = request(
             &order,
             entry.custody,
-            (&entry.entered_by, received_at),
+            &entry.entered_by,
+            received_at,
             entry.cap,
         );
         let case = entry
@@ -294,7 +295,8 @@ fn pseudonym(subject: &str) -> SubjectPseudonym {
 fn request(
     order: &Order,
     custody: Jurisdiction,
-    (entered_by, at): (&Name, Timestamp),
+    entered_by: &Name,
+    at: Timestamp,
     cap: u32,
 ) -> DisclosureRequest {
     let asked = &order.scope;

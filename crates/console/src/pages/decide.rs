@@ -115,13 +115,14 @@ fn sentence(visit: &Visit, file: &CaseFile, decision: Decision) -> String {
         records: &records,
         accounts: file.order.as_ref().map_or(0, |order| order.accounts.len()),
     };
-    describe_decision(visit.language, (decision, request.purpose), &asked)
+    describe_decision(visit.language, decision, request.purpose, &asked)
 }
 
 /// Describes a decision in the sentence that the reviewer reads before signing.
 pub(super) fn describe_decision(
     language: Language,
-    (decision, purpose): (Decision, Purpose),
+    decision: Decision,
+    purpose: Purpose,
     asked: &DecisionSummary<'_>,
 ) -> String {
     match decision {

@@ -255,7 +255,7 @@ fn sentence(language: Language, decision: Decision, view: Option<&RequestView>) 
         records: &records,
         accounts: subjects.len(),
     };
-    describe_decision(language, (decision, request.purpose), &asked)
+    describe_decision(language, decision, request.purpose, &asked)
 }
 
 #[cfg(test)]

@@ -35,7 +35,7 @@ pub(in crate::pages) async fn timeline(
     let path = format!("{}/history", visit.upstream_path(of));
     if let Ok(history) = visit.get::<CaseHistory>(&path).await {
         let reason = rules::refusal_of_request(language, &file.request);
-        return entries(language, (purpose, reason), &history.events);
+        return entries(language, purpose, reason, &history.events);
     }
     let objections: Vec<CaseEvent> = file.objections.iter().map(objection_event).collect();
     let notice = Event {
@@ -46,7 +46,7 @@ pub(in crate::pages) async fn timeline(
         colour: "open",
     };
     std::iter::once(notice)
-        .chain(entries(language, (purpose, None), &objections))
+        .chain(entries(language, purpose, None, &objections))
         .collect()
 }
 
@@ -58,12 +58,14 @@ fn objection_event(objection: &ObjectionDetail) -> CaseEvent {
     event
 }
 
-/// A request's purpose, and the reason for its refusal if it has one.
-type About<'a> = (Purpose, Option<&'a str>);
-
 /// Describes the events. The approvers' servers act within moments of each other, so a run of their
 /// equal steps becomes one entry.
-fn entries(language: Language, about: About<'_>, events: &[CaseEvent]) -> Vec<Event> {
+fn entries(
+    language: Language,
+    purpose: Purpose,
+    reason: Option<&str>,
+    events: &[CaseEvent],
+) -> Vec<Event> {
     let is_repeated = |event: &CaseEvent, other: &CaseEvent| {
         matches!(event.what.as_str(), "assessed" | "released")
             && (&event.what, &event.outcome, &event.rule)
@@ -72,12 +74,17 @@ fn entries(language: Language, about: About<'_>, events: &[CaseEvent]) -> Vec<Ev
     events
         .chunk_by(is_repeated)
         .rev()
-        .filter_map(|run| entry(language, about, run.last()?, run.len()))
+        .filter_map(|run| entry(language, purpose, reason, run.last()?, run.len()))
         .collect()
 }
 
-fn entry(language: Language, about: About<'_>, event: &CaseEvent, times: usize) -> Option<Event> {
-    let (purpose, reason) = about;
+fn entry(
+    language: Language,
+    purpose: Purpose,
+    reason: Option<&str>,
+    event: &CaseEvent,
+    times: usize,
+) -> Option<Event> {
     let outcome = event.outcome.as_deref().unwrap_or_default();
     let refusal = || codes::refusal(language, outcome);
     let mut note = event.note.clone();
@@ -163,27 +170,24 @@ mod tests {
     fn a_replacement_names_its_sender() {
         let event = CaseEvent::new(clock::now(), "replaced", "operator-1".parse().ok());
         let shown =
-            entry(Language::English, (Purpose::History, None), &event, 1).expect("a known event");
+            entry(Language::English, Purpose::History, None, &event, 1).expect("a known event");
         assert!(shown.who.is_empty() && shown.what.ends_with(" (operator-1)"));
     }
 
     #[test]
     fn a_timeline_says_who_did_what_with_the_newest_first() {
-        let lines: Vec<String> = entries(
-            Language::English,
-            (Purpose::History, None),
-            &history().events,
-        )
-        .into_iter()
-        .map(|event| {
-            format!(
-                "{}|{}|{}",
-                event.who,
-                event.what,
-                event.note.unwrap_or_default()
-            )
-        })
-        .collect();
+        let lines: Vec<String> =
+            entries(Language::English, Purpose::History, None, &history().events)
+                .into_iter()
+                .map(|event| {
+                    format!(
+                        "{}|{}|{}",
+                        event.who,
+                        event.what,
+                        event.note.unwrap_or_default()
+                    )
+                })
+                .collect();
         assert_eq!(
             lines,
             [

@@ -112,11 +112,11 @@ pub(super) fn entry_form(
         let place = |jurisdiction: &Jurisdiction| {
             Choice::new(jurisdiction, jurisdiction, likely.contains(jurisdiction))
         };
-        let texts = (language.of(desk::PLACE), language.of(desk::PLACE_HINT));
+        let (label, hint) = (language.of(desk::PLACE), language.of(desk::PLACE_HINT));
         let options = places.iter().map(place);
-        fields.push(Field::chosen("place", texts, options, true));
+        fields.push(Field::chosen("place", label, hint, options, true));
     }
-    let texts = match entering {
+    let (label, hint) = match entering {
         EntryKind::Search(_) => (
             language.of(desk::SEARCHER),
             language.of(desk::SEARCHER_HINT),
@@ -128,7 +128,7 @@ pub(super) fn entry_form(
     };
     let recipient = |(at, name): (usize, _)| Choice::new(name, name, at == 0);
     let recipients = office.recipients.iter().enumerate().map(recipient);
-    fields.push(Field::chosen("recipient", texts, recipients, false));
+    fields.push(Field::chosen("recipient", label, hint, recipients, false));
     fields.extend(findings(language));
     EntryForm {
         kind,
@@ -149,8 +149,8 @@ fn places_of(people: &[SearchResults]) -> Vec<Jurisdiction> {
 
 /// Builds the fields for the clerk's findings about an order. [`EntryFields::findings`] reads them back.
 fn findings(language: Language) -> [Field; 3] {
-    let dual = tables::DUAL.map(|(answer, word)| {
-        let text = tables::dual(language, answer);
+    let dual = tables::DUAL.map(|((custody, establishment), word)| {
+        let text = tables::dual(language, custody, establishment);
         Choice::new(word, text, false)
     });
     let conflicts = Conflict::ALL.iter().map(|conflict| {
@@ -165,16 +165,18 @@ fn findings(language: Language) -> [Field; 3] {
     let protected = [nobody].into_iter().chain(protected);
     let hint = language.of(desk::UNCHECKED_HINT);
     [
-        Field::chosen("dual", (language.of(desk::DUAL), hint), dual, false),
+        Field::chosen("dual", language.of(desk::DUAL), hint, dual, false),
         Field::chosen(
             "conflict",
-            (language.of(desk::CONFLICT), hint),
+            language.of(desk::CONFLICT),
+            hint,
             conflicts,
             false,
         ),
         Field::chosen(
             "protected",
-            (language.of(desk::PROTECTED), hint),
+            language.of(desk::PROTECTED),
+            hint,
             protected,
             true,
         ),
@@ -199,19 +201,27 @@ fn less(language: Language, order: &Order) -> Vec<Field> {
     });
     let field = |name| tables::field(language, name).unwrap_or_default();
     let instant = |name, label, at: Timestamp| {
-        let value = ("datetime-local", local(&at.to_string()));
-        Field::typed(name, (label, language.of(desk::LESS_HINT)), value)
+        let value = local(&at.to_string());
+        Field::typed(
+            name,
+            label,
+            language.of(desk::LESS_HINT),
+            "datetime-local",
+            value,
+        )
     };
     vec![
         Field::chosen(
             "account",
-            (whom, language.of(desk::LESS_HINT)),
+            whom,
+            language.of(desk::LESS_HINT),
             accounts,
             true,
         ),
         Field::chosen(
             "kind",
-            (field("scope.kinds"), language.of(desk::LESS_HINT)),
+            field("scope.kinds"),
+            language.of(desk::LESS_HINT),
             kinds,
             true,
         ),
@@ -219,8 +229,10 @@ fn less(language: Language, order: &Order) -> Vec<Field> {
         instant("to", field("scope.to"), scope.to),
         Field::typed(
             "cap",
-            (language.of(desk::CAP), language.of(desk::CAP_HINT)),
-            ("number", CAP.to_owned()),
+            language.of(desk::CAP),
+            language.of(desk::CAP_HINT),
+            "number",
+            CAP.to_owned(),
         ),
     ]
 }
@@ -376,15 +388,9 @@ pub(crate) async fn enter(
     }
     let is_found = given.first_value(FOUND).is_some();
     let about = |jurisdiction| is_found.then(|| about_found(&draft, jurisdiction, &ask, &given.0));
-    let entries = places.into_iter().map(|jurisdiction| {
-        enter_in(
-            &visit,
-            jurisdiction,
-            (id, &draft),
-            &ask,
-            about(jurisdiction),
-        )
-    });
+    let entries = places
+        .into_iter()
+        .map(|jurisdiction| enter_in(&visit, jurisdiction, id, &draft, &ask, about(jurisdiction)));
     let requests: Vec<EntryResult> = join_all(entries).await;
     let is_entered = requests.iter().any(|request| request.link.is_some());
     let (entered, again) = match ask.search {
@@ -407,7 +413,8 @@ pub(crate) async fn enter(
 async fn enter_in(
     visit: &Visit,
     jurisdiction: Jurisdiction,
-    (arrival, draft): (Digest, &OrderDraft),
+    arrival: Digest,
+    draft: &OrderDraft,
     ask: &EnterRequest,
     found: Option<EnterFound>,
 ) -> EntryResult {
@@ -431,7 +438,7 @@ async fn enter_in(
             if let Some(hold) = draft.follows.as_ref().filter(|_| ask.search.is_none()) {
                 entered
                     .lines
-                    .extend(link_entered(visit, hold, (jurisdiction, detail.id)).await);
+                    .extend(link_entered(visit, hold, jurisdiction, detail.id).await);
             }
             entered
         }

@@ -57,8 +57,10 @@ impl Field {
     /// Creates a field in which the user types a value.
     pub(super) fn typed(
         name: &str,
-        (label, hint): (&'static str, &'static str),
-        (kind, value): (&'static str, String),
+        label: &'static str,
+        hint: &'static str,
+        kind: &'static str,
+        value: String,
     ) -> Self {
         Self {
             name: name.to_owned(),
@@ -77,14 +79,15 @@ impl Field {
     /// Creates a field in which the user selects from `options`.
     pub(super) fn chosen(
         name: &str,
-        texts: (&'static str, &'static str),
+        label: &'static str,
+        hint: &'static str,
         options: impl IntoIterator<Item = Choice>,
         is_many: bool,
     ) -> Self {
         Self {
             options: options.into_iter().collect(),
             is_many,
-            ..Self::typed(name, texts, ("text", String::new()))
+            ..Self::typed(name, label, hint, "text", String::new())
         }
     }
 
@@ -162,7 +165,7 @@ impl OrderForm<'_> {
         ];
         let is_paper = matches!(*self.draft.source, Source::Paper);
         let aim =
-            is_paper.then(|| Field::chosen(AIM, (self.language.of(arrival::AIM), ""), aims, false));
+            is_paper.then(|| Field::chosen(AIM, self.language.of(arrival::AIM), "", aims, false));
         let asked = ASKED
             .into_iter()
             .chain([GAG])
@@ -335,7 +338,7 @@ impl OrderForm<'_> {
         let wrong = self.stand.wrong.iter().find(|(name, _)| name == key);
         let mut field = Field {
             error: wrong.map(|_| errors::field_advice(language, key).to_owned()),
-            ..Field::typed(key, (label, hint), ("text", String::new()))
+            ..Field::typed(key, label, hint, "text", String::new())
         };
         let choice = |word: &str, text: &str| {
             Choice::new(word, text, value.lines().any(|line| line == word))

@@ -106,7 +106,7 @@ pub(super) fn choices(language: Language, people: &[SearchResults]) -> Vec<Field
             let people = search.people.iter().map(|person| choice(language, person));
             Field {
                 hint: desk::meant_hint(language, &search.subject),
-                ..Field::chosen(&name, (language.of(desk::MEANT), ""), people, true)
+                ..Field::chosen(&name, language.of(desk::MEANT), "", people, true)
             }
         })
         .collect()

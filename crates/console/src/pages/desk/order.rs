@@ -180,7 +180,7 @@ pub(crate) async fn show(
         Some(order) => {
             let office: OfficeDetail = visit.get("/v1/office").await?;
             let places = match search.is_empty() {
-                true => Some(places(&visit, &office, (id, &draft), order).await),
+                true => Some(places(&visit, &office, id, &draft, order).await),
                 // The order's accounts are unknown or known only by pseudonym, so their records
                 // cannot be looked up.
                 false => None,
@@ -392,7 +392,8 @@ fn headline(visit: &Visit, draft: &OrderDraft, facts: &[Fact], stand: &DraftStat
 async fn places(
     visit: &Visit,
     office: &OfficeDetail,
-    (id, draft): (Digest, &OrderDraft),
+    id: Digest,
+    draft: &OrderDraft,
     order: &Order,
 ) -> RecordPlaces {
     if let Some(known) = &draft.places {

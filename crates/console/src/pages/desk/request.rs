@@ -177,7 +177,7 @@ async fn request_page(
         let chosen = standing.steps.iter();
         chosen
             .filter(|next| next.is_yours == are_yours)
-            .map(|next| step(visit, detail, signer, (next, panel.is_some(), can_search)))
+            .map(|next| step(visit, detail, signer, next, panel.is_some(), can_search))
             .collect()
     };
     let steps = vec![
@@ -253,7 +253,9 @@ fn step(
     visit: &Visit,
     detail: &RequestDetail,
     signer: &SignerDetail,
-    (next, decides, can_search): (&NextStep, bool, bool),
+    next: &NextStep,
+    decides: bool,
+    can_search: bool,
 ) -> Step {
     let language = visit.language;
     let told = |how: &str| Step {

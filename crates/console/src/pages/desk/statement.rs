@@ -120,7 +120,7 @@ pub(crate) async fn review(
     let detail: RequestDetail = visit.read(&of).await?;
     let shown = SigningPrompt {
         title: visit.say(desk::SIGN_STATEMENT),
-        sentence: sentence(&visit, &detail, &what, (fact, contact)),
+        sentence: sentence(&visit, &detail, &what, fact, contact),
         consequences: consequences(visit.language, fact, &detail),
         answers: String::new(),
     };
@@ -171,7 +171,8 @@ fn sentence(
     visit: &Visit,
     detail: &RequestDetail,
     what: &Stated,
-    (fact, contact): (Fact, &str),
+    fact: Fact,
+    contact: &str,
 ) -> String {
     let text = fact.text(visit.language);
     let text = match what {

@@ -97,7 +97,7 @@ pub(crate) async fn show(visit: Visit, Query(part): Query<Part>) -> Result<Respo
                         step.is_yours
                     }
                 })
-                .map(|step| row(&visit, &list, detail, (step, standing.is_emergency))),
+                .map(|step| row(&visit, &list, detail, step, standing.is_emergency)),
         );
         let is_entered =
             visit.is_clerk() && list.entered.iter().any(|entry| entry.request == detail.id);
@@ -219,7 +219,8 @@ fn row(
     visit: &Visit,
     list: &TaskList,
     detail: &RequestDetail,
-    (step, is_emergency): (&NextStep, bool),
+    step: &NextStep,
+    is_emergency: bool,
 ) -> Row {
     let now = clock::now();
     let due = step.due.as_ref().map_or(detail.lapses.0, |due| due.instant);

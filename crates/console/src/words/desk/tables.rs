@@ -304,8 +304,8 @@ pub(crate) const DUAL: [((bool, bool), &str); 4] = [
 
 /// Returns the display text for the clerk's finding on dual criminality: whether the conduct is
 /// also an offence where the records are kept, and where the provider is established.
-pub(crate) fn dual(language: Language, answer: (bool, bool)) -> &'static str {
-    language.of(match answer {
+pub(crate) fn dual(language: Language, custody: bool, establishment: bool) -> &'static str {
+    language.of(match (custody, establishment) {
         (true, true) => [
             "Where the records are, and where we are",
             "Là où sont les données, et chez nous",

@@ -308,7 +308,7 @@ pub(super) async fn review(
         visit.say(forms::JURISDICTION),
         jurisdiction.as_str(),
     )]));
-    add_proposal(&visit, &mut sheet, (&entry, before), call.as_deref());
+    add_proposal(&visit, &mut sheet, &entry, before, call.as_deref());
     let now = clock::now();
     let change = change(
         &entry,

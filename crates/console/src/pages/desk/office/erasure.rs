@@ -216,7 +216,8 @@ pub(super) async fn erase(
         sheet.subheading(visit.say(w::LETTER));
         sheet.add(Part::Letter(letter(
             &erasure,
-            (&first.letterhead, &first.signatory),
+            &first.letterhead,
+            &first.signatory,
         )));
     } else {
         sheet.note(format!(
@@ -229,7 +230,7 @@ pub(super) async fn erase(
 }
 
 /// Drafts the letter to the user. It does not depend on the receipts, so it cannot reveal a hold.
-fn letter(erasure: &Erasure, (sender, signatory): (&[String], &[String])) -> Editor {
+fn letter(erasure: &Erasure, sender: &[String], signatory: &[String]) -> Editor {
     let language = erasure.language;
     let text = PlainLetter {
         sender,
@@ -263,7 +264,7 @@ mod tests {
         for language in Language::ALL {
             let mut request = SignedErasure::default();
             request.account = "zoë".to_owned();
-            let text = letter(&Erasure { request, language }, (&sender, &[])).text;
+            let text = letter(&Erasure { request, language }, &sender, &[]).text;
             assert!(text.contains(language.of(said)), "{text}");
             let printed = print_letter(&text);
             assert!(printed.escaped.is_empty(), "{text}");

@@ -422,7 +422,8 @@ async fn post_link(
 pub(in crate::pages::desk) async fn link_entered(
     visit: &Visit,
     of: &OfHold,
-    (jurisdiction, request): (Jurisdiction, RequestId),
+    jurisdiction: Jurisdiction,
+    request: RequestId,
 ) -> Option<String> {
     if jurisdiction != of.jurisdiction {
         return None;

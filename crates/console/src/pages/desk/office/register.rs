@@ -100,12 +100,7 @@ struct Proposal<'a> {
 
 impl Proposal<'_> {
     fn describe(&self, visit: &Visit, sheet: &mut Sheet) {
-        add_proposal(
-            visit,
-            sheet,
-            (&self.entry, self.before),
-            self.call.as_deref(),
-        );
+        add_proposal(visit, sheet, &self.entry, self.before, self.call.as_deref());
     }
 }
 
@@ -181,7 +176,8 @@ fn entry_facts(visit: &Visit, entry: &AuthorityEntry) -> Vec<Fact> {
 pub(super) fn add_proposal(
     visit: &Visit,
     sheet: &mut Sheet,
-    (entry, before): (&AuthorityEntry, Option<&AuthorityEntry>),
+    entry: &AuthorityEntry,
+    before: Option<&AuthorityEntry>,
     call: Option<&str>,
 ) {
     let mut facts = entry_facts(visit, entry);

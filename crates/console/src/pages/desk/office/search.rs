@@ -67,7 +67,8 @@ fn letter_form(visit: &Visit, order: &Order) -> Form {
     let options = languages().map(|(tag, name)| Choice::new(tag, name, false));
     let language = Field::chosen(
         "language",
-        (visit.say(layout::LANGUAGES), visit.say(w::LANGUAGE_HINT)),
+        visit.say(layout::LANGUAGES),
+        visit.say(w::LANGUAGE_HINT),
         options,
         false,
     );

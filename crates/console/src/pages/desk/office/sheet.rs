@@ -264,8 +264,10 @@ impl FormInput {
             error: error.map(|(_, error)| visit.say(*error).to_owned()),
             ..Field::typed(
                 name,
-                (visit.say(label), visit.say(hint)),
-                ("text", self.text(name)),
+                visit.say(label),
+                visit.say(hint),
+                "text",
+                self.text(name),
             )
         }
     }
