@@ -6,7 +6,7 @@ use std::sync::Arc;
 use bailiwick_shard::query::adopted_version;
 use bailiwick_shard::version::{too_new, version_of};
 use bailiwick_shard::{
-    Command, CommandBody, CommandVersion, LARGE_LOOKED_UP, LARGE_QUEUES, LARGE_SCANNED,
+    Command, CommandBody, CommandVersion, Feature, LARGE_LOOKED_UP, LARGE_QUEUES, LARGE_SCANNED,
 };
 use bailiwick_storage::{Access, Layout};
 use bailiwick_types::store::{ReadStore, StoreError, WriteStore};
@@ -21,10 +21,6 @@ const BRIEF_STEP_BYTES: usize = 4 << 10;
 /// The maximum size in bytes of a block that may be applied directly on the async runtime. It has
 /// about 370 records, which take about a millisecond.
 const BRIEF_BLOCK_BYTES: usize = 64 << 10;
-
-/// The command version from which a record store keeps its large tables in segment files. Once a
-/// cluster has adopted it, no vault can be downgraded to a release that cannot read them.
-const SEGMENT_FILES: CommandVersion = CommandVersion(16);
 
 /// A deterministic state machine. It reads the store and the command, and nothing else.
 pub trait StateMachine: Send + Sync + 'static {
@@ -112,20 +108,15 @@ impl StateMachine for Shard {
     }
 
     fn is_small_block(&self, command: &[u8]) -> bool {
-        let is_block = |command: Command| {
-            matches!(
-                command.body,
-                CommandBody::AppendBlock { .. }
-                    | CommandBody::AppendRecords { .. }
-                    | CommandBody::AppendSearchable { .. }
-                    | CommandBody::AppendNumbers { .. }
-            )
-        };
+        let is_block = |command: Command| command.body.is_block();
         command.len() <= BRIEF_BLOCK_BYTES && codec::decode::<Command>(command).is_ok_and(is_block)
     }
 
     fn layout(&self, store: &dyn ReadStore, group: GroupId) -> Result<Option<Layout>, StoreError> {
-        Ok((adopted_version(store)? >= SEGMENT_FILES).then(|| shard_layout(group)))
+        // Once a shard has adopted this feature, no vault can be downgraded to a release without
+        // it.
+        let has_segment_files = Feature::SegmentFiles.is_in(adopted_version(store)?);
+        Ok(has_segment_files.then(|| shard_layout(group)))
     }
 }
 

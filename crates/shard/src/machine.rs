@@ -8,6 +8,7 @@ use bailiwick_types::limits::TEXT_BYTES;
 use bailiwick_types::store::{ReadStore, StoreError, WriteStore};
 use bailiwick_types::{Name, Timestamp};
 
+use crate::compat::{Feature, has_feature};
 use crate::log::append_hash;
 use crate::rejection::{Rejection, TextField};
 use crate::requests::history;
@@ -57,6 +58,11 @@ impl Machine<'_> {
     /// Returns the store for reading.
     pub(crate) fn reader(&self) -> &dyn ReadStore {
         self.store
+    }
+
+    /// Returns whether the shard has adopted a command version with this feature.
+    pub(crate) fn has(&self, feature: Feature) -> Result<bool, StoreError> {
+        has_feature(self.reader(), feature)
     }
 
     /// Returns the time that decides when records are deleted and holds end: see

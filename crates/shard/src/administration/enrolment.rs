@@ -8,12 +8,12 @@ use bailiwick_envelope::{Encoder, HashTag, IdentityKey, hash};
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Digest, Name, Slot};
 
+use crate::compat::Feature;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::rejection::{ChangeRejection, EnrolmentRejection};
 use crate::state::rows::{parse, read, write};
 use crate::state::tables::ENROLMENTS;
-use crate::version::{SIGNED_COMMANDS, adopted};
 use crate::view::Enrolled;
 
 /// The maximum number of enrolled identities of each kind. A recipient takes 1.3 KiB, so the rows
@@ -186,7 +186,7 @@ pub(crate) fn set_policy(
         }
         _ => {}
     }
-    if machine.state.certificates > 0 && adopted(machine.reader())? >= SIGNED_COMMANDS {
+    if machine.state.certificates > 0 && machine.has(Feature::SignedCommands)? {
         return Err(ChangeRejection::TwoPersons.into());
     }
     machine.check_not_frozen()?;

@@ -13,10 +13,9 @@ use super::root::root;
 use super::signed::{check_unused, mark_used, owner};
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
-use crate::rejection::{Rejection, SignerRejection};
+use crate::rejection::SignerRejection;
 use crate::state::rows::read;
 use crate::state::tables::CHANGES;
-use crate::version::{OFFICE_PASSKEYS, adopted};
 
 /// Proposes `change`, or confirms the change that `consent` names if `change` is `None`.
 pub(crate) fn apply(
@@ -24,9 +23,6 @@ pub(crate) fn apply(
     change: Option<Change>,
     consent: &PasskeyConsent,
 ) -> Result<Outcome, Stop> {
-    if adopted(machine.reader())? < OFFICE_PASSKEYS {
-        return Err(Rejection::Malformed.into());
-    }
     let is_of_register = |change: &Change| matches!(change, Change::Authority(_));
     let is_for_it = match (consent.step, &change) {
         (ChangeStep::Propose, Some(change)) => {

@@ -12,6 +12,8 @@ use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Role, Slot};
 use serde::{Deserialize, Serialize};
 
+use crate::compat::Feature;
+use crate::compat::adoption::adopt;
 use crate::keys::certificates::{first_period, member};
 use crate::keys::rosters::{copies_of_slot, member_row};
 use crate::machine::{Machine, Stop};
@@ -19,7 +21,6 @@ use crate::outcome::Outcome;
 use crate::rejection::SignerRejection;
 use crate::state::rows::{MemberRow, parse, read, write};
 use crate::state::tables::{ROOT, SIGNER_ROSTERS, member_key};
-use crate::version::{SIGNED_COMMANDS, adopt};
 
 /// The list of accepted signers that a slot's approver sent last, with that approver's key.
 #[derive(Serialize, Deserialize)]
@@ -64,8 +65,9 @@ pub(crate) fn publish(machine: &mut Machine<'_>, roster: SignerRoster) -> Result
     {
         return Err(SignerRejection::RosterTime.into());
     }
-    // The root relies on the rules of this version, which a leader could otherwise leave unadopted.
-    adopt(machine, SIGNED_COMMANDS)?;
+    // The root relies on the rules of this feature's version, which a leader could otherwise leave
+    // unadopted.
+    adopt(machine, Feature::SignedCommands.version())?;
     let key = member_key(&[], role, slot, &[]);
     write(
         machine.store,

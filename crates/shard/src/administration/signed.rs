@@ -1,5 +1,5 @@
 //! Decides which commands need a signature and whose, and verifies it against the root. A shard
-//! whose root requires no signatures takes the leader's word for the caller, as before version 15.
+//! whose root requires no signatures takes the leader's word for the caller.
 
 use std::time::Duration;
 

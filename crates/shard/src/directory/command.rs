@@ -11,8 +11,8 @@ use serde::{Deserialize, Serialize};
 
 use super::jurisdictions::ChangeJurisdiction;
 use super::state::REMOVED_LIMIT;
+use crate::command_version::CommandVersion;
 use crate::rejection::reasons;
-use crate::version::CommandVersion;
 
 /// A command for the directory, encoded with [`bailiwick_types::codec`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -17,10 +17,11 @@ use super::command::{
 };
 use super::placement::place;
 use super::versions::{CommandVersions, command_versions};
+use crate::compat::Feature;
+use crate::compat::adoption::{DirectoryHead, check_undecodable};
 use crate::state::idempotency::{Known, command_digest, recall, remember};
 use crate::state::rows::{read, write};
 use crate::state::tables::DIRECTORY;
-use crate::version::{DirectoryHead, VERSION_8, unreadable};
 
 /// The maximum number of nodes in a cluster.
 pub const NODE_LIMIT: usize = 64;
@@ -60,7 +61,7 @@ pub fn apply(
     let decoded = codec::decode::<DirectoryCommand>(command).ok();
     let digest = decoded.as_ref().and_then(|c| command_digest(&c.body));
     let (Some(command), Some(digest)) = (decoded, digest) else {
-        unreadable::<DirectoryHead, DirectoryCommandBody>(
+        check_undecodable::<DirectoryHead, DirectoryCommandBody>(
             command,
             command_versions(store)?.in_force,
         )?;
@@ -122,7 +123,7 @@ fn change(
         Body::NodeContact { node, lost_since } => state.node_contact(node, lost_since)?,
         Body::GroupMembers { group, members } => {
             // All groups are stored in one row, whose size is limited.
-            if versions.in_force >= VERSION_8 && members.len() > NODE_LIMIT {
+            if Feature::MemberIds.is_in(versions.in_force) && members.len() > NODE_LIMIT {
                 return Err(DirectoryRejection::NodeCount { limit: NODE_LIMIT });
             }
             state.group_members(group, members)?;

@@ -11,9 +11,9 @@ use bailiwick_types::{NodeId, VaultNode};
 use serde::{Deserialize, Serialize};
 
 use super::command::DirectoryRejection;
+use crate::command_version::CommandVersion;
 use crate::state::rows::{read, write};
 use crate::state::tables::COMMAND_VERSIONS;
-use crate::version::CommandVersion;
 
 /// The command version that each node supports, and the version in force in the cluster.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

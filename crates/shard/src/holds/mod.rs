@@ -8,9 +8,9 @@
 //! any hold that has not ended -> expired
 //! ```
 //! A hold that an authority asks for needs a ticket from an active authority in the register.
-//! Before command version 14, an enrolled officer must have signed that ticket. A hold that fails
-//! these checks is rejected and never stored. The committees' reviewers sign each step with their
-//! own keys.
+//! Without [`Feature::UnsignedHoldOrders`], an enrolled officer must have signed that ticket. A
+//! hold that fails these checks is rejected and never stored. The committees' reviewers sign each
+//! step with their own keys.
 
 pub(crate) mod guard;
 pub(crate) mod signers;
@@ -36,6 +36,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::administration::authorities;
 use crate::administration::changes::terms;
+use crate::compat::Feature;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::records::numbers::with_carried;
@@ -45,7 +46,6 @@ use crate::requests::entry::{check_sender, has_entered};
 use crate::retention::ended_cases;
 use crate::state::rows::{array, corrupt, identified, page_after, read, statistics, write};
 use crate::state::tables::{HELD, HOLD_ENDS, HOLD_OF_ORDER, HOLDS, held_key};
-use crate::version::{CommandVersion, adopted, has_version_8};
 use crate::{partitions, period_end, requests};
 
 /// The maximum number of holds that are active or waiting for agreement at the same time.
@@ -55,9 +55,6 @@ const EXPIRED_PER_STEP: usize = 64;
 /// The maximum number of decisions about one hold. This is enough for every slot of both committees
 /// to sign every step that a policy allows.
 const DECISION_LIMIT: usize = 256;
-/// The first command version that checks a new hold's dates against the deletion time, which lags
-/// behind the log time after a clock jump.
-const HOLDS_AFTER_JUMP_SINCE: CommandVersion = CommandVersion(13);
 /// The length of a day, the unit in which a policy states the duration of holds.
 const DAY: Duration = Duration::from_secs(24 * 3600);
 
@@ -303,7 +300,7 @@ fn check_order(
         return Err(HoldRejection::OtherJurisdiction.into());
     }
     // After a clock jump, the true time may be anywhere between the deletion time and the log time.
-    let earliest = if adopted(machine.reader())? >= HOLDS_AFTER_JUMP_SINCE {
+    let earliest = if machine.has(Feature::HoldsAfterClockJump)? {
         machine.deletion_time()
     } else {
         machine.stamp
@@ -333,10 +330,6 @@ fn check_origin(machine: &Machine<'_>, order: &HoldOrder, origin: &HoldOrigin) -
     }
 }
 
-/// The first command version that accepts a hold whose order no officer has signed. This is safe
-/// because a hold discloses nothing, and reviewers must still agree to it.
-const UNSIGNED_HOLD_ORDERS_SINCE: CommandVersion = CommandVersion(14);
-
 /// Checks that the ticket's authority is active, that any signature is by one of its enrolled
 /// officers, and that the order has not been used for another hold.
 fn check_ticket(
@@ -352,9 +345,7 @@ fn check_ticket(
     }
     let signature = match ticket.verify() {
         Ok(signature) => Some(signature),
-        Err(TicketError::Unsigned) if adopted(machine.reader())? >= UNSIGNED_HOLD_ORDERS_SINCE => {
-            None
-        }
+        Err(TicketError::Unsigned) if machine.has(Feature::UnsignedHoldOrders)? => None,
         Err(error) => return Err(wrong(&error.to_string()).into()),
     };
     let entry = authorities::find(machine.reader(), &ticket.authority)?
@@ -393,7 +384,7 @@ fn check_officer(
     }
     // Used orders are remembered for only this long, so an older order could be a replay.
     let oldest = machine.stamp.plus(HEADER_CLOCK_SKEW).minus(CASES_KEPT);
-    if signature.signed_at < oldest && has_version_8(machine.reader())? {
+    if signature.signed_at < oldest && machine.has(Feature::CaseDeletion)? {
         return Err(wrong("the officer signed more than 400 days ago").into());
     }
     Ok(())
@@ -430,7 +421,7 @@ pub(crate) fn decide(
     if row.is_agreed(&statement) {
         // The records that existed when the hold was entered may have been lost since.
         let is_late = statement.action == HoldAction::Place
-            && adopted(machine.reader())? >= period_end::SKIPS_SPENT
+            && machine.has(Feature::SpentPeriods)?
             && !is_available(machine, &row.order.scope)?;
         row.phase = match statement.action {
             HoldAction::Place if is_late => Phase::NotAvailable,

@@ -7,23 +7,20 @@ use bailiwick_types::store::{ReadStore, StoreError};
 
 use super::{DECISION_LIMIT, HoldRow, LoggedHoldDecision};
 use crate::administration::root::root;
+use crate::compat::Feature;
 use crate::keys::certificates::member;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
-use crate::rejection::{HoldRejection, Rejection};
+use crate::rejection::HoldRejection;
 use crate::requests::entry::has_entered;
 use crate::state::rows::{read, write};
 use crate::state::tables::HOLD_PASSKEYS;
-use crate::version::{OFFICE_PASSKEYS, adopted};
 
 /// Records a decision by passkey in the name of the person to whom the root gives that passkey.
 pub(crate) fn decide_by_passkey(
     machine: &mut Machine<'_>,
     decision: SignedHoldDecision,
 ) -> Result<Outcome, Stop> {
-    if !decision.is_by_passkey() || adopted(machine.reader())? < OFFICE_PASSKEYS {
-        return Err(Rejection::Malformed.into());
-    }
     let role = decision.role;
     let slot = decision.slot;
     machine.by = root(machine.reader())?
@@ -81,7 +78,7 @@ pub(super) fn check_person(
         .map_err(|_| HoldRejection::Signature)?;
     let by = machine.by.clone();
     // A reviewer may have both a key file and a passkey.
-    let root = if adopted(machine.reader())? >= OFFICE_PASSKEYS {
+    let root = if machine.has(Feature::OfficePasskeys)? {
         root(machine.reader())?
     } else {
         None

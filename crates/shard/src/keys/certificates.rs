@@ -24,18 +24,17 @@ use bailiwick_types::{CertificateId, CommandKey, Digest, Jurisdiction, Role, Slo
 
 use super::{live_periods, rosters, succession};
 use crate::command::{CertificatePlan, CommitteePlan, PlannedMember};
+use crate::compat::{Feature, has_feature, period_scans};
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
-use crate::period_end::has_ended;
 use crate::rejection::CertificateRejection;
 use crate::state::rows::{
-    CertificateRow, DraftRow, MemberRow, PeriodRow, corrupt, demand, identified, numbered, read,
-    read_array, tail_u32, write,
+    CertificateRow, DraftRow, MemberRow, PeriodRow, corrupt, demand, identified, read, read_array,
+    tail_u32, write,
 };
 use crate::state::tables::{
     CERTIFICATE_OF, CERTIFICATES, DRAFT_OF, DRAFTS, MEMBERS, PERIOD_OF, PERIODS, member_key,
 };
-use crate::version::has_version_8;
 
 /// The maximum number of key certificates in preparation (drafts). Each takes at most 800 KiB (14
 /// members with 41 keys and 64 reviewers each).
@@ -93,22 +92,18 @@ fn remove_draft(
 /// Counts the key certificates, either lasting or ordinary, that have a key period whose data is
 /// not all deleted yet.
 fn live_certificates(store: &dyn ReadStore, is_lasting: bool) -> Result<usize, StoreError> {
+    if !has_feature(store, Feature::LivePeriods)? {
+        return period_scans::count_live_certificates(store);
+    }
     let mut live = 0;
     // A certificate's last period outlives the others.
-    if has_version_8(store)? {
-        for (number, _) in live_periods::all(store)?
-            .into_iter()
-            .filter(|(_, one)| one.is_lasting() == is_lasting)
-        {
-            let own = period(store, number)?.certificate_number;
-            let next: Option<PeriodRow> = read(store, PERIODS, &(number + 1).to_be_bytes())?;
-            live += usize::from(next.is_none_or(|next| next.certificate_number != own));
-        }
-        return Ok(live);
-    }
-    for (_, row) in numbered::<CertificateRow>(store, CERTIFICATES)? {
-        let last = row.first_period + row.certificate.body.periods.len() as u32 - 1;
-        live += usize::from(!has_ended(store, last)?);
+    for (number, _) in live_periods::all(store)?
+        .into_iter()
+        .filter(|(_, one)| one.is_lasting() == is_lasting)
+    {
+        let own = period(store, number)?.certificate_number;
+        let next: Option<PeriodRow> = read(store, PERIODS, &(number + 1).to_be_bytes())?;
+        live += usize::from(next.is_none_or(|next| next.certificate_number != own));
     }
     Ok(live)
 }
@@ -356,7 +351,7 @@ pub(crate) fn install(
     machine.state.certificates += 1;
     let number = machine.state.certificates;
     let first_period = machine.state.periods + 1;
-    let has_version_8 = has_version_8(machine.reader())?;
+    let has_live_periods = machine.has(Feature::LivePeriods)?;
     let body = &certificate.body;
     for (index, period) in body.periods.iter().enumerate() {
         // A certificate has at most 40 periods.
@@ -376,7 +371,7 @@ pub(crate) fn install(
         };
         machine.store.put(PERIOD_OF, &row.kid.0, &key)?;
         write(machine.store, PERIODS, &key, &row)?;
-        if has_version_8 {
+        if has_live_periods {
             live_periods::open(machine, machine.state.periods, &row)?;
         }
     }

@@ -5,8 +5,9 @@
 //! ```text
 //! open -> closing -> closed -> unreadable -> dropped -> forgotten here
 //! ```
-//! The index exists from [`VERSION_8`](crate::version::VERSION_8) on. [`crate::period_end`] moves a
-//! period through these stages.
+//! The index exists once the shard has adopted
+//! [`Feature::LivePeriods`](crate::Feature::LivePeriods). [`crate::period_end`] moves a period
+//! through these stages.
 
 use bailiwick_envelope::schedule::LASTING;
 use bailiwick_types::store::{ReadStore, StoreError};

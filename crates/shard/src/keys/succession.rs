@@ -9,9 +9,9 @@ use bailiwick_types::Role;
 use super::certificates::{certificate_number, first_period, member};
 use super::rosters::copies_of_slot;
 use crate::command::CertificatePlan;
+use crate::compat::Feature;
 use crate::machine::{Machine, Stop};
 use crate::rejection::{CertificateRejection, SignerRejection};
-use crate::version::{SIGNED_COMMANDS, adopted};
 
 /// Checks a plan, so that an operator learns of a mistake before the approvers make keys.
 pub(crate) fn check_plan(machine: &Machine<'_>, plan: &CertificatePlan) -> Result<(), Stop> {
@@ -24,7 +24,7 @@ pub(crate) fn check_plan(machine: &Machine<'_>, plan: &CertificatePlan) -> Resul
 /// Checks a certificate that is about to become the newest one.
 pub(crate) fn check_certificate(machine: &Machine<'_>, body: &CertificateBody) -> Result<(), Stop> {
     // An old certificate has valid signatures, but would bring back the members that have left.
-    if adopted(machine.reader())? >= SIGNED_COMMANDS
+    if machine.has(Feature::CommitteeSuccession)?
         && certificate_number(machine.reader(), &body.id())?.is_some()
     {
         let reason = "the certificate is valid already".to_owned();
@@ -38,7 +38,7 @@ pub(crate) fn check_certificate(machine: &Machine<'_>, body: &CertificateBody) -
 
 fn check(machine: &Machine<'_>, stays: impl Fn(Role, IdentityKey) -> bool) -> Result<(), Stop> {
     let newest = machine.state.certificates;
-    if newest == 0 || adopted(machine.reader())? < SIGNED_COMMANDS {
+    if newest == 0 || !machine.has(Feature::CommitteeSuccession)? {
         return Ok(());
     }
     let previous = first_period(machine.reader(), newest)?;

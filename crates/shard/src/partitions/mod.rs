@@ -23,13 +23,13 @@ use serde::{Deserialize, Serialize};
 use crate::administration::enrolment::{self, Kind};
 use crate::administration::freeze;
 use crate::command::HomeState;
+use crate::compat::Feature;
 use crate::keys::{certificates, succession};
 use crate::machine::{Machine, Stop, check_text};
 use crate::outcome::Outcome;
 use crate::rejection::{CertificateRejection, EnrolmentRejection, PartitionRejection, TextField};
 use crate::state::rows::{array, parse, read, write};
 use crate::state::tables::{ERASURES, MIRRORED_AT, PARTITION_ROOTS, PARTITIONING};
-use crate::version::{SIGNED_COMMANDS, adopted};
 use crate::view::Enrolled;
 
 /// How long a message from the home group outranks those that name a shorter log. A deposed
@@ -126,13 +126,13 @@ pub(crate) fn mirror(machine: &mut Machine<'_>, home: HomeState) -> Result<Outco
         check_text(TextField::Reason, reason)?;
     }
     let mut is_outdated = home.leaves < row.home_leaves;
-    if adopted(machine.reader())? >= SIGNED_COMMANDS {
+    if machine.has(Feature::ExpiringHomeMessages)? {
         let copied_at: Option<Timestamp> = read(machine.reader(), MIRRORED_AT, &[])?;
         is_outdated &= copied_at.is_none_or(|at| machine.stamp < at.plus(OUTRANKS_FOR));
         if !is_outdated && home.frozen.is_none() {
             proofs::spend_unfreeze(machine)?;
         }
-        // A copy from before this version has no time, so its ten minutes start now.
+        // A copy from before this feature has no time, so its ten minutes start now.
         if !is_outdated || copied_at.is_none() {
             write(machine.store, MIRRORED_AT, &[], &machine.stamp)?;
         }
@@ -200,7 +200,7 @@ pub(crate) fn install(
         .check_signed_by_its_members()
         .map_err(|error| body(error.to_string()))?;
     succession::check_certificate(machine, &certificate.body)?;
-    // The home group has already checked the limit. Builds of version 4 check it here too, and have
+    // The home group has already checked the limit. Earlier builds check it here too, and have
     // no rows about a period's end.
     if machine.store.last(ERASURES)?.is_none() {
         certificates::check_live(machine, &certificate.body.periods)?;

@@ -19,13 +19,13 @@ use super::{check_not_home, count};
 use crate::administration::changes::{self, CONFIRM_WITHIN, COOL_DOWN, ChangeRow};
 use crate::administration::root::{root, rosters};
 use crate::administration::signed::Proof;
+use crate::compat::{Feature, has_feature};
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::rejection::{Rejection, SignerRejection};
 use crate::retention::partitioned;
 use crate::state::rows::{parse, read, write};
 use crate::state::tables::{CHANGES, HOME_PROOFS};
-use crate::version::{HOME_PROOFS_SINCE, adopted};
 
 /// The key prefix of each operator's latest signature on an unfreeze.
 const UNFREEZE: &[u8] = b"u";
@@ -59,7 +59,7 @@ struct UnfreezeRow {
 
 /// Returns the root if this group demands signatures for the home group's decisions.
 pub(crate) fn demanding_root(store: &dyn ReadStore) -> Result<Option<Root>, StoreError> {
-    if adopted(store)? < HOME_PROOFS_SINCE {
+    if !has_feature(store, Feature::HomeProofs)? {
         return Ok(None);
     }
     Ok(root(store)?.filter(|root| root.requires_signatures))
@@ -72,7 +72,7 @@ pub(crate) fn remember(
     proof: &Proof,
 ) -> Result<(), StoreError> {
     let store = machine.reader();
-    if adopted(store)? < HOME_PROOFS_SINCE || count(store)? == 1 {
+    if !has_feature(store, Feature::HomeProofs)? || count(store)? == 1 {
         return Ok(());
     }
     let is_policy = |id: &Digest| -> Result<bool, StoreError> {
@@ -206,7 +206,7 @@ fn accept_policy(
 
 /// Records when a further partition was frozen, so that no earlier signature can end this freeze.
 pub(super) fn note_freeze(machine: &mut Machine<'_>) -> Result<(), StoreError> {
-    if machine.state.frozen.is_some() || adopted(machine.reader())? < HOME_PROOFS_SINCE {
+    if machine.state.frozen.is_some() || !machine.has(Feature::HomeProofs)? {
         return Ok(());
     }
     write(machine.store, HOME_PROOFS, FROZEN_AT, &machine.stamp)

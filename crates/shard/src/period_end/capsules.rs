@@ -1,8 +1,8 @@
 //! Tracks which approvers keep capsules of the held records in a closed key period
 //! (docs/cryptography.md section 11), and whether enough do for the period's keys to be destroyed.
 //!
-//! This data has its own row beside the period's. Only commands of version 4 create the row, and
-//! from version 6 on also the continuation of a log under a new origin. Without the row, every
+//! This data has its own row beside the period's. Only a statement about capsules, or the
+//! continuation of a log under a new origin, creates the row. Without the row, every
 //! replica behaves like the builds that predate capsules.
 
 use bailiwick_envelope::IdentityKey;

@@ -7,8 +7,8 @@
 //! ClosePeriod    examines the queue, updates HOLDERS, and logs a leaf once the queue is empty
 //! ```
 //! A change therefore costs only a check of the hold or request that changed, and never restarts a
-//! search in progress. This applies from [`VERSION_8`](crate::version::VERSION_8) on. Earlier
-//! versions read all holds that ever existed after each change.
+//! search in progress. This needs [`Feature::LivePeriods`]. A shard without it uses
+//! [`crate::compat::period_scans`].
 
 use bailiwick_envelope::closing::{HOLDS_OF_A_PERIOD, HeldInPeriod, PeriodClosed};
 use bailiwick_envelope::hold::HoldOrder;
@@ -22,6 +22,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{ErasureRow, reaches, save, step};
 use crate::administration::changes::terms;
+use crate::compat::{Feature, has_feature};
 use crate::holds::guard::{request_end, request_holds};
 use crate::keys::live_periods::{self, LivePeriod, Stage};
 use crate::machine::{Machine, Stop};
@@ -31,7 +32,6 @@ use crate::requests::selection::records_in_period;
 use crate::retention::ended_cases;
 use crate::state::rows::{PeriodRow, RequestRow, array, parse, write};
 use crate::state::tables::{HOLDERS, UNSEEN};
-use crate::version::{NUMBERS_IN_USE, adopted, has_version_8};
 use crate::{holds, requests};
 
 /// The maximum number of holds and requests that one command examines.
@@ -114,7 +114,7 @@ pub(crate) fn request_begins(
     machine: &mut Machine<'_>,
     row: &RequestRow,
 ) -> Result<(), StoreError> {
-    if !has_version_8(machine.reader())? || !request_holds(row, machine.deletion_time()) {
+    if !machine.has(Feature::LivePeriods)? || !request_holds(row, machine.deletion_time()) {
         return Ok(());
     }
     let id = row.request.id().0;
@@ -134,7 +134,7 @@ pub(crate) fn request_begins(
 /// Handles the end of a hold or request. For each key period where the log lists it as needing
 /// records, it is queued to be examined again, so that a new leaf tells the approvers.
 pub(crate) fn ends(machine: &mut Machine<'_>, id: &[u8; 32]) -> Result<(), StoreError> {
-    if !has_version_8(machine.reader())? {
+    if !machine.has(Feature::LivePeriods)? {
         return Ok(());
     }
     for (number, live) in live_periods::all(machine.reader())? {
@@ -202,10 +202,8 @@ fn request_needs(
     }
     // A request also selects the phone number in use at the start of its window, which may be
     // stored in a key period that ended earlier.
-    Ok(
-        reaches(&row.request.scope, not_after)
-            || (is_selected && adopted(store)? >= NUMBERS_IN_USE),
-    )
+    Ok(reaches(&row.request.scope, not_after)
+        || (is_selected && has_feature(store, Feature::NumbersInUse)?))
 }
 
 /// Returns whether a hold may keep a phone number from before its windows in a period, in a
@@ -222,7 +220,7 @@ fn may_carry(
     let asks = |line: &ScopeLine| line.categories.contains(&Category::Phone);
     if !order.scope.iter().any(asks)
         || period.erase_by <= order.placed_at
-        || adopted(store)? < NUMBERS_IN_USE
+        || !has_feature(store, Feature::NumbersInUse)?
     {
         return Ok(false);
     }
@@ -259,7 +257,7 @@ pub(super) fn close(
     let Some(mut live) = live_periods::load(machine.reader(), number)? else {
         return Ok(step(0, false));
     };
-    // Requests from before version 8 must be indexed before a period can be closed.
+    // Requests that are older than the index must be indexed before a period can be closed.
     let is_whole = ended_cases::is_whole(machine.reader())?;
     if !is_whole || !must_close(machine.reader(), (number, &live), now)? {
         return Ok(step(0, false));

@@ -23,16 +23,18 @@ use std::time::Duration;
 
 use bailiwick_envelope::IdentityKey;
 use bailiwick_envelope::certificate::Period;
-use bailiwick_envelope::closing::{HOLDS_OF_A_PERIOD, HeldInPeriod, PeriodClosed};
+use bailiwick_envelope::closing::PeriodClosed;
 use bailiwick_envelope::erasure::{ErasureAttestation, ErasureStep};
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::request::ScopeLine;
 use bailiwick_envelope::schedule::LASTING;
 use bailiwick_types::store::{ReadStore, StoreError};
-use bailiwick_types::{Digest, HoldId, KeyId, RequestId, Role, Slot, Timestamp};
+use bailiwick_types::{HoldId, KeyId, RequestId, Role, Slot, Timestamp};
 use serde::{Deserialize, Serialize};
 
 use crate::command::CommandBody;
+use crate::compat::period_scans::{self, Closing};
+use crate::compat::{Feature, has_feature};
 use crate::holds::guard::request_holds;
 use crate::keys::certificates::{self, occupants, period_of};
 use crate::keys::live_periods::{self, Stage};
@@ -40,15 +42,10 @@ use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::partitions::count;
 use crate::rejection::{ErasureRejection, UNNAMED_HOLDS};
-use crate::requests::selection::records_in_period;
 use crate::retention::ended_cases;
 use crate::state::clock_jump::deletion_time;
-use crate::state::rows::{
-    PeriodRow, PeriodStatistics, RequestRow, ShardState, demand, numbered, read, rows_after,
-    tail_u32, write,
-};
-use crate::state::tables::{ERASURES, PERIODS, REQUEST_NUMBERS, REQUESTS, STATE, STATISTICS};
-use crate::version::{CommandVersion, VERSION_8, adopted, has_version_8};
+use crate::state::rows::{PeriodRow, PeriodStatistics, ShardState, numbered, read, write};
+use crate::state::tables::{ERASURES, PERIODS, STATE, STATISTICS};
 use crate::{holds, requests};
 
 use capsules::CapsulesRow;
@@ -60,92 +57,32 @@ pub(crate) use spent::{Spent, is_past_keeping, is_spent, spent, spent_by_home};
 pub(crate) use views::shredded;
 pub use views::{OverdueKeys, closing, has_dropped, overdue_keys, page};
 
-/// The maximum number of holds that one command examines.
-const HOLDS_PER_STEP: usize = 64;
-/// The maximum number of requests that one command examines.
-const REQUESTS_PER_STEP: usize = 512;
 /// The delay before a period that is still needed is checked again.
-const RECHECK_AFTER: Duration = Duration::from_secs(24 * 3600);
-/// The first command version whose selections leave out key periods that are due and that too few
-/// approvers can still open. Before it, a request could select such records, and was then refused.
-/// Reviewers could also agree to holds on records that could no longer be preserved.
-pub(crate) const SKIPS_SPENT: CommandVersion = CommandVersion(6);
+pub(crate) const RECHECK_AFTER: Duration = Duration::from_secs(24 * 3600);
 
 /// The progress of a key period's erasure.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(crate) struct ErasureRow {
     /// The scan for holds and requests that need the key period's records, if one is in progress.
-    closing: Option<Closing>,
+    pub(crate) closing: Option<Closing>,
     /// The time and result of the last completed scan for holds and requests that need the key
     /// period's records.
-    closed: Option<(Timestamp, PeriodClosed)>,
+    pub(crate) closed: Option<(Timestamp, PeriodClosed)>,
     /// The approvers that have announced that they will destroy their keys.
     intents: Vec<(Role, Slot, IdentityKey)>,
     /// The attestations of approvers that have destroyed their keys.
     attested: Vec<ErasureAttestation>,
     /// Requests up to this number are known not to need the period's records.
-    looked: u32,
+    pub(crate) looked: u32,
     /// The earliest time at which to try deleting the period's records again.
-    again: Timestamp,
+    pub(crate) again: Timestamp,
     /// The time at which the period's records were deleted.
-    dropped: Option<Timestamp>,
+    pub(crate) dropped: Option<Timestamp>,
     /// The time at which the period's last session header was deleted.
-    shredded: Option<Timestamp>,
-}
-
-#[derive(Clone, Debug, Serialize, Deserialize)]
-struct Closing {
-    after: Option<HoldId>,
-    /// The number of the last request examined, or `None` until all holds have been examined.
-    requests: Option<u32>,
-    found: PeriodClosed,
-}
-
-impl Closing {
-    fn new(kid: KeyId) -> Self {
-        let found = PeriodClosed {
-            kid,
-            holds: Vec::new(),
-            others: 0,
-        };
-        Self {
-            after: None,
-            requests: None,
-            found,
-        }
-    }
-
-    fn add(&mut self, held: HeldInPeriod) {
-        if self.found.holds.len() < HOLDS_OF_A_PERIOD {
-            self.found.holds.push(held);
-        } else {
-            self.found.others += 1;
-        }
-    }
+    pub(crate) shredded: Option<Timestamp>,
 }
 
 impl ErasureRow {
-    /// Returns whether the holds must be scanned for records of the key period, for the first time
-    /// or again. A new scan is needed if a hold from the last one has ended, or if that found more
-    /// holds than a leaf can list.
-    fn must_close(&self, store: &dyn ReadStore, now: Timestamp) -> Result<bool, StoreError> {
-        let Some((at, closed)) = &self.closed else {
-            return Ok(true);
-        };
-        if self.dropped.is_some() {
-            return Ok(false);
-        }
-        if self.closing.is_some() || (closed.others > 0 && now.since(*at) >= RECHECK_AFTER) {
-            return Ok(true);
-        }
-        for held in &closed.holds {
-            if !is_still_held(store, held.hold, now)? {
-                return Ok(true);
-            }
-        }
-        Ok(false)
-    }
-
     /// Finds a hold or request that still needs a closed period's keys, because it is active and
     /// too few approvers keep capsules of its records.
     fn needs_keys(
@@ -207,7 +144,7 @@ impl ErasureRow {
 
     /// Returns whether every slot of one committee has attested to destroying its keys. The
     /// period's records can then no longer be decrypted.
-    fn is_unreadable(&self, period: &PeriodRow) -> bool {
+    pub(crate) fn is_unreadable(&self, period: &PeriodRow) -> bool {
         Role::ALL.into_iter().any(|role| {
             period
                 .threshold(role)
@@ -218,7 +155,11 @@ impl ErasureRow {
 }
 
 /// Returns whether a hold or request that a closed period lists still protects its records.
-fn is_still_held(store: &dyn ReadStore, named: HoldId, now: Timestamp) -> Result<bool, StoreError> {
+pub(crate) fn is_still_held(
+    store: &dyn ReadStore,
+    named: HoldId,
+    now: Timestamp,
+) -> Result<bool, StoreError> {
     if let Some(hold) = holds::load(store, named)? {
         return Ok(hold.holds_at(now));
     }
@@ -226,7 +167,7 @@ fn is_still_held(store: &dyn ReadStore, named: HoldId, now: Timestamp) -> Result
     Ok(request.is_some_and(|row| request_holds(&row, now)))
 }
 
-fn load(store: &dyn ReadStore, period: u32) -> Result<ErasureRow, StoreError> {
+pub(crate) fn load(store: &dyn ReadStore, period: u32) -> Result<ErasureRow, StoreError> {
     Ok(read(store, ERASURES, &period.to_be_bytes())?.unwrap_or_default())
 }
 
@@ -265,11 +206,15 @@ fn due(machine: &Machine<'_>, kid: KeyId) -> Result<(u32, PeriodRow, ErasureRow)
     Ok((number, period, row))
 }
 
-fn save(machine: &mut Machine<'_>, period: u32, row: &ErasureRow) -> Result<(), StoreError> {
+pub(crate) fn save(
+    machine: &mut Machine<'_>,
+    period: u32,
+    row: &ErasureRow,
+) -> Result<(), StoreError> {
     write(machine.store, ERASURES, &period.to_be_bytes(), row)
 }
 
-fn step(deleted: u64, more: bool) -> Outcome {
+pub(crate) fn step(deleted: u64, more: bool) -> Outcome {
     let deleted = u32::try_from(deleted).unwrap_or(u32::MAX);
     Outcome::Swept { deleted, more }
 }
@@ -278,163 +223,25 @@ fn step(deleted: u64, more: bool) -> Outcome {
 /// due. The result is logged, unless the log already has the same one.
 pub(crate) fn close(machine: &mut Machine<'_>, kid: KeyId) -> Result<Outcome, Stop> {
     machine.check_not_frozen()?;
-    let (number, period, mut row) = due(machine, kid)?;
-    if has_version_8(machine.reader())? {
-        return holders::close(machine, (number, &period), row);
+    let (number, period, row) = due(machine, kid)?;
+    if !machine.has(Feature::LivePeriods)? {
+        return period_scans::close(machine, kid, number, &period, row);
     }
-    if !row.must_close(machine.reader(), machine.stamp)? {
-        return Ok(step(0, false));
-    }
-    let mut closing = row.closing.take().unwrap_or_else(|| Closing::new(kid));
-    let mut more = false;
-    if closing.requests.is_none() {
-        more = look_at_holds(machine, (number, &period), &mut closing)?;
-        closing.requests = (!more).then_some(row.looked);
-    }
-    if !more {
-        more = look_at_requests(machine, (number, &period), &mut closing, &mut row.looked)?;
-    }
-    if more {
-        row.closing = Some(closing);
-    } else {
-        let mut found = closing.found;
-        found.holds.sort_by_key(|held| held.hold);
-        let known = row.closed.as_ref().map(|(_, closed)| closed);
-        if known != Some(&found) {
-            machine.log(LeafContent::PeriodClosed(found.clone()))?;
-        }
-        row.closed = Some((machine.stamp, found));
-    }
-    save(machine, number, &row)?;
-    Ok(step(0, more))
-}
-
-/// Examines the next page of holds for records in the period, and returns whether there are more.
-fn look_at_holds(
-    machine: &Machine<'_>,
-    (number, period): (u32, &PeriodRow),
-    closing: &mut Closing,
-) -> Result<bool, StoreError> {
-    let store = machine.reader();
-    let (holds, more) = holds::page(store, closing.after, HOLDS_PER_STEP)?;
-    for (id, hold) in holds {
-        closing.after = Some(id);
-        if !hold.holds_at(machine.stamp) {
-            continue;
-        }
-        let scope = &hold.order.scope;
-        if count(store)? > 1 {
-            if reaches(scope, period.not_after) {
-                closing.add(held_elsewhere(id));
-            }
-            continue;
-        }
-        let (count, root) = records_in_period(store, machine.state.shard, number, scope)?;
-        if count > 0 {
-            closing.add(HeldInPeriod {
-                hold: id,
-                count,
-                root,
-            });
-        }
-    }
-    Ok(more)
-}
-
-/// Examines the next page of requests, and returns whether there are more. `looked` advances for as
-/// long as no request needs the period.
-fn look_at_requests(
-    machine: &Machine<'_>,
-    (number, period): (u32, &PeriodRow),
-    closing: &mut Closing,
-    looked: &mut u32,
-) -> Result<bool, StoreError> {
-    let store = machine.reader();
-    let partitioned = count(machine.reader())? > 1;
-    let after = closing.requests.unwrap_or_default().to_be_bytes();
-    let rows = rows_after(store, REQUEST_NUMBERS, &after, REQUESTS_PER_STEP)?;
-    for (key, rd) in &rows {
-        let row: RequestRow = demand(store, REQUESTS, rd)?;
-        let at = tail_u32(REQUEST_NUMBERS, key)?;
-        let before = closing.requests.replace(at);
-        let there = if partitioned {
-            reaches(&row.request.scope, period.not_after)
-        } else {
-            row.periods.contains(&number)
-        };
-        if there && request_holds(&row, machine.stamp) {
-            let hold = HoldId(row.request.id().0);
-            closing.add(match partitioned {
-                true => held_elsewhere(hold),
-                // The root is zero because approvers keep no capsules for a request. They keep
-                // their keys until it ends.
-                false => HeldInPeriod {
-                    hold,
-                    count: row.selection.count,
-                    root: Digest::default(),
-                },
-            });
-        } else if before == Some(*looked) {
-            *looked = at;
-        }
-    }
-    Ok(rows.len() == REQUESTS_PER_STEP)
+    holders::close(machine, (number, &period), row)
 }
 
 /// Returns whether a scope has a window that starts before a period's end. The home group cannot
 /// see the records of other partitions, so it assumes that such a scope has records in the period.
-fn reaches(scope: &[ScopeLine], not_after: Timestamp) -> bool {
+pub(crate) fn reaches(scope: &[ScopeLine], not_after: Timestamp) -> bool {
     scope.iter().any(|line| line.from.start() < not_after)
 }
 
-fn held_elsewhere(hold: HoldId) -> HeldInPeriod {
-    HeldInPeriod {
-        hold,
-        count: u32::MAX,
-        root: Digest::default(),
-    }
-}
-
 /// Makes every key period whose keys may still exist check whether a new hold needs its records.
-/// Before command version 8, each such period restarts its scan of all holds, because a scan in
-/// progress may already have passed the new hold's id.
 pub(crate) fn hold_begins(machine: &mut Machine<'_>, hold: &HoldId) -> Result<(), StoreError> {
-    if has_version_8(machine.reader())? {
-        return holders::hold_begins(machine, hold);
+    if !machine.has(Feature::LivePeriods)? {
+        return period_scans::restart_scans(machine);
     }
-    for (number, mut row) in numbered::<ErasureRow>(machine.reader(), ERASURES)? {
-        let begun = row.closing.is_some() || row.closed.is_some();
-        if !begun || row.dropped.is_some() {
-            continue;
-        }
-        let period = certificates::period(machine.reader(), number)?;
-        if !row.is_unreadable(&period) {
-            row.closing = Some(Closing::new(period.kid));
-            save(machine, number, &row)?;
-        }
-    }
-    Ok(())
-}
-
-/// Makes the log list a new request as needing its key periods, where their lists of holds and
-/// requests were already logged. The keys then stay until the request ends. This is needed because
-/// approvers keep capsules only for holds.
-pub(crate) fn look_again_for(machine: &mut Machine<'_>, periods: &[u32]) -> Result<(), StoreError> {
-    // From version 8 on, `request_begins` does this instead.
-    if !(SKIPS_SPENT..VERSION_8).contains(&adopted(machine.reader())?) {
-        return Ok(());
-    }
-    for number in periods {
-        let mut row = load(machine.reader(), *number)?;
-        // A scan of the requests that is in progress needs no restart, because it reaches the
-        // newest request last.
-        if row.closed.is_some() && row.closing.is_none() {
-            let period = certificates::period(machine.reader(), *number)?;
-            row.closing = Some(Closing::new(period.kid));
-            save(machine, *number, &row)?;
-        }
-    }
-    Ok(())
+    holders::hold_begins(machine, hold)
 }
 
 /// Checks and logs an approver's signed statement about its keys of a closed period: an intent to
@@ -496,10 +303,10 @@ pub(crate) fn record(machine: &mut Machine<'_>, said: ErasureStep) -> Result<Out
     Ok(Outcome::Accepted)
 }
 
-/// Returns every live period with its number, in order. Before version 8, it returns all periods
-/// that ever existed.
+/// Returns every live period with its number, in order. Without [`Feature::LivePeriods`], it
+/// returns all periods that ever existed.
 pub(crate) fn periods(store: &dyn ReadStore) -> Result<Vec<(u32, PeriodRow)>, StoreError> {
-    if !has_version_8(store)? {
+    if !has_feature(store, Feature::LivePeriods)? {
         return numbered(store, PERIODS);
     }
     live_periods::all(store)?
@@ -518,50 +325,9 @@ pub fn next(store: &dyn ReadStore, now: Timestamp) -> Result<Option<CommandBody>
     let whole = count(store)? == 1;
     let state: Option<ShardState> = read(store, STATE, &[])?;
     let is_home = state.is_none_or(|state| state.shard.partition == 0);
-    if has_version_8(store)? {
-        return next_of_live(store, now, (is_home, whole));
+    if !has_feature(store, Feature::LivePeriods)? {
+        return period_scans::next_command(store, now, is_home, whole);
     }
-    let mut ending = None;
-    let mut dropped = None;
-    for (number, period) in periods(store)? {
-        if now < period.erase_by {
-            continue;
-        }
-        let row = load(store, number)?;
-        let kid = period.kid;
-        if is_home && row.must_close(store, now)? {
-            return Ok(Some(CommandBody::ClosePeriod { kid }));
-        }
-        let is_over = match is_home {
-            true => row.is_unreadable(&period),
-            // Another partition only continues a deletion that the home group has started.
-            false => row.dropped.is_some(),
-        };
-        if row.shredded.is_some() || now < row.again || !is_over {
-            continue;
-        }
-        if whole {
-            return Ok(Some(CommandBody::ShredPeriod { kid }));
-        }
-        // A home group's last step for a period may wait for a partition that does not answer.
-        // Closing later periods and deleting their records must not wait for that, so they take
-        // priority.
-        let next = match row.dropped {
-            None => &mut ending,
-            Some(_) => &mut dropped,
-        };
-        next.get_or_insert(CommandBody::EndPeriod { kid });
-    }
-    Ok(ending.or(dropped))
-}
-
-/// Chooses the next command to close or delete a key period from version 8 on, reading only the
-/// index of live periods.
-fn next_of_live(
-    store: &dyn ReadStore,
-    now: Timestamp,
-    (is_home, whole): (bool, bool),
-) -> Result<Option<CommandBody>, StoreError> {
     let is_whole = ended_cases::is_whole(store)?;
     let mut ending = None;
     let mut dropped = None;
@@ -611,8 +377,8 @@ pub fn dropped(store: &dyn ReadStore) -> Result<Vec<KeyId>, StoreError> {
 /// the old leaves, so periods that are due are closed again, and approvers repeat their
 /// attestations. Request numbers also restart at one.
 pub(crate) fn begin_anew(machine: &mut Machine<'_>) -> Result<(), StoreError> {
-    let remembers = adopted(machine.reader())? >= SKIPS_SPENT;
-    let has_version_8 = has_version_8(machine.reader())?;
+    let remembers = machine.has(Feature::SpentPeriods)?;
+    let has_live_periods = machine.has(Feature::LivePeriods)?;
     for (number, period) in numbered(machine.reader(), PERIODS)? {
         let mut row = load(machine.reader(), number)?;
         if row.closed.is_none() && row.closing.is_none() {
@@ -620,8 +386,8 @@ pub(crate) fn begin_anew(machine: &mut Machine<'_>) -> Result<(), StoreError> {
         }
         (row.closing, row.looked) = (None, 0);
         let capsules = capsules::load(machine.reader(), number)?;
-        // Approvers that keep capsules wait for a leaf that says they are no longer needed. From
-        // version 6 on, the row can also exist without any capsules.
+        // Approvers that keep capsules wait for a leaf that says they are no longer needed. With
+        // `Feature::SpentPeriods`, the row can also exist without any capsules.
         let is_awaited = capsules
             .as_ref()
             .is_some_and(|known| !remembers || known.has_any());
@@ -640,12 +406,12 @@ pub(crate) fn begin_anew(machine: &mut Machine<'_>) -> Result<(), StoreError> {
             row.intents.clear();
             row.attested.clear();
         }
-        if has_version_8 && row.closed.is_none() {
+        if has_live_periods && row.closed.is_none() {
             live_periods::open(machine, number, &period)?;
         }
         save(machine, number, &row)?;
     }
-    if has_version_8 {
+    if has_live_periods {
         holders::begin_anew(machine)?;
     }
     Ok(())

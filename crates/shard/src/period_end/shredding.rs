@@ -7,8 +7,8 @@ use bailiwick_types::{KeyId, Role};
 
 use super::capsules;
 use super::holders::is_held;
-use super::{ErasureRow, RECHECK_AFTER, REQUESTS_PER_STEP, due, is_still_held, save, step};
-use crate::holds::guard::request_holds;
+use super::{ErasureRow, RECHECK_AFTER, due, save, step};
+use crate::compat::{Feature, period_scans};
 use crate::keys::live_periods::{self, Stage};
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
@@ -16,14 +16,11 @@ use crate::partitions::{count, signed_holds};
 use crate::records::{indexes, numbers, tokens};
 use crate::rejection::{ErasureRejection, RetentionRejection};
 use crate::retention;
-use crate::state::rows::{
-    PeriodRow, PeriodStatistics, RequestRow, SessionRow, demand, parse, read, rows_after, tail_u32,
-};
+use crate::state::rows::{PeriodRow, PeriodStatistics, SessionRow, parse, read};
 use crate::state::tables::{
-    REQUEST_NUMBERS, REQUESTS, SESSION_OF, STATISTICS, SWEPT, UNANSWERED, answers, block_leaves,
-    headers, manifests, member_key, nonces, record_ids, records, sessions, subjects,
+    SESSION_OF, STATISTICS, SWEPT, UNANSWERED, answers, block_leaves, headers, manifests,
+    member_key, nonces, record_ids, records, sessions, subjects,
 };
-use crate::version::has_version_8;
 
 /// The maximum number of sessions that one command deletes.
 const SESSIONS_PER_STEP: usize = 512;
@@ -33,7 +30,7 @@ const SESSIONS_PER_STEP: usize = 512;
 pub(crate) enum Groups {
     /// The command is valid only in a jurisdiction with a single group.
     One,
-    /// The command is valid in each group of a partitioned jurisdiction, from version 5 on.
+    /// The command is valid in each group of a partitioned jurisdiction.
     Several,
 }
 
@@ -61,10 +58,10 @@ pub(crate) fn shred(
         return forget_sessions(machine, number, &period, row);
     }
     signed_holds::check_period(machine, number)?;
-    let (needed, more) = if has_version_8(machine.reader())? {
+    let (needed, more) = if machine.has(Feature::LivePeriods)? {
         (is_home && is_held(machine.reader(), number)?, false)
     } else {
-        needs(machine, number, &mut row)?
+        period_scans::is_needed(machine, number, &mut row)?
     };
     if needed {
         row.again = machine.stamp.plus(RECHECK_AFTER);
@@ -89,37 +86,6 @@ pub(crate) fn shred(
     }
     save(machine, number, &row)?;
     Ok(step(gone, !needed))
-}
-
-/// Returns whether an active hold or open request needs a record of the period, and whether more
-/// requests remain to be examined.
-fn needs(
-    machine: &Machine<'_>,
-    number: u32,
-    row: &mut ErasureRow,
-) -> Result<(bool, bool), StoreError> {
-    let store = machine.reader();
-    let now = machine.stamp;
-    if let Some((_, closed)) = &row.closed {
-        for held in &closed.holds {
-            if is_still_held(store, held.hold, now)? {
-                return Ok((true, false));
-            }
-        }
-        if closed.others > 0 {
-            return Ok((true, false));
-        }
-    }
-    let looked = row.looked.to_be_bytes();
-    let rows = rows_after(store, REQUEST_NUMBERS, &looked, REQUESTS_PER_STEP)?;
-    for (key, rd) in &rows {
-        let request: RequestRow = demand(store, REQUESTS, rd)?;
-        if request.periods.contains(&number) && request_holds(&request, now) {
-            return Ok((true, false));
-        }
-        row.looked = tail_u32(REQUEST_NUMBERS, key)?;
-    }
-    Ok((false, rows.len() == REQUESTS_PER_STEP))
 }
 
 /// Deletes all of a period's records, and returns their number. They go before the sessions, so
@@ -175,7 +141,7 @@ fn forget_sessions(
         }
         row.shredded = Some(machine.stamp);
         save(machine, number, &row)?;
-        if has_version_8(machine.reader())? {
+        if machine.has(Feature::LivePeriods)? {
             machine.store.drop_table(nonces(number))?;
             capsules::shrink(machine, number)?;
             live_periods::end(machine, number)?;

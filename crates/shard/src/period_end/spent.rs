@@ -15,14 +15,14 @@ use bailiwick_types::{KeyId, Role, Timestamp};
 
 use super::capsules::{self, Sitting};
 use super::holders::is_behind;
-use super::{SKIPS_SPENT, has_ended, load, periods};
+use super::{has_ended, load, periods};
+use crate::compat::{Feature, has_feature};
 use crate::holds;
 use crate::keys::certificates::{member, period, period_of};
 use crate::machine::Machine;
 use crate::records::numbers::with_carried;
 use crate::state::clock_jump;
 use crate::state::rows::{PeriodRow, statistics};
-use crate::version::adopted;
 
 /// For each key period that too few approvers can still open in full, by number, the part of a
 /// scope that capsules can still open.
@@ -33,7 +33,7 @@ pub(crate) type Spent = BTreeMap<u32, Vec<ScopeLine>>;
 pub(crate) fn spent(machine: &Machine<'_>, scope: &[ScopeLine]) -> Result<Spent, StoreError> {
     let store = machine.reader();
     let mut spent = Spent::new();
-    if adopted(store)? < SKIPS_SPENT {
+    if !has_feature(store, Feature::SpentPeriods)? {
         return Ok(spent);
     }
     let scope = with_carried(store, scope)?;
@@ -85,7 +85,7 @@ pub(crate) fn is_spent(
     period: (u32, &PeriodRow),
 ) -> Result<bool, StoreError> {
     let store = machine.reader();
-    Ok(adopted(store)? >= SKIPS_SPENT
+    Ok(has_feature(store, Feature::SpentPeriods)?
         && still_openable(store, period, &[], machine.stamp)?.is_some())
 }
 
@@ -96,7 +96,7 @@ pub(crate) fn is_past_keeping(
     number: u32,
     now: Timestamp,
 ) -> Result<bool, StoreError> {
-    if adopted(store)? < SKIPS_SPENT {
+    if !has_feature(store, Feature::SpentPeriods)? {
         return Ok(false);
     }
     let period = period(store, number)?;

@@ -7,12 +7,12 @@ use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{KeyId, Timestamp};
 
 use super::{ErasureRow, is_dropped, load, periods};
+use crate::compat::{Feature, has_feature, period_scans};
 use crate::keys::certificates::period_of;
 use crate::keys::live_periods;
 use crate::query::SHORT_PAGE;
-use crate::state::rows::{PeriodRow, ShardState, demand, numbered, parse, rows_after, tail_u32};
+use crate::state::rows::{PeriodRow, ShardState, demand, parse, rows_after, tail_u32};
 use crate::state::tables::{ERASURES, PERIODS, STATE};
-use crate::version::has_version_8;
 
 /// The size limit of a page of key periods, which is half a message. One period takes at most 45
 /// KB. That covers the logged list of holds that need it, a second list that is being built, and
@@ -71,14 +71,12 @@ fn view(period: PeriodRow, end: ErasureRow) -> PeriodEnd {
 
 /// Counts the key periods whose data the shard has completely deleted.
 pub(crate) fn shredded(store: &dyn ReadStore) -> Result<u64, StoreError> {
-    if has_version_8(store)? {
-        let state: ShardState = demand(store, STATE, &[])?;
-        let live = live_periods::all(store)?.len() as u64;
-        return Ok(u64::from(state.periods).saturating_sub(live));
+    if !has_feature(store, Feature::LivePeriods)? {
+        return period_scans::count_shredded(store);
     }
-    let periods = numbered::<ErasureRow>(store, ERASURES)?;
-    let gone = periods.iter().filter(|(_, row)| row.shredded.is_some());
-    Ok(gone.count() as u64)
+    let state: ShardState = demand(store, STATE, &[])?;
+    let live = live_periods::all(store)?.len() as u64;
+    Ok(u64::from(state.periods).saturating_sub(live))
 }
 
 /// Returns the holds and requests that still need the keys of a due key period according to this

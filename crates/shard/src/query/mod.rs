@@ -49,6 +49,7 @@ pub use crate::administration::changes::{
 pub use crate::administration::consents::{deletion_obstacle, unfreeze_obstacle};
 pub use crate::administration::enrolment::all as enrolments;
 pub use crate::administration::root::{root, rosters as signer_rosters};
+pub use crate::compat::adoption::adopted as adopted_version;
 pub use crate::holds::guard::kept_by_requests;
 pub use crate::holds::{count_ending as holds_ending, load as hold, open_count as open_holds};
 pub use crate::log::padding::padded;
@@ -73,7 +74,6 @@ pub use crate::retention::partitioned::may_delete_until;
 pub use crate::retention::purge::is_due as must_purge;
 pub use crate::retention::subject_records::kept_by_policy;
 pub use crate::retention::view as retention;
-pub use crate::version::adopted as adopted_version;
 pub use cases::{CasePage, CaseQuery, search_cases};
 pub use holds::{held_evidence, holds, kept_by_holds, urgent_holds};
 pub use labels::{labels, lines_with_records};

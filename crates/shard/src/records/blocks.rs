@@ -50,34 +50,32 @@ struct NewRecord<'block> {
     subject_key: [u8; 29],
 }
 
-/// Checks and stores a block whose records have no search tokens (the keyed values by which a
-/// search finds them). `contents` has each record's content tag, if the edge sent them.
-pub(crate) fn append(
-    machine: &mut Machine<'_>,
-    wire: &[u8],
-    contents: Option<&[u8]>,
-) -> Result<Outcome, Stop> {
-    // Earlier builds cannot decode a block with search tokens, so such a block must come in a
-    // separate command.
-    let block = BorrowedBlock::from_plain_wire(wire).map_err(malformed)?;
-    take(machine, block, contents, false, &[])
+/// A block as an edge has sent it, with the data that accompanies it.
+pub(crate) struct IncomingBlock {
+    /// The block's wire form.
+    pub(crate) wire: Bytes,
+    /// Each record's content tag, if the edge sent them.
+    pub(crate) contents: Option<Bytes>,
+    /// A keyed hash for each record by which the vaults recognise a repeated phone number, or none
+    /// at all.
+    pub(crate) numbers: Vec<NumberTag>,
+    /// Whether the records may have search tokens, the keyed values by which a search finds them.
+    pub(crate) may_have_tokens: bool,
 }
 
-/// Checks and stores a block whose records may have search tokens (the keyed values by which a
-/// search finds them). `tags` is empty, or has a keyed hash for each record by which the vaults
-/// recognise a repeated phone number.
-pub(crate) fn append_searchable(
-    machine: &mut Machine<'_>,
-    wire: &[u8],
-    contents: &[u8],
-    tags: &[NumberTag],
-) -> Result<Outcome, Stop> {
-    let block = BorrowedBlock::from_wire(wire).map_err(malformed)?;
-    if !tags.is_empty() && tags.len() != block.records.len() {
+/// Decodes, checks and stores a block.
+pub(crate) fn append(machine: &mut Machine<'_>, incoming: &IncomingBlock) -> Result<Outcome, Stop> {
+    let block = if incoming.may_have_tokens {
+        BorrowedBlock::from_wire(&incoming.wire)
+    } else {
+        BorrowedBlock::from_plain_wire(&incoming.wire)
+    }
+    .map_err(malformed)?;
+    if !incoming.numbers.is_empty() && incoming.numbers.len() != block.records.len() {
         let reason = "expected one number tag for each record".to_owned();
         return Err(BlockRejection::Malformed { reason }.into());
     }
-    take(machine, block, Some(contents), true, tags)
+    check_and_store(machine, block, incoming)
 }
 
 fn malformed(error: DecodeError) -> BlockRejection {
@@ -86,12 +84,10 @@ fn malformed(error: DecodeError) -> BlockRejection {
     }
 }
 
-fn take(
+fn check_and_store(
     machine: &mut Machine<'_>,
     block: BorrowedBlock<'_>,
-    contents: Option<&[u8]>,
-    has_tokens: bool,
-    tags: &[NumberTag],
+    incoming: &IncomingBlock,
 ) -> Result<Outcome, Stop> {
     let sid = block.manifest.sid;
     let unknown = BlockRejection::UnknownSession(sid);
@@ -127,18 +123,23 @@ fn take(
         let reason = "a lasting key period takes only phone numbers".to_owned();
         return Err(BlockRejection::Malformed { reason }.into());
     }
-    let known = match contents {
+    let known = match incoming.contents.as_deref() {
         Some(tags) => KnownIds::tagged(machine.reader(), (period, before), &block.records, tags)?,
         None => KnownIds::new(period, before),
     };
     let duplicates = store_records(machine, &known, number, &block)?;
-    if has_tokens {
+    if incoming.may_have_tokens {
         tokens::store(machine, (period, number), &session, (&block, &duplicates))?;
     }
     if is_lasting {
         numbers::checks::begin(machine)?;
     }
-    numbers::store(machine, (period, number), (&block, &duplicates), tags)?;
+    numbers::store(
+        machine,
+        (period, number),
+        (&block, &duplicates),
+        &incoming.numbers,
+    )?;
     let manifest = ManifestRow {
         dropped: duplicates
             .iter()

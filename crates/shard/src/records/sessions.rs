@@ -11,6 +11,7 @@ use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Digest, Role, SessionId, Slot, SlotMask, Timestamp};
 
 use crate::administration::enrolment::edge_key;
+use crate::compat::{Feature, has_feature};
 use crate::keys::certificates::{member, period, period_of};
 use crate::machine::{Machine, Stop};
 use crate::outcome::{BlockStored, Outcome};
@@ -19,7 +20,6 @@ use crate::state::rows::{PeriodRow, SessionRow, array, corrupt, demand, read, wr
 use crate::state::tables::{
     OLD_NONCES, RATES, SESSION_OF, UNANSWERED, answers, headers, member_key, nonces, sessions,
 };
-use crate::version::{CommandVersion, adopted, has_version_8};
 use crate::view::{SessionState, SessionView};
 
 /// After this long, a session that only a bare quorum of a committee has accepted becomes usable in
@@ -31,11 +31,6 @@ const FAILED_AFTER: Duration = Duration::from_secs(60);
 /// Sessions opened in this window also look for duplicates in that period. That costs one more read
 /// per record, so the window is kept short.
 const RETRY_WINDOW: Duration = Duration::from_secs(60 * 60);
-/// The first command version that applies `RETRY_WINDOW`.
-const FINDS_LATE_RETRIES: CommandVersion = CommandVersion(6);
-/// The first command version that tells an edge the log time even if that is in a different key
-/// period from the edge's clock.
-const REPORTS_LOG_TIME_SINCE: CommandVersion = CommandVersion(10);
 
 pub(crate) fn open(machine: &mut Machine<'_>, header: SessionHeader) -> Result<Outcome, Stop> {
     machine.check_not_frozen()?;
@@ -47,7 +42,7 @@ pub(crate) fn open(machine: &mut Machine<'_>, header: SessionHeader) -> Result<O
     let key = edge_key(store, &edge)?.ok_or(not_enrolled)?;
     let unknown = SessionRejection::UnknownPeriod(body.kid);
     let (number, period) = period_of(store, &body.kid)?.ok_or(unknown)?;
-    let names_time = adopted(store)? >= REPORTS_LOG_TIME_SINCE;
+    let names_time = has_feature(store, Feature::LogTimeForEdges)?;
     check_times(machine.stamp, body, &period, names_time)?;
     let verified = header
         .verify(&key, period.workflow, period.legal_review)
@@ -60,8 +55,8 @@ pub(crate) fn open(machine: &mut Machine<'_>, header: SessionHeader) -> Result<O
         return Err(SessionRejection::Duplicate(sid).into());
     }
     let nonce = [edge.as_str().as_bytes(), &body.nonce.0].concat();
-    // From version 8 on, a nonce is stored with its period's sessions and dropped with them.
-    let table = if has_version_8(store)? {
+    // A nonce is stored with its period's sessions, so that it is dropped with them.
+    let table = if has_feature(store, Feature::LivePeriods)? {
         nonces(number)
     } else {
         OLD_NONCES
@@ -198,7 +193,7 @@ fn just_ended(
     };
     let now = machine.stamp;
     let is_recent = ended <= now && now.since(ended) < RETRY_WINDOW;
-    Ok((is_recent && adopted(machine.reader())? >= FINDS_LATE_RETRIES).then_some(before))
+    Ok((is_recent && machine.has(Feature::LateRetries)?).then_some(before))
 }
 
 pub(crate) fn acknowledge(

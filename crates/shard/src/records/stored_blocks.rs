@@ -16,15 +16,11 @@ use bailiwick_types::Digest;
 use bailiwick_types::store::{ReadStore, StoreError};
 use serde::{Deserialize, Serialize};
 
+use crate::compat::Feature;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::state::rows::{read, write};
 use crate::state::tables::STORED;
-use crate::version::{CommandVersion, adopted};
-
-/// The first command version in which an audit log that restarts under a new origin repeats the
-/// count of stored blocks. Before it, the new log had no count until another block was stored.
-const RELOGS_BLOCKS: CommandVersion = CommandVersion(6);
 
 /// The count and digest of the blocks so far. To change this format, add a variant to `StoredRow`.
 #[derive(Clone, Copy, Default, Serialize, Deserialize)]
@@ -69,7 +65,7 @@ pub(crate) fn begin(machine: &mut Machine<'_>) -> Result<Outcome, Stop> {
 /// Marks the count of stored blocks as not yet logged, so that an audit log that restarts under a
 /// new origin states it before its first selection.
 pub(crate) fn begin_anew(machine: &mut Machine<'_>) -> Result<(), StoreError> {
-    let is_said = adopted(machine.reader())? >= RELOGS_BLOCKS;
+    let is_said = machine.has(Feature::BlockCountInNewLog)?;
     let Some(mut blocks) = load(machine.reader())?.filter(|_| is_said) else {
         return Ok(());
     };

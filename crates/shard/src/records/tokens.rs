@@ -14,19 +14,16 @@ use bailiwick_types::limits::SESSION_LIFETIME_CEILING;
 use bailiwick_types::store::{ReadStore, Row, StoreError};
 use bailiwick_types::{Category, Minute};
 
+use crate::compat::Feature;
 use crate::machine::Machine;
 use crate::outcome::INDEX_BITS;
 use crate::retention::Placed;
 use crate::state::rows::{SessionRow, array, corrupt, demand, read_array, rows_between};
 use crate::state::tables::{Position, sessions, token_sessions, tokens};
-use crate::version::{CommandVersion, adopted};
 
 /// The longest possible lifetime of a session, in minutes.
 const SESSION_MINUTES: u32 = (SESSION_LIFETIME_CEILING.as_secs() / 60) as u32;
 
-/// The first command version that also lists a session under the hours of its late addresses, which
-/// are IP records dated before the session opened.
-const LATE_ADDRESSES_SINCE: CommandVersion = CommandVersion(14);
 /// The first key byte of the rows that count IP records dated before their session opened. In other
 /// rows, this byte is the kind of record.
 const LATE: u8 = 0x82;
@@ -96,7 +93,7 @@ pub(crate) fn store(
             *added.entry(key).or_default() += 1;
         }
     }
-    if !added.is_empty() && adopted(machine.reader())? < LATE_ADDRESSES_SINCE {
+    if !added.is_empty() && !machine.has(Feature::LateAddresses)? {
         added.retain(|key, _| key[0] != LATE);
     }
     for (key, added) in added {

@@ -3,7 +3,7 @@
 use bailiwick_types::{Name, Role, Slot, Timestamp};
 use serde::{Deserialize, Serialize};
 
-use crate::version::CommandVersion;
+use crate::command_version::CommandVersion;
 
 reasons! {
     /// The reason that a command is rejected for lack of authority.

@@ -15,15 +15,12 @@ use bailiwick_types::store::StoreError;
 use serde::{Deserialize, Serialize};
 
 use super::tally::{self, CountedCase, Step};
+use crate::compat::Feature;
 use crate::machine::Machine;
 use crate::requests::submission::order_digest;
 use crate::state::rows::{parse, read, write};
 use crate::state::tables::UNCOUNTED;
-use crate::version::{CommandVersion, adopted};
 
-/// The first command version that delays counting a search for the quarterly report until it is
-/// known whether a request follows it.
-const SINCE: CommandVersion = CommandVersion(15);
 /// The maximum number of searches that one command reads. Any others wait for the next quarter's
 /// end.
 const SEARCHES: usize = 16_384;
@@ -98,7 +95,7 @@ pub(super) fn begin(
     request: &DisclosureRequest,
     mut case: CountedCase,
 ) -> Result<CountedCase, StoreError> {
-    if adopted(machine.reader())? < SINCE {
+    if !machine.has(Feature::SearchesCountedOnce)? {
         return Ok(case);
     }
     if request.purpose == Purpose::Search {

@@ -27,6 +27,7 @@ use bailiwick_types::{HoldId, Quarter, RequestId, SubjectPseudonym, Timestamp};
 use serde::{Deserialize, Serialize};
 
 use super::{searches, totals};
+use crate::compat::Feature;
 use crate::holds::HoldRow;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
@@ -36,7 +37,6 @@ use crate::state::rows::{RequestRow, corrupt, parse, read, rows_between, write};
 use crate::state::tables::{
     OPEN_CASES, REPORT_PERIOD, TALLIES, subject_bound, subject_key_parts, subjects,
 };
-use crate::version::{CommandVersion, adopted};
 use crate::view::RequestState;
 
 /// A request for IP addresses with a longer window than this counts as traffic data, regardless of
@@ -48,11 +48,6 @@ const PAGE: usize = 64;
 /// The instrument name under which the report counts holds that the provider placed on its own
 /// initiative.
 const MODERATION: &str = "moderation";
-/// The first command version that also closes a quarter while the jurisdiction is frozen.
-const CLOSES_FROZEN: CommandVersion = CommandVersion(7);
-/// The first command version in which a new quarter's leaves reveal neither cases nor users to the
-/// public.
-const ANONYMOUS_TOTALS_SINCE: CommandVersion = CommandVersion(8);
 
 /// The stored formats of the current quarter's row. Add a new format as another variant, and never
 /// change these.
@@ -120,9 +115,10 @@ pub fn quarter(store: &dyn ReadStore) -> Result<Option<Quarter>, StoreError> {
     Ok(row.map(|row| row.quarter()))
 }
 
-/// Returns whether counting has started, which shows that every replica supports command version 3.
-/// A leader starts counting before the first case. Changes that version 3 made to older commands
-/// depend on this flag, so that replicas of different builds stay in step (docs/decisions/0011).
+/// Returns whether counting has started, which shows that every replica supports
+/// [`Feature::Reports`]. A leader starts counting before the first case. The changes that the same
+/// version made to older commands depend on this flag, so that replicas of different builds stay in
+/// step (docs/decisions/0011).
 pub(crate) fn is_open(store: &dyn ReadStore) -> Result<bool, StoreError> {
     Ok(quarter(store)?.is_some())
 }
@@ -131,7 +127,7 @@ pub(crate) fn is_open(store: &dyn ReadStore) -> Result<bool, StoreError> {
 /// nothing.
 pub(crate) fn open_period(machine: &mut Machine<'_>) -> Result<Outcome, Stop> {
     // A frozen jurisdiction's quarter must end too, or its report could never be made.
-    if adopted(machine.reader())? < CLOSES_FROZEN {
+    if !machine.has(Feature::FrozenQuarters)? {
         machine.check_not_frozen()?;
     }
     // Only this command counts expired searches, because the leaf that counts a disclosure must
@@ -165,10 +161,10 @@ pub(super) fn period(machine: &mut Machine<'_>) -> Result<PeriodRow, StoreError>
     });
     let quarter = now;
     let key = digest.0;
-    let row = if adopted(machine.reader())? < ANONYMOUS_TOTALS_SINCE {
-        PeriodRow::First { quarter, key }
-    } else {
+    let row = if machine.has(Feature::AnonymousTotals)? {
         PeriodRow::Second { quarter, key }
+    } else {
+        PeriodRow::First { quarter, key }
     };
     write(machine.store, REPORT_PERIOD, &[], &row)?;
     Ok(row)

@@ -17,10 +17,10 @@ use bailiwick_types::store::{ReadStore, StoreError};
 use serde::{Deserialize, Serialize};
 
 use super::tally;
+use crate::compat::{Feature, has_feature};
 use crate::machine::Machine;
 use crate::state::rows::{corrupt, parse, read, rows_between, write};
 use crate::state::tables::{REPORT_STEPS, REPORT_USERS};
-use crate::version::{CommandVersion, adopted};
 
 /// The number of rows read at a time.
 const PAGE: usize = 1024;
@@ -67,9 +67,9 @@ pub(crate) fn add(
 
 /// Returns whether the users of these cases count as disclosed to a country's authorities.
 fn counts_users(store: &dyn ReadStore, class: &CaseClass) -> Result<bool, StoreError> {
-    // Before command version 15, only test cases (drills) are left out of the count of disclosed
-    // users.
-    Ok(class.is_of_authority() || (!class.is_drill() && adopted(store)? < CommandVersion(15)))
+    // Without the feature, only test cases (drills) are left out of the count of disclosed users.
+    Ok(class.is_of_authority()
+        || (!class.is_drill() && !has_feature(store, Feature::AuthorityUsersOnly)?))
 }
 
 /// Logs the quarter's totals and drops them. Cases with the same class and events share one leaf.

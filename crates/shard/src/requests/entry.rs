@@ -6,16 +6,17 @@
 //! caller may enter in another's name, and the service's claim is recorded in the audit log.
 
 use bailiwick_envelope::change::EnteredFor;
-use bailiwick_envelope::found::FOUND_FILE;
+use bailiwick_envelope::hold::HoldOrder;
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::order::SealedFile;
+use bailiwick_envelope::preservation::HoldOrigin;
 use bailiwick_types::limits::REQUEST_LIFETIME;
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Digest, Name};
 
 use super::submission;
 use crate::administration::enrolment::{Kind, find};
-use crate::command::{Entry, SubmittedOrder};
+use crate::command::SubmittedOrder;
 use crate::holds;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
@@ -23,49 +24,30 @@ use crate::rejection::RequestRejection;
 use crate::requests;
 use crate::state::tables::ENTERED_FOR;
 
-/// Enters a request or hold from an intake service. Entering the same one again returns its current
-/// state.
-pub(crate) fn enter(machine: &mut Machine<'_>, entry: Entry) -> Result<Outcome, Stop> {
-    match entry {
-        Entry::Order(order) | Entry::Correction(order) => enter_order(machine, *order, &[]),
-        Entry::Hold { order, origin } => {
-            let id = order.id();
-            let person = order.entered_by.clone();
-            if let Some(row) = holds::load(machine.reader(), id)? {
-                return Ok(holds::changed(&row));
-            }
-            check_person(machine, &person)?;
-            let outcome = holds::take(machine, *order, origin)?;
-            log_person(machine, id.0, person)?;
-            Ok(outcome)
-        }
+/// Enters a hold from an intake service. Entering the same one again returns its current state.
+pub(crate) fn enter_hold(
+    machine: &mut Machine<'_>,
+    order: HoldOrder,
+    origin: HoldOrigin,
+) -> Result<Outcome, Stop> {
+    let id = order.id();
+    let person = order.entered_by.clone();
+    if let Some(row) = holds::load(machine.reader(), id)? {
+        return Ok(holds::changed(&row));
     }
+    check_person(machine, &person)?;
+    let outcome = holds::take(machine, order, origin)?;
+    log_person(machine, id.0, person)?;
+    Ok(outcome)
 }
 
-/// Enters an order together with any files that came with it.
+/// Enters an order with its files, whose numbers must be below `file_limit`. Entering the same
+/// order again returns its current state.
 pub(crate) fn enter_order(
     machine: &mut Machine<'_>,
     order: SubmittedOrder,
     files: &[SealedFile],
-) -> Result<Outcome, Stop> {
-    enter_with(machine, order, (files, FOUND_FILE))
-}
-
-/// Enters a search, or the follow-up request about a subject that a search found. The follow-up may
-/// have one extra file, which shows that the order refers to this subject.
-pub(crate) fn enter_search(
-    machine: &mut Machine<'_>,
-    order: SubmittedOrder,
-    files: &[SealedFile],
-) -> Result<Outcome, Stop> {
-    enter_with(machine, order, (files, FOUND_FILE + 1))
-}
-
-/// Enters an order with its files, whose numbers must be below `limit`.
-fn enter_with(
-    machine: &mut Machine<'_>,
-    order: SubmittedOrder,
-    (files, limit): (&[SealedFile], u8),
+    file_limit: u8,
 ) -> Result<Outcome, Stop> {
     let request = &order.request;
     let id = request.id();
@@ -78,7 +60,7 @@ fn enter_with(
     if request.not_after > latest {
         return Err(RequestRejection::Lifetime { latest }.into());
     }
-    submission::check_files(files, limit)?;
+    submission::check_files(files, file_limit)?;
     let outcome = submission::take_order(machine, order)?;
     submission::keep_files(machine, &id, files)?;
     log_person(machine, id.0, person)?;

@@ -1,7 +1,8 @@
 //! Finds the audit log's leaves about one request, for its timeline.
 //!
 //! A request's rows already have the positions of most of its leaves. The others are listed in
-//! `CASE_LEAVES` from command version 16 on, so the history of an older request may lack its end.
+//! `CASE_LEAVES` once the shard has [`Feature::RequestHistory`], so the history of an older request
+//! may lack its end.
 
 use std::collections::BTreeSet;
 
@@ -10,13 +11,10 @@ use bailiwick_types::RequestId;
 use bailiwick_types::store::{ReadStore, StoreError, WriteStore};
 
 use super::triage_row;
+use crate::compat::{Feature, has_feature};
 use crate::query::{PAGE, leaf};
 use crate::state::rows::array;
 use crate::state::tables::CASE_LEAVES;
-use crate::version::{CommandVersion, adopted};
-
-/// The first command version that lists leaves in `CASE_LEAVES`.
-const LISTED_SINCE: CommandVersion = CommandVersion(16);
 
 /// Lists a new leaf under its request, unless the request's rows keep its position.
 pub(crate) fn note(
@@ -34,7 +32,7 @@ pub(crate) fn note(
             | LeafContent::Delivery { .. }
     );
     match content.request() {
-        Some(request) if is_listed && adopted(&*store)? >= LISTED_SINCE => {
+        Some(request) if is_listed && has_feature(&*store, Feature::RequestHistory)? => {
             let index = index.to_be_bytes();
             store.put(CASE_LEAVES, &[&request.0[..], &index].concat(), &index)
         }

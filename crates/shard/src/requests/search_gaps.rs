@@ -11,14 +11,10 @@ use bailiwick_types::{Category, Minute, RequestId};
 
 use super::load;
 use super::searches::windows;
+use crate::compat::{Feature, has_feature};
 use crate::keys::certificates;
 use crate::records::tokens;
 use crate::state::rows::{PeriodStatistics, statistics};
-use crate::version::{CommandVersion, adopted};
-
-/// The first command version in which a search does not end as `no-data` if it selects nothing but
-/// had to skip stored records.
-const REFUSES_UNSEARCHABLE_SINCE: CommandVersion = CommandVersion(15);
 
 /// Returns the time spans with stored records that a search could not examine, ordered by kind of
 /// record, cause and time. Returns `None` if the request is unknown or is not a search.
@@ -42,7 +38,7 @@ pub(super) fn is_unsearchable(
     request: &DisclosureRequest,
 ) -> Result<bool, StoreError> {
     Ok(request.purpose == Purpose::Search
-        && adopted(store)? >= REFUSES_UNSEARCHABLE_SINCE
+        && has_feature(store, Feature::UnsearchableRefused)?
         && !gaps_of(store, request)?.is_empty())
 }
 
@@ -129,8 +125,8 @@ fn misses_late_addresses(
     if reach < to && listed(reach, to)? > 0 {
         return Ok(true);
     }
-    // Before command version 14, IP records dated before their session opened were not indexed by
-    // their own hour. Records that are older than all sessions may be of that kind.
+    // Without `Feature::LateAddresses`, IP records dated before their session opened were not
+    // indexed by their own hour. Records that are older than all sessions may be of that kind.
     let earlier_sessions = tokens::session_bounds(Category::Ip, Minute(0), to);
     Ok(tokens::count_between(store, period, earlier_sessions)? == 0
         && listed(Minute(0), Minute(u32::MAX))? == 0)

@@ -22,6 +22,7 @@ use super::triage_row::CaseRow;
 use super::{OPEN_REQUEST_LIMIT, load_now, save, save_with};
 use crate::administration::enrolment::{Kind, find};
 use crate::command::SubmittedOrder;
+use crate::compat::{Feature, has_feature, period_scans};
 use crate::keys::certificates::{certificate_number, period};
 use crate::keys::rosters;
 use crate::machine::{Machine, Stop};
@@ -37,7 +38,6 @@ use crate::state::rows::{CertificateRow, RequestRow, array, corrupt, demand};
 use crate::state::tables::{
     CERTIFICATES, DOCUMENTS, FILES, ORDERS, REQUEST_NUMBERS, REQUESTS, copy_key,
 };
-use crate::version::{CommandVersion, adopted};
 use crate::view::{Enrolled, RequestState};
 
 /// The maximum total size of the encrypted copies of an order's document: 200 KiB for each of 14
@@ -46,8 +46,6 @@ const COPIES_BYTES: usize = 14 * 200 * 1024;
 /// The maximum number of stored requests for one case. It is limited because a correction is
 /// compared with all of them.
 pub(super) const CASE_REQUESTS: usize = 4096;
-/// The first command version that rejects a request beyond [`CASE_REQUESTS`].
-const LIMITS_REFERENCES: CommandVersion = CommandVersion(13);
 
 /// Checks, logs and stores a request with its order. The caller has already checked who entered it.
 pub(crate) fn take_order(
@@ -221,7 +219,7 @@ fn check_room(machine: &Machine<'_>) -> Result<(), RequestRejection> {
 fn check_reference(machine: &Machine<'_>, request: &DisclosureRequest) -> Result<(), Stop> {
     let store = machine.reader();
     let kept = store.scan_prefix(ORDERS, &order_digest(request), CASE_REQUESTS)?;
-    if kept.len() >= CASE_REQUESTS && adopted(store)? >= LIMITS_REFERENCES {
+    if kept.len() >= CASE_REQUESTS && has_feature(store, Feature::ReferenceLimit)? {
         let limit = CASE_REQUESTS;
         return Err(RequestRejection::TooManyWithReference { limit }.into());
     }
@@ -314,7 +312,7 @@ fn store_request(
     }
     rosters.sort();
     rosters.dedup();
-    period_end::look_again_for(machine, &found.periods)?;
+    period_scans::look_again_for(machine, &found.periods)?;
     let mut state = first_state(found.selection.count, case.ticket.is_some());
     let mut refusal = None;
     if state == RequestState::NoData && is_unsearchable(machine.reader(), &request)? {

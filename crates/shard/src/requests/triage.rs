@@ -18,18 +18,14 @@ use bailiwick_types::{RequestId, Role, Timestamp};
 use super::decisions::{certificates, is_blocked, is_out_of_reach, is_quorum, needed, slots_that};
 use super::triage_row::{self, CaseRow, LoggedAssessment};
 use super::unanswered;
+use crate::compat::Feature;
 use crate::keys::certificates::member;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::rejection::{CaseRejection, RequestRejection};
 use crate::state::rows::{PeriodRow, RequestRow};
-use crate::version::{CommandVersion, adopted};
 use crate::view::RequestState;
 use crate::{query, requests};
-
-/// The first command version in which a request keeps waiting for the enforcing authority if the
-/// approvers do not trust the person who stated that this authority was notified or has consented.
-pub(crate) const WAITS_ON: CommandVersion = CommandVersion(11);
 
 /// Logs an approver's assessment of a request. If the approver assesses it again, only the latest
 /// assessment counts.
@@ -177,7 +173,7 @@ pub(crate) fn advance(
     {
         triage_row::set_notice(machine, row, case, notice)?;
     }
-    if case.authority_cleared && adopted(machine.reader())? >= WAITS_ON {
+    if case.authority_cleared && machine.has(Feature::RepeatedStatements)? {
         wait_on(machine, case, &certificates)?;
     }
     let (event, refusal) = review_event(row, case, &certificates, machine.stamp);

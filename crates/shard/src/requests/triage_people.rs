@@ -20,19 +20,19 @@ use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Name, Timestamp};
 
 use super::entry::has_entered;
-use super::triage::{WAITS_ON, advance, changed, check_pending, illegal, load, load_any};
+use super::triage::{advance, changed, check_pending, illegal, load, load_any};
 use super::triage_row::{self, CaseRow};
 use super::{recall, unanswered};
 use crate::administration::authorities;
 use crate::administration::enrolment::{Kind, find, panel_seats, seat_of};
 use crate::administration::root::root;
+use crate::compat::{Feature, StatementRules, has_feature};
 use crate::keys::certificates::member;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::rejection::{CaseRejection, Rejection, SignerRejection};
 use crate::requests;
 use crate::state::rows::RequestRow;
-use crate::version::{CommandVersion, SIGNED_COMMANDS, adopted, has_version_8};
 use crate::view::RequestState;
 
 /// The maximum number of statements about one request. A case normally has only a few call-backs,
@@ -49,58 +49,13 @@ enum Effect {
     Moves(RequestState),
 }
 
-/// The first command version in which several authorities may validate one order.
-const SEVERAL_VALIDATORS_SINCE: CommandVersion = CommandVersion(8);
-
-/// The rules by which a statement is accepted. They depend on the command and on the adopted
-/// command version.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Taken {
-    /// Anyone with a role in the case may make a statement, but each kind only once per request.
-    /// All commands before version 5 worked this way. If the approvers distrusted the person who
-    /// stated the enforcing authority's consent, no other person could state it.
-    Settled,
-    /// Some people may not state that the enforcing authority has consented, and another person may
-    /// repeat that statement.
-    Vouched,
-    /// Like `Vouched`, and further authorities may also validate the order, because the first may
-    /// not count under the approvers' policies.
-    Further,
-    /// Like `Further`, and people may also repeat that the enforcing authority was notified or,
-    /// until the disclosure, that it has consented. This applies to every command that carries a
-    /// statement.
-    Repeated,
-}
-
-/// Checks and logs a person's statement about a case.
-pub(crate) fn state(machine: &mut Machine<'_>, statement: CaseStatement) -> Result<Outcome, Stop> {
-    let taken = if adopted(machine.reader())? >= WAITS_ON {
-        Taken::Repeated
-    } else {
-        Taken::Settled
-    };
-    take(machine, statement, (taken, None))
-}
-
-/// Checks and logs a statement that approvers rely on, or any statement signed with a passkey.
-/// `service` is the intake service that forwards it for one of its staff.
-pub(crate) fn vouch(
+/// Checks and logs a person's statement about a case. `service` is the intake service that forwards
+/// it for one of its staff.
+pub(crate) fn record_statement(
     machine: &mut Machine<'_>,
     statement: CaseStatement,
     service: Option<Name>,
-) -> Result<Outcome, Stop> {
-    let taken = match adopted(machine.reader())? {
-        adopted if adopted >= WAITS_ON => Taken::Repeated,
-        adopted if adopted >= SEVERAL_VALIDATORS_SINCE => Taken::Further,
-        _ => Taken::Vouched,
-    };
-    take(machine, statement, (taken, service))
-}
-
-fn take(
-    machine: &mut Machine<'_>,
-    statement: CaseStatement,
-    (taken, service): (Taken, Option<Name>),
+    rules: StatementRules,
 ) -> Result<Outcome, Stop> {
     // Subjects must also be informed of disclosures without a ticket, so this is the only statement
     // allowed for such a request.
@@ -118,17 +73,17 @@ fn take(
         return unanswered::settle(machine, row, case, statement);
     }
     match &statement.what {
-        Stated::Validated(validation) => check_validator(machine, &row, validation, taken)?,
+        Stated::Validated(validation) => check_validator(machine, &row, validation, rules)?,
         Stated::CalledBack { .. } => check_other(machine.reader(), &row, &statement.by)?,
         Stated::Transcribed if statement.by != row.request.entered_by => {
             return Err(CaseRejection::Person(statement.by).into());
         }
         Stated::EnforcingCleared => {
-            if taken >= Taken::Vouched {
+            if rules.restricts_speakers {
                 check_clearer(machine.reader(), &row, &case, &statement.by)?;
             }
-            if has_version_8(machine.reader())? {
-                check_notified(&row, &case, taken)?;
+            if machine.has(Feature::NotificationBeforeClearance)? {
+                check_notified(&row, &case, rules)?;
             }
         }
         Stated::Notified if case.notice.notified_with_order => {
@@ -140,7 +95,7 @@ fn take(
         }
         _ => {}
     }
-    let effect = effect(&row, &mut case, (&statement, taken), machine.stamp)?;
+    let effect = effect(&row, &mut case, &statement, rules, machine.stamp)?;
     let what = statement.what.as_str();
     let leaf_index = machine.log(LeafContent::Statement(Box::new(statement.clone())))?;
     case.statements.push((statement, leaf_index));
@@ -196,9 +151,9 @@ fn check_speaker(
 /// Checks that the root allows this person to make the statement, and that the request has not
 /// reached its limit of statements.
 ///
-/// From version 15 on, statements that the root does not allow do not count towards the limit, and
-/// each person has a lower limit of their own. A statement that ends or settles the case is exempt,
-/// because it succeeds only once.
+/// With [`Feature::StatementLimitPerPerson`], statements that the root does not allow do not count
+/// towards the limit, and each person has a lower limit of their own. A statement that ends or
+/// settles the case is exempt, because it succeeds only once.
 fn check_allowed(
     store: &dyn ReadStore,
     case: &CaseRow,
@@ -224,7 +179,7 @@ fn check_allowed(
     let too_many = |limit: usize| CaseRejection::TooMany {
         limit: limit as u32,
     };
-    if adopted(store)? >= SIGNED_COMMANDS {
+    if has_feature(store, Feature::StatementLimitPerPerson)? {
         if matches!(
             statement.what,
             Stated::Withdrawn
@@ -280,8 +235,12 @@ fn has_notified(case: &CaseRow, by: &Name) -> bool {
 }
 
 /// Rejects a clearance by the enforcing authority if that authority has not been notified yet.
-fn check_notified(row: &RequestRow, case: &CaseRow, taken: Taken) -> Result<(), CaseRejection> {
-    if may_be_cleared(row.state, taken) && case.notified_at.is_none() {
+fn check_notified(
+    row: &RequestRow,
+    case: &CaseRow,
+    rules: StatementRules,
+) -> Result<(), CaseRejection> {
+    if may_be_cleared(row.state, rules) && case.notified_at.is_none() {
         Err(CaseRejection::NotNotified)
     } else {
         Ok(())
@@ -291,19 +250,20 @@ fn check_notified(row: &RequestRow, case: &CaseRow, taken: Taken) -> Result<(), 
 /// Returns whether the approvers may still be waiting for the enforcing authority in this state.
 /// They check again before they release, and hold back an approved request if they distrust the
 /// person who stated its answer.
-fn may_be_cleared(state: RequestState, taken: Taken) -> bool {
-    match taken {
-        Taken::Repeated => state.is_open(),
-        Taken::Settled | Taken::Vouched | Taken::Further => state.is_pending(),
+fn may_be_cleared(state: RequestState, rules: StatementRules) -> bool {
+    if rules.allows_repeats {
+        state.is_open()
+    } else {
+        state.is_pending()
     }
 }
 
 /// Returns the reason why a statement that the enforcing authority clears a request should not be
 /// proposed, if there is one.
 ///
-/// Until every node supports command version 8, the shard accepts such a statement from a single
-/// person even if the authority was never notified, and approvers of earlier builds would release
-/// on it. The proposer therefore runs this check first.
+/// Without [`Feature::NotificationBeforeClearance`], the shard accepts such a statement from a
+/// single person even if the authority was never notified, and approvers of earlier builds would
+/// release on it. The proposer therefore runs this check first.
 ///
 /// # Errors
 /// [`StoreError`] when the disk fails.
@@ -322,8 +282,9 @@ pub fn refused_clearance(
     if statement.what != Stated::EnforcingCleared || case.ticket.is_none() || is_known {
         return Ok(None);
     }
-    let checked = check_clearer(store, &row, &case, &statement.by)
-        .and_then(|()| check_notified(&row, &case, Taken::Vouched).map_err(Stop::from));
+    let checked = check_clearer(store, &row, &case, &statement.by).and_then(|()| {
+        check_notified(&row, &case, StatementRules::for_proposer()).map_err(Stop::from)
+    });
     match checked {
         Ok(()) => Ok(None),
         Err(Stop::Rejected(rejection)) => Ok(Some(rejection)),
@@ -353,7 +314,7 @@ fn check_validator(
     machine: &Machine<'_>,
     row: &RequestRow,
     validation: &OrderValidation,
-    taken: Taken,
+    rules: StatementRules,
 ) -> Result<(), Stop> {
     let asked = &row.request;
     let by = &validation.authority;
@@ -366,7 +327,7 @@ fn check_validator(
     };
     let issuer =
         authorities::find(machine.reader(), &asked.authority)?.map(|issuer| issuer.entry.kind);
-    if taken == Taken::Settled || may_validate(entry.kind, issuer) {
+    if !rules.restricts_speakers || may_validate(entry.kind, issuer) {
         Ok(())
     } else {
         Err(CaseRejection::Validator(by.clone()).into())
@@ -387,7 +348,8 @@ fn may_validate(validator: IssuerKind, issuer: Option<IssuerKind>) -> bool {
 fn effect(
     row: &RequestRow,
     case: &mut CaseRow,
-    (statement, taken): (&CaseStatement, Taken),
+    statement: &CaseStatement,
+    rules: StatementRules,
     now: Timestamp,
 ) -> Result<Effect, CaseRejection> {
     let state = row.state;
@@ -415,7 +377,7 @@ fn effect(
         }
         Stated::Notified => {
             let may_repeat =
-                taken == Taken::Repeated && state.is_open() && !has_notified(case, &statement.by);
+                rules.allows_repeats && state.is_open() && !has_notified(case, &statement.by);
             if state.is_end() || (case.notified_at.is_some() && !may_repeat) {
                 return Err(illegal(state, word));
             }
@@ -425,13 +387,13 @@ fn effect(
             case.ask_again();
         }
         Stated::EnforcingCleared => {
-            if !may_be_cleared(state, taken) {
+            if !may_be_cleared(state, rules) {
                 return Err(illegal(state, word));
             }
             // If the approvers keep waiting, they distrusted the first person who stated the
             // enforcing authority's consent. Except under the oldest command versions, another
             // person may then state it.
-            if case.authority_cleared && taken == Taken::Settled {
+            if case.authority_cleared && !rules.restricts_speakers {
                 return Err(illegal(state, word));
             }
             if is_confirmed(case, &statement.by) {
@@ -441,9 +403,10 @@ fn effect(
         Stated::EnforcingObjected => return objected(row, case, now),
         Stated::Validated(validation) => {
             let awaited = state.is_pending() || case.validate_by(row).is_some();
-            let is_known = match taken {
-                Taken::Settled | Taken::Vouched => case.validated,
-                Taken::Further | Taken::Repeated => case.is_validated_by(&validation.authority),
+            let is_known = if rules.allows_several_validators {
+                case.is_validated_by(&validation.authority)
+            } else {
+                case.validated
             };
             if state.is_end() || is_known || !awaited {
                 return Err(illegal(state, word));

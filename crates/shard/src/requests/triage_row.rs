@@ -14,11 +14,11 @@ use bailiwick_types::{Name, RequestId, Role, Slot, Timestamp};
 use serde::{Deserialize, Serialize};
 use std::time::Duration;
 
+use crate::compat::{Feature, has_feature};
 use crate::keys::certificates::first_period;
 use crate::machine::Machine;
 use crate::state::rows::{RequestRow, array, read, write};
 use crate::state::tables::{CASES, NOTICES, TIMERS, TRIAGE, member_key, timer_key};
-use crate::version::{CommandVersion, adopted};
 use crate::view::RequestState;
 
 /// The state of a request's order, stored in a separate row beside the request's own.
@@ -77,13 +77,6 @@ pub(crate) struct LoggedAssessment {
 /// The round number that marks an assessment which no longer counts, except for its statement of
 /// when the order's secrecy ends. Real rounds start at 1.
 const SUPERSEDED_TURN: u32 = 0;
-/// The first command version that keeps assessments which no longer count. Builds of version 9 drop
-/// them.
-const KEEPS_SUPERSEDED_SINCE: CommandVersion = CommandVersion(10);
-/// The first command version in which approvers also read the order of a request that ended before
-/// a quorum of each committee had read it. Until they have, it is unknown whether the order is
-/// secret.
-pub(crate) const READS_ENDED: CommandVersion = CommandVersion(12);
 
 impl LoggedAssessment {
     fn is_past(&self) -> bool {
@@ -149,13 +142,13 @@ impl CaseRow {
 
     /// Returns the end of the order's secrecy, as agreed by a quorum of each committee. Without an
     /// agreement, for example after a request ended early, it returns the latest time that any
-    /// approver has stated. Builds of version 11 use only that second rule.
+    /// approver has stated. Without [`Feature::ReadingEndedOrders`], only that second rule applies.
     pub(crate) fn secret_until(
         &self,
         store: &dyn ReadStore,
         state: RequestState,
     ) -> Result<Timestamp, StoreError> {
-        let agreed = if adopted(store)? >= READS_ENDED {
+        let agreed = if has_feature(store, Feature::ReadingEndedOrders)? {
             self.agreed_secrecy(store, state)?
         } else {
             None
@@ -216,13 +209,13 @@ impl CaseRow {
         Ok(self.ticket.is_some()
             && state.is_end()
             && !self.is_notice_settled()
-            && adopted(store)? >= READS_ENDED
+            && has_feature(store, Feature::ReadingEndedOrders)?
             && self.agreed_secrecy(store, state)?.is_none())
     }
 
     /// Returns whether the end of secrecy is still unknown for the order of an ended request. If
-    /// the request ended and lost its copies before version 12, approvers were never asked to read
-    /// it. One approver that had already read it is then enough.
+    /// the request ended and lost its copies before [`Feature::ReadingEndedOrders`], approvers were
+    /// never asked to read it. One approver that had already read it is then enough.
     pub(crate) fn is_unread(
         &self,
         store: &dyn ReadStore,
@@ -463,7 +456,7 @@ pub(crate) fn save(
     mut case: CaseRow,
 ) -> Result<CaseRow, StoreError> {
     if case.assessments.iter().any(LoggedAssessment::is_past)
-        && adopted(machine.reader())? < KEEPS_SUPERSEDED_SINCE
+        && !machine.has(Feature::SupersededAssessments)?
     {
         case.assessments.retain(|said| !said.is_past());
     }

@@ -15,19 +15,15 @@ use bailiwick_types::store::StoreError;
 
 use super::submission::{CASE_REQUESTS, order_digest};
 use super::triage::{changed, illegal};
-use super::triage_row::{self, CaseRow, READS_ENDED, reading_state};
+use super::triage_row::{self, CaseRow, reading_state};
 use super::{load_now, save_with};
+use crate::compat::{Feature, has_feature};
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::rejection::CaseRejection;
 use crate::state::rows::{RequestRow, array, corrupt};
 use crate::state::tables::{OPEN_REQUESTS, ORDERS, REQUESTS};
-use crate::version::{CommandVersion, adopted};
 use crate::view::RequestState;
-
-/// The first command version in which a person can state that a request which ended without a
-/// disclosure is no longer secret.
-const OPENS_UNANSWERED: CommandVersion = CommandVersion(9);
 
 /// Returns whether a request has ended without an answer. One that was recalled after a release
 /// does not qualify. A search's result is not an answer, so a search qualifies once it has been
@@ -39,7 +35,7 @@ pub(crate) fn is_unanswered(machine: &Machine<'_>, row: &RequestRow) -> Result<b
         Purpose::Search => state.is_end() || state.is_disclosed(),
         Purpose::Identify | Purpose::History => state.is_end() && !was_released,
     };
-    Ok(is_over && adopted(machine.reader())? >= OPENS_UNANSWERED)
+    Ok(is_over && machine.has(Feature::NoticeWithoutDisclosure)?)
 }
 
 /// Returns whether members may still assess a request that has ended, to state when its order's
@@ -54,7 +50,7 @@ pub(crate) fn may_be_read(
     let store = machine.reader();
     let number = row.number.to_be_bytes();
     Ok(match reading_state(row) {
-        RequestState::NoData => adopted(store)? >= READS_ENDED,
+        RequestState::NoData => has_feature(store, Feature::ReadingEndedOrders)?,
         state => case.lacks_readers(store, state)? && store.get(OPEN_REQUESTS, &number)?.is_none(),
     })
 }

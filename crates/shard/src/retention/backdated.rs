@@ -15,13 +15,13 @@ use bailiwick_types::{Category, Minute, SubjectPseudonym, Timestamp};
 
 use super::numbers::record_at;
 use super::partitioned::retention_terms;
+use crate::compat::{Feature, has_feature};
 use crate::holds::guard::Guard;
 use crate::records::numbers::checks::Place;
 use crate::records::numbers::{Standing, periods, standings};
 use crate::state::clock_jump::deletion_time;
 use crate::state::rows::{SessionRow, demand};
 use crate::state::tables::sessions;
-use crate::version::{DELAYED_NUMBER_DELETION, FIRM_BUDGETS, adopted};
 
 /// The length of the delay. It is cut to the policy's `max_days`, so that it never postpones the
 /// deletion of a number whose end was reported at once.
@@ -39,7 +39,7 @@ pub(super) fn retention_start(
     history: &[Standing],
     (one, end): (&Standing, Minute),
 ) -> Result<Minute, StoreError> {
-    if adopted(store)? < DELAYED_NUMBER_DELETION {
+    if !has_feature(store, Feature::DelayedNumberDeletion)? {
         return Ok(end);
     }
     let replacement = replacement(history, end).unwrap_or(one);
@@ -56,7 +56,7 @@ pub(super) fn has_backdated_replacement(
     end: Minute,
 ) -> Result<bool, StoreError> {
     match replacement(history, end) {
-        Some(record) if adopted(store)? >= FIRM_BUDGETS => {
+        Some(record) if has_feature(store, Feature::FirmBudgets)? => {
             Ok(end.end().plus(DAY * DELAY_DAYS) < arrival(store, record)?)
         }
         _ => Ok(false),
@@ -85,7 +85,7 @@ pub(crate) fn withheld(
     stamp: Timestamp,
 ) -> Result<BTreeSet<Place>, StoreError> {
     let mut places = BTreeSet::new();
-    if adopted(store)? < DELAYED_NUMBER_DELETION {
+    if !has_feature(store, Feature::DelayedNumberDeletion)? {
         return Ok(places);
     }
     let terms = retention_terms(store, stamp)?.ok();

@@ -10,8 +10,8 @@
 //! a hold ends
 //!   -> after 400 days   delete the hold
 //! ```
-//! This applies from [`VERSION_8`](crate::version::VERSION_8) on. Requests and holds from before
-//! then are first scheduled for deletion, in batches.
+//! This needs [`Feature::CaseDeletion`]. Requests and holds from before the shard adopted it
+//! are first scheduled for deletion, in batches.
 
 use std::ops::Bound;
 use std::time::Duration;
@@ -23,11 +23,12 @@ use bailiwick_types::store::{ReadStore, Row, StoreError, Table};
 use bailiwick_types::{HoldId, RequestId, Timestamp};
 use serde::{Deserialize, Serialize};
 
+use crate::compat::{Feature, has_feature};
 use crate::holds::guard::{BY_REQUEST, request_until};
 use crate::keys::live_periods;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
-use crate::requests::triage_row::{self, READS_ENDED};
+use crate::requests::triage_row;
 use crate::requests::{self, submission, triage_people};
 use crate::state::clock_jump::{self, QUIET};
 use crate::state::rows::{
@@ -38,7 +39,6 @@ use crate::state::tables::{
     HOLD_PASSKEYS, HOLDS, OLD_NONCES, ORDERS, OUTDATED, PARTS, REQUEST_NUMBERS, REQUESTS,
     SECOND_LOOKS, SELECTIONS, STATE, TALLIES, held_key, member_key,
 };
-use crate::version::{adopted, has_version_8};
 use crate::{holds, period_end};
 
 /// How long the copies of a request's order and its selection are kept after the request's end.
@@ -72,7 +72,7 @@ impl Outdated {
     }
 }
 
-/// The progress of scheduling the deletion of data from before version 8.
+/// The progress of scheduling the deletion of data that is older than [`Feature::CaseDeletion`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 enum Noted {
     /// The deletion of requests up to this number is scheduled.
@@ -112,7 +112,8 @@ fn expect(
     machine.store.put(OUTDATED, &key(due, what, id), &[])
 }
 
-/// Turns on the deletion of ended requests and holds, when the shard adopts version 8.
+/// Turns on the deletion of ended requests and holds, when the shard adopts
+/// [`Feature::CaseDeletion`].
 pub(crate) fn begin(machine: &mut Machine<'_>) -> Result<(), StoreError> {
     let mut is_blank = true;
     for table in [REQUEST_NUMBERS, HOLDS, PARTS] {
@@ -131,7 +132,7 @@ pub(crate) fn begin(machine: &mut Machine<'_>) -> Result<(), StoreError> {
 }
 
 /// Starts a pass over the requests that have already ended, to ask approvers to read any orders
-/// that too few have read. This runs when the shard adopts the version that requires such reading.
+/// that too few have read. This runs when the shard adopts [`Feature::ReadingEndedOrders`].
 pub(crate) fn begin_to_ask(machine: &mut Machine<'_>) -> Result<(), StoreError> {
     let row: Option<ForgettingRow> = read(machine.reader(), FORGETTING, &[])?;
     // If the deletion of older requests is still being scheduled, that process ends by asking the
@@ -152,7 +153,8 @@ pub fn count(store: &dyn ReadStore) -> Result<u64, StoreError> {
     Ok(row.map_or(0, |row| row.forgotten))
 }
 
-/// Returns whether all requests and holds from before version 8 have been scheduled for deletion.
+/// Returns whether all requests and holds that are older than [`Feature::CaseDeletion`] have been
+/// scheduled for deletion.
 pub(crate) fn is_whole(store: &dyn ReadStore) -> Result<bool, StoreError> {
     Ok(matches!(noted(store)?, Some(Noted::All | Noted::Asked(_))))
 }
@@ -167,7 +169,7 @@ pub(crate) fn request_logged(
     machine: &mut Machine<'_>,
     row: &RequestRow,
 ) -> Result<(), StoreError> {
-    if !has_version_8(machine.reader())? {
+    if !machine.has(Feature::CaseDeletion)? {
         return Ok(());
     }
     let due = request_until(row).plus(COPIES_KEPT);
@@ -179,7 +181,7 @@ pub(crate) fn part_frozen(
     machine: &mut Machine<'_>,
     request: &DisclosureRequest,
 ) -> Result<(), StoreError> {
-    if !has_version_8(machine.reader())? {
+    if !machine.has(Feature::CaseDeletion)? {
         return Ok(());
     }
     let due = request.kept_until().plus(COPIES_KEPT);
@@ -188,7 +190,7 @@ pub(crate) fn part_frozen(
 
 /// Schedules the deletion of a hold that has just ended.
 pub(crate) fn hold_ended(machine: &mut Machine<'_>, id: &HoldId) -> Result<(), StoreError> {
-    if !has_version_8(machine.reader())? {
+    if !machine.has(Feature::CaseDeletion)? {
         return Ok(());
     }
     let due = machine.stamp.plus(CASES_KEPT);
@@ -201,7 +203,7 @@ pub(crate) fn hold_ended(machine: &mut Machine<'_>, id: &HoldId) -> Result<(), S
 /// # Errors
 /// [`StoreError`] when the disk fails.
 pub fn is_due(store: &dyn ReadStore, now: Timestamp) -> Result<bool, StoreError> {
-    if !has_version_8(store)? {
+    if !has_feature(store, Feature::CaseDeletion)? {
         return Ok(false);
     }
     let state: ShardState = demand(store, STATE, &[])?;
@@ -403,7 +405,8 @@ fn forget_hold(machine: &mut Machine<'_>, id: &HoldId) -> Result<(usize, bool), 
     Ok((4, true))
 }
 
-/// Schedules the next batch of data from before version 8, and returns the new progress.
+/// Schedules the next batch of data that is older than [`Feature::CaseDeletion`], and returns the
+/// new progress.
 fn note(machine: &mut Machine<'_>, noted: Noted) -> Result<Noted, StoreError> {
     Ok(match noted {
         Noted::Requests(after) => match note_requests(machine, after)? {
@@ -416,7 +419,7 @@ fn note(machine: &mut Machine<'_>, noted: Noted) -> Result<Noted, StoreError> {
         },
         Noted::Parts(after) => match note_parts(machine, after)? {
             Some(last) => Noted::Parts(Some(last)),
-            None if adopted(machine.reader())? >= READS_ENDED => Noted::Asked(0),
+            None if machine.has(Feature::ReadingEndedOrders)? => Noted::Asked(0),
             None => Noted::All,
         },
         Noted::Asked(after) => match ask_members(machine, after)? {

@@ -20,6 +20,7 @@ use bailiwick_types::{ShardId, Timestamp};
 use serde::{Deserialize, Serialize};
 
 use crate::administration::changes::{settled_statement, terms};
+use crate::compat::Feature;
 use crate::holds::guard::BY_HOME;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
@@ -27,7 +28,6 @@ use crate::partitions::{OUTRANKS_FOR, count, proofs, signed_holds};
 use crate::rejection::{HoldRejection, RetentionRejection, SignerRejection};
 use crate::state::rows::{array, parse, read, write};
 use crate::state::tables::{DELETION, HELD, KEPT, SIGNED_HOLDS, held_key};
-use crate::version::{HOME_PROOFS_SINCE, SIGNED_COMMANDS, adopted};
 
 /// How long a partition protects records after the home group has listed them.
 const KEEP_FOR: Duration = Duration::from_secs(48 * 3600);
@@ -143,7 +143,7 @@ pub(crate) fn allow(
 ) -> Result<Outcome, Stop> {
     check_here(machine, shard)?;
     let known: Option<DeletionRow> = read(machine.reader(), DELETION, &[])?;
-    let expires = adopted(machine.reader())? >= SIGNED_COMMANDS;
+    let expires = machine.has(Feature::ExpiringHomeMessages)?;
     let outranks = |known: DeletionRow| {
         let given_at = known.until.minus(MAY_DELETE_FOR);
         known.leaves > leaves && (!expires || machine.stamp < given_at.plus(OUTRANKS_FOR))
@@ -197,7 +197,7 @@ pub(crate) fn change_policy(
 
 /// Deletes the protected scopes that have expired, because they name subjects.
 fn forget(machine: &mut Machine<'_>) -> Result<(), StoreError> {
-    let now = if adopted(machine.reader())? >= HOME_PROOFS_SINCE {
+    let now = if machine.has(Feature::HomeProofs)? {
         machine.deletion_time()
     } else {
         machine.stamp

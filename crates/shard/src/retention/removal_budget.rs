@@ -7,11 +7,11 @@
 use bailiwick_types::store::{StoreError, Table};
 use serde::{Deserialize, Serialize};
 
+use crate::compat::Feature;
 use crate::daily_budget::{remaining, spend_of, today};
 use crate::machine::Machine;
 use crate::state::rows::{parse, rows_after, write};
 use crate::state::tables::{DAILY_SIZES, ENDINGS, ERASED_TODAY};
-use crate::version::{FIRM_BUDGETS, adopted};
 
 /// The number of subjects with records that may be erased per day in a small group. Backends and
 /// clerks each have this budget, so that a stolen backend certificate cannot block the clerks.
@@ -122,7 +122,7 @@ pub(crate) fn note_size(machine: &mut Machine<'_>) -> Result<(), StoreError> {
         .store
         .get(DAILY_SIZES, &day.to_be_bytes())?
         .is_some()
-        || adopted(machine.reader())? < FIRM_BUDGETS
+        || !machine.has(Feature::FirmBudgets)?
     {
         return Ok(());
     }

@@ -24,6 +24,7 @@ use super::removal_budget::Removal;
 use super::subject_records::{Lifetimes, known_terms, listed};
 use super::{Placed, SweepRow, check_terms, erase, tombstones};
 use crate::administration::enrolment::edge_key;
+use crate::compat::{Feature, has_feature};
 use crate::holds::guard::{Guard, note_requests};
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
@@ -35,12 +36,7 @@ use crate::rejection::{BlockRejection, HoldRejection, Rejection, RetentionReject
 use crate::requests::entry::check_sender;
 use crate::state::rows::{read, statistics, write};
 use crate::state::tables::{SWEEP, subject_bound};
-use crate::version::{CommandVersion, FIRM_BUDGETS, adopted, has_version_8};
 
-/// The first command version in which erasing a subject leaves a marker (a tombstone) that keeps
-/// its old records from being stored again, has a daily limit, and needs no retention in the
-/// policy.
-pub const TOMBSTONES_SINCE: CommandVersion = CommandVersion(15);
 /// The maximum number of a subject's records that one command erases.
 const ERASED_PER_STEP: usize = 4096;
 /// How long the background deletion waits after a clerk starts to erase a subject, so that the
@@ -57,7 +53,7 @@ pub(crate) fn erase_subject(
 ) -> Result<Outcome, Stop> {
     check_sender(machine, &machine.by)?;
     check_place(machine, shard, &subject)?;
-    let terms = if adopted(machine.reader())? < TOMBSTONES_SINCE {
+    let terms = if !machine.has(Feature::Tombstones)? {
         Some(check_terms(machine)?)
     } else {
         let terms = known_terms(machine.reader(), machine.stamp)??;
@@ -158,7 +154,7 @@ fn has_live_records(
     if lifetimes.erased >= Some(last) {
         return Ok(false);
     }
-    let last = if adopted(store)? < FIRM_BUDGETS {
+    let last = if !has_feature(store, Feature::FirmBudgets)? {
         last
     } else {
         LAST_MINUTE
@@ -241,7 +237,7 @@ fn find(
     let now = machine.deletion_time();
     // Stop once the batch is full, and leave the full counts of kept records to the last step.
     // Counting a million records in every step would take longer than erasing them.
-    let stops_when_full = has_version_8(store)?;
+    let stops_when_full = has_feature(store, Feature::BoundedErasureSteps)?;
     let standing = Guard::new(store, now).lines_about(&subject)?;
     let lifetimes = Lifetimes::read(store, terms, &subject)?;
     let mut found = Found::default();

@@ -7,7 +7,7 @@
 //! deletion time  ... 3 May | 3 May          ...  4 May       as the log's
 //! ```
 //! A cluster that was down for more than [`JUMP`] also waits for a day. This applies from
-//! [`VERSION_8`](crate::version::VERSION_8) on.
+//! [`Feature::ClockJumps`] on.
 
 use std::time::Duration;
 
@@ -17,7 +17,7 @@ use serde::{Deserialize, Serialize};
 
 use super::rows::{ShardState, read, write};
 use super::tables::{CLOCK_JUMP, STATE};
-use crate::version::has_version_8;
+use crate::compat::{Feature, has_feature};
 
 /// A step in log time longer than this is a jump. An outage of a weekend and a day is not.
 const JUMP: Duration = Duration::from_secs(72 * 3600);
@@ -45,7 +45,7 @@ impl ClockJump {
         last: Timestamp,
         now: Timestamp,
     ) -> Result<Option<Self>, StoreError> {
-        if !has_version_8(store)? {
+        if !has_feature(store, Feature::ClockJumps)? {
             return Ok(None);
         }
         let known: Option<Self> = read(store, CLOCK_JUMP, &[])?;

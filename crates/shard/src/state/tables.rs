@@ -14,7 +14,7 @@
 //! 10    -    STATISTICS        period u32                                   PeriodStatistics
 //! 11    -    SESSION_OF        sid 32                                       period u32 | session u32
 //!                              and where that had just ended                | the period before u32
-//! 12    -    OLD_NONCES        edge | nonce 16, before version 8            (empty)
+//! 12    -    OLD_NONCES        edge | nonce 16, older shards only           (empty)
 //! 13    -    RATES             edge                                         recent stamps
 //! 14    -    UNANSWERED        role u8 | slot u8 | session u32              period u32
 //! 15    -    PARTITIONING      (empty)                                      PartitioningRow

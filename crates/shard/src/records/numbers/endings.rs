@@ -13,8 +13,9 @@ use bailiwick_types::store::StoreError;
 use bailiwick_types::{Category, Minute, ShardId, SubjectPseudonym};
 
 use super::history::{Confirmation, History};
-use super::{NUMBER_STATES, NumberPeriod, NumberRow, change_row_count, checks, periods};
+use super::{NumberPeriod, NumberRow, change_row_count, checks, periods};
 use crate::administration::enrolment::edge_key;
+use crate::compat::Feature;
 use crate::holds::guard::{held_subjects, is_named};
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
@@ -24,7 +25,6 @@ use crate::retention::removal_budget::Removal;
 use crate::retention::{Placed, tombstones};
 use crate::state::rows::{read, write};
 use crate::state::tables::{numbers, subject_key};
-use crate::version::adopted;
 
 /// The maximum number of phone numbers that one command may end.
 const ENDINGS_PER_COMMAND: usize = 1_000;
@@ -175,7 +175,7 @@ pub(crate) fn after_deletion(
     deleted: &Deleted,
     may_have_older: impl Fn(u32) -> bool,
 ) -> Result<(), StoreError> {
-    if deleted.is_empty() || adopted(machine.reader())? < NUMBER_STATES {
+    if deleted.is_empty() || !machine.has(Feature::NumberStates)? {
         return Ok(());
     }
     let all = periods(machine.reader())?;
@@ -197,7 +197,7 @@ pub(crate) fn after_deletion(
 /// period is dropped. This is done only for subjects of holds and requests, because the period may
 /// have millions of others, which is too many for one command.
 pub(crate) fn before_dropping(machine: &mut Machine<'_>, period: u32) -> Result<(), StoreError> {
-    if adopted(machine.reader())? < NUMBER_STATES {
+    if !machine.has(Feature::NumberStates)? {
         return Ok(());
     }
     let (dropped, others): (Vec<_>, Vec<_>) = periods(machine.reader())?

@@ -22,19 +22,15 @@ use bailiwick_types::{Category, Minute, RecordId, SubjectPseudonym};
 use serde::{Deserialize, Serialize};
 
 use super::sessions;
+use crate::compat::{Feature, has_feature};
 use crate::machine::Machine;
 use crate::outcome::INDEX_BITS;
 use crate::retention::Placed;
 use crate::state::rows::{PeriodStatistics, corrupt, read, statistics, write};
 use crate::state::tables::{Position, numbers, records, subject_key};
-use crate::version::{CommandVersion, adopted};
 
 use history::History;
 pub(crate) use history::Standing;
-
-/// The first command version in which a time window also selects the phone number that was in force
-/// at its start.
-pub(crate) const NUMBER_STATES: CommandVersion = CommandVersion(14);
 
 /// The data that a vault stores about a phone record in addition to its label.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
@@ -114,7 +110,7 @@ pub(crate) fn store(
         .zip(&block.records)
         .filter(|(index, record)| record.category == Category::Phone && is_stored(index))
         .peekable();
-    if phones.peek().is_none() || (tags.is_empty() && adopted(machine.reader())? < NUMBER_STATES) {
+    if phones.peek().is_none() || (tags.is_empty() && !machine.has(Feature::NumberStates)?) {
         return Ok(());
     }
     let is_checked = checks::are_used(machine.reader())?;
@@ -214,7 +210,7 @@ fn carry(
     let Some(last) = asking.clone().map(|line| line.from).max() else {
         return Ok(lines);
     };
-    if adopted(store)? < NUMBER_STATES {
+    if !has_feature(store, Feature::NumberStates)? {
         return Ok(lines);
     }
     let periods = periods_until(store, last)?;

@@ -1,0 +1,279 @@
+//! Converts a command from the Raft log into its [`Job`].
+//!
+//! An earlier build rejects content that it cannot read in a variant that it knows. This build must
+//! reject the same content with the same outcome, so the order of the checks matters:
+//!
+//! 1. [`CommandBody::is_unreadable_by_earlier_builds`] applies before the shard's state is read.
+//! 2. [`check_content`] applies after a retry has been recognised and the signature verified.
+
+use bailiwick_envelope::found::FOUND_FILE;
+use bailiwick_envelope::request::{DisclosureRequest, Purpose};
+
+use super::adoption::adopted;
+use super::wire::{CommandBody, has_seals};
+use super::{Feature, StatementRules};
+use crate::administration::enrolment::Kind;
+use crate::command::{Entry, OrderWithFiles};
+use crate::job::Job;
+use crate::machine::{Machine, Stop};
+use crate::period_end::Groups;
+use crate::records::blocks::IncomingBlock;
+use crate::rejection::Rejection;
+use crate::view::Enrolled;
+
+impl CommandBody {
+    /// Returns whether the command carries a search, or a statement or panel decision signed with a
+    /// passkey, in a variant that predates them. Earlier builds cannot decode such a command and
+    /// reject it before any other check, so this build must do the same.
+    pub(crate) fn is_unreadable_by_earlier_builds(&self) -> bool {
+        let is_search = |request: &DisclosureRequest| request.purpose == Purpose::Search;
+        match self {
+            Self::Enter(Entry::Order(order) | Entry::Correction(order)) => {
+                is_search(&order.request)
+            }
+            Self::EnterWithFiles(entry) => is_search(&entry.order.request),
+            Self::FreezePart { request } | Self::FreezeLivePart { request, .. } => {
+                is_search(request)
+            }
+            Self::DecidePanel { decision } => decision.is_by_passkey(),
+            Self::StateCase { statement } | Self::Vouch { statement } => statement.is_by_passkey(),
+            _ => false,
+        }
+    }
+}
+
+/// Rejects content that its variant may not carry, or that needs a feature which the shard has not
+/// adopted.
+fn check_content(machine: &Machine<'_>, body: &CommandBody) -> Result<(), Stop> {
+    if body.has_newer_passkey() && !machine.has(Feature::NewerPasskeys)? {
+        return Err(Rejection::Malformed.into());
+    }
+    let is_malformed = match body {
+        CommandBody::Decide { approval } if approval.is_by_passkey() => {
+            return Err(Rejection::Malformed.into());
+        }
+        CommandBody::ProposeChange(change) => has_seals(change),
+        CommandBody::DecideHoldByPasskey(decision) => {
+            !decision.is_by_passkey() || !machine.has(Feature::OfficePasskeys)?
+        }
+        CommandBody::ChangeByPasskey { .. } => !machine.has(Feature::OfficePasskeys)?,
+        _ => false,
+    };
+    if is_malformed {
+        // Only the home group looks into these three commands. Other partitions answer `NotHome`.
+        machine.check_home()?;
+        return Err(Rejection::Malformed.into());
+    }
+    Ok(())
+}
+
+/// Checks a command's content and returns its job. The command's signature must have been removed.
+pub(crate) fn into_job(machine: &Machine<'_>, body: CommandBody) -> Result<Job, Stop> {
+    use CommandBody as Wire;
+    check_content(machine, &body)?;
+    Ok(match body {
+        Wire::Unused14(none)
+        | Wire::Unused27(none)
+        | Wire::Unused28(none)
+        | Wire::Unused39(none)
+        | Wire::Unused43(none) => match none {},
+        // `signed::check` has removed the only wrapper that a command may have.
+        Wire::Signed { .. } => return Err(Rejection::Malformed.into()),
+
+        // These variants share a job.
+        Wire::EnrolEdge { edge: name, key } => Job::Enrol(Kind::Edge, Enrolled::Edge { name, key }),
+        Wire::EnrolRecipient {
+            name,
+            key,
+            certificate,
+        } => Job::Enrol(
+            Kind::Recipient,
+            Enrolled::Recipient {
+                name,
+                key,
+                certificate,
+            },
+        ),
+        Wire::EnrolIntake { name } => Job::Enrol(Kind::Intake, Enrolled::Intake { name }),
+        Wire::EnrolPanel { name, seat, key } => {
+            Job::Enrol(Kind::Panel, Enrolled::Panel { name, seat, key })
+        }
+        Wire::EnrolPanelPasskey { name, seat, key } => {
+            Job::Enrol(Kind::PanelPasskey, Enrolled::Panel { name, seat, key })
+        }
+        Wire::RevokeEdge { edge } => Job::Revoke(Kind::Edge, edge),
+        Wire::RevokeRecipient { name } => Job::Revoke(Kind::Recipient, name),
+        Wire::RevokeIntake { name } => Job::Revoke(Kind::Intake, name),
+        Wire::ProposeChange(change) | Wire::ProposeSeals(change) => Job::ProposeChange(change),
+        Wire::ShredPeriod { kid } => Job::ShredPeriod(kid, Groups::One),
+        Wire::EndPeriod { kid } => Job::ShredPeriod(kid, Groups::Several),
+        Wire::AppendBlock { block } => Job::AppendBlock(IncomingBlock {
+            wire: block,
+            contents: None,
+            numbers: Vec::new(),
+            may_have_tokens: false,
+        }),
+        Wire::AppendRecords { block, contents } => Job::AppendBlock(IncomingBlock {
+            wire: block,
+            contents: Some(contents),
+            numbers: Vec::new(),
+            may_have_tokens: false,
+        }),
+        Wire::AppendSearchable { block, contents } => Job::AppendBlock(IncomingBlock {
+            wire: block,
+            contents: Some(contents),
+            numbers: Vec::new(),
+            may_have_tokens: true,
+        }),
+        Wire::AppendNumbers {
+            block,
+            contents,
+            numbers,
+        } => Job::AppendBlock(IncomingBlock {
+            wire: block,
+            contents: Some(contents),
+            numbers,
+            may_have_tokens: true,
+        }),
+        Wire::LogLookup { case } => Job::LogLookups { case, accounts: 1 },
+        Wire::LogLookups { case, accounts } => Job::LogLookups { case, accounts },
+        Wire::Enter(Entry::Order(order) | Entry::Correction(order)) => Job::EnterOrder {
+            order,
+            files: Vec::new(),
+            file_limit: FOUND_FILE,
+        },
+        Wire::EnterWithFiles(entry) => enter_with_files(*entry, FOUND_FILE),
+        // A search's follow-up may have one more file, which shows the subject that it found.
+        Wire::EnterSearch(entry) => enter_with_files(*entry, FOUND_FILE + 1),
+        Wire::StateCase { statement } => Job::StateCase {
+            statement,
+            service: None,
+            rules: StatementRules::for_plain_statement(adopted(machine.reader())?),
+        },
+        Wire::Vouch { statement } => Job::StateCase {
+            statement,
+            service: None,
+            rules: StatementRules::for_vouching(adopted(machine.reader())?),
+        },
+        Wire::StateByPasskey { statement, service } => Job::StateCase {
+            statement,
+            service,
+            rules: StatementRules::for_vouching(adopted(machine.reader())?),
+        },
+        Wire::DecidePanel { decision } | Wire::DecidePanelByPasskey { decision } => {
+            Job::DecidePanel(decision)
+        }
+        Wire::Decide { approval } | Wire::DecideByPasskey { approval } => Job::Decide(approval),
+        Wire::DecideHold { decision } => Job::DecideHold(Box::new(decision.into())),
+        Wire::DecideHoldByPasskey(decision) => Job::DecideHold(decision),
+        Wire::FreezePart { request } => Job::FreezePart {
+            request,
+            spent: Vec::new(),
+        },
+        Wire::FreezeLivePart { request, spent } => Job::FreezePart { request, spent },
+
+        // Each of these has a job of its own.
+        Wire::Genesis {
+            cluster,
+            shard,
+            origin,
+        } => Job::Genesis {
+            cluster,
+            shard,
+            origin,
+        },
+        Wire::RevokePanel { name } => Job::RevokePanel(name),
+        Wire::SetPolicy { digest, version } => Job::SetPolicy { digest, version },
+        Wire::StatePolicy(statement) => Job::StatePolicy(statement),
+        Wire::ConfirmChange { change } => Job::ConfirmChange(change),
+        Wire::ChangeByPasskey { change, consent } => Job::ChangeByPasskey { change, consent },
+        Wire::Settle => Job::Settle,
+        Wire::Freeze { reason } => Job::Freeze { reason },
+        Wire::Unfreeze => Job::Unfreeze,
+        Wire::PublishSigners(roster) => Job::PublishSigners(roster),
+        Wire::ConsentToDeletion => Job::ConsentToDeletion,
+        Wire::Adopt(version) => Job::Adopt(version),
+        Wire::CallForKeys(plan) => Job::CallForKeys(plan),
+        Wire::OfferKeys { offer } => Job::OfferKeys(offer),
+        Wire::SignCertificate {
+            certificate,
+            signature,
+        } => Job::SignCertificate(certificate, signature),
+        Wire::ChangeRoster(update) => Job::ChangeRoster(update),
+        Wire::ClosePeriod { kid } => Job::ClosePeriod(kid),
+        Wire::RecordErasure { step } => Job::RecordErasure(step),
+        Wire::OpenSession { header } => Job::OpenSession(header),
+        Wire::AcknowledgeSession { acknowledgement } => Job::AcknowledgeSession(acknowledgement),
+        Wire::EndNumbers { shard, endings } => Job::EndNumbers { shard, endings },
+        Wire::CountBlocks => Job::CountBlocks,
+        Wire::IndexPeriods => Job::IndexPeriods,
+        Wire::KeepFilePart { request, part } => Job::KeepFilePart(request, part),
+        Wire::Assess { assessment, turn } => Job::Assess { assessment, turn },
+        Wire::RefuseRequest { assessment } => Job::RefuseRequest(assessment),
+        Wire::LookAgain(look) => Job::LookAgain(look),
+        Wire::KeepObjection {
+            request,
+            seat: (role, slot),
+            sealed,
+        } => Job::KeepObjection {
+            request,
+            role,
+            slot,
+            sealed,
+        },
+        Wire::RecordRelease { intent } => Job::RecordRelease(intent),
+        Wire::RefuseRelease { refusal, signature } => Job::RefuseRelease(refusal, signature),
+        Wire::RecordRefusal { refusal } => Job::RecordRefusal(refusal),
+        Wire::RecallRequest { request, reason } => Job::RecallRequest { request, reason },
+        Wire::RecordDelivery { request, count } => Job::RecordDelivery { request, count },
+        Wire::LogAnswer { request, manifest } => Job::LogAnswer { request, manifest },
+        Wire::PassTime => Job::PassTime,
+        Wire::Enter(Entry::Hold { order, origin }) => Job::EnterHold(order, origin),
+        Wire::LinkHold { hold, request } => Job::LinkHold(hold, request),
+        Wire::CancelHold { hold } => Job::CancelHold(hold),
+        Wire::SweepAndLog => Job::SweepAndLog,
+        Wire::EraseSubject { shard, subject } => Job::EraseSubject(shard, subject),
+        Wire::DeleteAccount {
+            shard,
+            subject,
+            last,
+        } => Job::DeleteAccount {
+            shard,
+            subject,
+            last,
+        },
+        Wire::PurgeErased => Job::PurgeErased,
+        Wire::Forget => Job::Forget,
+        Wire::SetPartitions { count } => Job::SetPartitions { count },
+        Wire::MirrorHome(home) => Job::MirrorHome(home),
+        Wire::InstallCertificate { certificate } => Job::InstallCertificate(certificate),
+        Wire::CopyRosterUpdate(update) => Job::CopyRosterUpdate(update),
+        Wire::ProveHome(proof) => Job::ProveHome(proof),
+        Wire::RecordRoots { roots } => Job::RecordRoots(roots),
+        Wire::KeepRecords { shard, kept } => Job::KeepRecords(shard, kept),
+        Wire::AllowDeletion {
+            shard,
+            leaves,
+            policy,
+        } => Job::AllowDeletion {
+            shard,
+            leaves,
+            policy,
+        },
+        Wire::BeginAnew { reason } => Job::BeginAnew { reason },
+        Wire::SignContinuation {
+            continuation,
+            signature,
+        } => Job::SignContinuation(continuation, signature),
+        Wire::Pad { end, step } => Job::Pad { end, step },
+        Wire::OpenReportPeriod => Job::OpenReportPeriod,
+    })
+}
+
+fn enter_with_files(entry: OrderWithFiles, file_limit: u8) -> Job {
+    Job::EnterOrder {
+        order: Box::new(entry.order),
+        files: entry.files,
+        file_limit,
+    }
+}

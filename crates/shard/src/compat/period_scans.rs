@@ -1,0 +1,333 @@
+//! Ends key periods in a shard that has not adopted [`Feature::LivePeriods`]. Such a shard has no
+//! index of live periods or of their holders, so it scans all periods, holds and requests that ever
+//! existed. [`crate::period_end`] calls this code, and describes the steps.
+
+use bailiwick_envelope::closing::{HOLDS_OF_A_PERIOD, HeldInPeriod, PeriodClosed};
+use bailiwick_envelope::leaf::LeafContent;
+use bailiwick_types::store::{ReadStore, StoreError};
+use bailiwick_types::{Digest, HoldId, KeyId, Timestamp};
+use serde::{Deserialize, Serialize};
+
+use super::Feature;
+use super::wire::CommandBody;
+use crate::holds;
+use crate::holds::guard::request_holds;
+use crate::keys::certificates;
+use crate::machine::{Machine, Stop};
+use crate::outcome::Outcome;
+use crate::partitions::count;
+use crate::period_end::{
+    ErasureRow, RECHECK_AFTER, has_ended, is_still_held, load, periods, reaches, save, step,
+};
+use crate::requests::selection::records_in_period;
+use crate::state::rows::{
+    CertificateRow, PeriodRow, RequestRow, demand, numbered, rows_after, tail_u32,
+};
+use crate::state::tables::{CERTIFICATES, ERASURES, REQUEST_NUMBERS, REQUESTS};
+
+/// The maximum number of holds that one command examines.
+const HOLDS_PER_STEP: usize = 64;
+/// The maximum number of requests that one command examines.
+const REQUESTS_PER_STEP: usize = 512;
+
+/// The progress of a scan for the holds and requests that need a key period's records.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(crate) struct Closing {
+    after: Option<HoldId>,
+    /// The number of the last request examined, or `None` until all holds have been examined.
+    requests: Option<u32>,
+    found: PeriodClosed,
+}
+
+impl Closing {
+    fn new(kid: KeyId) -> Self {
+        let found = PeriodClosed {
+            kid,
+            holds: Vec::new(),
+            others: 0,
+        };
+        Self {
+            after: None,
+            requests: None,
+            found,
+        }
+    }
+
+    fn add(&mut self, held: HeldInPeriod) {
+        if self.found.holds.len() < HOLDS_OF_A_PERIOD {
+            self.found.holds.push(held);
+        } else {
+            self.found.others += 1;
+        }
+    }
+}
+
+impl ErasureRow {
+    /// Returns whether the holds must be scanned for records of the key period, for the first time
+    /// or again. A new scan is needed if a hold from the last one has ended, or if that found more
+    /// holds than a leaf can list.
+    fn must_close(&self, store: &dyn ReadStore, now: Timestamp) -> Result<bool, StoreError> {
+        let Some((at, closed)) = &self.closed else {
+            return Ok(true);
+        };
+        if self.dropped.is_some() {
+            return Ok(false);
+        }
+        if self.closing.is_some() || (closed.others > 0 && now.since(*at) >= RECHECK_AFTER) {
+            return Ok(true);
+        }
+        for held in &closed.holds {
+            if !is_still_held(store, held.hold, now)? {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+}
+
+/// Runs the next step of the scan of the active holds and then the open requests. The result is
+/// logged, unless the log already has the same one.
+pub(crate) fn close(
+    machine: &mut Machine<'_>,
+    kid: KeyId,
+    number: u32,
+    period: &PeriodRow,
+    mut row: ErasureRow,
+) -> Result<Outcome, Stop> {
+    if !row.must_close(machine.reader(), machine.stamp)? {
+        return Ok(step(0, false));
+    }
+    let mut closing = row.closing.take().unwrap_or_else(|| Closing::new(kid));
+    let mut more = false;
+    if closing.requests.is_none() {
+        more = look_at_holds(machine, number, period, &mut closing)?;
+        closing.requests = (!more).then_some(row.looked);
+    }
+    if !more {
+        more = look_at_requests(machine, number, period, &mut closing, &mut row.looked)?;
+    }
+    if more {
+        row.closing = Some(closing);
+    } else {
+        let mut found = closing.found;
+        found.holds.sort_by_key(|held| held.hold);
+        let known = row.closed.as_ref().map(|(_, closed)| closed);
+        if known != Some(&found) {
+            machine.log(LeafContent::PeriodClosed(found.clone()))?;
+        }
+        row.closed = Some((machine.stamp, found));
+    }
+    save(machine, number, &row)?;
+    Ok(step(0, more))
+}
+
+/// Examines the next page of holds for records in the period, and returns whether there are more.
+fn look_at_holds(
+    machine: &Machine<'_>,
+    number: u32,
+    period: &PeriodRow,
+    closing: &mut Closing,
+) -> Result<bool, StoreError> {
+    let store = machine.reader();
+    let (holds, more) = holds::page(store, closing.after, HOLDS_PER_STEP)?;
+    for (id, hold) in holds {
+        closing.after = Some(id);
+        if !hold.holds_at(machine.stamp) {
+            continue;
+        }
+        let scope = &hold.order.scope;
+        if count(store)? > 1 {
+            if reaches(scope, period.not_after) {
+                closing.add(held_elsewhere(id));
+            }
+            continue;
+        }
+        let (count, root) = records_in_period(store, machine.state.shard, number, scope)?;
+        if count > 0 {
+            closing.add(HeldInPeriod {
+                hold: id,
+                count,
+                root,
+            });
+        }
+    }
+    Ok(more)
+}
+
+/// Examines the next page of requests, and returns whether there are more. `looked` advances for as
+/// long as no request needs the period.
+fn look_at_requests(
+    machine: &Machine<'_>,
+    number: u32,
+    period: &PeriodRow,
+    closing: &mut Closing,
+    looked: &mut u32,
+) -> Result<bool, StoreError> {
+    let store = machine.reader();
+    let partitioned = count(machine.reader())? > 1;
+    let after = closing.requests.unwrap_or_default().to_be_bytes();
+    let rows = rows_after(store, REQUEST_NUMBERS, &after, REQUESTS_PER_STEP)?;
+    for (key, rd) in &rows {
+        let row: RequestRow = demand(store, REQUESTS, rd)?;
+        let at = tail_u32(REQUEST_NUMBERS, key)?;
+        let before = closing.requests.replace(at);
+        let there = if partitioned {
+            reaches(&row.request.scope, period.not_after)
+        } else {
+            row.periods.contains(&number)
+        };
+        if there && request_holds(&row, machine.stamp) {
+            let hold = HoldId(row.request.id().0);
+            closing.add(match partitioned {
+                true => held_elsewhere(hold),
+                // The root is zero because approvers keep no capsules for a request. They keep
+                // their keys until it ends.
+                false => HeldInPeriod {
+                    hold,
+                    count: row.selection.count,
+                    root: Digest::default(),
+                },
+            });
+        } else if before == Some(*looked) {
+            *looked = at;
+        }
+    }
+    Ok(rows.len() == REQUESTS_PER_STEP)
+}
+
+fn held_elsewhere(hold: HoldId) -> HeldInPeriod {
+    HeldInPeriod {
+        hold,
+        count: u32::MAX,
+        root: Digest::default(),
+    }
+}
+
+/// Restarts the scan of every period whose keys may still exist, because a scan in progress may
+/// already have passed a new hold's id.
+pub(crate) fn restart_scans(machine: &mut Machine<'_>) -> Result<(), StoreError> {
+    for (number, mut row) in numbered::<ErasureRow>(machine.reader(), ERASURES)? {
+        let begun = row.closing.is_some() || row.closed.is_some();
+        if !begun || row.dropped.is_some() {
+            continue;
+        }
+        let period = certificates::period(machine.reader(), number)?;
+        if !row.is_unreadable(&period) {
+            row.closing = Some(Closing::new(period.kid));
+            save(machine, number, &row)?;
+        }
+    }
+    Ok(())
+}
+
+/// Makes the log list a new request as needing its key periods, where their lists of holds and
+/// requests were already logged. The keys then stay until the request ends. This is needed because
+/// approvers keep capsules only for holds.
+pub(crate) fn look_again_for(machine: &mut Machine<'_>, periods: &[u32]) -> Result<(), StoreError> {
+    // With the index of live periods, `period_end::request_begins` does this instead.
+    if !machine.has(Feature::SpentPeriods)? || machine.has(Feature::LivePeriods)? {
+        return Ok(());
+    }
+    for number in periods {
+        let mut row = load(machine.reader(), *number)?;
+        // A scan of the requests that is in progress needs no restart, because it reaches the
+        // newest request last.
+        if row.closed.is_some() && row.closing.is_none() {
+            let period = certificates::period(machine.reader(), *number)?;
+            row.closing = Some(Closing::new(period.kid));
+            save(machine, *number, &row)?;
+        }
+    }
+    Ok(())
+}
+
+/// Returns whether an active hold or open request needs a record of the period, and whether more
+/// requests remain to be examined.
+pub(crate) fn is_needed(
+    machine: &Machine<'_>,
+    number: u32,
+    row: &mut ErasureRow,
+) -> Result<(bool, bool), StoreError> {
+    let store = machine.reader();
+    let now = machine.stamp;
+    if let Some((_, closed)) = &row.closed {
+        for held in &closed.holds {
+            if is_still_held(store, held.hold, now)? {
+                return Ok((true, false));
+            }
+        }
+        if closed.others > 0 {
+            return Ok((true, false));
+        }
+    }
+    let looked = row.looked.to_be_bytes();
+    let rows = rows_after(store, REQUEST_NUMBERS, &looked, REQUESTS_PER_STEP)?;
+    for (key, rd) in &rows {
+        let request: RequestRow = demand(store, REQUESTS, rd)?;
+        if request.periods.contains(&number) && request_holds(&request, now) {
+            return Ok((true, false));
+        }
+        row.looked = tail_u32(REQUEST_NUMBERS, key)?;
+    }
+    Ok((false, rows.len() == REQUESTS_PER_STEP))
+}
+
+/// Returns the next command that closes or deletes a key period. `whole` says that the jurisdiction
+/// has only one group.
+pub(crate) fn next_command(
+    store: &dyn ReadStore,
+    now: Timestamp,
+    is_home: bool,
+    whole: bool,
+) -> Result<Option<CommandBody>, StoreError> {
+    let mut ending = None;
+    let mut dropped = None;
+    for (number, period) in periods(store)? {
+        if now < period.erase_by {
+            continue;
+        }
+        let row = load(store, number)?;
+        let kid = period.kid;
+        if is_home && row.must_close(store, now)? {
+            return Ok(Some(CommandBody::ClosePeriod { kid }));
+        }
+        let is_over = match is_home {
+            true => row.is_unreadable(&period),
+            // Another partition only continues a deletion that the home group has started.
+            false => row.dropped.is_some(),
+        };
+        if row.shredded.is_some() || now < row.again || !is_over {
+            continue;
+        }
+        if whole {
+            return Ok(Some(CommandBody::ShredPeriod { kid }));
+        }
+        // A home group's last step for a period may wait for a partition that does not answer.
+        // Closing later periods and deleting their records must not wait for that, so they take
+        // priority.
+        let next = match row.dropped {
+            None => &mut ending,
+            Some(_) => &mut dropped,
+        };
+        next.get_or_insert(CommandBody::EndPeriod { kid });
+    }
+    Ok(ending.or(dropped))
+}
+
+/// Counts the key periods whose data the shard has completely deleted.
+pub(crate) fn count_shredded(store: &dyn ReadStore) -> Result<u64, StoreError> {
+    let periods = numbered::<ErasureRow>(store, ERASURES)?;
+    let gone = periods.iter().filter(|(_, row)| row.shredded.is_some());
+    Ok(gone.count() as u64)
+}
+
+/// Counts the key certificates that have a key period whose data is not all deleted yet.
+pub(crate) fn count_live_certificates(store: &dyn ReadStore) -> Result<usize, StoreError> {
+    let mut live = 0;
+    // A certificate's last period outlives the others.
+    for (_, row) in numbered::<CertificateRow>(store, CERTIFICATES)? {
+        let last = row.first_period + row.certificate.body.periods.len() as u32 - 1;
+        live += usize::from(!has_ended(store, last)?);
+    }
+    Ok(live)
+}

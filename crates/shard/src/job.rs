@@ -1,0 +1,232 @@
+//! The commands as the logic sees them, with one variant for each job. They are never stored:
+//! [`crate::compat::conversion`] derives them from the commands in the Raft log.
+
+use bailiwick_envelope::Signature;
+use bailiwick_envelope::acknowledgement::SessionAcknowledgement;
+use bailiwick_envelope::approval::Approval;
+use bailiwick_envelope::assessment::Assessment;
+use bailiwick_envelope::certificate::{KeyCertificate, MemberSignature};
+use bailiwick_envelope::consent::PasskeyConsent;
+use bailiwick_envelope::continuation::Continuation;
+use bailiwick_envelope::erasure::ErasureStep;
+use bailiwick_envelope::header::SessionHeader;
+use bailiwick_envelope::hold::{HoldOrder, SignedHoldDecision};
+use bailiwick_envelope::offer::{KeyOffer, LoggedUpdate};
+use bailiwick_envelope::order::{FilePart, SealedFile};
+use bailiwick_envelope::panel::PanelDecision;
+use bailiwick_envelope::partition::{KeptScope, PartitionRoot};
+use bailiwick_envelope::preservation::HoldOrigin;
+use bailiwick_envelope::proposal::{Change, PolicyStatement};
+use bailiwick_envelope::refusal::SignedRefusal;
+use bailiwick_envelope::release::ReleaseIntent;
+use bailiwick_envelope::request::DisclosureRequest;
+use bailiwick_envelope::roster::SignedRosterUpdate;
+use bailiwick_envelope::second_look::SecondLook;
+use bailiwick_envelope::signers::SignerRoster;
+use bailiwick_envelope::statement::CaseStatement;
+use bailiwick_types::{
+    CertificateId, ClusterId, Digest, HoldId, KeyId, Minute, Name, RequestId, Role, ShardId, Slot,
+    SubjectPseudonym, Timestamp,
+};
+use bytes::Bytes;
+
+use crate::administration::enrolment::Kind;
+use crate::command::{CertificatePlan, HomeState, MemberRefusal, SubmittedOrder};
+use crate::command_version::CommandVersion;
+use crate::compat::StatementRules;
+use crate::partitions::proofs::HomeProof;
+use crate::period_end::Groups;
+use crate::records::blocks::IncomingBlock;
+use crate::view::Enrolled;
+
+/// The work that a command asks of a shard. The variant of [`crate::CommandBody`] with the same
+/// name describes each job and its fields.
+pub(crate) enum Job {
+    // Administration
+    Genesis {
+        cluster: ClusterId,
+        shard: ShardId,
+        origin: String,
+    },
+    /// Enrols an edge, a recipient, an intake service, or a key of a member of the rights panel.
+    Enrol(Kind, Enrolled),
+    /// Revokes an edge, a recipient or an intake service.
+    Revoke(Kind, Name),
+    RevokePanel(Name),
+    SetPolicy {
+        digest: Digest,
+        version: u32,
+    },
+    StatePolicy(PolicyStatement),
+    ProposeChange(Box<Change>),
+    ConfirmChange(Digest),
+    ChangeByPasskey {
+        change: Option<Box<Change>>,
+        consent: Box<PasskeyConsent>,
+    },
+    Settle,
+    Freeze {
+        reason: String,
+    },
+    Unfreeze,
+    PublishSigners(Box<SignerRoster>),
+    ConsentToDeletion,
+    Adopt(CommandVersion),
+
+    // Keys
+    CallForKeys(CertificatePlan),
+    OfferKeys(KeyOffer),
+    SignCertificate(CertificateId, MemberSignature),
+    ChangeRoster(Box<SignedRosterUpdate>),
+    ClosePeriod(KeyId),
+    RecordErasure(ErasureStep),
+    ShredPeriod(KeyId, Groups),
+
+    // Records
+    OpenSession(SessionHeader),
+    AcknowledgeSession(SessionAcknowledgement),
+    AppendBlock(IncomingBlock),
+    EndNumbers {
+        shard: ShardId,
+        endings: Vec<(SubjectPseudonym, Minute)>,
+    },
+    CountBlocks,
+    IndexPeriods,
+    LogLookups {
+        case: String,
+        accounts: u32,
+    },
+
+    // Requests
+    /// Enters an order, a correction or a search. The files' numbers must be below `file_limit`.
+    EnterOrder {
+        order: Box<SubmittedOrder>,
+        files: Vec<SealedFile>,
+        file_limit: u8,
+    },
+    KeepFilePart(RequestId, FilePart),
+    Assess {
+        assessment: Assessment,
+        turn: u32,
+    },
+    RefuseRequest(Assessment),
+    /// Records a person's statement. `service` is the intake service that forwards it, if any.
+    StateCase {
+        statement: Box<CaseStatement>,
+        service: Option<Name>,
+        rules: StatementRules,
+    },
+    DecidePanel(Box<PanelDecision>),
+    Decide(Box<Approval>),
+    LookAgain(Box<SecondLook>),
+    KeepObjection {
+        request: RequestId,
+        role: Role,
+        slot: Slot,
+        sealed: Bytes,
+    },
+    RecordRelease(ReleaseIntent),
+    RefuseRelease(MemberRefusal, Option<Signature>),
+    RecordRefusal(Box<SignedRefusal>),
+    RecallRequest {
+        request: RequestId,
+        reason: String,
+    },
+    RecordDelivery {
+        request: RequestId,
+        count: u32,
+    },
+    LogAnswer {
+        request: RequestId,
+        manifest: Digest,
+    },
+    PassTime,
+
+    // Holds
+    /// Enters a hold, which then waits for the reviewers.
+    EnterHold(Box<HoldOrder>, HoldOrigin),
+    DecideHold(Box<SignedHoldDecision>),
+    LinkHold(HoldId, RequestId),
+    CancelHold(HoldId),
+
+    // Retention
+    SweepAndLog,
+    EraseSubject(ShardId, SubjectPseudonym),
+    DeleteAccount {
+        shard: ShardId,
+        subject: SubjectPseudonym,
+        last: Minute,
+    },
+    PurgeErased,
+    Forget,
+
+    // Partitions
+    SetPartitions {
+        count: u16,
+    },
+    MirrorHome(HomeState),
+    InstallCertificate(Box<KeyCertificate>),
+    CopyRosterUpdate(Box<LoggedUpdate>),
+    ProveHome(HomeProof),
+    FreezePart {
+        request: Box<DisclosureRequest>,
+        spent: Vec<KeyId>,
+    },
+    RecordRoots(Vec<PartitionRoot>),
+    KeepRecords(ShardId, Vec<KeptScope>),
+    AllowDeletion {
+        shard: ShardId,
+        leaves: u64,
+        policy: PolicyStatement,
+    },
+
+    // The audit log and the report
+    BeginAnew {
+        reason: String,
+    },
+    SignContinuation(Box<Continuation>, MemberSignature),
+    Pad {
+        end: Timestamp,
+        step: u16,
+    },
+    OpenReportPeriod,
+}
+
+impl Job {
+    /// Returns whether only the home group accepts this job. Enrolments, keys, the policy and
+    /// freezes reach other partitions only as copies of the home group's state. A new job is
+    /// home-only unless it is listed here.
+    pub(crate) fn is_home_only(&self) -> bool {
+        !matches!(
+            self,
+            Self::Genesis { .. }
+                | Self::PublishSigners(_)
+                | Self::ConsentToDeletion
+                | Self::Adopt(_)
+                | Self::ShredPeriod(_, Groups::Several)
+                | Self::OpenSession(_)
+                | Self::AcknowledgeSession(_)
+                | Self::AppendBlock(_)
+                | Self::EndNumbers { .. }
+                | Self::Decide(_)
+                | Self::RecordRelease(_)
+                | Self::RefuseRelease(..)
+                | Self::RecallRequest { .. }
+                | Self::RecordDelivery { .. }
+                | Self::SweepAndLog
+                | Self::EraseSubject(..)
+                | Self::DeleteAccount { .. }
+                | Self::PurgeErased
+                | Self::Forget
+                | Self::SetPartitions { .. }
+                | Self::MirrorHome(_)
+                | Self::InstallCertificate(_)
+                | Self::CopyRosterUpdate(_)
+                | Self::ProveHome(_)
+                | Self::FreezePart { .. }
+                | Self::RecordRoots(_)
+                | Self::KeepRecords(..)
+                | Self::AllowDeletion { .. }
+        )
+    }
+}
