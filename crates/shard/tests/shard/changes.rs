@@ -8,9 +8,7 @@ use bailiwick_envelope::{Canonical, IdentityKey};
 use bailiwick_policy::register::{AuthorityEntry, OfficerEntry};
 use bailiwick_policy::vocabulary::{AuthorityStatus, DataCategory, IssuerKind};
 use bailiwick_shard::rejection::ChangeRejection;
-use bailiwick_shard::{
-    CONFIRM_WITHIN, COOL_DOWN, CommandBody, CommandVersion, Outcome, Rejection, query,
-};
+use bailiwick_shard::{CONFIRM_WITHIN, COOL_DOWN, CommandBody, Feature, Outcome, Rejection, query};
 use bailiwick_types::{Digest, Timestamp};
 
 use crate::world::*;
@@ -226,7 +224,7 @@ fn a_new_seal_takes_a_day_like_a_new_key() {
     court.seals.insert(Digest([7; 32]));
     let sealed = enrolment(&world, &court);
     let proposal = CommandBody::propose_change(sealed.clone());
-    assert_eq!(proposal.version(), CommandVersion(9));
+    assert_eq!(proposal.version(), Feature::Seals.version());
     // Earlier builds reject seals in the old command variant, so this build must too.
     let unread = CommandBody::ProposeChange(Box::new(sealed.clone()));
     let refused = world.by("operator-1", unread);

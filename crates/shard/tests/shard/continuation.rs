@@ -172,7 +172,7 @@ fn a_log_goes_on_when_both_committees_have_signed_and_not_before() {
 }
 
 /// A continued log states the digest of the stored blocks before its first selection, even if no
-/// block has arrived since. This applies only once the shard has adopted version 6.
+/// block has arrived since. This applies only once the shard has adopted `BlockCountInNewLog`.
 #[test]
 fn a_new_log_says_which_blocks_are_stored() {
     for is_adopted in [false, true] {

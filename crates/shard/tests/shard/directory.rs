@@ -583,8 +583,8 @@ proptest! {
 #[test]
 fn a_version_is_in_force_when_the_last_node_applies_it() {
     let mut directory = Directory::started();
-    let first = CommandVersion(1);
-    let second = CommandVersion(2);
+    let first = CommandVersion::FIRST;
+    let second = CommandVersion(first.0 + 1);
     let says = |node, newest| Body::NodeCommands {
         node: NodeId(node),
         newest,

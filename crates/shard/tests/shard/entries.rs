@@ -11,7 +11,7 @@ use bailiwick_envelope::preservation::HoldOrigin;
 use bailiwick_shard::rejection::{DecisionRejection, HoldRejection, RequestRejection};
 use bailiwick_shard::view::RequestState;
 use bailiwick_shard::{
-    CommandBody, CommandVersion, Entry, OrderWithFiles, Outcome, Rejection, SubmittedOrder, query,
+    CommandBody, Entry, Feature, OrderWithFiles, Outcome, Rejection, SubmittedOrder, query,
 };
 use bailiwick_types::limits::REQUEST_LIFETIME;
 use bailiwick_types::store::{ReadStore, Table};
@@ -146,7 +146,7 @@ fn a_correction_takes_the_place_of_what_asks_about_the_same_subject() {
     let mut correction = first;
     correction.request.generation = 2;
     let entry = CommandBody::Enter(Entry::Correction(Box::new(correction)));
-    assert_eq!(entry.version(), CommandVersion(4));
+    assert_eq!(entry.version(), Feature::Corrections.version());
     let outcome = world.by("intake-1", entry);
     assert!(
         matches!(outcome, Outcome::RequestLogged { .. }),

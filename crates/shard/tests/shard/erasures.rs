@@ -11,7 +11,7 @@ use bailiwick_envelope::{IdentityKey, Signature, SigningKey};
 use bailiwick_shard::rejection::{
     CertificateRejection, ErasureRejection, RetentionRejection, SessionRejection,
 };
-use bailiwick_shard::{CommandBody, CommandVersion, Outcome, Rejection, query};
+use bailiwick_shard::{CommandBody, Feature, Outcome, Rejection, query};
 use bailiwick_types::limits::LIVE_CERTIFICATES;
 use bailiwick_types::store::{MemoryStore, ReadStore, Table, WriteStore};
 use bailiwick_types::{HoldId, KeyId, Role, Slot, Timestamp, codec};
@@ -229,7 +229,7 @@ fn closing_lists_a_hold_until_it_ends() {
     let other = HeldInPeriod { count: 5, ..held };
     assert_eq!(
         keep(kid, &other, Role::Workflow, 1).version(),
-        CommandVersion(4)
+        Feature::Capsules.version()
     );
     let wrong = world.by("member", keep(kid, &other, Role::Workflow, 1));
     assert_eq!(refused(wrong), ErasureRejection::OtherRecords(hold.id()));
@@ -440,7 +440,11 @@ fn a_late_request_gets_nothing_that_members_refuse() {
     settle(&mut world);
     assert_eq!(found(&mut world, 1, 1), 6);
     settle(&mut older);
-    assert_eq!(found(&mut older, 1, 1), 12, "as builds before version 6");
+    assert_eq!(
+        found(&mut older, 1, 1),
+        12,
+        "as builds without SpentPeriods"
+    );
 
     // A late hold preserves the remaining keys, which helps only if two of the three approvers
     // still have theirs.
@@ -568,7 +572,7 @@ fn a_period_ends_in_every_partition() {
     (home.now, further.now) = (erase_by, erase_by);
     assert_eq!(settle(&mut home), 1);
     let end = || CommandBody::EndPeriod { kid };
-    assert_eq!(end().version(), CommandVersion(5));
+    assert_eq!(end().version(), Feature::PartitionedPeriodEnds.version());
     let soon = home.by("vault-1", end());
     assert_eq!(refused(soon), ErasureRejection::KeysRemain);
     for number in 1..=3 {
@@ -615,7 +619,7 @@ fn a_partitions_part_has_nothing_that_members_refuse() {
         let request = Box::new(request);
         let spent = spent.to_vec();
         let body = CommandBody::FreezeLivePart { request, spent };
-        assert_eq!(body.version(), CommandVersion(6));
+        assert_eq!(body.version(), Feature::SpentPeriods.version());
         match further.by("vault-1", body) {
             Outcome::PartFrozen { selection, .. } => selection.count,
             other => panic!("{other:?}"),
@@ -691,10 +695,10 @@ fn ended_certificates_make_room_among_partitions() {
     assert!(matches!(called, Outcome::Drafted { .. }), "{called:?}");
 }
 
-/// Runs the same scenarios with version 8 adopted, where a period's holders are tracked as holds
-/// and requests begin and end.
+/// Runs the same scenarios with `LivePeriods` adopted, where a period's holders are tracked as
+/// holds and requests begin and end.
 #[test]
-fn periods_end_alike_from_version_8_on() {
+fn periods_end_alike_with_the_index_of_live_periods() {
     let stories: [fn(); 10] = [
         a_period_goes_with_the_keys_of_one_whole_role,
         closing_lists_a_hold_until_it_ends,

@@ -11,10 +11,11 @@ use bailiwick_envelope::certificate::MemberSignature;
 use bailiwick_envelope::hold::{HoldAction, HoldDecision, HoldStatement};
 use bailiwick_envelope::offer::KeyOffer;
 use bailiwick_envelope::{IdentityKey, SigningKey};
-use bailiwick_shard::{CommandBody, CommandVersion, Outcome, query};
+use bailiwick_shard::{CommandBody, CommandVersion, Feature, Outcome, query};
 use bailiwick_testkit::search::{Counterexample, Model, explore};
 use bailiwick_types::{Digest, HoldId, KeyId, Role, Slot};
 
+use crate::compat::version_before;
 use crate::deletions::delete;
 use crate::holds::{agree, order, place};
 use crate::retention::{kept, write};
@@ -265,9 +266,9 @@ fn a_quorum_of_liars_in_both_committees_can_invent_reviewers() {
     assert!(run.steps.contains(&Step::Certify), "{run:?}");
 }
 
-/// Up to version 14 of the commands, a shard accepts a key certificate of any members.
+/// Without `CommitteeSuccession`, a shard accepts a key certificate of any members.
 #[test]
 fn planted_acceptance_of_the_leaders_own_certificate_is_found() {
-    let run = search(CommandVersion(14), [0, 0]).unwrap_err();
+    let run = search(version_before(Feature::CommitteeSuccession), [0, 0]).unwrap_err();
     assert_eq!(run.steps[0], Step::Certify, "{run:?}");
 }

@@ -5,20 +5,18 @@ use bailiwick_envelope::approval::Decision;
 use bailiwick_envelope::assessment::AssessedDisposition as Says;
 use bailiwick_envelope::statement::Stated;
 use bailiwick_envelope::ticket::TicketPriority;
-use bailiwick_shard::{CommandBody, CommandVersion, MemberRefusal, RequestState as State};
+use bailiwick_shard::{CommandBody, MemberRefusal, RequestState as State};
 use bailiwick_types::{RequestId, Role};
 
+use crate::compat::FIRST_RELEASE;
 use crate::orders::*;
 use crate::world::*;
-
-/// The command version of the first release (commit 8ef5708).
-const RELEASED: CommandVersion = CommandVersion(7);
 
 /// Builds a request as the released build would leave it in `state`, halfway to the next state.
 fn left(state: State) -> (World, RequestId) {
     let (mut world, id) = triaged(TicketPriority::Routine);
     world.seat_panel();
-    world.adopt_version(RELEASED);
+    world.adopt_version(FIRST_RELEASE);
     world.by("vault-1", CommandBody::OpenReportPeriod);
     let is_approved = !state.is_pending();
     if is_approved {

@@ -3,12 +3,13 @@
 //! directly to the store.
 
 use bailiwick_shard::rejection::{ChangeRejection, HoldRejection, RequestRejection};
-use bailiwick_shard::{AuthorityRow, CommandVersion, Outcome, Rejection};
+use bailiwick_shard::{AuthorityRow, Feature, Outcome, Rejection};
 use bailiwick_types::store::{ReadStore, Table, WriteStore};
 use bailiwick_types::{ClusterId, Digest, Name, ShardId, Timestamp, codec};
 use serde::{Deserialize, Serialize};
 
 use crate::changes::{enrolment, entry, propose};
+use crate::compat::version_before;
 use crate::holds::{order, place};
 use crate::world::*;
 
@@ -79,7 +80,7 @@ fn at_most_4_096_requests_share_a_reference() {
     }
     let mut older = world.clone();
     world.adopt();
-    older.adopt_version(CommandVersion(12));
+    older.adopt_version(version_before(Feature::ReferenceLimit));
     let last = world.request(2, 1);
     let one_more = world.request(3, 1);
     assert!(is_logged(world.submit(&last)));

@@ -10,6 +10,7 @@ mod audit;
 mod case_replay;
 mod cases;
 mod changes;
+mod compat;
 mod continuation;
 mod cost;
 mod crashes;

@@ -12,9 +12,12 @@ use bailiwick_envelope::statement::Stated;
 use bailiwick_envelope::tally::CaseEvent;
 use bailiwick_envelope::ticket::TicketPriority;
 use bailiwick_shard::rejection::CaseRejection;
-use bailiwick_shard::{CommandBody, CommandVersion, Outcome, RequestState as State, query};
+use bailiwick_shard::{
+    CommandBody, CommandVersion, Feature, Outcome, RequestState as State, query,
+};
 use bailiwick_types::{RequestId, Role, Timestamp};
 
+use crate::compat::version_before;
 use crate::orders::*;
 use crate::tally::{counting, entered, tallies};
 use crate::world::*;
@@ -56,7 +59,7 @@ fn assessed(world: &mut World, id: RequestId, notice: NoticeTerms, stating: u8) 
             let turn = world.turn(id);
             let body = CommandBody::Assess { assessment, turn };
             let is_stated = number <= stating && notice != NoticeTerms::default();
-            assert_eq!(body.version() == CommandVersion(8), is_stated);
+            assert_eq!(body.version() == Feature::NoticeTerms.version(), is_stated);
             let outcome = world.by("member", body);
             assert!(
                 matches!(outcome, Outcome::StateChanged { .. }),
@@ -324,12 +327,12 @@ fn one_member_alone_does_not_say_what_is_secret() {
     }
 }
 
-/// Version 11 does not ask approvers to read an ended request's order. Orders that are still unread
-/// are read once all nodes are upgraded.
+/// A shard without `ReadingEndedOrders` does not ask approvers to read an ended request's order.
+/// Orders that are still unread are read once all nodes are upgraded.
 #[test]
 fn earlier_versions_treat_an_unread_order_as_not_secret() {
     let mut world = stocked();
-    world.adopt_version(CommandVersion(11));
+    world.adopt_version(version_before(Feature::ReadingEndedOrders));
     let mut enter = |reference: &str| {
         world.enter(9, Some(ticket(TicketPriority::Routine)), |request| {
             request.reference = reference.to_owned();
@@ -362,13 +365,18 @@ fn earlier_versions_treat_an_unread_order_as_not_secret() {
 
 /// A single approver that waits for the enforcing authority states that the order is secret. This
 /// must still count if the request ends before the approvers assess it again. Earlier versions
-/// forget it, and so does this build until it adopts version 10.
+/// forget it, and so does this build until it adopts `SupersededAssessments`.
 #[test]
 fn secrecy_outlasts_the_enforcing_authoritys_answer() {
     let until = START_OF_CASE.plus(hours(9));
-    for (version, is_kept) in [(1, false), (9, false), (10, true)] {
+    let feature = Feature::SupersededAssessments;
+    for (version, is_kept) in [
+        (CommandVersion::FIRST, false),
+        (version_before(feature), false),
+        (feature.version(), true),
+    ] {
         let (mut world, id) = triaged(TicketPriority::Routine);
-        world.adopt_version(CommandVersion(version));
+        world.adopt_version(version);
         for role in Role::ALL {
             for number in 1..=2 {
                 let mut unsigned = world.assessment(id, role, number, Says::HoldForAuthority);
@@ -517,8 +525,8 @@ fn nobody_answers_for_an_authority_that_was_not_notified() {
     }
 }
 
-/// Before version 8, a shard accepts one person's clearance without any notification. The leader
-/// therefore checks such a statement first, and does not propose it.
+/// Without `NotificationBeforeClearance`, a shard accepts one person's clearance without any
+/// notification. The leader therefore checks such a statement first, and does not propose it.
 #[test]
 fn the_leader_rejects_a_clearance_by_a_single_person() {
     for version in 1..=CommandVersion::NEWEST.0 {
@@ -537,7 +545,8 @@ fn the_leader_rejects_a_clearance_by_a_single_person() {
         let mut taken = world.clone();
         let outcome = taken.vouch(id, "intake-2", Stated::EnforcingCleared);
         let is_logged = is_taken(&outcome);
-        assert_eq!(is_logged, version < 8, "version {version}: {outcome:?}");
+        let is_checked = Feature::NotificationBeforeClearance.is_in(CommandVersion(version));
+        assert_eq!(is_logged, !is_checked, "version {version}: {outcome:?}");
         // A statement that is already logged passes the check, so that a retry gets the same answer
         // as before.
         let again = refused(&taken, "intake-2");
@@ -618,14 +627,15 @@ fn a_request_keeps_waiting_after_a_distrusted_notification() {
 }
 
 /// If the approvers distrust one of the two people who stated a clearance, the vaults treat the
-/// approved request as cleared while the approvers hold it back. From version 11 on, a third person
-/// can still state the clearance.
+/// approved request as cleared while the approvers hold it back. With `RepeatedStatements`, a third
+/// person can still state the clearance.
 #[test]
 fn a_clearance_can_be_restated_after_approval() {
-    for (version, is_open) in [(10, false), (11, true)] {
+    let feature = Feature::RepeatedStatements;
+    for (version, is_open) in [(version_before(feature), false), (feature.version(), true)] {
         let (mut world, id) = triaged(TicketPriority::Routine);
         world.seat_panel();
-        world.adopt_version(CommandVersion(version));
+        world.adopt_version(version);
         assessed(&mut world, id, EUROPEAN, 2);
         world.approve(id);
         for by in ["intake-2", "panel-1"] {

@@ -8,10 +8,11 @@ use bailiwick_envelope::label::Label;
 use bailiwick_envelope::numbers::{EndingOutcome, NumberEnd, NumberSpan, NumberTag};
 use bailiwick_envelope::proposal::Change;
 use bailiwick_envelope::request::{DisclosureRequest, ScopeLine};
-use bailiwick_shard::{CommandBody, CommandVersion, ENDINGS_A_DAY, Outcome, query};
+use bailiwick_shard::{CommandBody, ENDINGS_A_DAY, Feature, Outcome, query};
 use bailiwick_types::{Category, Minute, RecordId};
 
 use crate::changes;
+use crate::compat::version_before;
 use crate::holds::{agree, order, place};
 use crate::retention::{kept, sweep};
 use crate::world::*;
@@ -175,7 +176,7 @@ fn confirming_the_same_number_again_changes_no_span() {
 #[test]
 fn records_of_an_earlier_release_follow_the_rule_once_all_nodes_do() {
     let mut world = World::governed();
-    world.adopt_version(CommandVersion(13));
+    world.adopt_version(version_before(Feature::NumberStates));
     confirm(&mut world, &[(0, 300), (0, 200)]);
     assert_eq!(selected(&world, 150, 140), [0; 0]);
     world.adopt();

@@ -9,10 +9,11 @@ use bailiwick_envelope::offer::KeyOffer;
 use bailiwick_envelope::proposal::{Change, PolicyStatement};
 use bailiwick_envelope::schedule::LASTING;
 use bailiwick_envelope::{IdentityKey, SigningKey};
-use bailiwick_shard::{CertificatePlan, CommandBody, CommandVersion, Outcome, query};
+use bailiwick_shard::{CertificatePlan, CommandBody, CommandVersion, Feature, Outcome, query};
 use bailiwick_types::{Category, KeyId, Minute, Role};
 
 use crate::changes;
+use crate::compat::version_before;
 use crate::erasures::{self, closings, first_period, settle};
 use crate::holds::{agree, order, place};
 use crate::numbers::{ago, confirm, end, erase, hold, selected, spans, window};
@@ -159,8 +160,8 @@ fn a_number_that_awaits_its_deletion_is_selected_only_under_a_hold() {
 }
 
 #[test]
-fn version_15_selects_a_replaced_number_and_deletes_it_at_once() {
-    let mut world = at_version(CommandVersion(15));
+fn without_the_delay_a_replaced_number_is_selected_and_deleted_at_once() {
+    let mut world = at_version(version_before(Feature::DelayedNumberDeletion));
     lasting(&mut world);
     confirm(&mut world, &[(1, 300), (2, 200)]);
     assert_eq!(selected(&world, 400, 0), [300, 200]);
@@ -229,7 +230,7 @@ fn a_lasting_period_takes_no_address_and_is_not_the_current_one() {
         CommandBody::StatePolicy(keeping(2)),
         CommandBody::ProposeChange(Box::new(Change::Policy(keeping(2)))),
     ] {
-        assert_eq!(body.version(), CommandVersion(15));
+        assert_eq!(body.version(), Feature::NumbersInUse.version());
     }
 }
 

@@ -11,7 +11,7 @@ use bailiwick_envelope::offer::KeyOffer;
 use bailiwick_envelope::proposal::Change;
 use bailiwick_envelope::signers::{Grant, Right};
 use bailiwick_shard::rejection::{ChangeRejection, HoldRejection, SignerRejection};
-use bailiwick_shard::{CommandBody, CommandVersion, Outcome, Rejection, query};
+use bailiwick_shard::{CommandBody, Feature, Outcome, Rejection, query};
 use bailiwick_types::{Digest, RejectionCode, Role};
 
 use crate::changes::{enrolment, entry};
@@ -105,7 +105,7 @@ fn a_passkey_agrees_to_a_hold_and_its_owner_counts_once() {
     let until = order.expires_at;
     let agreed = agreement(&order);
     let body = CommandBody::DecideHoldByPasskey(Box::new(agreed.clone()));
-    assert_eq!(body.version(), CommandVersion(16));
+    assert_eq!(body.version(), Feature::OfficePasskeys.version());
     for (fault, signature) in wrong_signatures(agreed.challenge()) {
         let mut wrong = agreed.clone();
         wrong.signature = signature;

@@ -11,7 +11,7 @@ use bailiwick_envelope::second_look::{LookAction, SecondLook, SecondLookStatemen
 use bailiwick_envelope::signers::{Grant, Right};
 use bailiwick_envelope::{IdentityKey, SigningKey};
 use bailiwick_shard::rejection::DecisionRejection;
-use bailiwick_shard::{CommandBody, CommandVersion, Outcome, Rejection, RequestState, query};
+use bailiwick_shard::{CommandBody, Feature, Outcome, Rejection, RequestState, query};
 use bailiwick_types::{Digest, RequestId, Role};
 use signer::{passkey, second_passkey, wrong_decisions};
 
@@ -60,9 +60,12 @@ fn a_passkey_decides_for_its_slot() {
     let (mut world, id) = in_review();
     let statement = world.statement(id, SEAT.0, SEAT.1);
     let approval = signer::decide(&statement);
-    // Nodes of version 8 cannot decode this decision, so they must be upgraded first. They reject
-    // it in the old command variant, and so must this build.
-    assert_eq!(decide(approval.clone()).version(), CommandVersion(9));
+    // Nodes of earlier builds cannot decode this decision, so they must be upgraded first. They
+    // reject it in the old command variant, and so must this build.
+    assert_eq!(
+        decide(approval.clone()).version(),
+        Feature::PasskeyDecisions.version()
+    );
     let unread = CommandBody::Decide {
         approval: Box::new(approval.clone()),
     };
@@ -88,7 +91,7 @@ fn a_passkey_decides_for_its_slot() {
 
 /// Earlier builds reject this spelling, so replicas accept it only after they have all switched.
 #[test]
-fn a_newer_passkey_counts_from_version_15() {
+fn a_newer_passkey_counts_once_the_shard_has_adopted_it() {
     let (mut world, id) = in_review();
     let statement = world.statement(id, SEAT.0, SEAT.1);
     let answer = signer::Answer {
@@ -96,7 +99,7 @@ fn a_newer_passkey_counts_from_version_15() {
         ..signer::Answer::to(&statement)
     };
     let body = decide(Approval::by_passkey(statement, answer.sign(passkey())));
-    assert_eq!(body.version(), CommandVersion(15));
+    assert_eq!(body.version(), Feature::NewerPasskeys.version());
     let early = world.by(PERSON, body.clone());
     assert_eq!(early, Outcome::Rejected(Rejection::Malformed));
     world.adopt();
@@ -188,7 +191,7 @@ fn an_approval_that_is_taken_back_counts_no_more() {
     assert_eq!(world.view(id).state, RequestState::Releasing);
     let back = by_file(&world, &approval, LookAction::TakeBack, &own_key());
     let body = CommandBody::LookAgain(Box::new(back.clone()));
-    assert_eq!(body.version(), CommandVersion(9));
+    assert_eq!(body.version(), Feature::PasskeyDecisions.version());
     let taken = look(&mut world, back.clone());
     let state = RequestState::InReview;
     assert!(

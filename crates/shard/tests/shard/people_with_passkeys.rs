@@ -7,7 +7,7 @@ use bailiwick_envelope::panel::PanelDecision;
 use bailiwick_envelope::statement::{CaseStatement, Stated};
 use bailiwick_envelope::ticket::TicketPriority;
 use bailiwick_shard::rejection::{CaseRejection, EnrolmentRejection};
-use bailiwick_shard::{CommandBody, CommandVersion, Outcome, Rejection, RequestState, query};
+use bailiwick_shard::{CommandBody, Feature, Outcome, Rejection, RequestState, query};
 use bailiwick_types::RequestId;
 
 use crate::orders::*;
@@ -79,8 +79,9 @@ fn the_panel_decides_with_a_passkey() {
     let (mut world, id) = escalated();
     let decision = decided(&world, id, Decision::Approve);
     let body = CommandBody::decide_panel(decision.clone());
-    assert_eq!(body.version(), CommandVersion(10));
-    // Nodes of version 9 cannot decode this decision, and reject it in the old command variant.
+    assert_eq!(body.version(), Feature::PasskeyStatements.version());
+    // Nodes of earlier builds cannot decode this decision, and reject it in the old command
+    // variant.
     let unread = CommandBody::DecidePanel {
         decision: Box::new(decision),
     };
@@ -99,7 +100,7 @@ fn the_panel_decides_with_a_passkey() {
     assert_eq!(state, RequestState::InReview);
 }
 
-/// Builds of version 9 reject these commands before they read the shard's state. This build must
+/// Earlier builds reject these commands before they read the shard's state. This build must
 /// too, because replicas compare their outcomes.
 #[test]
 fn what_earlier_builds_cannot_read_is_malformed_in_every_shard() {
@@ -179,7 +180,7 @@ fn a_clerk_states_something_through_the_intake_service() {
     let (mut world, id) = triaged(TicketPriority::Routine);
     let statement = stated(&world, id, Stated::Notified);
     let body = hand_on(&statement, Some(SERVICE));
-    assert_eq!(body.version(), CommandVersion(10));
+    assert_eq!(body.version(), Feature::PasskeyStatements.version());
     for unread in [
         CommandBody::StateCase {
             statement: Box::new(statement.clone()),

@@ -4,11 +4,12 @@
 
 use bailiwick_envelope::acknowledgement::Verdict;
 use bailiwick_envelope::approval::{Decision, RefusalCode};
-use bailiwick_shard::{CommandBody, CommandVersion, Outcome, Rejection, query};
+use bailiwick_shard::{CommandBody, CommandVersion, Feature, Outcome, Rejection, query};
 use bailiwick_types::store::{MemoryStore, ReadStore, Row, Table, WriteStore};
 use bailiwick_types::{CommandKey, Digest, RequestId, Role, Timestamp, codec};
 use proptest::prelude::*;
 
+use crate::compat::version_before;
 use crate::world::*;
 
 /// Returns all rows of all non-empty tables.
@@ -285,17 +286,19 @@ fn a_reused_key_is_refused_and_a_rejected_command_may_be_tried_again() {
 }
 
 /// Adopting a version changes the behaviour of existing commands on all replicas at once. A replica
-/// whose build does not support that version must stop, unless the shard is at version 15 or later.
+/// whose build does not support that version must stop, unless the shard has
+/// `UnknownCommandsRejected`.
 #[test]
 fn a_replica_stops_at_a_version_that_it_does_not_apply() {
     let mut world = World::ready();
     let adopted = |world: &World| query::adopted_version(&world.store).unwrap();
     assert_eq!(adopted(&world), CommandVersion::FIRST);
-    world.adopt_version(CommandVersion(14));
+    let strict = version_before(Feature::UnknownCommandsRejected);
+    world.adopt_version(strict);
     let first = CommandBody::Adopt(CommandVersion::FIRST);
-    assert_eq!(first.version(), CommandVersion(6));
+    assert_eq!(first.version(), Feature::Adoption.version());
     assert_eq!(world.by("vault-1", first), Outcome::Accepted);
-    assert_eq!(adopted(&world), CommandVersion(14), "it never falls");
+    assert_eq!(adopted(&world), strict, "it never falls");
 
     let newer = CommandVersion(CommandVersion::NEWEST.0 + 1);
     let body = CommandBody::Adopt(newer);

@@ -14,13 +14,14 @@ use bailiwick_envelope::ticket::TicketPriority;
 use bailiwick_policy::vocabulary::IssuerKind;
 use bailiwick_shard::rejection::{HoldRejection, RetentionRejection};
 use bailiwick_shard::view::RequestState;
-use bailiwick_shard::{CommandBody, CommandVersion, Outcome, Rejection, query};
+use bailiwick_shard::{CommandBody, CommandVersion, Feature, Outcome, Rejection, query};
 use bailiwick_tlog::verify_inclusion;
 use bailiwick_types::store::{MemoryStore, ReadStore};
 use bailiwick_types::{HoldId, Minute, RequestId, Role, Timestamp};
 use proptest::prelude::*;
 
 use crate::changes;
+use crate::compat::version_before;
 use crate::holds::{agree, order, place};
 use crate::orders::{stock_among, stocked, ticket};
 use crate::world::*;
@@ -196,7 +197,7 @@ fn a_jump_of_the_clocks_destroys_nothing_for_a_day() {
     assert_eq!(sweep(&mut world), 8, "a day has passed");
 
     older.now = later;
-    assert_eq!(sweep(&mut older), 8, "as builds before version 8");
+    assert_eq!(sweep(&mut older), 8, "as builds without ClockJumps");
 }
 
 /// After the clocks are corrected, the log time stays a year ahead of them, so a new hold's dates
@@ -221,7 +222,7 @@ fn a_hold_is_placed_after_a_jump_of_the_clocks() {
     let agreed = agree(&mut world, hold.id(), HoldAction::Place, until);
     assert_eq!(agreed, Outcome::HoldChanged { phase, until });
 
-    let (outcome, ..) = placed_under(CommandVersion(12));
+    let (outcome, ..) = placed_under(version_before(Feature::HoldsAfterClockJump));
     assert_eq!(outcome, Outcome::Rejected(HoldRejection::PlacedAt.into()));
 }
 

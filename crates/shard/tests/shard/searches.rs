@@ -15,14 +15,15 @@ use bailiwick_envelope::tally::{AskedCategory, CaseEvent, CaseEvents};
 use bailiwick_envelope::ticket::TicketPriority;
 use bailiwick_shard::rejection::BlockRejection;
 use bailiwick_shard::{
-    BlockStored, CONTENT_BYTES, CommandBody, CommandVersion, OrderWithFiles, Outcome, Rejection,
-    RequestState, query,
+    BlockStored, CONTENT_BYTES, CommandBody, CommandVersion, Feature, OrderWithFiles, Outcome,
+    Rejection, RequestState, query,
 };
 use bailiwick_tlog::verify_inclusion;
 use bailiwick_types::limits::DELIVERY_TIME;
 use bailiwick_types::store::{ReadStore, Table};
 use bailiwick_types::{Category, Digest, Minute, RequestId, Role};
 
+use crate::compat::version_before;
 use crate::erasures::{closings, erase, first_period, settle};
 use crate::numbers::ago;
 use crate::numbers_in_use::without_lasting_keys;
@@ -253,7 +254,7 @@ fn only_a_released_search_finds_records() {
     assert_eq!(lengths.collect::<Vec<_>>(), [length; 3]);
 }
 
-/// Builds of version 9 cannot decode a record with a token or a search. This build must reject them
+/// Earlier builds cannot decode a record with a token or a search. This build must reject them
 /// in the old commands with exactly the same outcomes.
 #[test]
 fn earlier_commands_refuse_what_earlier_builds_cannot_read() {
@@ -262,7 +263,7 @@ fn earlier_commands_refuse_what_earlier_builds_cannot_read() {
     let records = vec![record(&mut world, 1, Category::Phone, 7)];
     let block = session.block(world.now, records);
     let searchable = append_searchable(&block);
-    assert_eq!(searchable.version(), CommandVersion(10));
+    assert_eq!(searchable.version(), Feature::Searches.version());
     let before = world.store.clone();
     let tagged = CommandBody::AppendRecords {
         block: block.to_wire().into(),
@@ -583,7 +584,11 @@ fn a_search_that_can_examine_nothing_does_not_end_as_no_data() {
         (CommandVersion::NEWEST, Category::Ip, refused),
         // No phone numbers are stored at all.
         (CommandVersion::NEWEST, Category::Phone, no_data),
-        (CommandVersion(14), Category::Ip, no_data),
+        (
+            version_before(Feature::UnsearchableRefused),
+            Category::Ip,
+            no_data,
+        ),
     ] {
         let mut world = World::ready();
         world.adopt_version(version);
@@ -611,15 +616,18 @@ fn a_search_that_can_examine_nothing_does_not_end_as_no_data() {
     }
 }
 
-/// A search misses an imported address if it was stored before version 14, or lies beyond the hours
-/// that one search can cover.
+/// A search misses an imported address if it was stored without `LateAddresses`, or lies beyond the
+/// hours that one search can cover.
 #[test]
 fn a_search_names_imported_addresses_that_it_cannot_find() {
     let beyond = 60 * (u32::from(LATE_HOURS) + 1);
-    for (version, minutes_before, is_missed) in [(14, 5, false), (13, 5, true), (14, beyond, true)]
+    let with = Feature::LateAddresses.version();
+    let without = version_before(Feature::LateAddresses);
+    for (version, minutes_before, is_missed) in
+        [(with, 5, false), (without, 5, true), (with, beyond, true)]
     {
         let mut world = World::ready();
-        world.adopt_version(CommandVersion(version));
+        world.adopt_version(version);
         let seen = Minute(world.now.minute().0 - 3 * 24 * 60);
         let mut session = world.open("edge-1", 1);
         let mut imported = record(&mut world, 1, Category::Ip, 8);

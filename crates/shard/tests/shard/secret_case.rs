@@ -168,7 +168,7 @@ fn no_link_leads_from_an_opened_case_to_a_secret_one() {
         "the index of a case",
         "times",
     ];
-    assert_eq!(tagged, expected.into(), "so it was before version 8");
+    assert_eq!(tagged, expected.into(), "so it was without AnonymousTotals");
     assert_eq!(links(&known(true, PERSON)), BTreeSet::new());
 }
 

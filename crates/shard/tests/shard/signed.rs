@@ -579,7 +579,7 @@ fn take_slots(
 fn a_leader_cannot_certify_committees_of_its_own() {
     let home = World::partitioned(2);
     let seats = members();
-    // Before version 15 this succeeds, and the leader's reviewers then decide on holds.
+    // Without `CommitteeSuccession` this succeeds, and the leader's reviewers then decide on holds.
     let (outcome, own) = take_slots(&mut home.clone(), &seats, |_| {});
     assert!(matches!(outcome, Outcome::CertificateValid { .. }));
 
@@ -687,7 +687,7 @@ fn worthless_statements_block_no_others() {
         )
     };
     let full = |limit| Outcome::Rejected(CaseRejection::TooMany { limit }.into());
-    // Before version 15, one service can use up the case's limit.
+    // Without `StatementLimitPerPerson`, one service can use up the case's limit.
     for _ in 0..64 {
         call(&mut world, "intake-2");
     }

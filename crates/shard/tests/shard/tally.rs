@@ -1,6 +1,6 @@
 //! Tests the counting for the quarterly report. Each event of a case is counted once, and no
-//! pseudonym appears. The quarters here begin before version 8 is adopted, and [`crate::totals`]
-//! tests the later behaviour.
+//! pseudonym appears. The quarters here begin before `AnonymousTotals` is adopted, and
+//! [`crate::totals`] tests the later behaviour.
 
 use std::time::Duration;
 

@@ -1,5 +1,5 @@
-//! Tests the report from version 8 on, where a quarter ends with its totals and its public leaves
-//! reveal neither cases nor users.
+//! Tests the report with `AnonymousTotals`, where a quarter ends with its totals and its public
+//! leaves reveal neither cases nor users.
 
 use std::time::Duration;
 

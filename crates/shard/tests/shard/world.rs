@@ -19,7 +19,7 @@ use bailiwick_envelope::request::{DisclosureRequest, Purpose, Recipient, ScopeLi
 use bailiwick_envelope::{EncapsulationKey, IdentityKey, SUITE, Signature, SigningKey};
 use bailiwick_shard::view::CertificateView;
 use bailiwick_shard::{
-    CertificatePlan, Command, CommandBody, CommandVersion, CommitteePlan, Entry, Outcome,
+    CertificatePlan, Command, CommandBody, CommandVersion, CommitteePlan, Entry, Feature, Outcome,
     PlannedMember, PlannedPeriod, query,
 };
 pub use bailiwick_testkit::parties::{name, slot};
@@ -300,7 +300,7 @@ impl World {
     /// It does nothing if `jumps` is set.
     pub fn catch_up(&mut self) {
         let adopted = query::adopted_version(&self.store).expect("memory");
-        while !self.jumps && adopted >= CommandVersion(8) {
+        while !self.jumps && Feature::ClockJumps.is_in(adopted) {
             let last = query::shard_info(&self.store)
                 .expect("memory")
                 .expect("the shard has begun")

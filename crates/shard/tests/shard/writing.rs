@@ -6,7 +6,7 @@ use bailiwick_envelope::certificate::kid;
 use bailiwick_envelope::header::SessionHeader;
 use bailiwick_shard::rejection::BlockRejection;
 use bailiwick_shard::{
-    BlockStored, CONTENT_BYTES, CommandBody, CommandVersion, Outcome, Rejection, query,
+    BlockStored, CONTENT_BYTES, CommandBody, Feature, Outcome, Rejection, query,
 };
 use bailiwick_types::{Digest, Minute};
 use std::time::Duration;
@@ -86,7 +86,10 @@ fn records_that_are_sent_again_in_the_next_period_are_stored_once() {
         world.append(&mut session, [&lost[..], &new].concat())
     };
     assert_eq!(send(&mut world, 2), [0, 1, 2]);
-    assert!(send(&mut older, 2).is_empty(), "as builds before version 6");
+    assert!(
+        send(&mut older, 2).is_empty(),
+        "as builds without LateRetries"
+    );
 
     // Only sessions that open within an hour also check the previous period, because that costs one
     // more read per record.
@@ -108,7 +111,7 @@ fn append_tagged(
         block: block.to_wire().into(),
         contents: tags.collect(),
     };
-    assert_eq!(body.version(), CommandVersion(8));
+    assert_eq!(body.version(), Feature::ContentTags.version());
     match world.by("edge-1", body) {
         Outcome::BlockStored(stored) => {
             session.advance(&block);
