@@ -97,3 +97,8 @@ pub struct GroupStatus {
     /// False once the group has stopped here with an error.
     pub running: bool,
 }
+
+/// Returns the path of the folder with a group's files.
+pub(crate) fn directory(id: GroupId) -> String {
+    format!("groups/{id}")
+}

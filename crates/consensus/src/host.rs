@@ -17,8 +17,8 @@ use tokio::time::{Instant, sleep, timeout_at};
 
 use crate::clock::confirmed_clock::ConfirmedClock;
 use crate::error::{AskError, HostError, ReadError};
-use crate::group::{GroupKind, GroupSpec, GroupStatus, Leader};
-use crate::hosted_group::{HostedGroup, configuration, directory};
+use crate::group::{GroupKind, GroupSpec, GroupStatus, Leader, directory};
+use crate::hosted_group::{HostedGroup, configuration};
 use crate::leadership::failure_detector::LeaderFailureDetector;
 use crate::locks::{lock, read, write};
 use crate::membership::member_id::{self, MemberId};

@@ -20,7 +20,7 @@ use crate::clock::log_clock::LogClock;
 use crate::consistency::comparison::Comparison;
 use crate::error::HostError;
 use crate::further_copies::FurtherCopies;
-use crate::group::{GroupKind, GroupSpec, GroupStatus, Lag};
+use crate::group::{GroupKind, GroupSpec, GroupStatus, Lag, directory};
 use crate::leadership::idle_groups::Activity;
 use crate::locks::lock;
 use crate::membership::member_id::{self, KnownMembers, MemberId};
@@ -70,11 +70,6 @@ impl Drop for HostedGroup {
     fn drop(&mut self) {
         self.watcher.abort();
     }
-}
-
-/// Returns the path of the folder with a group's files.
-pub(crate) fn directory(id: GroupId) -> String {
-    format!("groups/{id}")
 }
 
 /// Builds openraft's configuration from `timings`.

@@ -41,11 +41,9 @@ pub use host::Host;
 pub use measure::{GroupMeasures, LATENCY_BOUNDS_US, Latencies};
 pub use membership::report::{GroupReport, MemberReport};
 pub use membership::steps::{Judge, Step, Wanted, next_step};
-pub use options::{
-    Clock, Fatal, HostOptions, Incarnations, Machines, Placement, RaftTimings, SystemClock,
-};
+pub use options::{Clock, Fatal, HostOptions, Incarnations, Placement, RaftTimings, SystemClock};
 pub use raft::command_of_record;
-pub use state_machine::{StateMachine, machines_up_to, shard_layout, shard_machines};
+pub use state_machine::{Machines, StateMachine, machines_up_to, shard_layout, shard_machines};
 pub use storage::incoming::INCOMING_PREFIX;
 pub use storage::offline::{self, OfflineError, OfflineNode, Survey};
 pub use storage::saved::{SaveError, SavedSnapshot, SnapshotPosition, snapshot_log_id};

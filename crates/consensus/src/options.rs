@@ -11,7 +11,7 @@ use bailiwick_transport::{Hello, TlsIdentity};
 use bailiwick_types::{ClusterId, NodeId, Timestamp};
 
 use crate::group::GroupKind;
-use crate::state_machine::{StateMachine, shard_machines};
+use crate::state_machine::{Machines, shard_machines};
 
 /// The total cache is divided among at least this many groups, so that the first groups of a new
 /// cluster leave room for each other.
@@ -98,8 +98,6 @@ impl Default for RaftTimings {
 
 /// A callback that decides whether this node's region may hold a group.
 pub type Placement = Arc<dyn Fn(&GroupKind) -> bool + Send + Sync>;
-/// A callback that returns the state machine for a kind of group.
-pub type Machines = Arc<dyn Fn(&GroupKind) -> Arc<dyn StateMachine> + Send + Sync>;
 /// A callback that draws an incarnation number: 31 random bits that distinguish a new member id
 /// from this node's earlier ones. It returns `None` while the cluster has a vault that does not
 /// support such ids. No node can rejoin a group during that time.

@@ -13,7 +13,6 @@ use bailiwick_types::store::{ReadStore, StoreError, WriteStore};
 use bailiwick_types::{GroupId, Timestamp, codec};
 
 use crate::group::GroupKind;
-use crate::options::Machines;
 
 /// The maximum size in bytes of a step of a release that may be applied directly on the async
 /// runtime. A reviewer's decision names at most 64 key certificates with their rosters, which fits.
@@ -62,6 +61,9 @@ pub trait StateMachine: Send + Sync + 'static {
         Ok(None)
     }
 }
+
+/// A callback that returns the state machine for a kind of group.
+pub type Machines = Arc<dyn Fn(&GroupKind) -> Arc<dyn StateMachine> + Send + Sync>;
 
 /// Returns the layout of the record store of a jurisdiction's group.
 pub fn shard_layout(group: GroupId) -> Layout {

@@ -7,15 +7,18 @@ use bailiwick_types::{CommandKey, Timestamp, codec};
 
 use crate::administration::enrolment;
 use crate::administration::{changes, consents, freeze, genesis, passkey_changes, root, signed};
-use crate::command::{Command, CommandBody};
-use crate::compat::adoption::{ShardHead, adopt, adopted, check_undecodable};
+use crate::clock_jump::ClockJump;
+use crate::compat::adopted::adopted;
+use crate::compat::adoption::{ShardHead, adopt, check_undecodable};
 use crate::compat::conversion::into_job;
+use crate::compat::wire::{Command, CommandBody};
+use crate::continuation;
 use crate::holds;
 use crate::job::Job;
 use crate::keys::{certificates, rosters};
-use crate::log::{continuation, padding};
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
+use crate::padding;
 use crate::partitions::{self, parts};
 use crate::period_end;
 use crate::records::numbers::endings;
@@ -27,7 +30,6 @@ use crate::requests::{
     triage, triage_people,
 };
 use crate::retention::{self, ended_cases, partitioned, subject_erasure};
-use crate::state::clock_jump::ClockJump;
 use crate::state::idempotency::{Known, command_digest, recall, remember};
 use crate::state::rows::{ShardState, read, write};
 use crate::state::tables::STATE;

@@ -31,10 +31,10 @@ use bailiwick_types::{
 use bytes::Bytes;
 
 use crate::administration::enrolment::Kind;
-use crate::command::{CertificatePlan, HomeState, MemberRefusal, SubmittedOrder};
 use crate::command_version::CommandVersion;
 use crate::compat::StatementRules;
 use crate::partitions::proofs::HomeProof;
+use crate::payloads::{CertificatePlan, HomeState, MemberRefusal, SubmittedOrder};
 use crate::period_end::Groups;
 use crate::records::blocks::IncomingBlock;
 use crate::view::Enrolled;

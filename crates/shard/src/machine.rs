@@ -8,13 +8,12 @@ use bailiwick_types::limits::TEXT_BYTES;
 use bailiwick_types::store::{ReadStore, StoreError, WriteStore};
 use bailiwick_types::{Name, Timestamp};
 
+use crate::clock_jump::ClockJump;
 use crate::compat::{Feature, has_feature};
 use crate::log::append_hash;
 use crate::rejection::{Rejection, TextField};
-use crate::requests::history;
-use crate::state::clock_jump::ClockJump;
 use crate::state::rows::ShardState;
-use crate::state::tables::{LEAVES, LOG_NODES};
+use crate::state::tables::{CASE_LEAVES, LEAVES, LOG_NODES};
 
 /// The reason that applying a command stopped early.
 pub(crate) enum Stop {
@@ -66,7 +65,7 @@ impl Machine<'_> {
     }
 
     /// Returns the time that decides when records are deleted and holds end: see
-    /// [`crate::state::clock_jump`].
+    /// [`crate::clock_jump`].
     pub(crate) fn deletion_time(&self) -> Timestamp {
         self.jump
             .map_or(self.stamp, |jump| jump.deletion_time(self.stamp))
@@ -76,7 +75,7 @@ impl Machine<'_> {
     pub(crate) fn log(&mut self, content: LeafContent) -> Result<u64, StoreError> {
         let leaf = OpenedLeaf::new(self.stamp, content, &self.salt, self.logged);
         let index = self.state.leaves;
-        history::note(self.store, &leaf.content, index)?;
+        list_under_request(self.store, &leaf.content, index)?;
         append_hash(self.store, LOG_NODES, index, leaf_hash(&leaf.data()))?;
         self.store
             .put(LEAVES, &index.to_be_bytes(), &leaf.to_bytes())?;
@@ -110,5 +109,29 @@ pub(crate) fn check_text(field: TextField, text: &str) -> Result<(), Rejection> 
         Ok(())
     } else {
         Err(Rejection::Text { field })
+    }
+}
+
+/// Lists a new leaf under its request, unless the request's rows keep its position.
+fn list_under_request(
+    store: &mut dyn WriteStore,
+    content: &LeafContent,
+    index: u64,
+) -> Result<(), StoreError> {
+    let is_listed = matches!(
+        content,
+        LeafContent::Decision(_)
+            | LeafContent::SecondLook(_)
+            | LeafContent::MemberRefusal(_)
+            | LeafContent::Refusal { .. }
+            | LeafContent::Recall { .. }
+            | LeafContent::Delivery { .. }
+    );
+    match content.request() {
+        Some(request) if is_listed && has_feature(&*store, Feature::RequestHistory)? => {
+            let index = index.to_be_bytes();
+            store.put(CASE_LEAVES, &[&request.0[..], &index].concat(), &index)
+        }
+        _ => Ok(()),
     }
 }

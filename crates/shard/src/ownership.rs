@@ -11,7 +11,7 @@ use bailiwick_types::codec;
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Jurisdiction, SessionId, ShardId};
 
-use crate::command::{Command, CommandBody};
+use crate::compat::wire::{Command, CommandBody};
 use crate::directory::DirectoryCommand;
 use crate::records::sessions;
 use crate::state::rows::rows_between;

@@ -6,10 +6,14 @@
 //! directory the newest version that it supports, and no command is proposed before all nodes
 //! support it.
 
+use bailiwick_types::codec;
+
+use crate::compat::wire::Command;
+use crate::directory::DirectoryCommand;
+
 pub use crate::command_version::CommandVersion;
 pub use crate::compat::Feature;
-pub use crate::compat::adoption::{adopted, too_new};
-pub use crate::compat::wire_versions::version_of;
+pub use crate::compat::adopted::{adopted, too_new};
 
 /// The version of [`Feature::SignedCommands`].
 pub const SIGNED_COMMANDS: CommandVersion = Feature::SignedCommands.version();
@@ -17,3 +21,15 @@ pub const SIGNED_COMMANDS: CommandVersion = Feature::SignedCommands.version();
 pub const TOMBSTONES_SINCE: CommandVersion = Feature::Tombstones.version();
 /// The version of [`Feature::HomeProofs`].
 pub const HOME_PROOFS_SINCE: CommandVersion = Feature::HomeProofs.version();
+
+/// Returns the version of an encoded command for the directory or for a shard, or `None` if it does
+/// not decode.
+pub fn version_of(command: &[u8], of_directory: bool) -> Option<CommandVersion> {
+    if of_directory {
+        let command = codec::decode::<DirectoryCommand>(command).ok()?;
+        Some(command.body.version())
+    } else {
+        let command = codec::decode::<Command>(command).ok()?;
+        Some(command.body.version())
+    }
+}

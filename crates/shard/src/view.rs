@@ -7,12 +7,15 @@ use bailiwick_envelope::leaf::OpenedLeaf;
 use bailiwick_envelope::selection::Selection;
 use bailiwick_types::{ClusterId, Digest, KeyId, Name, Role, SessionId, ShardId, Slot, Timestamp};
 
-use crate::command::CertificatePlan;
-use crate::keys::certificates::DRAFT_LIFETIME;
+use crate::payloads::CertificatePlan;
 
 pub use bailiwick_envelope::enrolment::Enrolment as Enrolled;
 pub use bailiwick_envelope::session_state::SessionState;
 pub use bailiwick_types::RequestState;
+
+/// A draft that did not become a certificate is forgotten after this long.
+pub(crate) const DRAFT_LIFETIME: std::time::Duration =
+    std::time::Duration::from_secs(7 * 24 * 60 * 60);
 
 /// A shard's identity, settings and counters.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -32,8 +32,7 @@ use openraft::{EmptyNode, Membership};
 use serde::{Deserialize, Serialize};
 
 use crate::error::HostError;
-use crate::group::GroupSpec;
-use crate::hosted_group::directory;
+use crate::group::{GroupSpec, directory};
 use crate::locks::lock;
 use crate::options::HostOptions;
 use crate::raft::{Vote, decode, encode};

@@ -18,8 +18,7 @@ use bailiwick_types::store::{ReadStore, StoreError, WriteStore};
 use bailiwick_types::{GroupId, NodeId, Timestamp};
 use openraft::{EmptyNode, EntryPayload, Membership};
 
-use crate::group::GroupKind;
-use crate::hosted_group::directory;
+use crate::group::{GroupKind, directory};
 use crate::membership::member_id::{self, MemberId, next_vote_record, read_vote};
 use crate::raft::{Entry, LogId, Proposal, StoredMembership, Vote, encode, entry, log_id, record};
 use crate::state_machine::{StateMachine, shard_machines};

@@ -16,8 +16,8 @@ use bailiwick_types::{Name, Timestamp};
 use serde::{Deserialize, Serialize};
 
 use crate::machine::{Machine, Stop};
-use crate::query::SHORT_PAGE;
 use crate::rejection::ChangeRejection;
+use crate::state::SHORT_PAGE;
 use crate::state::rows::{page_after, parse, read, write};
 use crate::state::tables::AUTHORITIES;
 

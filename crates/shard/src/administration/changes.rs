@@ -22,11 +22,11 @@ use bailiwick_types::{Digest, Name, Timestamp};
 use serde::{Deserialize, Serialize};
 
 use super::authorities;
+use crate::clock_jump::deletion_time;
 use crate::holds;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::rejection::ChangeRejection;
-use crate::state::clock_jump::deletion_time;
 use crate::state::rows::{ShardState, identified, read, write};
 use crate::state::tables::{CHANGES, POLICY_TERMS, STATE};
 

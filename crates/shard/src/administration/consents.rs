@@ -11,12 +11,12 @@ use bailiwick_types::{Name, Timestamp};
 use super::changes::{CONFIRM_WITHIN, COOL_DOWN};
 use super::freeze;
 use super::root::root;
+use crate::clock_jump::deletion_time;
 use crate::holds::{self, guard};
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
-use crate::query::SHORT_PAGE;
 use crate::rejection::SignerRejection;
-use crate::state::clock_jump::deletion_time;
+use crate::state::SHORT_PAGE;
 use crate::state::rows::{ShardState, read, write};
 use crate::state::tables::{CONSENTS, STATE};
 

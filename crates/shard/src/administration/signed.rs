@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 use super::changes::CONFIRM_WITHIN;
 use super::enrolment::{Kind, edge_key, find, seat_of};
 use super::root::root;
-use crate::command::CommandBody;
+use crate::compat::wire::CommandBody;
 use crate::machine::{Machine, Stop};
 use crate::partitions::proofs;
 use crate::rejection::{Rejection, SignerRejection};

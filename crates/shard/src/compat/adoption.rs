@@ -1,44 +1,25 @@
-//! Tracks the command version that a shard has adopted, and decides what a replica does with a
+//! Moves a shard to a newer command version, and decides what a replica does with a
 //! version or a command that it does not know.
 
-use bailiwick_types::store::{ReadStore, StoreError};
+use bailiwick_types::store::StoreError;
 use bailiwick_types::{CommandKey, Name, codec};
 use serde::de::DeserializeOwned;
 
 use super::Feature;
+use super::adopted::{adopted, too_new};
 use crate::command_version::CommandVersion;
 use crate::keys::live_periods;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::rejection::SignerRejection;
 use crate::retention::ended_cases;
-use crate::state::rows::{read, write};
+use crate::state::rows::write;
 use crate::state::tables::ADOPTED;
 
 /// The fields with which a shard's command starts in every version.
 pub(crate) type ShardHead = (CommandKey, [u8; 32], Name);
 /// The fields with which a directory's command starts in every version.
 pub(crate) type DirectoryHead = (CommandKey, Name);
-
-/// Returns the version that decides how the shard applies existing commands, as last set by
-/// [`crate::CommandBody::Adopt`].
-///
-/// # Errors
-/// Fails if that version is too new for this build, as can happen after it installs a snapshot.
-/// This build would then apply commands differently from the other replicas.
-pub fn adopted(store: &dyn ReadStore) -> Result<CommandVersion, StoreError> {
-    let version = read(store, ADOPTED, &[])?.unwrap_or(CommandVersion::FIRST);
-    if version > CommandVersion::NEWEST {
-        Err(too_new(CommandVersion::NEWEST))
-    } else {
-        Ok(version)
-    }
-}
-
-/// Returns whether the shard has adopted a command version with this feature.
-pub(crate) fn has_feature(store: &dyn ReadStore, feature: Feature) -> Result<bool, StoreError> {
-    Ok(feature.is_in(adopted(store)?))
-}
 
 /// Makes the shard apply existing commands as `version` defines them. The adopted version never
 /// decreases.
@@ -61,14 +42,6 @@ pub(crate) fn adopt(machine: &mut Machine<'_>, version: CommandVersion) -> Resul
         ended_cases::begin_to_ask(machine)?;
     }
     Ok(Outcome::Accepted)
-}
-
-/// Returns the error that stops a replica when it meets a command that is too new for its build.
-pub fn too_new(newest: CommandVersion) -> StoreError {
-    StoreError(format!(
-        "a command in the log is newer than this build, which applies versions up to {newest}: start a \
-         newer build"
-    ))
 }
 
 /// Checks that a replica may reject a version or command that it does not know, given the version

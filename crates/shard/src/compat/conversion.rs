@@ -9,13 +9,13 @@
 use bailiwick_envelope::found::FOUND_FILE;
 use bailiwick_envelope::request::{DisclosureRequest, Purpose};
 
-use super::adoption::adopted;
+use super::adopted::adopted;
 use super::wire::{CommandBody, has_seals};
 use super::{Feature, StatementRules};
 use crate::administration::enrolment::Kind;
-use crate::command::{Entry, OrderWithFiles};
 use crate::job::Job;
 use crate::machine::{Machine, Stop};
+use crate::payloads::{Entry, OrderWithFiles};
 use crate::period_end::Groups;
 use crate::records::blocks::IncomingBlock;
 use crate::rejection::Rejection;

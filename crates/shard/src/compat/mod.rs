@@ -10,18 +10,20 @@
 //! | `wire` | the commands as the Raft log stores them, often with several variants for one job |
 //! | `wire_versions` | the feature that each of those variants needs |
 //! | `conversion` | the job that each variant stands for, and the contents that it must reject |
+//! | `adopted` | the version that a shard has adopted, and so the features that it has |
 //! | `adoption` | how a shard moves to a newer version, and what it does with an unknown one |
 //! | `statement_rules` | the rules by which each version accepts a statement about a case |
 //! | `period_scans` | the code that ends key periods in a shard without [`Feature::LivePeriods`] |
 
+pub(crate) mod adopted;
 pub(crate) mod adoption;
 pub(crate) mod conversion;
 mod features;
 pub(crate) mod period_scans;
 mod statement_rules;
 pub(crate) mod wire;
-pub(crate) mod wire_versions;
+mod wire_versions;
 
-pub(crate) use adoption::has_feature;
+pub(crate) use adopted::has_feature;
 pub use features::Feature;
 pub(crate) use statement_rules::StatementRules;

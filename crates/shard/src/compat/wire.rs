@@ -38,8 +38,8 @@ use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 
 use crate::administration::signed::Proof;
-use crate::command::{CertificatePlan, Entry, HomeState, MemberRefusal, OrderWithFiles};
 use crate::command_version::CommandVersion;
+use crate::payloads::{CertificatePlan, Entry, HomeState, MemberRefusal, OrderWithFiles, Unused};
 
 /// A command for a shard, with its idempotency key and its caller.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -562,11 +562,6 @@ pub enum CommandBody {
         sealed: Bytes,
     },
 }
-
-/// The empty payload of a command number that no release has ever written. The number stays
-/// reserved because the commands after it are in existing Raft logs.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Unused {}
 
 impl CommandBody {
     /// Wraps a reviewer's decision in the right variant. A decision by passkey gets its own

@@ -1,4 +1,4 @@
-//! The version that every vault must support before a command may be proposed.
+//! The version that every vault must support before a shard's command may be proposed.
 
 use bailiwick_envelope::approval::DecisionSignature;
 use bailiwick_envelope::assessment::ReviewQuorum;
@@ -8,13 +8,11 @@ use bailiwick_envelope::hold::HoldAction;
 use bailiwick_envelope::notice::NoticeTerms;
 use bailiwick_envelope::proposal::Change;
 use bailiwick_envelope::statement::Stated;
-use bailiwick_types::codec;
 
 use super::Feature;
-use super::wire::{Command, CommandBody};
-use crate::command::Entry;
+use super::wire::CommandBody;
 use crate::command_version::CommandVersion;
-use crate::directory::{DirectoryCommand, DirectoryCommandBody};
+use crate::payloads::Entry;
 
 impl CommandBody {
     /// Returns the version that introduced this command with this content.
@@ -173,42 +171,5 @@ impl CommandBody {
             _ => return false,
         };
         matches!(signature, DecisionSignature::Passkey(assertion) if assertion.needs_version_15())
-    }
-}
-
-impl DirectoryCommandBody {
-    /// Returns the version that introduced this command. The match lists every variant, so that a
-    /// new one does not compile until it has a version.
-    pub fn version(&self) -> CommandVersion {
-        match self {
-            Self::Initialise { .. }
-            | Self::AddNode { .. }
-            | Self::ChangeAddress { .. }
-            | Self::RemoveNode { .. }
-            | Self::CreateJurisdiction(_)
-            | Self::ReplaceVoter { .. }
-            | Self::BeginNode { .. }
-            | Self::DrainNode { .. }
-            | Self::NodeContact { .. }
-            | Self::GroupMembers { .. }
-            | Self::ChangeJurisdiction(_)
-            | Self::RetireJurisdiction { .. }
-            | Self::DeleteJurisdiction { .. }
-            | Self::ConfigureAutopilot(_)
-            | Self::NodeCommands { .. } => Feature::Basics.version(),
-            Self::PlaceAnew { .. } => Feature::NewPlacements.version(),
-        }
-    }
-}
-
-/// Returns the version of an encoded command for the directory or for a shard, or `None` if it does
-/// not decode.
-pub fn version_of(command: &[u8], of_directory: bool) -> Option<CommandVersion> {
-    if of_directory {
-        let command = codec::decode::<DirectoryCommand>(command).ok()?;
-        Some(command.body.version())
-    } else {
-        let command = codec::decode::<Command>(command).ok()?;
-        Some(command.body.version())
     }
 }

@@ -12,6 +12,7 @@ use serde::{Deserialize, Serialize};
 use super::jurisdictions::ChangeJurisdiction;
 use super::state::REMOVED_LIMIT;
 use crate::command_version::CommandVersion;
+use crate::compat::Feature;
 use crate::rejection::reasons;
 
 /// A command for the directory, encoded with [`bailiwick_types::codec`].
@@ -294,5 +295,30 @@ fn node_count_text(limit: usize) -> String {
             "the cluster has removed {limit} nodes and cannot remove more: drain the node and leave it listed"
         ),
         _ => format!("a cluster has 1 to {limit} nodes"),
+    }
+}
+
+impl DirectoryCommandBody {
+    /// Returns the version that introduced this command. The match lists every variant, so that a
+    /// new one does not compile until it has a version.
+    pub fn version(&self) -> CommandVersion {
+        match self {
+            Self::Initialise { .. }
+            | Self::AddNode { .. }
+            | Self::ChangeAddress { .. }
+            | Self::RemoveNode { .. }
+            | Self::CreateJurisdiction(_)
+            | Self::ReplaceVoter { .. }
+            | Self::BeginNode { .. }
+            | Self::DrainNode { .. }
+            | Self::NodeContact { .. }
+            | Self::GroupMembers { .. }
+            | Self::ChangeJurisdiction(_)
+            | Self::RetireJurisdiction { .. }
+            | Self::DeleteJurisdiction { .. }
+            | Self::ConfigureAutopilot(_)
+            | Self::NodeCommands { .. } => Feature::Basics.version(),
+            Self::PlaceAnew { .. } => Feature::NewPlacements.version(),
+        }
     }
 }

@@ -14,11 +14,11 @@ use bailiwick_envelope::request::ScopeLine;
 use bailiwick_types::store::{ALL_KEYS, ReadStore, StoreError};
 use bailiwick_types::{Digest, HoldId, RequestId, SubjectPseudonym, Timestamp};
 
+use crate::clock_jump::deletion_time;
 use crate::machine::Machine;
-use crate::query::SHORT_PAGE;
 use crate::records::numbers::with_preserved;
 use crate::retention::partitioned;
-use crate::state::clock_jump::deletion_time;
+use crate::state::SHORT_PAGE;
 use crate::state::rows::{RequestRow, array, corrupt, demand, rows_after, rows_between, tail_u32};
 use crate::state::tables::{HELD, REQUEST_NUMBERS, REQUESTS, held_key};
 use crate::view::RequestState;

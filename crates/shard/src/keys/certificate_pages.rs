@@ -7,7 +7,7 @@ use bailiwick_types::limits::MESSAGE_BYTES;
 use bailiwick_types::store::{ReadStore, StoreError};
 
 use super::{certificates, live_periods};
-use crate::query::certificate_view;
+use crate::log::leaf;
 use crate::state::rows::{CertificateRow, corrupt, parse, tail_u32};
 use crate::state::tables::CERTIFICATES;
 use crate::view::CertificateView;
@@ -122,6 +122,18 @@ fn load(store: &dyn ReadStore, number: u32) -> Result<(usize, CertificateRow), S
         .get(CERTIFICATES, &number.to_be_bytes())?
         .ok_or_else(|| corrupt(CERTIFICATES))?;
     Ok((row.len() + LEAF_AND_PROOF_BYTES, parse(CERTIFICATES, &row)?))
+}
+
+pub(crate) fn certificate_view(
+    store: &dyn ReadStore,
+    row: CertificateRow,
+) -> Result<CertificateView, StoreError> {
+    let leaf = leaf(store, row.leaf_index)?.ok_or_else(|| corrupt(LEAVES))?;
+    Ok(CertificateView {
+        certificate: row.certificate,
+        leaf,
+        leaf_index: row.leaf_index,
+    })
 }
 
 #[cfg(test)]

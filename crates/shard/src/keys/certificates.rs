@@ -23,10 +23,10 @@ use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{CertificateId, CommandKey, Digest, Jurisdiction, Role, Slot, Timestamp};
 
 use super::{live_periods, rosters, succession};
-use crate::command::{CertificatePlan, CommitteePlan, PlannedMember};
 use crate::compat::{Feature, has_feature, period_scans};
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
+use crate::payloads::{CertificatePlan, CommitteePlan, PlannedMember};
 use crate::rejection::CertificateRejection;
 use crate::state::rows::{
     CertificateRow, DraftRow, MemberRow, PeriodRow, corrupt, demand, identified, read, read_array,
@@ -35,13 +35,11 @@ use crate::state::rows::{
 use crate::state::tables::{
     CERTIFICATE_OF, CERTIFICATES, DRAFT_OF, DRAFTS, MEMBERS, PERIOD_OF, PERIODS, member_key,
 };
+use crate::view::DRAFT_LIFETIME;
 
 /// The maximum number of key certificates in preparation (drafts). Each takes at most 800 KiB (14
 /// members with 41 keys and 64 reviewers each).
 pub(crate) const DRAFTS_UNDER_WAY: usize = 8;
-/// A draft that did not become a certificate is forgotten after this long.
-pub(crate) const DRAFT_LIFETIME: std::time::Duration =
-    std::time::Duration::from_secs(7 * 24 * 60 * 60);
 
 pub(crate) fn call_for_keys(
     machine: &mut Machine<'_>,

@@ -8,9 +8,9 @@ use bailiwick_types::Role;
 
 use super::certificates::{certificate_number, first_period, member};
 use super::rosters::copies_of_slot;
-use crate::command::CertificatePlan;
 use crate::compat::Feature;
 use crate::machine::{Machine, Stop};
+use crate::payloads::CertificatePlan;
 use crate::rejection::{CertificateRejection, SignerRejection};
 
 /// Checks a plan, so that an operator learns of a mistake before the approvers make keys.

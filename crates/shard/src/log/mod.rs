@@ -1,15 +1,18 @@
 //! Stores the shard's audit log, as opened leaves and the hashes of the Merkle tree's complete
 //! subtrees.
 
-pub(crate) mod continuation;
-pub(crate) mod padding;
 pub mod tiles;
 
+use std::ops::Bound;
+
+use bailiwick_envelope::Canonical;
+use bailiwick_envelope::leaf::OpenedLeaf;
 use bailiwick_tlog::{Hash, NodeReader, ProofError, append};
 use bailiwick_types::store::{ReadStore, StoreError, Table, WriteStore};
 
-use crate::state::rows::read_array;
-use crate::state::tables::LOG_NODES;
+use crate::state::PAGE;
+use crate::state::rows::{ShardState, corrupt, read, read_array};
+use crate::state::tables::{LEAVES, LOG_NODES, STATE};
 
 /// Returns a reader for the log's stored subtree hashes.
 pub(crate) fn log_nodes(store: &dyn ReadStore) -> TreeNodes<'_> {
@@ -57,4 +60,39 @@ pub(crate) fn store_error(error: ProofError<StoreError>) -> StoreError {
         ProofError::Read(error) => error,
         other => StoreError(format!("log: {other}")),
     }
+}
+
+/// Returns the number of leaves in the audit log.
+///
+/// # Errors
+/// [`StoreError`] when the disk fails.
+pub fn log_size(store: &dyn ReadStore) -> Result<u64, StoreError> {
+    let state: Option<ShardState> = read(store, STATE, &[])?;
+    Ok(state.map_or(0, |state| state.leaves))
+}
+
+/// Returns the leaf with this index, or `None` if the log is shorter.
+pub(crate) fn leaf(store: &dyn ReadStore, index: u64) -> Result<Option<OpenedLeaf>, StoreError> {
+    let bytes = store.get(LEAVES, &index.to_be_bytes())?;
+    bytes
+        .map(|bytes| OpenedLeaf::from_bytes(&bytes).map_err(|_| corrupt(LEAVES)))
+        .transpose()
+}
+
+/// Returns up to `limit` leaves of the audit log, but at most 1,024, starting at index `from`.
+///
+/// # Errors
+/// [`StoreError`] when the disk fails.
+pub fn leaves(
+    store: &dyn ReadStore,
+    from: u64,
+    limit: usize,
+) -> Result<Vec<OpenedLeaf>, StoreError> {
+    let from = from.to_be_bytes();
+    let keys = (Bound::Included(&from[..]), Bound::Unbounded);
+    store
+        .scan(LEAVES, keys, limit.min(PAGE))?
+        .iter()
+        .map(|(_, leaf)| OpenedLeaf::from_bytes(leaf).map_err(|_| corrupt(LEAVES)))
+        .collect()
 }

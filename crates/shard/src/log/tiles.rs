@@ -5,15 +5,14 @@ use bailiwick_tlog::tiles::{TILE_WIDTH, bundle_to_bytes, hashes_to_bytes, tile_h
 use bailiwick_tlog::{Tile, TileKind};
 use bailiwick_types::store::{ReadStore, StoreError};
 
-use super::{log_nodes, store_error};
-use crate::query;
+use super::{leaves, log_nodes, log_size, store_error};
 
 /// Returns the bytes of a tile, or `None` if the log has too few leaves for it.
 ///
 /// # Errors
 /// [`StoreError`] if the disk fails or the log's stored data is incomplete.
 pub fn log_tile(store: &dyn ReadStore, tile: Tile) -> Result<Option<Vec<u8>>, StoreError> {
-    if tile.end() > query::log_size(store)? {
+    if tile.end() > log_size(store)? {
         return Ok(None);
     }
     if tile.kind() != TileKind::Entries {
@@ -22,7 +21,7 @@ pub fn log_tile(store: &dyn ReadStore, tile: Tile) -> Result<Option<Vec<u8>>, St
     }
     // A whole tile fits in one page of leaves.
     let width = tile.width().min(TILE_WIDTH) as usize;
-    let leaves = query::leaves(store, tile.begin(), width)?;
+    let leaves = leaves(store, tile.begin(), width)?;
     if leaves.len() != width {
         return Err(StoreError(format!("log: leaves of {tile} are missing")));
     }

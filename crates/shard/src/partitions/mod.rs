@@ -22,11 +22,11 @@ use serde::{Deserialize, Serialize};
 
 use crate::administration::enrolment::{self, Kind};
 use crate::administration::freeze;
-use crate::command::HomeState;
 use crate::compat::Feature;
 use crate::keys::{certificates, succession};
 use crate::machine::{Machine, Stop, check_text};
 use crate::outcome::Outcome;
+use crate::payloads::HomeState;
 use crate::rejection::{CertificateRejection, EnrolmentRejection, PartitionRejection, TextField};
 use crate::state::rows::{array, parse, read, write};
 use crate::state::tables::{ERASURES, MIRRORED_AT, PARTITION_ROOTS, PARTITIONING};

@@ -175,7 +175,7 @@ pub(crate) fn prove(
         return Ok(None);
     }
     let proof = tlog::prove_inclusion(&log_nodes(store), index, size).map_err(store_error)?;
-    let leaf: OpenedLeaf = crate::query::leaf(store, index)?.ok_or_else(|| corrupt(LEAVES))?;
+    let leaf: OpenedLeaf = crate::log::leaf(store, index)?.ok_or_else(|| corrupt(LEAVES))?;
     Ok(Some(ProvenLeaf {
         index,
         leaf,

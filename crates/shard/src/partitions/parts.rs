@@ -14,10 +14,10 @@ use bailiwick_types::{KeyId, RequestId};
 use serde::{Deserialize, Serialize};
 
 use super::{check_roots, count, root_of};
-use crate::command::{FrozenParts, PartClaim};
 use crate::keys::certificates::period_of;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
+use crate::payloads::{FrozenParts, PartClaim};
 use crate::period_end;
 use crate::rejection::{PartitionRejection, RequestRejection};
 use crate::requests::selection::{Found, find_records};

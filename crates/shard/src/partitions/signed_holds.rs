@@ -10,13 +10,13 @@ use bailiwick_types::{HoldId, Role, Timestamp};
 use serde::{Deserialize, Serialize};
 
 use crate::administration::root::reviewers;
+use crate::clock_jump::deletion_time;
 use crate::holds::{self, HoldRow};
 use crate::machine::{Machine, Stop};
 use crate::records::numbers::with_preserved;
 use crate::rejection::{ErasureRejection, Rejection};
 use crate::report::tally;
 use crate::retention::partitioned;
-use crate::state::clock_jump::deletion_time;
 use crate::state::rows::{identified, read, write};
 use crate::state::tables::SIGNED_HOLDS;
 

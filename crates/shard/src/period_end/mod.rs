@@ -32,8 +32,9 @@ use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{HoldId, KeyId, RequestId, Role, Slot, Timestamp};
 use serde::{Deserialize, Serialize};
 
-use crate::command::CommandBody;
+use crate::clock_jump::deletion_time;
 use crate::compat::period_scans::{self, Closing};
+use crate::compat::wire::CommandBody;
 use crate::compat::{Feature, has_feature};
 use crate::holds::guard::request_holds;
 use crate::keys::certificates::{self, occupants, period_of};
@@ -43,7 +44,6 @@ use crate::outcome::Outcome;
 use crate::partitions::count;
 use crate::rejection::{ErasureRejection, UNNAMED_HOLDS};
 use crate::retention::ended_cases;
-use crate::state::clock_jump::deletion_time;
 use crate::state::rows::{PeriodRow, PeriodStatistics, ShardState, numbered, read, write};
 use crate::state::tables::{ERASURES, PERIODS, STATE, STATISTICS};
 use crate::{holds, requests};

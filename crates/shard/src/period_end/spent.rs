@@ -16,12 +16,12 @@ use bailiwick_types::{KeyId, Role, Timestamp};
 use super::capsules::{self, Sitting};
 use super::holders::is_behind;
 use super::{has_ended, load, periods};
+use crate::clock_jump;
 use crate::compat::{Feature, has_feature};
 use crate::holds;
 use crate::keys::certificates::{member, period, period_of};
 use crate::machine::Machine;
 use crate::records::numbers::with_carried;
-use crate::state::clock_jump;
 use crate::state::rows::{PeriodRow, statistics};
 
 /// For each key period that too few approvers can still open in full, by number, the part of a

@@ -10,7 +10,7 @@ use super::{ErasureRow, is_dropped, load, periods};
 use crate::compat::{Feature, has_feature, period_scans};
 use crate::keys::certificates::period_of;
 use crate::keys::live_periods;
-use crate::query::SHORT_PAGE;
+use crate::state::SHORT_PAGE;
 use crate::state::rows::{PeriodRow, ShardState, demand, parse, rows_after, tail_u32};
 use crate::state::tables::{ERASURES, PERIODS, STATE};
 

@@ -11,8 +11,8 @@ use bailiwick_policy::searchable;
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Name, RequestId, RequestState, Timestamp};
 
-use super::PAGE;
 use super::requests::{MIN_ID_PREFIX_DIGITS, by_request, request_view};
+use crate::state::PAGE;
 use crate::state::rows::RequestRow;
 use crate::state::tables::REQUESTS;
 

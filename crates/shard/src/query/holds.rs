@@ -5,12 +5,13 @@ use bailiwick_envelope::partition::KeptScope;
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Digest, HoldId, KeyId, Timestamp};
 
-use super::{SHORT_PAGE, shard_info};
+use super::shard_info;
+use crate::clock_jump::deletion_time;
 use crate::holds::{self, HoldRow};
 use crate::keys::certificates;
 use crate::partitions;
 use crate::requests::evidence as pages;
-use crate::state::clock_jump::deletion_time;
+use crate::state::SHORT_PAGE;
 
 /// Returns up to `limit` holds whose ids follow `after`, in order, and whether there are more.
 ///

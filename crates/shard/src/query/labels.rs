@@ -10,9 +10,9 @@ use bailiwick_envelope::request::ScopeLine;
 use bailiwick_types::store::{ReadStore, Row, StoreError};
 use bailiwick_types::{Category, Minute, RecordId, SubjectPseudonym};
 
-use super::PAGE;
 use crate::records::numbers::with_carried;
 use crate::report::tally::has_record;
+use crate::state::PAGE;
 use crate::state::rows::{corrupt, statistics};
 use crate::state::tables::{Position, records, subject_bound, subject_key_parts, subjects};
 

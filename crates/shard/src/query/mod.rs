@@ -14,31 +14,28 @@ mod requests;
 
 use std::ops::Bound;
 
-use bailiwick_envelope::Canonical;
 use bailiwick_envelope::header::SessionHeader;
-use bailiwick_envelope::leaf::OpenedLeaf;
 use bailiwick_tlog::{self as tlog, Hash};
 use bailiwick_types::store::{ReadStore, StoreError, prefix_end};
 use bailiwick_types::{Digest, Role, SessionId, Slot};
 
 use crate::administration::enrolment;
-use crate::command::HomeState;
+use crate::continuation;
+use crate::keys::certificate_pages::certificate_view;
 pub use crate::keys::certificate_pages::{
     certificate_page, lasting_certificates, newest as newest_certificate_number,
     newest_certificates,
 };
 use crate::keys::certificates as certificate_rows;
-use crate::log::{continuation, log_nodes, store_error};
+use crate::log::{log_nodes, store_error};
 pub use crate::partitions::part_evidence::{
     frozen_part, part_ciphertexts, part_inputs, part_page, partition_root,
 };
+use crate::payloads::HomeState;
 use crate::records::sessions;
-use crate::state::rows::{
-    CertificateRow, DraftRow, ManifestRow, ShardState, corrupt, parse, read, tail_u32,
-};
-use crate::state::tables::{
-    CERTIFICATES, LEAVES, STATE, UNANSWERED, block_key, manifests, member_key,
-};
+use crate::state::PAGE;
+use crate::state::rows::{DraftRow, ManifestRow, ShardState, parse, read, tail_u32};
+use crate::state::tables::{CERTIFICATES, STATE, UNANSWERED, block_key, manifests, member_key};
 use crate::view::{CertificateView, DraftView, Enrolled, ShardInfo};
 
 pub use crate::administration::authorities::{find as authority, page as authorities};
@@ -49,10 +46,11 @@ pub use crate::administration::changes::{
 pub use crate::administration::consents::{deletion_obstacle, unfreeze_obstacle};
 pub use crate::administration::enrolment::all as enrolments;
 pub use crate::administration::root::{root, rosters as signer_rosters};
-pub use crate::compat::adoption::adopted as adopted_version;
+pub use crate::compat::adopted::adopted as adopted_version;
 pub use crate::holds::guard::kept_by_requests;
 pub use crate::holds::{count_ending as holds_ending, load as hold, open_count as open_holds};
-pub use crate::log::padding::padded;
+pub use crate::log::{leaves, log_size};
+pub use crate::padding::padded;
 pub use crate::partitions::proofs::{policy_proof, unfreeze_proof};
 pub use crate::partitions::signed_holds::{signed_hold, signed_holds};
 pub use crate::partitions::{count as partitions, sizes as partition_sizes};
@@ -89,12 +87,6 @@ pub use crate::requests::file_parts::cover_note_part;
 pub use crate::requests::history::history;
 pub use crate::requests::objections::sealed_objection;
 pub use crate::requests::search_gaps::search_gaps;
-
-/// The maximum number of requests, labels or leaves in one page, regardless of the caller's limit.
-pub(crate) const PAGE: usize = 1024;
-/// The maximum number of holds, authorities or key periods in one page, regardless of the caller's
-/// limit.
-pub(crate) const SHORT_PAGE: usize = 256;
 
 fn state(store: &dyn ReadStore) -> Result<Option<ShardState>, StoreError> {
     read(store, STATE, &[])
@@ -197,18 +189,6 @@ pub fn certificates(store: &dyn ReadStore) -> Result<Vec<CertificateView>, Store
         .collect()
 }
 
-pub(crate) fn certificate_view(
-    store: &dyn ReadStore,
-    row: CertificateRow,
-) -> Result<CertificateView, StoreError> {
-    let leaf = leaf(store, row.leaf_index)?.ok_or_else(|| corrupt(LEAVES))?;
-    Ok(CertificateView {
-        certificate: row.certificate,
-        leaf,
-        leaf_index: row.leaf_index,
-    })
-}
-
 /// Returns the drafts of key certificates that are not valid yet, ordered by id.
 ///
 /// # Errors
@@ -262,14 +242,6 @@ pub fn home_state(store: &dyn ReadStore) -> Result<Option<HomeState>, StoreError
     Ok(Some(home))
 }
 
-/// Returns the number of leaves in the audit log.
-///
-/// # Errors
-/// [`StoreError`] when the disk fails.
-pub fn log_size(store: &dyn ReadStore) -> Result<u64, StoreError> {
-    Ok(state(store)?.map_or(0, |state| state.leaves))
-}
-
 /// Returns the root hash of the audit log's first `size` leaves, or `None` if the log is shorter.
 ///
 /// # Errors
@@ -281,31 +253,6 @@ pub fn log_root(store: &dyn ReadStore, size: u64) -> Result<Option<Hash>, StoreE
     tlog::root(&log_nodes(store), size)
         .map(Some)
         .map_err(store_error)
-}
-
-pub(crate) fn leaf(store: &dyn ReadStore, index: u64) -> Result<Option<OpenedLeaf>, StoreError> {
-    let bytes = store.get(LEAVES, &index.to_be_bytes())?;
-    bytes
-        .map(|bytes| OpenedLeaf::from_bytes(&bytes).map_err(|_| corrupt(LEAVES)))
-        .transpose()
-}
-
-/// Returns up to `limit` leaves of the audit log, but at most 1,024, starting at index `from`.
-///
-/// # Errors
-/// [`StoreError`] when the disk fails.
-pub fn leaves(
-    store: &dyn ReadStore,
-    from: u64,
-    limit: usize,
-) -> Result<Vec<OpenedLeaf>, StoreError> {
-    let from = from.to_be_bytes();
-    let keys = (Bound::Included(&from[..]), Bound::Unbounded);
-    store
-        .scan(LEAVES, keys, limit.min(PAGE))?
-        .iter()
-        .map(|(_, leaf)| OpenedLeaf::from_bytes(leaf).map_err(|_| corrupt(LEAVES)))
-        .collect()
 }
 
 /// Returns the inclusion proof of leaf `index` in the tree of the first `size` leaves. Returns

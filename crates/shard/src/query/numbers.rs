@@ -7,8 +7,8 @@ use bailiwick_envelope::selection::RecordPosition;
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{RecordId, SubjectPseudonym};
 
-use super::PAGE;
 use crate::records::numbers::spans;
+use crate::state::PAGE;
 
 /// Returns, for each of up to 1,024 phone records, the time span during which the account had that
 /// number. This is for the recipient of a request.

@@ -20,7 +20,7 @@ use bailiwick_types::{
 };
 use serde::de::DeserializeOwned;
 
-use super::{PAGE, shard_info, state};
+use super::{shard_info, state};
 use crate::keys::certificates as certificate_rows;
 use crate::partitions::parts;
 use crate::records::indexes;
@@ -29,6 +29,7 @@ use crate::requests::evidence as pages;
 use crate::requests::file_parts::{PARTS_MARK, part_key};
 use crate::requests::triage_row::{self, CaseRow};
 use crate::requests::{awaited, decisions, searches};
+use crate::state::PAGE;
 use crate::state::rows::{RequestRow, array, corrupt, demand, parse, rows_between};
 use crate::state::tables::{
     CASES, DOCUMENTS, FILES, OPEN_REQUESTS, REQUEST_NUMBERS, REQUESTS, copy_key,

@@ -54,7 +54,7 @@ pub use hold::{HoldRejection, RetentionRejection};
 pub use partition::PartitionRejection;
 pub use signer::SignerRejection;
 
-use crate::command::Unused;
+use crate::payloads::Unused;
 use crate::view::RequestState;
 
 /// The reason that a shard rejected a command.

@@ -16,10 +16,10 @@ use bailiwick_types::{Digest, Name};
 
 use super::submission;
 use crate::administration::enrolment::{Kind, find};
-use crate::command::SubmittedOrder;
 use crate::holds;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
+use crate::payloads::SubmittedOrder;
 use crate::rejection::RequestRejection;
 use crate::requests;
 use crate::state::tables::ENTERED_FOR;

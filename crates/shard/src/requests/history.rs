@@ -1,44 +1,20 @@
 //! Finds the audit log's leaves about one request, for its timeline.
 //!
 //! A request's rows already have the positions of most of its leaves. The others are listed in
-//! `CASE_LEAVES` once the shard has [`Feature::RequestHistory`], so the history of an older request
+//! `CASE_LEAVES` once the shard has `Feature::RequestHistory`, so the history of an older request
 //! may lack its end.
 
 use std::collections::BTreeSet;
 
-use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
+use bailiwick_envelope::leaf::OpenedLeaf;
 use bailiwick_types::RequestId;
-use bailiwick_types::store::{ReadStore, StoreError, WriteStore};
+use bailiwick_types::store::{ReadStore, StoreError};
 
 use super::triage_row;
-use crate::compat::{Feature, has_feature};
-use crate::query::{PAGE, leaf};
+use crate::log::leaf;
+use crate::state::PAGE;
 use crate::state::rows::array;
 use crate::state::tables::CASE_LEAVES;
-
-/// Lists a new leaf under its request, unless the request's rows keep its position.
-pub(crate) fn note(
-    store: &mut dyn WriteStore,
-    content: &LeafContent,
-    index: u64,
-) -> Result<(), StoreError> {
-    let is_listed = matches!(
-        content,
-        LeafContent::Decision(_)
-            | LeafContent::SecondLook(_)
-            | LeafContent::MemberRefusal(_)
-            | LeafContent::Refusal { .. }
-            | LeafContent::Recall { .. }
-            | LeafContent::Delivery { .. }
-    );
-    match content.request() {
-        Some(request) if is_listed && has_feature(&*store, Feature::RequestHistory)? => {
-            let index = index.to_be_bytes();
-            store.put(CASE_LEAVES, &[&request.0[..], &index].concat(), &index)
-        }
-        _ => Ok(()),
-    }
-}
 
 /// Returns the leaves about a request, oldest first, or `None` if the request is unknown.
 ///

@@ -10,10 +10,10 @@ use bailiwick_types::{Role, Slot, Timestamp};
 
 use super::decisions::{certificates, is_blocked, needed};
 use super::{load_now, save};
-use crate::command::MemberRefusal;
 use crate::keys::certificates::member;
 use crate::machine::{Machine, Stop, check_text};
 use crate::outcome::Outcome;
+use crate::payloads::MemberRefusal;
 use crate::rejection::{ReleaseRejection, TextField};
 use crate::report::tally;
 use crate::state::rows::{MemberRow, PeriodRow, RequestRow};

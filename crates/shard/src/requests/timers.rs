@@ -11,10 +11,10 @@ use bailiwick_types::{RequestId, Timestamp};
 use super::recall;
 use super::triage::advance;
 use super::triage_row::{self, pass_time};
+use crate::clock_jump;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::requests;
-use crate::state::clock_jump;
 use crate::state::rows::{RequestRow, array, corrupt, demand};
 use crate::state::tables::{CASES, REQUESTS, TIMERS, timer_key};
 

@@ -25,7 +25,7 @@ use crate::outcome::Outcome;
 use crate::rejection::{CaseRejection, RequestRejection};
 use crate::state::rows::{PeriodRow, RequestRow};
 use crate::view::RequestState;
-use crate::{query, requests};
+use crate::{log, requests};
 
 /// Logs an approver's assessment of a request. If the approver assesses it again, only the latest
 /// assessment counts.
@@ -221,7 +221,7 @@ fn next_notification(
 ) -> Result<Option<Timestamp>, StoreError> {
     for (statement, leaf_index) in &case.statements {
         if statement.what == Stated::Notified
-            && let Some(leaf) = query::leaf(machine.reader(), *leaf_index)?
+            && let Some(leaf) = log::leaf(machine.reader(), *leaf_index)?
             && Some(leaf.logged_at) > case.notified_at
         {
             return Ok(Some(leaf.logged_at));

@@ -15,11 +15,11 @@ use bailiwick_types::{Category, Minute, SubjectPseudonym, Timestamp};
 
 use super::numbers::record_at;
 use super::partitioned::retention_terms;
+use crate::clock_jump::deletion_time;
 use crate::compat::{Feature, has_feature};
 use crate::holds::guard::Guard;
 use crate::records::numbers::checks::Place;
 use crate::records::numbers::{Standing, periods, standings};
-use crate::state::clock_jump::deletion_time;
 use crate::state::rows::{SessionRow, demand};
 use crate::state::tables::sessions;
 

@@ -23,6 +23,7 @@ use bailiwick_types::store::{ReadStore, Row, StoreError, Table};
 use bailiwick_types::{HoldId, RequestId, Timestamp};
 use serde::{Deserialize, Serialize};
 
+use crate::clock_jump::{self, QUIET};
 use crate::compat::{Feature, has_feature};
 use crate::holds::guard::{BY_REQUEST, request_until};
 use crate::keys::live_periods;
@@ -30,7 +31,6 @@ use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::requests::triage_row;
 use crate::requests::{self, submission, triage_people};
-use crate::state::clock_jump::{self, QUIET};
 use crate::state::rows::{
     RequestRow, ShardState, array, corrupt, demand, read, rows_after, tail_u32, write,
 };

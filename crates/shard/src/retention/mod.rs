@@ -35,6 +35,7 @@ use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Category, Timestamp};
 use serde::{Deserialize, Serialize};
 
+use crate::clock_jump::deletion_time;
 use crate::holds::guard::{Guard, note_requests};
 use crate::keys::certificates;
 use crate::machine::{Machine, Stop};
@@ -43,7 +44,6 @@ use crate::period_end;
 use crate::records::numbers::{checks, endings};
 use crate::records::reader::RecordReader;
 use crate::records::{indexes, tokens};
-use crate::state::clock_jump::deletion_time;
 use crate::state::rows::{
     PeriodStatistics, array, corrupt, numbered, read, rows_after, statistics, write,
 };

@@ -20,10 +20,10 @@ use serde::{Deserialize, Serialize};
 use super::RECORDS_PER_STEP;
 use super::subject_erasure::{Found, carry_out, note_open_requests};
 use super::subject_records::{Lifetimes, known_terms, listed};
+use crate::clock_jump::deletion_time;
 use crate::holds::guard::Guard;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
-use crate::state::clock_jump::deletion_time;
 use crate::state::rows::{array, corrupt, parse, rows_after, statistics, write};
 use crate::state::tables::{PURGES, record_ids, subject_key};
 

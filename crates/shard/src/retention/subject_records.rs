@@ -12,9 +12,9 @@ use super::numbers::{Clock, record_at};
 use super::partitioned::retention_terms;
 use super::{NEVER, Placed, RECORDS_PER_STEP, tombstones};
 use crate::keys::certificates;
-use crate::query::PAGE;
 use crate::records::sessions;
 use crate::rejection::RetentionRejection;
+use crate::state::PAGE;
 use crate::state::rows::{corrupt, rows_between};
 use crate::state::tables::{Position, records, subject_bound, subject_key_parts, subjects};
 

@@ -22,8 +22,8 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 use super::tables::STATISTICS;
-use crate::command::{CertificatePlan, MemberRefusal};
 use crate::outcome::BlockStored;
+use crate::payloads::{CertificatePlan, MemberRefusal};
 
 /// Returns the error for a missing or undecodable row in `table`.
 pub(crate) fn corrupt(table: Table) -> StoreError {

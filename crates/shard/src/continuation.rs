@@ -18,8 +18,8 @@ use bailiwick_types::store::{ReadStore, StoreError, Table};
 use bailiwick_types::{Digest, Role};
 use serde::{Deserialize, Serialize};
 
-use super::{log_nodes, store_error};
 use crate::administration::enrolment;
+use crate::log::{log_nodes, store_error};
 use crate::machine::{Machine, Stop, check_text};
 use crate::outcome::Outcome;
 use crate::records::{indexes, stored_blocks};

@@ -15,9 +15,9 @@ use bailiwick_types::Timestamp;
 use bailiwick_types::store::{ReadStore, StoreError, WriteStore};
 use serde::{Deserialize, Serialize};
 
-use super::rows::{ShardState, read, write};
-use super::tables::{CLOCK_JUMP, STATE};
 use crate::compat::{Feature, has_feature};
+use crate::state::rows::{ShardState, read, write};
+use crate::state::tables::{CLOCK_JUMP, STATE};
 
 /// A step in log time longer than this is a jump. An outage of a weekend and a day is not.
 const JUMP: Duration = Duration::from_secs(72 * 3600);
