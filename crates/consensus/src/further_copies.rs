@@ -17,14 +17,14 @@ use tokio::task::JoinHandle;
 use tokio::time::{Instant, timeout};
 
 use crate::locks::lock;
-use crate::raft::{Raft, index_of};
+use crate::raft::{Raft, index_or_zero};
 
 /// The number of consecutive commands that a slow replica must store in time before the leader
 /// again waits for its copy when acknowledging a command.
 const TIMELY_COMMANDS_TO_RECOVER: u8 = 8;
 
 /// For each member, including learners, the log index up to which its disk has the entries.
-type Matched = BTreeMap<u64, u64>;
+type StoredIndexes = BTreeMap<u64, u64>;
 
 /// Tracks which members' copies of an entry the leader waits for before it acknowledges the entry.
 /// Dropping it stops its background task.
@@ -60,10 +60,10 @@ impl FurtherCopies {
                         let matched = metrics.replication.as_ref().map(|members| {
                             members
                                 .iter()
-                                .map(|(id, last)| (*id, index_of(*last)))
+                                .map(|(id, last)| (*id, index_or_zero(*last)))
                                 .collect()
                         });
-                        (matched, index_of(metrics.cluster_committed))
+                        (matched, index_or_zero(metrics.cluster_committed))
                     };
                     let mut progress = lock(&progress);
                     progress.observe(matched, committed, patience, Instant::now());
@@ -93,7 +93,7 @@ impl FurtherCopies {
 }
 
 fn publish(held: &watch::Sender<u64>, progress: &Progress) {
-    let now = progress.held();
+    let now = progress.stored_by_all();
     held.send_if_modified(|held| std::mem::replace(held, now) != now);
 }
 
@@ -101,7 +101,7 @@ fn publish(held: &watch::Sender<u64>, progress: &Progress) {
 #[derive(Default)]
 struct Progress {
     /// The highest log index that each member has stored. Empty on a node that does not lead.
-    matched: Matched,
+    matched: StoredIndexes,
     committed: u64,
     late: BTreeMap<u64, Trial>,
 }
@@ -120,7 +120,7 @@ struct Trial {
 impl Progress {
     fn observe(
         &mut self,
-        matched: Option<Matched>,
+        matched: Option<StoredIndexes>,
         committed: u64,
         patience: Duration,
         now: Instant,
@@ -158,7 +158,7 @@ impl Progress {
 
     /// Returns the highest log index that all members that keep up have stored. If there are no
     /// such members, returns `u64::MAX`, so that proposals do not wait.
-    fn held(&self) -> u64 {
+    fn stored_by_all(&self) -> u64 {
         self.matched
             .iter()
             .filter(|(member, _)| !self.late.contains_key(member))
@@ -180,7 +180,7 @@ mod tests {
 
     const PATIENCE: Duration = Duration::from_millis(20);
 
-    fn matched(of: [u64; 3]) -> Option<Matched> {
+    fn matched(of: [u64; 3]) -> Option<StoredIndexes> {
         Some((1..).zip(of).collect())
     }
 
@@ -189,9 +189,9 @@ mod tests {
         let mut progress = Progress::default();
         let begin = Instant::now();
         progress.observe(matched([5, 5, 4]), 5, PATIENCE, begin);
-        assert_eq!(progress.held(), 4);
+        assert_eq!(progress.stored_by_all(), 4);
         progress.leave_behind(5);
-        assert_eq!(progress.held(), 5);
+        assert_eq!(progress.stored_by_all(), 5);
 
         // A member that is too slow each time stays late, even though it gets every entry
         // eventually.
@@ -216,7 +216,7 @@ mod tests {
         }
         assert!(progress.late.is_empty());
         progress.observe(matched([40, 40, 39]), 40, PATIENCE, now);
-        assert_eq!(progress.held(), 39);
+        assert_eq!(progress.stored_by_all(), 39);
     }
 
     #[test]
@@ -225,8 +225,8 @@ mod tests {
         let now = Instant::now();
         progress.observe(matched([5, 5, 0]), 5, PATIENCE, now);
         progress.observe(Some([(1, 5), (2, 5)].into()), 5, PATIENCE, now);
-        assert_eq!(progress.held(), 5);
+        assert_eq!(progress.stored_by_all(), 5);
         progress.observe(None, 5, PATIENCE, now);
-        assert_eq!(progress.held(), u64::MAX);
+        assert_eq!(progress.stored_by_all(), u64::MAX);
     }
 }

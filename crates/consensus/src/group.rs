@@ -99,6 +99,6 @@ pub struct GroupStatus {
 }
 
 /// Returns the path of the folder with a group's files.
-pub(crate) fn directory(id: GroupId) -> String {
+pub(crate) fn group_directory(id: GroupId) -> String {
     format!("groups/{id}")
 }

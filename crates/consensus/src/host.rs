@@ -17,7 +17,7 @@ use tokio::time::{Instant, sleep, timeout_at};
 
 use crate::clock::confirmed_clock::ConfirmedClock;
 use crate::error::{AskError, HostError, ReadError};
-use crate::group::{GroupKind, GroupSpec, GroupStatus, Leader, directory};
+use crate::group::{GroupKind, GroupSpec, GroupStatus, Leader, group_directory};
 use crate::hosted_group::{HostedGroup, configuration};
 use crate::leadership::failure_detector::LeaderFailureDetector;
 use crate::locks::{lock, read, write};
@@ -25,8 +25,8 @@ use crate::membership::member_id::{self, MemberId};
 use crate::network::links::{LinkError, Links};
 use crate::options::{HostOptions, RaftTimings};
 use crate::raft::{LogId, decode};
-use crate::storage::group_machine::blocking;
-use crate::storage::log_store::written;
+use crate::storage::group_machine::run_blocking;
+use crate::storage::log_store::write_durably;
 
 /// How often the groups' stores are made durable and their logs trimmed.
 const MAINTENANCE_PERIOD: Duration = Duration::from_millis(500);
@@ -72,7 +72,7 @@ impl Host {
     /// # Errors
     /// [`HostError`] when the log cannot be opened or the timings contradict each other.
     pub fn start(options: HostOptions) -> Result<Arc<Self>, HostError> {
-        prepare(&options)?;
+        prepare_disk(&options)?;
         let wal =
             Wal::open(options.disk.clone(), options.wal.clone()).map_err(HostError::storage)?;
         let pool = Pool::new(options.tls.clone(), pool_options(&options));
@@ -105,7 +105,7 @@ impl Host {
         host
     }
 
-    pub(crate) fn myself(&self) -> Arc<Self> {
+    pub(crate) fn shared(&self) -> Arc<Self> {
         // The caller holds a reference, so the `Arc` is still alive.
         self.myself.upgrade().expect("a host is always in its Arc")
     }
@@ -127,7 +127,7 @@ impl Host {
         self.files_lock.lock().await
     }
 
-    pub(crate) fn hosted(&self, id: GroupId) -> Option<Arc<HostedGroup>> {
+    pub(crate) fn find_group(&self, id: GroupId) -> Option<Arc<HostedGroup>> {
         read(&self.groups).get(&id).cloned()
     }
 
@@ -163,7 +163,7 @@ impl Host {
         groups
     }
 
-    pub(crate) fn leader_of(&self, node: NodeId) -> Leader {
+    pub(crate) fn leader_with_address(&self, node: NodeId) -> Leader {
         self.links.leader(node)
     }
 
@@ -288,7 +288,7 @@ impl Host {
     /// Returns the node id for an authenticated peer. Returns `None` if the peer is not a known
     /// vault, or if its certificate names a different region than the list of nodes does.
     pub fn peer_of(&self, identity: &Identity) -> Option<NodeId> {
-        self.links.node_of(identity)
+        self.links.node_with_identity(identity)
     }
 
     /// Opens a group's stores and starts it, unless it is already running. A new group is
@@ -305,7 +305,7 @@ impl Host {
             if !self.placed_here(&spec.kind) {
                 return Err(HostError::Placement(spec.id));
             }
-            let group = match self.hosted(spec.id) {
+            let group = match self.find_group(spec.id) {
                 Some(group) if group.kind != spec.kind => {
                     return Err(HostError::KindChanged(spec.id));
                 }
@@ -348,7 +348,7 @@ impl Host {
             Err(error) => return Err(stopped(error.to_string())),
         }
         if !spec.learners.is_empty() {
-            let host = self.myself();
+            let host = self.shared();
             let spec = spec.clone();
             tokio::spawn(async move { host.add_first_learners(spec).await });
         }
@@ -360,7 +360,7 @@ impl Host {
     async fn add_first_learners(&self, spec: GroupSpec) {
         for _ in 0..20 {
             sleep(self.timings().election_min).await;
-            match self.hosted(spec.id).and_then(|group| group.leader()) {
+            match self.find_group(spec.id).and_then(|group| group.leader()) {
                 Some(leader) if leader == self.options.node => {}
                 Some(_) => return,
                 None => continue,
@@ -391,16 +391,16 @@ impl Host {
                 // are gone.
                 drop(group.machine.incoming().begin().await);
                 let store = group.machine.store().clone();
-                let abandoned = blocking(move || {
+                let abandoned = run_blocking(move || {
                     store.abandon();
                     Ok(())
                 });
                 abandoned.await.map_err(HostError::storage)?;
             }
-            written(|done| self.wal.group(id).remove(done)).await?;
+            write_durably(|done| self.wal.group(id).remove(done)).await?;
             let disk = self.options.disk.clone();
-            blocking(move || {
-                let directory = directory(id);
+            run_blocking(move || {
+                let directory = group_directory(id);
                 if disk.exists(&directory)? {
                     for name in disk.list(&directory)? {
                         disk.remove(&format!("{directory}/{name}"))?;
@@ -423,7 +423,7 @@ impl Host {
     /// Returns [`ReadError::NoSuchGroup`], or [`ReadError::Differs`] if the replica has diverged
     /// from others.
     pub fn read_local(&self, id: GroupId) -> Result<StoreView, ReadError> {
-        let group = self.hosted(id).ok_or(ReadError::NoSuchGroup(id))?;
+        let group = self.find_group(id).ok_or(ReadError::NoSuchGroup(id))?;
         if id != GroupId::DIRECTORY {
             group
                 .machine
@@ -439,7 +439,7 @@ impl Host {
     /// # Errors
     /// [`ReadError::NoSuchGroup`].
     pub fn inspect(&self, id: GroupId) -> Result<StoreView, ReadError> {
-        let group = self.hosted(id).ok_or(ReadError::NoSuchGroup(id))?;
+        let group = self.find_group(id).ok_or(ReadError::NoSuchGroup(id))?;
         Ok(group.machine.view())
     }
 
@@ -447,7 +447,7 @@ impl Host {
     /// no majority answers, and on a follower that has not heard from the leader for
     /// [`RaftTimings::patience`].
     pub fn leader(&self, id: GroupId) -> Option<Leader> {
-        let leader = self.acting_leader(&*self.hosted(id)?)?;
+        let leader = self.acting_leader(&*self.find_group(id)?)?;
         Some(self.links.leader(leader))
     }
 
@@ -455,13 +455,13 @@ impl Host {
     /// majority. This is for leader tasks that must continue once contact returns. Report
     /// [`Host::leader`] to clients instead.
     pub fn is_leader(&self, id: GroupId) -> bool {
-        self.hosted(id)
+        self.find_group(id)
             .is_some_and(|group| group.leader() == Some(self.options.node))
     }
 
     /// Returns whether the group has had no recent writes, so that this node has paused its timers.
     pub fn is_idle(&self, id: GroupId) -> bool {
-        self.hosted(id).is_some_and(|group| group.is_idle())
+        self.find_group(id).is_some_and(|group| group.is_idle())
     }
 
     /// Returns the status of all groups, ordered by id.
@@ -483,26 +483,26 @@ impl Host {
     /// Subscribes to the index of the group's last applied entry. Returns `None` if this node does
     /// not host the group.
     pub fn watch_applied(&self, id: GroupId) -> Option<watch::Receiver<u64>> {
-        Some(self.hosted(id)?.machine.watch_applied())
+        Some(self.find_group(id)?.machine.watch_applied())
     }
 
     /// Subscribes to changes of the group's leader. Returns `None` if this node does not host the
     /// group.
     pub fn watch_leadership(&self, id: GroupId) -> Option<watch::Receiver<Option<NodeId>>> {
-        Some(self.hosted(id)?.watch_leadership())
+        Some(self.find_group(id)?.watch_leadership())
     }
 
     /// Returns the group's log time, which is the timestamp of its last applied command, or zero
     /// for an empty group.
     pub fn log_time(&self, id: GroupId) -> Timestamp {
-        self.hosted(id)
+        self.find_group(id)
             .map_or_else(Timestamp::default, |group| group.machine.log_time())
     }
 
     /// Returns whether the group's record store has been converted to segment files. Returns `None`
     /// if this node does not host the group or cannot read its store.
     pub fn is_store_converted(&self, id: GroupId) -> Option<bool> {
-        self.hosted(id)?.machine.store().is_converted().ok()
+        self.find_group(id)?.machine.store().is_converted().ok()
     }
 
     /// Stops all groups, makes the record stores durable and closes the log.
@@ -528,12 +528,12 @@ impl Host {
                 };
                 // Wait for readers, so that the store is fully closed before it is opened again.
                 let _ = timeout_at(deadline, in_use).await;
-                if let Err(error) = blocking(move || machine.checkpoint()).await {
+                if let Err(error) = run_blocking(move || machine.checkpoint()).await {
                     tracing::error!(group = %id, %error, "checkpoint failed at shutdown");
                 }
             }
             let wal = self.wal.clone();
-            let closed = blocking(move || {
+            let closed = run_blocking(move || {
                 wal.close();
                 Ok(())
             });
@@ -545,7 +545,7 @@ impl Host {
 }
 
 /// Checks the timings and makes the disk ready for the log and the groups' files.
-pub(crate) fn prepare(options: &HostOptions) -> Result<(), HostError> {
+pub(crate) fn prepare_disk(options: &HostOptions) -> Result<(), HostError> {
     configuration(GroupId::DIRECTORY, &options.timings)?;
     let disk = &*options.disk;
     disk.create_directory("groups")
@@ -597,7 +597,7 @@ async fn maintain(host: Weak<Host>) {
                 .checkpoint_due(host.timings().checkpoint_period)
             {
                 let machine = group.machine.clone();
-                if let Err(error) = blocking(move || machine.checkpoint()).await {
+                if let Err(error) = run_blocking(move || machine.checkpoint()).await {
                     tracing::error!(group = %group.kind, %error, "checkpoint failed");
                 }
             }

@@ -20,7 +20,7 @@ use crate::clock::log_clock::LogClock;
 use crate::consistency::comparison::Comparison;
 use crate::error::HostError;
 use crate::further_copies::FurtherCopies;
-use crate::group::{GroupKind, GroupSpec, GroupStatus, Lag, directory};
+use crate::group::{GroupKind, GroupSpec, GroupStatus, Lag, group_directory};
 use crate::leadership::idle_groups::Activity;
 use crate::locks::lock;
 use crate::membership::member_id::{self, KnownMembers, MemberId};
@@ -28,8 +28,8 @@ use crate::network::client::Network;
 use crate::network::links::Links;
 use crate::network::wire::{APPEND_ENTRIES, Target};
 use crate::options::{HostOptions, RaftTimings};
-use crate::raft::{Raft, Types, Vote, index_of};
-use crate::storage::group_machine::{GroupMachine, MachineOptions, blocking};
+use crate::raft::{Raft, Types, Vote, index_or_zero};
+use crate::storage::group_machine::{GroupMachine, MachineOptions, run_blocking};
 use crate::storage::laggards::{Laggards, OwnProgress};
 use crate::storage::log_store::LogStore;
 use crate::storage::retention::Retention;
@@ -132,7 +132,7 @@ impl HostedGroup {
         let machine_options = MachineOptions {
             group: spec.id,
             disk: options.disk.clone(),
-            directory: directory(spec.id),
+            directory: group_directory(spec.id),
             // The write-ahead log lists every group stored here, even those not opened yet.
             store: options.store_among(wal.groups().len()),
             machine: (options.machines)(&spec.kind),
@@ -140,7 +140,7 @@ impl HostedGroup {
             last_stamp: last_stamp.clone(),
             checkpoint_bytes: options.timings.checkpoint_bytes,
         };
-        let machine = blocking(move || {
+        let machine = run_blocking(move || {
             let machine = GroupMachine::open(machine_options)?;
             machine.remove_leftovers()?;
             Ok(machine)
@@ -215,7 +215,10 @@ impl HostedGroup {
             .with_raft_state(move |state| {
                 let committed = state.local_committed();
                 let last = state.log_ids.last();
-                (index_of(committed.copied()), index_of(last.copied()))
+                (
+                    index_or_zero(committed.copied()),
+                    index_or_zero(last.copied()),
+                )
             })
             .await
             .unwrap_or_default()
@@ -294,7 +297,7 @@ impl HostedGroup {
         loop {
             self.raft.trigger().snapshot().await?;
             let covered = async {
-                while index_of(metrics.borrow_watched().snapshot) < index {
+                while index_or_zero(metrics.borrow_watched().snapshot) < index {
                     metrics.changed().await.map_err(|_| Fatal::Stopped)?;
                 }
                 Ok(())
@@ -330,7 +333,7 @@ impl HostedGroup {
     /// Updates the list of members that lag far behind, after a round of digest comparison in which
     /// the nodes in `answered` replied.
     pub(crate) fn note_laggards(&self, answered: &[NodeId]) {
-        let purged = index_of(self.raft.metrics().borrow_watched().purged);
+        let purged = index_or_zero(self.raft.metrics().borrow_watched().purged);
         let applied = self.machine.applied_index();
         let own = OwnProgress {
             applied,
@@ -355,15 +358,15 @@ impl HostedGroup {
     /// lagging members still need. `purge` is the index that the log's size limit calls for.
     fn unneeded_log(&self, purge: Option<u64>) -> Option<u64> {
         let metrics = self.raft.metrics().borrow_watched().clone();
-        let covered = index_of(metrics.snapshot);
-        let purged = index_of(metrics.purged);
+        let covered = index_or_zero(metrics.snapshot);
+        let purged = index_or_zero(metrics.purged);
         let recent = metrics
             .last_log_index
             .unwrap_or(0)
             .saturating_sub(self.keep_entries);
         let matched = |member: u64| {
             let replication = metrics.replication.as_ref()?;
-            replication.get(&member).copied().map(index_of)
+            replication.get(&member).copied().map(index_or_zero)
         };
         let applied = self.machine.applied_bytes();
         let receivers = self.machine.snapshot_receivers();
@@ -396,25 +399,25 @@ impl HostedGroup {
                     .replication
                     .as_ref()
                     .and_then(|replication| replication.get(&seat.member.0).copied())
-                    .map(index_of);
+                    .map(index_or_zero);
                 Lag {
                     node,
                     voter: seat.is_voter,
                     entries: matched.map(|matched| last_log.saturating_sub(matched)),
                 }
             });
-        let applied = index_of(metrics.last_applied);
+        let applied = index_or_zero(metrics.last_applied);
         GroupStatus {
             id: self.id,
             kind: self.kind,
             leader: self.leader(),
             term: metrics.current_term,
             last_log,
-            committed: index_of(metrics.local_committed),
+            committed: index_or_zero(metrics.local_committed),
             applied,
-            behind: index_of(metrics.cluster_committed).saturating_sub(applied),
-            snapshot: index_of(metrics.snapshot),
-            purged: index_of(metrics.purged),
+            behind: index_or_zero(metrics.cluster_committed).saturating_sub(applied),
+            snapshot: index_or_zero(metrics.snapshot),
+            purged: index_or_zero(metrics.purged),
             members: members.collect(),
             store_bytes: self.machine.store_bytes(),
             running: metrics.running_state.is_ok(),

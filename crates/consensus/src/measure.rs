@@ -91,7 +91,7 @@ impl Recorders {
     }
 
     /// Notes that the leader was heard just now.
-    pub(crate) fn heard(&self) {
+    pub(crate) fn note_leader_contact(&self) {
         let now = self.since_begun_ms().max(1);
         self.heard_ms.store(now, Ordering::Relaxed);
     }
@@ -181,7 +181,7 @@ mod tests {
     fn a_leader_never_heard_is_no_contact() {
         let recorders = Recorders::default();
         assert_eq!(recorders.since_heard(), None);
-        recorders.heard();
+        recorders.note_leader_contact();
         assert!(
             recorders
                 .since_heard()

@@ -59,7 +59,7 @@ impl Host {
             if self.is_closed() {
                 return Err(ProposeError::ShuttingDown);
             }
-            let group = self.hosted(id).ok_or(ProposeError::NoSuchGroup(id))?;
+            let group = self.find_group(id).ok_or(ProposeError::NoSuchGroup(id))?;
             if let Some(index) = group.machine.differs_at() {
                 return Err(match self.other_leader(&group) {
                     None => ProposeError::Differs(index),
@@ -131,7 +131,7 @@ impl Host {
     /// Returns the group's working leader, if that is another node.
     fn other_leader(&self, group: &HostedGroup) -> Option<Leader> {
         let leader = self.acting_leader(group)?;
-        (leader != self.node()).then(|| self.leader_of(leader))
+        (leader != self.node()).then(|| self.leader_with_address(leader))
     }
 
     fn redirect(&self, group: &HostedGroup, forward: &ForwardToLeader<Types>) -> Redirect {
@@ -140,7 +140,7 @@ impl Host {
             (ForwardReason::NotLeader, Some(leader))
                 if leader != self.node() && self.acting_leader(group) == Some(leader) =>
             {
-                Redirect::Leader(self.leader_of(leader))
+                Redirect::Leader(self.leader_with_address(leader))
             }
             (ForwardReason::NotLeader, _) => Redirect::NoLeader,
             (ForwardReason::LeaseExpired | ForwardReason::LeadershipTransfer, _) => Redirect::Wait,
@@ -158,7 +158,7 @@ impl Host {
             if self.is_closed() {
                 return Err(ReadError::ShuttingDown);
             }
-            let group = self.hosted(id).ok_or(ReadError::NoSuchGroup(id))?;
+            let group = self.find_group(id).ok_or(ReadError::NoSuchGroup(id))?;
             if let Some(index) = group.machine.differs_at() {
                 return Err(match self.other_leader(&group) {
                     None => ReadError::Differs(index),
@@ -177,9 +177,9 @@ impl Host {
                     Ok(Ok(())) => {
                         return Ok(group.machine.view());
                     }
-                    Ok(Err(Unconfirmed::Stopped)) => return Err(ReadError::ShuttingDown),
-                    Ok(Err(Unconfirmed::NoQuorum)) => {}
-                    Ok(Err(Unconfirmed::NotLeader(forward))) => {
+                    Ok(Err(ConfirmError::Stopped)) => return Err(ReadError::ShuttingDown),
+                    Ok(Err(ConfirmError::NoQuorum)) => {}
+                    Ok(Err(ConfirmError::NotLeader(forward))) => {
                         match self.redirect(&group, &forward) {
                             Redirect::Leader(leader) => {
                                 return Err(ReadError::NotLeader {
@@ -203,7 +203,7 @@ impl Host {
     }
 }
 
-enum Unconfirmed {
+enum ConfirmError {
     NotLeader(ForwardToLeader<Types>),
     NoQuorum,
     Stopped,
@@ -211,11 +211,11 @@ enum Unconfirmed {
 
 /// Confirms this node's leadership with a majority, then waits until all entries committed by then
 /// have been applied.
-async fn confirm(group: &HostedGroup) -> Result<(), Unconfirmed> {
+async fn confirm(group: &HostedGroup) -> Result<(), ConfirmError> {
     // Confirming leadership sends heartbeats. A leader that has lost its majority, and has paused
     // its heartbeats so that another can be elected, must not send any.
     if group.is_silent() {
-        return Err(Unconfirmed::NoQuorum);
+        return Err(ConfirmError::NoQuorum);
     }
     let linearizer = group
         .raft
@@ -223,13 +223,15 @@ async fn confirm(group: &HostedGroup) -> Result<(), Unconfirmed> {
         .await
         .map_err(|error| match error {
             RaftError::APIError(LinearizableReadError::ForwardToLeader(forward)) => {
-                Unconfirmed::NotLeader(forward)
+                ConfirmError::NotLeader(forward)
             }
-            RaftError::APIError(LinearizableReadError::QuorumNotEnough(_)) => Unconfirmed::NoQuorum,
-            RaftError::Fatal(_) => Unconfirmed::Stopped,
+            RaftError::APIError(LinearizableReadError::QuorumNotEnough(_)) => {
+                ConfirmError::NoQuorum
+            }
+            RaftError::Fatal(_) => ConfirmError::Stopped,
         })?;
     match linearizer.await_ready(&group.raft).await {
         Ok(_) => Ok(()),
-        Err(_) => Err(Unconfirmed::Stopped),
+        Err(_) => Err(ConfirmError::Stopped),
     }
 }

@@ -199,7 +199,7 @@ pub fn command_of_record(record: &[u8]) -> io::Result<Option<Bytes>> {
 }
 
 /// Returns the index of a log id, or 0 for `None`.
-pub(crate) fn index_of(id: Option<LogId>) -> u64 {
+pub(crate) fn index_or_zero(id: Option<LogId>) -> u64 {
     id.map_or(0, |id| id.index)
 }
 

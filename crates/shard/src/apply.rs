@@ -30,7 +30,7 @@ use crate::requests::{
     triage, triage_people,
 };
 use crate::retention::{self, ended_cases, partitioned, subject_erasure};
-use crate::state::idempotency::{Known, command_digest, recall, remember};
+use crate::state::idempotency::{KeyStatus, command_digest, recall, remember};
 use crate::state::rows::{ShardState, read, write};
 use crate::state::tables::STATE;
 
@@ -95,13 +95,13 @@ fn apply_command(
         // skip this read because they are so frequent.
         adopted(store)?;
         match recall(store, &command.key, digest)? {
-            Known::New => {}
-            Known::Same(outcome) => return Ok(outcome),
-            Known::Other => return Err(Rejection::KeyReused.into()),
+            KeyStatus::New => {}
+            KeyStatus::Same(outcome) => return Ok(outcome),
+            KeyStatus::Other => return Err(Rejection::KeyReused.into()),
         }
     }
     let stamp = stamp.max(state.last_stamp);
-    let jump = if digest.is_some() || ClockJump::is_one(state.last_stamp, stamp) {
+    let jump = if digest.is_some() || ClockJump::is_jump(state.last_stamp, stamp) {
         ClockJump::at(store, state.last_stamp, stamp)?
     } else {
         None
@@ -128,7 +128,7 @@ fn apply_command(
         remember(store, &mut state.remembered, &command.key, digest, &outcome)?;
     }
     if let Some(jump) = jump {
-        jump.keep(store, stamp)?;
+        jump.save_if_new(store, stamp)?;
     }
     state.last_stamp = stamp;
     write(store, STATE, &[], &state)?;
@@ -188,7 +188,7 @@ fn dispatch(machine: &mut Machine<'_>, key: CommandKey, job: Job) -> Result<Outc
             files,
             file_limit,
         } => entry::enter_order(machine, *order, &files, file_limit),
-        Job::KeepFilePart(request, part) => file_parts::keep(machine, request, &part),
+        Job::KeepFilePart(request, part) => file_parts::store_part(machine, request, &part),
         Job::Assess { assessment, turn } => triage::assess(machine, assessment, turn),
         Job::RefuseRequest(assessment) => triage::refuse(machine, assessment),
         Job::StateCase {
@@ -204,7 +204,7 @@ fn dispatch(machine: &mut Machine<'_>, key: CommandKey, job: Job) -> Result<Outc
             role,
             slot,
             sealed,
-        } => objections::keep(machine, request, (role, slot), &sealed),
+        } => objections::store_objection(machine, request, (role, slot), &sealed),
         Job::RecordRelease(intent) => releases::record(machine, intent),
         Job::RefuseRelease(refusal, signature) => {
             releases::refuse(machine, refusal, signature.as_ref())
@@ -214,8 +214,8 @@ fn dispatch(machine: &mut Machine<'_>, key: CommandKey, job: Job) -> Result<Outc
             requests::recall::recall(machine, request, reason)
         }
         Job::RecordDelivery { request, count } => delivery::deliver(machine, request, count),
-        Job::LogAnswer { request, manifest } => delivery::answer(machine, request, manifest),
-        Job::PassTime => timers::pass(machine),
+        Job::LogAnswer { request, manifest } => delivery::log_answer(machine, request, manifest),
+        Job::PassTime => timers::fire_due_timers(machine),
 
         Job::EnterHold(order, origin) => entry::enter_hold(machine, *order, origin),
         Job::DecideHold(decision) if decision.is_by_passkey() => {

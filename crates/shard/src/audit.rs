@@ -115,14 +115,14 @@ impl ShardAudit {
             let state = codec::decode(value).map_err(|_| AuditError::State)?;
             self.state = Some(state);
         } else if table == LEAVES {
-            self.leaf(key, value)?;
+            self.check_leaf(key, value)?;
         } else if table.kind == records(0).kind {
             self.records += 1;
         }
         Ok(())
     }
 
-    fn leaf(&mut self, key: &[u8], value: &[u8]) -> Result<(), AuditError> {
+    fn check_leaf(&mut self, key: &[u8], value: &[u8]) -> Result<(), AuditError> {
         let index = self.log.size();
         if key != index.to_be_bytes() {
             return Err(AuditError::Gap { expected: index });

@@ -62,7 +62,7 @@ impl ClockJump {
 
     /// Returns whether the step from `last` to `now` is a jump. This reads no row, and is usually
     /// all that appending a block needs.
-    pub(crate) fn is_one(last: Timestamp, now: Timestamp) -> bool {
+    pub(crate) fn is_jump(last: Timestamp, now: Timestamp) -> bool {
         now.since(last) > JUMP
     }
 
@@ -76,7 +76,11 @@ impl ClockJump {
     }
 
     /// Stores the jump if the current command caused it.
-    pub(crate) fn keep(self, store: &mut dyn WriteStore, now: Timestamp) -> Result<(), StoreError> {
+    pub(crate) fn save_if_new(
+        self,
+        store: &mut dyn WriteStore,
+        now: Timestamp,
+    ) -> Result<(), StoreError> {
         if self.at == now {
             write(store, CLOCK_JUMP, &[], &self)
         } else {

@@ -24,7 +24,7 @@ use crate::machine::{Machine, Stop, check_text};
 use crate::outcome::Outcome;
 use crate::records::{indexes, stored_blocks};
 use crate::rejection::{ContinuationRejection, TextField};
-use crate::state::rows::{CertificateRow, ShardState, numbered, parse, read, write};
+use crate::state::rows::{CertificateRow, ShardState, parse, read, read_numbered, write};
 use crate::state::tables::{
     AWAITING, CASE_LEAVES, CASES, CERTIFICATES, CONTINUATION, DOCUMENTS, DRAFT_OF, DRAFTS, FILES,
     LEAVES, LOG_NODES, NOTICES, OPEN_CASES, OPEN_REQUESTS, ORDERS, PADDED, PARTITION_ROOTS, PARTS,
@@ -84,7 +84,7 @@ pub(crate) struct ContinuationRow {
 
 /// Returns the age of a home group's state, by which other partitions recognise newer state. It
 /// grows with every leaf, and keeps growing across continuations.
-pub(crate) fn age(store: &dyn ReadStore, state: &ShardState) -> Result<u64, StoreError> {
+pub(crate) fn state_age(store: &dyn ReadStore, state: &ShardState) -> Result<u64, StoreError> {
     let row: Option<ContinuationRow> = read(store, CONTINUATION, &[])?;
     let before = row.map_or(0, |row| u64::from(row.generation) * AGE_PER_CONTINUATION);
     Ok(before + state.leaves)
@@ -136,7 +136,7 @@ pub(crate) fn sign(
     let mut row: ContinuationRow =
         read(machine.reader(), CONTINUATION, &[])?.ok_or(ContinuationRejection::Other)?;
     let cosigned = continuation.before.cosigned;
-    if continuation != statement(&machine.state, &row, cosigned) {
+    if continuation != continuation_statement(&machine.state, &row, cosigned) {
         return Err(ContinuationRejection::Other.into());
     }
     let role = signature.role;
@@ -186,7 +186,11 @@ pub(crate) fn sign(
     Ok(Outcome::Accepted)
 }
 
-fn statement(state: &ShardState, row: &ContinuationRow, cosigned: TreeHead) -> Continuation {
+fn continuation_statement(
+    state: &ShardState,
+    row: &ContinuationRow,
+    cosigned: TreeHead,
+) -> Continuation {
     Continuation {
         jurisdiction: state.shard.jurisdiction,
         origin: state.origin.clone(),
@@ -206,7 +210,7 @@ fn begin(machine: &mut Machine<'_>, signed: SignedContinuation) -> Result<(), St
     let origin = machine.state.origin.clone();
     machine.log(LeafContent::Genesis { origin })?;
     machine.log(LeafContent::Continuation(Box::new(signed)))?;
-    for (number, mut row) in numbered::<CertificateRow>(machine.reader(), CERTIFICATES)? {
+    for (number, mut row) in read_numbered::<CertificateRow>(machine.reader(), CERTIFICATES)? {
         let certificate = row.certificate.body.id();
         row.leaf_index = machine.log(LeafContent::Certificate { certificate })?;
         write(machine.store, CERTIFICATES, &number.to_be_bytes(), &row)?;

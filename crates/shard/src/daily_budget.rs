@@ -26,12 +26,12 @@ pub(crate) fn spend(
     limit: u32,
 ) -> Result<bool, StoreError> {
     let by = machine.by.clone();
-    spend_of(machine, (table, by.as_str().as_bytes()), times, limit)
+    spend_budget(machine, (table, by.as_str().as_bytes()), times, limit)
 }
 
 /// Charges `times` to the daily budget that is stored under `key`. Returns false, and charges
 /// nothing, if that would exceed `limit`.
-pub(crate) fn spend_of(
+pub(crate) fn spend_budget(
     machine: &mut Machine<'_>,
     (table, key): (Table, &[u8]),
     times: u32,

@@ -88,7 +88,7 @@ pub fn owner_of_directory_command(bytes: &[u8]) -> CommandOwner {
 /// # Errors
 /// [`StoreError`] when the disk fails.
 pub fn holds_session(store: &dyn ReadStore, sid: &SessionId) -> Result<bool, StoreError> {
-    Ok(sessions::place(store, sid)?.is_some())
+    Ok(sessions::locate_session(store, sid)?.is_some())
 }
 
 /// Finds a stored session whose header names a shard other than `expected`. Such a session's

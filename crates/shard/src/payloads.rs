@@ -135,7 +135,7 @@ pub struct MemberRefusal {
 impl MemberRefusal {
     /// Signs the refusal as `Sig(m, "refuse", rd, R, m, reason)`.
     pub fn sign(&self, key: &SigningKey) -> Signature {
-        sign(key, SignatureTag::Refuse, |e| self.fields(e))
+        sign(key, SignatureTag::Refuse, |e| self.encode_fields(e))
     }
 
     /// Verifies the approver's signature.
@@ -147,10 +147,10 @@ impl MemberRefusal {
         member: &IdentityKey,
         signature: &Signature,
     ) -> Result<(), SignatureError> {
-        member.verify(SignatureTag::Refuse, |e| self.fields(e), signature)
+        member.verify(SignatureTag::Refuse, |e| self.encode_fields(e), signature)
     }
 
-    fn fields(&self, encoder: &mut Encoder) {
+    fn encode_fields(&self, encoder: &mut Encoder) {
         encoder
             .bytes(&self.request.0)
             .u8(self.role.code())

@@ -25,13 +25,13 @@ const RECHECK_AFTER: Duration = Duration::from_secs(30);
 /// The most recently confirmed time, against which jumps of this node's clock are detected.
 #[derive(Default)]
 pub(crate) struct ConfirmedClock {
-    known: RwLock<Option<Confirmed>>,
+    known: RwLock<Option<ConfirmedTime>>,
     /// Held while the other voters are asked, so that only one proposal asks and the rest wait.
     asking: tokio::sync::Mutex<()>,
 }
 
 #[derive(Clone, Copy)]
-struct Confirmed {
+struct ConfirmedTime {
     time: Timestamp,
     at: Instant,
     /// Whether `time` came from this node's own clock rather than from the other voters.
@@ -58,7 +58,7 @@ impl ConfirmedClock {
     }
 
     fn confirm(&self, time: Timestamp, at: Instant, is_own: bool) {
-        *write(&self.known) = Some(Confirmed { time, at, is_own });
+        *write(&self.known) = Some(ConfirmedTime { time, at, is_own });
     }
 }
 
@@ -78,7 +78,7 @@ impl Host {
             .voters()
             .into_iter()
             .filter(|voter| *voter != self.node())
-            .map(|voter| self.presence(group, voter));
+            .map(|voter| self.ask_presence(group, voter));
         let others = join_all(asked)
             .await
             .into_iter()

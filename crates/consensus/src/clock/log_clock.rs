@@ -32,12 +32,12 @@ const REFUSED_FOR: Duration = Duration::from_secs(10);
 pub(crate) struct LogClock {
     /// The latest timestamp in this node's Raft log and store, in microseconds.
     reached: Arc<AtomicU64>,
-    distrusted: Mutex<Option<Distrusted>>,
+    distrusted: Mutex<Option<DistrustedLeader>>,
 }
 
 /// A leader that stamped an entry too far ahead of this node's clock.
 #[derive(Clone, Copy, Debug)]
-struct Distrusted {
+struct DistrustedLeader {
     node: NodeId,
     term: u64,
     index: u64,
@@ -45,7 +45,7 @@ struct Distrusted {
     since: Instant,
 }
 
-impl Distrusted {
+impl DistrustedLeader {
     fn is_over(&self, at: Instant) -> bool {
         at.saturating_duration_since(self.since) >= REFUSED_FOR
     }
@@ -107,7 +107,7 @@ impl LogClock {
                         "refusing entries with times too far ahead: the leader's clock or this \
                          node's is wrong"
                     );
-                    *distrusted = Some(Distrusted {
+                    *distrusted = Some(DistrustedLeader {
                         node: from,
                         term,
                         index: id.index,

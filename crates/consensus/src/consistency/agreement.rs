@@ -101,7 +101,7 @@ impl Evidence {
     }
 
     /// Records the digests that the replica on `node` has at a log index.
-    pub(crate) fn take(&mut self, node: NodeId, index: u64, sums: Sums) {
+    pub(crate) fn record_digests(&mut self, node: NodeId, index: u64, sums: Sums) {
         self.said.entry(index).or_default().insert(node, sums);
         let last = self.last.entry(node).or_default();
         *last = index.max(*last);
@@ -127,7 +127,7 @@ impl Evidence {
     /// Discards replicas' digests that can no longer reveal a difference. That is the case at Raft
     /// log indexes where all replicas agree, and at undisputed indexes in the middle of a finished
     /// stretch (a run of 64 entries that are hashed together).
-    pub(crate) fn tidy(&mut self, own: NodeId, members: &[NodeId]) {
+    pub(crate) fn discard_old_digests(&mut self, own: NodeId, members: &[NodeId]) {
         let under_way = self.last(own) / STRETCH * STRETCH;
         self.said.retain(|index, digests| {
             let mut sums = digests.values();
@@ -157,25 +157,25 @@ impl Evidence {
     }
 
     /// Returns the first log index at which the two replicas' digests of entries differ.
-    pub(crate) fn difference(&self, one: NodeId, other: NodeId) -> Option<u64> {
+    pub(crate) fn first_difference(&self, first: NodeId, other: NodeId) -> Option<u64> {
         self.said
             .iter()
             .find(|(_, digests)| {
                 digests
-                    .get(&one)
+                    .get(&first)
                     .zip(digests.get(&other))
-                    .is_some_and(|(one, other)| one.entries != other.entries)
+                    .is_some_and(|(first, other)| first.entries != other.entries)
             })
             .map(|(index, _)| *index)
     }
 
     /// Returns whether two replicas have equal digests at the first index, from `index` on, that
     /// both have reported.
-    pub(crate) fn is_same(&self, one: NodeId, other: NodeId, index: u64) -> bool {
+    pub(crate) fn is_same(&self, first: NodeId, other: NodeId, index: u64) -> bool {
         self.said
             .range(index..)
-            .find_map(|(_, digests)| digests.get(&one).zip(digests.get(&other)))
-            .is_some_and(|(one, other)| one.entries == other.entries)
+            .find_map(|(_, digests)| digests.get(&first).zip(digests.get(&other)))
+            .is_some_and(|(first, other)| first.entries == other.entries)
     }
 
     /// Returns whether identical entries had different effects on two replicas. Only a comparison
@@ -185,7 +185,7 @@ impl Evidence {
             digests
                 .values()
                 .zip(digests.values().skip(1))
-                .any(|(one, next)| one.entries == next.entries && one.effects != next.effects)
+                .any(|(point, next)| point.entries == next.entries && point.effects != next.effects)
         })
     }
 }
@@ -210,7 +210,7 @@ mod tests {
         for (index, digests) in rows {
             for (node, digest) in (1..).map(NodeId).zip(digests.iter()) {
                 if *digest > 0 {
-                    evidence.take(node, *index, sums(*digest));
+                    evidence.record_digests(node, *index, sums(*digest));
                 }
             }
         }
@@ -258,21 +258,21 @@ mod tests {
 
     #[test]
     fn only_what_may_show_a_difference_is_remembered() {
-        let [one, two, three] = [1, 2, 3].map(NodeId);
+        let [first, second, third] = [1, 2, 3].map(NodeId);
         let rows: &[(u64, &[u8])] = &[(63, &[1, 1, 0]), (70, &[1, 0, 0]), (127, &[1, 1, 0])];
         let mut evidence = evidence(rows);
-        evidence.take(one, 130, sums(1));
-        evidence.tidy(one, &[one, two, three]);
+        evidence.record_digests(first, 130, sums(1));
+        evidence.discard_old_digests(first, &[first, second, third]);
         let left: Vec<u64> = evidence.said.keys().copied().collect();
         assert_eq!(left, [63, 127, 130], "the third has not spoken");
-        evidence.take(three, 63, sums(1));
-        evidence.take(three, 127, sums(2));
-        evidence.tidy(one, &[one, two, three]);
-        assert_eq!(evidence.difference(one, three), Some(127));
-        assert_eq!(evidence.difference(one, two), None);
-        evidence.forget(three);
-        let judged = evidence.judge(one, &[one, two]);
-        assert_eq!((judged, evidence.last(three)), (None, 0));
+        evidence.record_digests(third, 63, sums(1));
+        evidence.record_digests(third, 127, sums(2));
+        evidence.discard_old_digests(first, &[first, second, third]);
+        assert_eq!(evidence.first_difference(first, third), Some(127));
+        assert_eq!(evidence.first_difference(first, second), None);
+        evidence.forget(third);
+        let judged = evidence.judge(first, &[first, second]);
+        assert_eq!((judged, evidence.last(third)), (None, 0));
     }
 
     #[test]
@@ -280,7 +280,7 @@ mod tests {
         let mut evidence = evidence(&[(63, &[1, 1])]);
         assert!(!evidence.has_other_effects());
         let effects = 7;
-        evidence.take(NodeId(2), 63, Sums { effects, ..sums(1) });
+        evidence.record_digests(NodeId(2), 63, Sums { effects, ..sums(1) });
         assert!(evidence.has_other_effects());
         assert_eq!(evidence.judge(NodeId(1), &[1, 2].map(NodeId)), None);
     }

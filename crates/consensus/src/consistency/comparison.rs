@@ -17,7 +17,7 @@ use crate::consistency::content_digest::digest_contents;
 use crate::consistency::running_digest::{DigestPoint, Sums};
 use crate::hosted_group::HostedGroup;
 use crate::locks::lock;
-use crate::storage::group_machine::blocking;
+use crate::storage::group_machine::run_blocking;
 
 /// How long another replica's last report stays valid.
 const REPORT_LIFETIME: Duration = Duration::from_secs(60);
@@ -151,7 +151,7 @@ impl Comparison {
 
     /// Locks the digests collected from the group's replicas. Discards them first if a snapshot has
     /// replaced this replica's data, which shows in a higher `generation` counter.
-    fn state_of(&self, generation: u64) -> MutexGuard<'_, State> {
+    fn lock_digests(&self, generation: u64) -> MutexGuard<'_, State> {
         let mut state = self.state();
         if state.generation < generation {
             *state = State::default();
@@ -182,7 +182,7 @@ fn next_agreement(before: Agreement, found: Option<Agreement>) -> Agreement {
 
 impl State {
     /// Counts the voters that have reported recently, including this node.
-    fn answering(&self, own: NodeId, voters: &[NodeId]) -> usize {
+    fn count_answering_voters(&self, own: NodeId, voters: &[NodeId]) -> usize {
         let answers = |voter: &&NodeId| {
             let known = self.others.get(voter);
             **voter == own || known.is_some_and(LastReport::is_present)
@@ -190,7 +190,7 @@ impl State {
         voters.iter().filter(answers).count()
     }
 
-    fn whole(&self, own: NodeId, voters: &[NodeId]) -> ContentVerdict {
+    fn content_verdict(&self, own: NodeId, voters: &[NodeId]) -> ContentVerdict {
         let sums = |digest| Sums {
             entries: digest,
             effects: 0,
@@ -231,7 +231,7 @@ impl State {
         before: Agreement,
     ) -> (Agreement, bool) {
         for point in mine {
-            self.evidence.take(own, point.index, point.sums);
+            self.evidence.record_digests(own, point.index, point.sums);
         }
         for (node, report) in said {
             let did_serve = self
@@ -243,7 +243,7 @@ impl State {
                 self.evidence.forget(node);
             } else {
                 for point in &report.points {
-                    self.evidence.take(node, point.index, point.sums);
+                    self.evidence.record_digests(node, point.index, point.sums);
                 }
             }
             let heard = Instant::now();
@@ -252,7 +252,7 @@ impl State {
         if let Some(decided) = self.after_choice(own, voters, before) {
             return (decided, false);
         }
-        let (before, found, is_whole) = match self.whole(own, voters) {
+        let (before, found, is_whole) = match self.content_verdict(own, voters) {
             ContentVerdict::Same { upto } => {
                 self.evidence.settle(upto);
                 let is_settled = before.differs_at().is_some_and(|index| index <= upto);
@@ -301,7 +301,7 @@ impl State {
                 is_done && mine.index == theirs.index && mine.digest != theirs.digest
             })
             .map(|(mine, _)| mine.index);
-        let index = self.evidence.difference(own, *chosen).or(by_content);
+        let index = self.evidence.first_difference(own, *chosen).or(by_content);
         Some(match (index, before.differs_at()) {
             (Some(index), None) => Agreement::Differs { index },
             // This replica matches the chosen one at the disputed index, so it is correct too.
@@ -356,7 +356,7 @@ impl HostedGroup {
         Ok(ReplicaReport {
             points: self.machine.points_after(after)?,
             agreement: checks.agreement(),
-            is_whole: checks.is_whole(),
+            is_whole: checks.covers_all_data(),
             content: self.comparison.state().content,
         })
     }
@@ -371,24 +371,24 @@ impl HostedGroup {
         let checks = self.machine.checks();
         let generation = checks.generation();
         let before = checks.agreement();
-        let after = self.comparison.state_of(generation).evidence.last(own);
+        let after = self.comparison.lock_digests(generation).evidence.last(own);
         let machine = self.machine.clone();
         let mine = match machine.applied_index() > after {
-            true => blocking(move || machine.points_after(after)).await?,
+            true => run_blocking(move || machine.points_after(after)).await?,
             // Nothing new was applied, so an idle group does not need a blocking thread.
             false => Vec::new(),
         };
         let (agreement, is_whole) = {
             let mut state = self.comparison.state();
-            let taken = state.take(own, &voters, mine, said, before);
-            state.evidence.tidy(own, &members);
+            let taken = state.record_digests(own, &voters, mine, said, before);
+            state.evidence.discard_old_digests(own, &members);
             taken
         };
         if checks.generation() != generation {
             // A snapshot replaced the content meanwhile, so the result is out of date.
             return Ok(checks.agreement());
         }
-        if is_whole && !checks.is_whole() {
+        if is_whole && !checks.covers_all_data() {
             self.mark_compared().await?;
         }
         Ok(agreement)
@@ -400,7 +400,7 @@ impl HostedGroup {
         self.raft
             .with_state_machine(|machine| {
                 let machine = machine.clone();
-                Box::pin(blocking(move || machine.mark_compared()))
+                Box::pin(run_blocking(move || machine.mark_compared()))
             })
             .await
             .map_err(io::Error::other)?
@@ -432,7 +432,7 @@ impl HostedGroup {
         // Record now how often a snapshot has replaced the replica's data. Otherwise the first
         // comparison after a snapshot would reset the state and lose this digest.
         let generation = self.machine.checks().generation();
-        let mut state = self.comparison.state_of(generation);
+        let mut state = self.comparison.lock_digests(generation);
         if let Some(digesting) = state.digesting.take() {
             digesting.abort();
         }
@@ -455,14 +455,14 @@ impl HostedGroup {
             .map(|(node, known)| OtherReplica {
                 node: *node,
                 agreement: known.report.agreement,
-                differs_at: state.evidence.difference(own, *node),
+                differs_at: state.evidence.first_difference(own, *node),
                 compared: state.evidence.last(*node).min(state.evidence.last(own)),
                 content: known.report.content,
             });
         ReplicaComparison {
             group: self.id,
             agreement: checks.agreement(),
-            is_whole: checks.is_whole(),
+            is_whole: checks.covers_all_data(),
             content: state.content,
             others: others.collect(),
         }
@@ -488,10 +488,10 @@ impl HostedGroup {
             Agreement::Differs { .. } | Agreement::Chosen => false,
             Agreement::Disputed { .. } => true,
         };
-        let is_unsure = is_open(checks.agreement(), checks.is_whole())
+        let is_unsure = is_open(checks.agreement(), checks.covers_all_data())
             || reports().any(|report| is_open(report.agreement, report.is_whole))
             || state.evidence.has_other_effects();
-        let answering = state.answering(own, &voters);
+        let answering = state.count_answering_voters(own, &voters);
         if !is_unsure || 2 * answering <= voters.len() || answering < 2 {
             return false;
         }
@@ -513,7 +513,7 @@ impl HostedGroup {
         let (voters, _) = self.voters_and_members();
         let mut state = self.comparison.state();
         let at = Instant::now();
-        let answering = state.answering(own, &voters);
+        let answering = state.count_answering_voters(own, &voters);
         state.begun = Some(ContentComparison {
             at,
             answering,
@@ -563,7 +563,7 @@ mod tests {
         before: Agreement,
     ) -> (Agreement, bool) {
         let said = said.map(|(node, report)| (NodeId(node), report));
-        state.take(NodeId(1), &VOTERS, mine.to_vec(), said.into(), before)
+        state.record_digests(NodeId(1), &VOTERS, mine.to_vec(), said.into(), before)
     }
 
     /// Guards against a false alarm: the third voter is reachable, but has not yet applied the

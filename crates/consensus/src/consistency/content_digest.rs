@@ -17,7 +17,7 @@ use bailiwick_types::store::{ReadStore, StoreError, Table};
 
 use tokio::time::Instant;
 
-use crate::storage::group_machine::{APPLIED_TABLE, blocking};
+use crate::storage::group_machine::{APPLIED_TABLE, run_blocking};
 
 /// The number of bytes that are hashed between two pauses.
 const PAGE_BYTES: usize = 2 << 20;
@@ -100,7 +100,7 @@ pub(crate) async fn digest_contents(
     loop {
         let begun = Instant::now();
         let writes_before = writes();
-        let (returned, is_more) = blocking(move || {
+        let (returned, is_more) = run_blocking(move || {
             let is_more = reading.page();
             Ok((reading, is_more))
         })

@@ -28,7 +28,7 @@ use crate::host::Host;
 use crate::hosted_group::HostedGroup;
 use crate::network::wire::{Target, refusal, refuse};
 use crate::raft::{decode, encode};
-use crate::storage::group_machine::blocking;
+use crate::storage::group_machine::run_blocking;
 
 /// The maximum number of groups for which one call asks another vault for its replicas' digests.
 /// Even if each group reports all its digests, the answer is only a fifth of the maximum message
@@ -172,7 +172,7 @@ impl Host {
                     Some((self.target(from, asked.target).ok()?, asked.after))
                 };
                 let known: Vec<_> = asked.iter().map(known).collect();
-                let reports = blocking(move || {
+                let reports = run_blocking(move || {
                     let report =
                         |(group, after): (Arc<HostedGroup>, u64)| group.replica_report(after);
                     known
@@ -207,7 +207,7 @@ impl Host {
         let before = group.machine.checks().agreement();
         if agreement != before {
             let machine = group.machine.clone();
-            blocking(move || machine.save_agreement(agreement)).await?;
+            run_blocking(move || machine.save_agreement(agreement)).await?;
             match agreement {
                 Agreement::Agrees => {
                     tracing::info!(group = %group.kind, "this replica matches the others and serves again")
@@ -319,12 +319,12 @@ impl Host {
     /// Returns whether this node's replica of a group agrees with the others, or `None` if this
     /// node does not host the group.
     pub fn agreement(&self, id: GroupId) -> Option<Agreement> {
-        Some(self.hosted(id)?.machine.checks().agreement())
+        Some(self.find_group(id)?.machine.checks().agreement())
     }
 
     /// Returns this node's view of how a group's replicas compare, or `None` if this node does not
     /// host the group.
     pub fn replica_comparison(&self, id: GroupId) -> Option<ReplicaComparison> {
-        Some(self.hosted(id)?.replica_comparison(self.node()))
+        Some(self.find_group(id)?.replica_comparison(self.node()))
     }
 }

@@ -40,9 +40,9 @@ const SNAPSHOT_POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 /// A guard that stops a replica from applying entries while its content is replaced. Dropping it
 /// resumes applying, whether or not the rebuild succeeded.
-struct Rebuilding(Arc<HostedGroup>, Instant);
+struct RebuildGuard(Arc<HostedGroup>, Instant);
 
-impl Rebuilding {
+impl RebuildGuard {
     fn begin(group: &Arc<HostedGroup>) -> Self {
         group.machine.checks().set_entries(EntryHandling::Kept);
         Self(group.clone(), Instant::now())
@@ -61,16 +61,16 @@ impl Rebuilding {
     }
 }
 
-impl Drop for Rebuilding {
+impl Drop for RebuildGuard {
     fn drop(&mut self) {
         self.0.machine.checks().set_entries(EntryHandling::Applied);
     }
 }
 
 /// A guard that records that a rebuild snapshot is being sent to a member.
-struct Sending(Arc<HostedGroup>, NodeId);
+struct SendGuard(Arc<HostedGroup>, NodeId);
 
-impl Sending {
+impl SendGuard {
     /// Records the transfer, or returns `None` if one to the same member is already in progress.
     fn begin(group: &Arc<HostedGroup>, to: NodeId) -> Option<Self> {
         let begins = group.rebuilding().insert(to);
@@ -78,7 +78,7 @@ impl Sending {
     }
 }
 
-impl Drop for Sending {
+impl Drop for SendGuard {
     fn drop(&mut self) {
         self.0.rebuilding().remove(&self.1);
     }
@@ -120,7 +120,7 @@ impl Host {
                 );
             }
             let generation = group.machine.checks().generation();
-            let rebuilding = Rebuilding::begin(&group);
+            let rebuilding = RebuildGuard::begin(&group);
             let deadline = Instant::now() + snapshot_patience(group.machine.store_bytes());
             // Tolerate a short time without a leader: a replica that was just chosen has yet to be
             // elected, and a busy leader may briefly lose its leadership.
@@ -173,7 +173,7 @@ impl Host {
                 "this replica is not the leader, or differs from others",
             ));
         }
-        let Some(sending) = Sending::begin(group, to) else {
+        let Some(sending) = SendGuard::begin(group, to) else {
             return Ok(());
         };
         let network = Network::new(

@@ -73,8 +73,8 @@ pub(crate) fn write_content(
 impl Checks {
     /// Loads a replica's state for consistency checks from a store that has applied all Raft log
     /// entries before index `next`.
-    pub(crate) fn of(view: &dyn ReadStore, next: u64) -> io::Result<Self> {
-        let running = RunningDigest::of(view, next).map_err(io::Error::other)?;
+    pub(crate) fn load(view: &dyn ReadStore, next: u64) -> io::Result<Self> {
+        let running = RunningDigest::load(view, next).map_err(io::Error::other)?;
         let agreement = view
             .get(OWN_TABLE, AGREEMENT_KEY)
             .map_err(io::Error::other)?
@@ -105,7 +105,7 @@ impl Checks {
 
     /// Returns whether comparisons cover all of the replica's data: either its whole content was
     /// compared, or it has kept a running digest since the group was created.
-    pub(crate) fn is_whole(&self) -> bool {
+    pub(crate) fn covers_all_data(&self) -> bool {
         self.running().is_some_and(|running| running.is_whole)
     }
 
@@ -188,7 +188,7 @@ impl GroupMachine {
         checks.stop.store(NO_STOP_INDEX, Ordering::Release);
         let view = self.view();
         let is_there = |wanted: &ViewRequest| {
-            let applied = crate::storage::group_machine::Applied::of(&view);
+            let applied = crate::storage::group_machine::AppliedState::load(&view);
             applied.is_ok_and(|applied| applied.next_index() == wanted.index + 1)
         };
         if let Some(wanted) = wanted.take().filter(is_there) {
@@ -219,7 +219,7 @@ impl GroupMachine {
         let Some(running) = self.checks().running() else {
             return Ok(());
         };
-        let whole = running.whole();
+        let whole = running.with_contents_compared();
         self.store()
             .write(|rows| whole.save(rows))
             .map_err(io::Error::other)?;
@@ -238,7 +238,7 @@ impl GroupMachine {
                 .write(|rows| rows.drop_table(OWN_TABLE))
                 .map_err(io::Error::other)?;
         }
-        let running = RunningDigest::of(&view, next).map_err(io::Error::other)?;
+        let running = RunningDigest::load(&view, next).map_err(io::Error::other)?;
         let checks = self.checks();
         checks.set_running(running);
         *lock(&checks.agreement) = Agreement::Agrees;

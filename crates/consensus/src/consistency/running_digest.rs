@@ -93,7 +93,7 @@ impl RunningDigest {
     }
 
     /// Returns a copy that records that whole contents have been compared.
-    pub(crate) fn whole(self) -> Self {
+    pub(crate) fn with_contents_compared(self) -> Self {
         Self {
             is_whole: true,
             ..self
@@ -102,7 +102,7 @@ impl RunningDigest {
 
     /// Loads the digest from a store that has applied all entries before index `next`. Returns
     /// `None` if the stored digest is missing or out of date.
-    pub(crate) fn of(view: &dyn ReadStore, next: u64) -> Result<Option<Self>, StoreError> {
+    pub(crate) fn load(view: &dyn ReadStore, next: u64) -> Result<Option<Self>, StoreError> {
         let row = view.get(APPLIED_TABLE, RUNNING_KEY)?;
         let kept = row
             .and_then(|row| decode::<Self>(&row).ok())
@@ -295,7 +295,7 @@ mod tests {
     ///
     /// [`GroupMachine`]: crate::storage::group_machine::GroupMachine
     fn apply(store: &mut MemoryStore, indexes: std::ops::Range<u64>, command: &'static [u8]) {
-        let kept = RunningDigest::of(store, indexes.start).expect("memory");
+        let kept = RunningDigest::load(store, indexes.start).expect("memory");
         let mut running = match kept {
             Some(running) => running,
             None => RunningDigest::begin(store, indexes.start).expect("memory"),
@@ -368,14 +368,14 @@ mod tests {
         assert_eq!(common.len(), 1, "{common:?}");
         assert_eq!(points(&second), common);
         let running = |store: &MemoryStore| {
-            RunningDigest::of(store, 300)
+            RunningDigest::load(store, 300)
                 .expect("memory")
                 .expect("kept")
         };
         assert_eq!(running(&first).point(), running(&second).point());
         assert!(running(&first).is_whole && !running(&second).is_whole);
         assert!(
-            RunningDigest::of(&second, 301).expect("memory").is_none(),
+            RunningDigest::load(&second, 301).expect("memory").is_none(),
             "behind"
         );
     }

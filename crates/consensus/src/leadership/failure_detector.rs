@@ -84,7 +84,7 @@ impl LeaderFailureDetector {
 
     /// Records whether a connection attempt found that `node`'s process has ended. Returns `true`
     /// if the node has newly failed.
-    fn note(&self, node: NodeId, has_failed: bool) -> bool {
+    fn record_probe(&self, node: NodeId, has_failed: bool) -> bool {
         if has_failed == self.has_failed(node) {
             return false;
         }
@@ -105,7 +105,7 @@ async fn watch(host: Weak<Host>, node: NodeId) {
         let Some(host) = host.upgrade() else { return };
         let led = host.led_by(node);
         if led.is_empty() {
-            host.failure_detector().note(node, false);
+            host.failure_detector().record_probe(node, false);
             drop(host);
             sleep(RECHECK_IDLE).await;
             continue;
@@ -114,13 +114,13 @@ async fn watch(host: Weak<Host>, node: NodeId) {
         let dialled = Instant::now();
         let pause = match timeout(timings.election_min, host.links().reach(node)).await {
             Ok(Ok(closed)) => {
-                host.failure_detector().note(node, false);
+                host.failure_detector().record_probe(node, false);
                 drop(host);
                 closed.await;
                 continue;
             }
-            Ok(Err(error)) if error.refused() => {
-                if host.failure_detector().note(node, true) {
+            Ok(Err(error)) if error.is_refused() => {
+                if host.failure_detector().record_probe(node, true) {
                     tracing::warn!(%node, groups = led.len(), "a leader's process has ended");
                     let stagger = CANDIDATE_STAGGER + dialled.elapsed();
                     for group in led {

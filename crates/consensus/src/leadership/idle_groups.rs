@@ -47,12 +47,12 @@ impl Activity {
         }
     }
 
-    fn note(&self, what: &AtomicU64) {
+    fn mark_now(&self, what: &AtomicU64) {
         let now = u64::try_from(self.begun.elapsed().as_micros()).unwrap_or(u64::MAX);
         what.store(now, Ordering::Relaxed);
     }
 
-    fn since(&self, what: &AtomicU64) -> Duration {
+    fn elapsed_since(&self, what: &AtomicU64) -> Duration {
         let at = Duration::from_micros(what.load(Ordering::Relaxed));
         self.begun.elapsed().saturating_sub(at)
     }
@@ -61,13 +61,13 @@ impl Activity {
 impl HostedGroup {
     /// Records that an entry is being appended, and restarts the timers if the group was idle.
     pub(crate) fn note_activity(&self) {
-        self.activity.note(&self.activity.work);
+        self.activity.mark_now(&self.activity.work);
         self.resume_ticks();
     }
 
     /// Records that a message from the leader has just arrived.
     pub(crate) fn note_leader_contact(&self) {
-        self.activity.note(&self.activity.contact);
+        self.activity.mark_now(&self.activity.contact);
     }
 
     fn resume_ticks(&self) {
@@ -117,7 +117,7 @@ impl HostedGroup {
     /// due. `lease` is how long a heartbeat keeps the leader's lease valid.
     async fn update_idle(&self, host: &Host, lease: Duration) {
         let activity = &self.activity;
-        let quiet = activity.since(&activity.work) >= IDLE_AFTER;
+        let quiet = activity.elapsed_since(&activity.work) >= IDLE_AFTER;
         match self.leader() {
             Some(leader) if leader == host.node() => {
                 let interval = if quiet {
@@ -127,14 +127,16 @@ impl HostedGroup {
                     self.resume_ticks();
                     host.timings().heartbeat
                 };
-                if activity.since(&activity.heartbeat) >= interval && !self.is_silent() {
-                    activity.note(&activity.heartbeat);
+                if activity.elapsed_since(&activity.heartbeat) >= interval && !self.is_silent() {
+                    activity.mark_now(&activity.heartbeat);
                     activity.distant.store(false, Ordering::Relaxed);
                     // This fails only if the group has stopped, and then no heartbeat is needed.
                     let _ = self.raft.trigger().heartbeat().await;
                 }
             }
-            Some(_) if quiet && activity.since(&activity.contact) < lease => self.pause_ticks(),
+            Some(_) if quiet && activity.elapsed_since(&activity.contact) < lease => {
+                self.pause_ticks()
+            }
             _ => self.resume_ticks(),
         }
     }
@@ -144,7 +146,7 @@ impl HostedGroup {
     /// followers must send the next one much earlier.
     fn idle_interval(&self, lease: Duration) -> Duration {
         let activity = &self.activity;
-        let sent = activity.since(&activity.heartbeat);
+        let sent = activity.elapsed_since(&activity.heartbeat);
         if self
             .since_contact()
             .is_none_or(|since| since > sent + CHECK_PERIOD)

@@ -64,7 +64,7 @@ impl Host {
         if self.is_closed() {
             return Err(AdministerError::ShuttingDown);
         }
-        self.hosted(id).ok_or(AdministerError::NoSuchGroup(id))
+        self.find_group(id).ok_or(AdministerError::NoSuchGroup(id))
     }
 
     pub(crate) fn led_group(&self, id: GroupId) -> Result<Arc<HostedGroup>, AdministerError> {
@@ -72,7 +72,9 @@ impl Host {
         if group.leader() == Some(self.node()) {
             return Ok(group);
         }
-        let leader = group.leader().map(|leader| self.leader_of(leader));
+        let leader = group
+            .leader()
+            .map(|leader| self.leader_with_address(leader));
         Err(AdministerError::NotLeader { leader })
     }
 
@@ -182,7 +184,7 @@ impl Host {
             let seats = seats(&group);
             let change = match step {
                 Step::Transfer(to) => return self.transfer_leader(id, to).await,
-                Step::AddLearner(node) => add(self.newcomer(&group, node).await),
+                Step::AddLearner(node) => add(self.learner_id(&group, node).await),
                 Step::SetVoters(voters) => ChangeMembers::ReplaceAllVoters(
                     voters.iter().map(|node| member(&seats, *node).0).collect(),
                 ),
@@ -212,7 +214,7 @@ impl Host {
         let known = seats(group);
         for node in voters.iter().filter(|node| !known.contains_key(node)) {
             let newcomer = loop {
-                match self.member_id_of(group, *node).await {
+                match self.ask_member_id(group, *node).await {
                     Some(member) => break member,
                     None => tokio::time::sleep(RETRY_PAUSE).await,
                 }
@@ -222,7 +224,7 @@ impl Host {
             self.administer_result(added.await.map(drop))?;
         }
         for node in learners.iter().filter(|node| !known.contains_key(node)) {
-            let newcomer = add(self.newcomer(group, *node).await);
+            let newcomer = add(self.learner_id(group, *node).await);
             let added = group.raft.change_membership(newcomer, true);
             self.administer_result(added.await.map(drop))?;
         }
@@ -250,16 +252,16 @@ impl Host {
 
     /// Asks a node for its member id in the group. Returns `None` if the node is unreachable or has
     /// not opened the group.
-    async fn member_id_of(&self, group: &HostedGroup, node: NodeId) -> Option<MemberId> {
+    async fn ask_member_id(&self, group: &HostedGroup, node: NodeId) -> Option<MemberId> {
         if node == self.node() {
             return Some(group.member);
         }
-        self.presence(group, node).await.map(|said| said.member)
+        self.ask_presence(group, node).await.map(|said| said.member)
     }
 
     /// Asks another node for its `Presence` in the group, which includes its member id and clock.
     /// Returns `None` if the node does not answer or has not opened the group.
-    pub(crate) async fn presence(&self, group: &HostedGroup, node: NodeId) -> Option<Presence> {
+    pub(crate) async fn ask_presence(&self, group: &HostedGroup, node: NodeId) -> Option<Presence> {
         let question = encode(&group.target()).ok()?;
         let patience = self.timings().election_max;
         let asked = self
@@ -273,8 +275,8 @@ impl Host {
     /// Returns the member id under which to add `node` as a learner. If the node does not report
     /// one, its original id is assumed, which nodes of earlier releases always use. If that is
     /// wrong, the node refuses messages for that id and is added again later.
-    async fn newcomer(&self, group: &HostedGroup, node: NodeId) -> MemberId {
-        self.member_id_of(group, node)
+    async fn learner_id(&self, group: &HostedGroup, node: NodeId) -> MemberId {
+        self.ask_member_id(group, node)
             .await
             .unwrap_or(MemberId::original(node))
     }
@@ -335,7 +337,7 @@ impl Host {
                 AdministerError::NotLeader {
                     leader: forward
                         .leader_id
-                        .map(|leader| self.leader_of(MemberId(leader).node())),
+                        .map(|leader| self.leader_with_address(MemberId(leader).node())),
                 }
             }
             RaftError::APIError(ClientWriteError::ChangeMembershipError(error)) => match error {

@@ -32,11 +32,11 @@ use openraft::{EmptyNode, Membership};
 use serde::{Deserialize, Serialize};
 
 use crate::error::HostError;
-use crate::group::{GroupSpec, directory};
+use crate::group::{GroupSpec, group_directory};
 use crate::locks::lock;
 use crate::options::HostOptions;
 use crate::raft::{Vote, decode, encode};
-use crate::storage::log_store::written;
+use crate::storage::log_store::write_durably;
 
 /// The bit that marks a Raft member id as containing an incarnation number, the random number that
 /// a node draws when it rejoins a group with an empty Raft log.
@@ -128,7 +128,7 @@ pub(crate) fn in_log(state: &GroupState, node: NodeId) -> io::Result<Option<Memb
 
 /// Returns whether the group was once on this disk and was removed, which leaves an empty folder.
 pub(crate) fn was_removed(disk: &dyn Disk, group: GroupId) -> io::Result<bool> {
-    let directory = directory(group);
+    let directory = group_directory(group);
     Ok(disk.exists(&directory)? && disk.list(&directory)?.is_empty())
 }
 
@@ -153,7 +153,7 @@ pub(crate) async fn assign(
     };
     let drawn = Some(member).filter(|id| *id != first);
     let record = vote_record(&Vote::new(0, member.0), drawn).map_err(HostError::storage)?;
-    written(|done| log.save_vote(record, done)).await?;
+    write_durably(|done| log.save_vote(record, done)).await?;
     if member != first {
         tracing::info!(group = %spec.kind, "this node joins the group as a new member");
     }

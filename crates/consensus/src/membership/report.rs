@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 use crate::host::Host;
 use crate::hosted_group::HostedGroup;
 use crate::membership::member_id::MemberId;
-use crate::raft::index_of;
+use crate::raft::index_or_zero;
 
 /// A group's members, as its leader sees them.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -76,7 +76,7 @@ impl Host {
 
     /// Returns a report on the group, if this node leads it and is in contact with a majority.
     pub fn group_report(&self, id: GroupId) -> Option<GroupReport> {
-        self.report(&*self.hosted(id)?)
+        self.report(&*self.find_group(id)?)
     }
 
     fn report(&self, group: &HostedGroup) -> Option<GroupReport> {
@@ -96,7 +96,7 @@ impl Host {
             .map(|(node, seat)| {
                 let itself = seat.member == group.member;
                 let id = seat.member.0;
-                let index = matched.get(&id).copied().map(index_of);
+                let index = matched.get(&id).copied().map(index_or_zero);
                 let silent = heard.get(&id).copied().flatten().map(|at| at.elapsed());
                 let millis = |silent: std::time::Duration| {
                     u64::try_from(silent.as_millis()).unwrap_or(u64::MAX)

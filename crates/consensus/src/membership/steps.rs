@@ -78,10 +78,10 @@ fn next_vote(
     let member = |node: &NodeId| report.member(*node);
     let answers = |node: &NodeId| member(node).is_some_and(|member| judge.answers(member));
     let ready = |node: &&NodeId| member(node).is_some_and(|member| judge.keeps_up(member));
-    let missing: Vec<NodeId> = minus(wanted, voters);
+    let missing: Vec<NodeId> = without(wanted, voters);
     let coming: Vec<NodeId> = missing.iter().filter(ready).copied().collect();
     // Remove unreachable voters first, and the leader last.
-    let mut leaving = minus(voters, wanted);
+    let mut leaving = without(voters, wanted);
     leaving.sort_by_key(|node| (answers(node), *node == report.leader));
     let safe = |new: &[NodeId]| new.iter().filter(|node| answers(node)).count() * 2 > new.len();
     let set = |mut new: Vec<NodeId>| {
@@ -90,7 +90,7 @@ fn next_vote(
     };
     match (coming.first(), leaving.first()) {
         (Some(new), Some(old)) if *old != report.leader => {
-            let mut next = minus(voters, &[*old]);
+            let mut next = without(voters, &[*old]);
             next.push(*new);
             set(next)
         }
@@ -115,7 +115,7 @@ fn next_vote(
                 .take(surplus)
                 .copied()
                 .collect();
-            set(minus(voters, &gone))
+            set(without(voters, &gone))
         }
         (Some(_), None) => {
             // Keep the number of voters odd: add all missing ones at once, or add them in pairs.
@@ -133,7 +133,7 @@ fn next_vote(
     }
 }
 
-fn minus(all: &[NodeId], but: &[NodeId]) -> Vec<NodeId> {
+fn without(all: &[NodeId], but: &[NodeId]) -> Vec<NodeId> {
     all.iter()
         .filter(|node| !but.contains(node))
         .copied()

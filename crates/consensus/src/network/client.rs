@@ -33,7 +33,7 @@ use crate::network::commit_notices::CommitNotices;
 use crate::network::links::{LinkError, Links};
 use crate::network::snapshot_sender::send_snapshot;
 use crate::network::wire::{
-    Addressee, AppendAnswer, Target, Transfer, address, encode_append, refusal,
+    Addressee, AppendAnswer, Target, Transfer, encode_addressed, encode_append, refusal,
 };
 use crate::raft::{Types, Vote, decode, encode};
 use crate::storage::group_machine::{GroupMachine, SnapshotData};
@@ -111,7 +111,7 @@ pub(crate) struct Peer {
 }
 
 fn rpc_error(error: LinkError) -> RPCError<Types> {
-    if error.unreachable() {
+    if error.is_unreachable() {
         RPCError::Unreachable(Unreachable::new(&error))
     } else {
         RPCError::Network(NetworkError::new(&error))
@@ -119,7 +119,7 @@ fn rpc_error(error: LinkError) -> RPCError<Types> {
 }
 
 fn streaming_error(error: LinkError) -> StreamingError<Types> {
-    if error.unreachable() {
+    if error.is_unreachable() {
         StreamingError::Unreachable(Unreachable::new(&error))
     } else {
         StreamingError::Network(NetworkError::new(&error))
@@ -142,7 +142,8 @@ impl Peer {
         option: &RPCOption,
     ) -> Result<R, RPCError<Types>> {
         let ask = async {
-            let payload = address(self.addressee(), message).map_err(LinkError::Malformed)?;
+            let payload =
+                encode_addressed(self.addressee(), message).map_err(LinkError::Malformed)?;
             let links = &self.network.links;
             let reply = links
                 .call(self.to.node(), operation, payload, self.deadline(option))

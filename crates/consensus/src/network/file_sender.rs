@@ -15,7 +15,7 @@ use tokio::time::{Instant, timeout};
 use crate::network::links::LinkError;
 use crate::network::snapshot_sender::{SNAPSHOT_CHUNK, SNAPSHOT_STALL, send_chunk};
 use crate::raft::{decode, malformed};
-use crate::storage::group_machine::blocking;
+use crate::storage::group_machine::run_blocking;
 use crate::storage::snapshot_receivers::SnapshotTransfer;
 
 /// Sends `list`, the encoded list of the pinned files, and then the files that the member asks for.
@@ -75,7 +75,7 @@ async fn send_file(
     for offset in (0..entry.length()).step_by(SNAPSHOT_CHUNK) {
         let pinned = pinned.clone();
         let entry = entry.clone();
-        let chunk = blocking(move || {
+        let chunk = run_blocking(move || {
             pinned
                 .read(&entry, offset, SNAPSHOT_CHUNK)
                 .map_err(io::Error::other)

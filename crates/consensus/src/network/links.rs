@@ -55,7 +55,7 @@ pub(crate) enum LinkError {
 
 impl LinkError {
     /// Returns whether an immediate retry would be pointless.
-    pub(crate) fn unreachable(&self) -> bool {
+    pub(crate) fn is_unreachable(&self) -> bool {
         match self {
             Self::UnknownNode(_)
             | Self::Connect(_)
@@ -73,7 +73,7 @@ impl LinkError {
 
     /// Returns whether the connection was refused, which means that the node's process is not
     /// running.
-    pub(crate) fn refused(&self) -> bool {
+    pub(crate) fn is_refused(&self) -> bool {
         matches!(
             self,
             Self::Connect(ConnectError::Unreachable { source, .. })
@@ -182,7 +182,7 @@ impl Links {
 
     /// Returns the id of the vault with this certificate identity. The role, name and region must
     /// all match the directory's entry.
-    pub(crate) fn node_of(&self, identity: &Identity) -> Option<NodeId> {
+    pub(crate) fn node_with_identity(&self, identity: &Identity) -> Option<NodeId> {
         read(&self.peers)
             .values()
             .find(|peer| {
@@ -201,14 +201,14 @@ impl Links {
         }
     }
 
-    fn known(&self, node: NodeId) -> Result<VaultNode, LinkError> {
+    fn known_peer(&self, node: NodeId) -> Result<VaultNode, LinkError> {
         self.peer(node).ok_or(LinkError::UnknownNode(node))
     }
 
     /// Connects to another node, or reuses an open connection. Returns a future that resolves when
     /// the connection closes.
     pub(crate) async fn reach(&self, to: NodeId) -> Result<BoxFuture<'static, ()>, LinkError> {
-        self.route.connect(self.known(to)?).await
+        self.route.connect(self.known_peer(to)?).await
     }
 
     /// Calls an operation on another node. The deadline includes the time to connect.
@@ -219,7 +219,7 @@ impl Links {
         payload: Bytes,
         deadline: Duration,
     ) -> Result<Bytes, LinkError> {
-        let to = self.known(to)?;
+        let to = self.known_peer(to)?;
         let call = self.route.call(to, operation, payload, deadline);
         tokio::time::timeout(deadline, call)
             .await
@@ -235,7 +235,7 @@ impl Links {
         purpose: Purpose,
         deadline: Duration,
     ) -> Result<(StreamSender, StreamReceiver), LinkError> {
-        let to = self.known(to)?;
+        let to = self.known_peer(to)?;
         let open = self.route.open(to, operation, header, purpose);
         tokio::time::timeout(deadline, open)
             .await

@@ -27,8 +27,8 @@ use crate::hosted_group::HostedGroup;
 use crate::locks::lock;
 use crate::membership::member_id::MemberId;
 use crate::network::wire::{
-    Addressed, Addressee, AppendAnswer, Presence, Target, Transfer, addressed, decode_append,
-    refusal, refuse, snapshot_header, split,
+    AddressedMessage, Addressee, AppendAnswer, Presence, Target, Transfer, decode_addressed,
+    decode_append, refusal, refuse, snapshot_header, split,
 };
 use crate::raft::{Types, Vote, decode, encode};
 
@@ -78,7 +78,8 @@ impl Host {
                     self.append(from, to, request).await
                 }
                 Operation::RaftVote | Operation::RaftPreVote => {
-                    let Addressed { to, message } = addressed::<VoteRequest<Types>>(&payload)?;
+                    let AddressedMessage { to, message } =
+                        decode_addressed::<VoteRequest<Types>>(&payload)?;
                     let group = self.addressed_to(from, to)?;
                     check_sender(from, &message.vote)?;
                     if group
@@ -95,7 +96,7 @@ impl Host {
                     reply(&voted.map_err(|error| stopped(&error))?)
                 }
                 Operation::RaftTransfer => {
-                    let Addressed { to, message } = addressed::<Transfer>(&payload)?;
+                    let AddressedMessage { to, message } = decode_addressed::<Transfer>(&payload)?;
                     let group = self.addressed_to(from, to)?;
                     check_sender(from, &message.from_leader)?;
                     if message.to == group.member && !group.machine.serves() {
@@ -155,7 +156,7 @@ impl Host {
     pub(crate) fn target(&self, from: NodeId, target: Target) -> Result<Arc<HostedGroup>, Refusal> {
         self.check_placement(&target.kind)?;
         let group = self
-            .hosted(target.group)
+            .find_group(target.group)
             .ok_or_else(|| refuse(refusal::NO_SUCH_GROUP, target.group.to_string()))?;
         if group.kind != target.kind {
             return Err(refuse(
@@ -240,7 +241,7 @@ impl Host {
                 return Err(refuse(refusal::DIFFERS, text));
             }
         }
-        group.machine.recorders().heard();
+        group.machine.recorders().note_leader_contact();
         group.note_leader_contact();
         if !request.entries.is_empty() {
             group.note_activity();
@@ -290,7 +291,7 @@ impl Host {
         let group = self.addressed_to(from, to)?;
         let refused = Arc::new(Mutex::new(None));
         let requests = Requests {
-            host: self.myself(),
+            host: self.shared(),
             group: group.clone(),
             from,
             receiver,

@@ -15,7 +15,7 @@ use crate::hosted_group::HostedGroup;
 use crate::network::server::{check_sender, reply, stopped};
 use crate::network::wire::{Addressee, SnapshotForm, SnapshotHead, refusal, refuse};
 use crate::raft::{decode, encode};
-use crate::storage::group_machine::{GroupMachine, SnapshotData, blocking};
+use crate::storage::group_machine::{GroupMachine, SnapshotData, run_blocking};
 use crate::storage::incoming::{PartialFile, ROWS_PREFIX};
 
 /// The maximum size of a received snapshot in bytes, enough for a store of two billion records. The
@@ -68,7 +68,7 @@ impl Host {
         };
         let received = tokio::select! {
             biased;
-            () = turn.superseded() => Err(io::Error::other("another snapshot is arriving")),
+            () = turn.until_superseded() => Err(io::Error::other("another snapshot is arriving")),
             received = Box::pin(receive) => received,
         };
         let files = received.map_err(|error| refuse(refusal::SNAPSHOT, error.to_string()))?;
@@ -150,7 +150,7 @@ async fn receive_files(
     receiver: &mut StreamReceiver,
 ) -> io::Result<FileList> {
     let own = machine.clone();
-    let (missing, list) = blocking(move || Ok((own.missing_files(&list)?, list))).await?;
+    let (missing, list) = run_blocking(move || Ok((own.missing_files(&list)?, list))).await?;
     sender
         .send(encode(&missing)?)
         .await
@@ -174,17 +174,17 @@ async fn receive_file(
     turn: u64,
     receiver: &mut StreamReceiver,
 ) -> io::Result<PartialFile> {
-    let mut file = blocking(move || PartialFile::create(machine, entry, turn)).await?;
+    let mut file = run_blocking(move || PartialFile::create(machine, entry, turn)).await?;
     while !file.is_complete() {
         let chunk = next_message(receiver).await?;
-        file = blocking(move || file.write(&chunk).map(|()| file)).await?;
+        file = run_blocking(move || file.write(&chunk).map(|()| file)).await?;
     }
     Ok(file)
 }
 
 async fn keep(file: Option<PartialFile>) -> io::Result<()> {
     match file {
-        Some(file) => blocking(move || file.keep()).await,
+        Some(file) => run_blocking(move || file.keep()).await,
         None => Ok(()),
     }
 }
@@ -199,14 +199,15 @@ async fn receive_rows(
     let disk = machine.disk().clone();
     let path = path.to_owned();
     let mut file =
-        blocking(move || SnapshotReceiver::create(disk, &path).map_err(io::Error::other)).await?;
+        run_blocking(move || SnapshotReceiver::create(disk, &path).map_err(io::Error::other))
+            .await?;
     let mut received = 0;
     while let Some(chunk) = receiver.recv().await.map_err(io::Error::other)? {
         received += chunk.len() as u64;
         if received > length {
             return Err(io::Error::other("the snapshot is longer than announced"));
         }
-        file = blocking(move || {
+        file = run_blocking(move || {
             file.write(&chunk).map_err(io::Error::other)?;
             Ok(file)
         })
@@ -215,7 +216,7 @@ async fn receive_rows(
     if received != length {
         return Err(io::Error::other("the snapshot ended early"));
     }
-    blocking(move || file.finish().map_err(io::Error::other)).await?;
+    run_blocking(move || file.finish().map_err(io::Error::other)).await?;
     Ok(())
 }
 

@@ -26,9 +26,9 @@ use crate::membership::member_id::MemberId;
 use crate::network::client::{APPEND_STALL, Network, finish};
 use crate::network::file_sender::send_files;
 use crate::network::links::LinkError;
-use crate::network::wire::{Addressee, AppendAnswer, SnapshotForm, SnapshotHead, address};
-use crate::raft::{LogId, SnapshotMeta, Types, Vote, decode, encode, index_of};
-use crate::storage::group_machine::{Applied, GroupMachine, SnapshotData, blocking};
+use crate::network::wire::{Addressee, AppendAnswer, SnapshotForm, SnapshotHead, encode_addressed};
+use crate::raft::{LogId, SnapshotMeta, Types, Vote, decode, encode, index_or_zero};
+use crate::storage::group_machine::{AppliedState, GroupMachine, SnapshotData, run_blocking};
 use crate::storage::snapshot_receivers::SnapshotTransfer;
 
 /// The size in bytes of each message in a snapshot stream.
@@ -62,7 +62,7 @@ pub(crate) async fn send_snapshot(
     drop(reached.await.map_err(|_| LinkError::Timeout)??);
     let group = network.target.kind;
     let node = to.node();
-    let last = index_of(snapshot.meta.last_log_id);
+    let last = index_or_zero(snapshot.meta.last_log_id);
     let transfer = SnapshotTransfer::begin(&network.machine, to, last).ok_or(LinkError::Sending)?;
     tracing::info!(%group, %node, last, "sending a snapshot to a member");
     let sent = if network.machine.store().uses_files() {
@@ -97,7 +97,8 @@ async fn send_as_rows(
     let reader = file.write(&meta, view, |view| view).await?;
     let length = reader.length();
     let head = SnapshotHead { vote, meta, length };
-    let header = address(Addressee::new(network.target, to), head).map_err(LinkError::Malformed)?;
+    let header =
+        encode_addressed(Addressee::new(network.target, to), head).map_err(LinkError::Malformed)?;
     let (sender, receiver) = open_transfer(network, to, header).await?;
     send_file(reader, sender).await?;
     wait_until_loaded(network, to, (vote, last), length, receiver).await
@@ -111,9 +112,9 @@ async fn send_with_files(
     transfer: &SnapshotTransfer,
 ) -> Result<SnapshotResponse<Types>, LinkError> {
     let machine = network.machine.clone();
-    let (pinned, meta, list) = blocking(move || {
+    let (pinned, meta, list) = run_blocking(move || {
         let pinned = machine.store().pin().map_err(io::Error::other)?;
-        let meta = Applied::of(pinned.rows())?.meta();
+        let meta = AppliedState::load(pinned.rows())?.meta();
         let list = codec::encode_file(pinned.files()).map_err(io::Error::other)?;
         Ok((Arc::new(pinned), meta, Bytes::from(list)))
     })
@@ -128,7 +129,7 @@ async fn send_with_files(
         meta: meta.clone(),
         length: list.len() as u64,
     };
-    let header = address(
+    let header = encode_addressed(
         Addressee::new(network.target, to),
         (head, SnapshotForm::Files),
     )
@@ -194,7 +195,7 @@ async fn poll_until_loaded(
             Ok(AppendAnswer::Conflict(_)) => return Err(StreamError::Closed.into()),
             Err(error @ LinkError::Call(CallError::Refused { .. })) => return Err(error),
             // The member's process has ended, so it is no longer loading the snapshot.
-            Err(error) if error.refused() => return Err(error),
+            Err(error) if error.is_refused() => return Err(error),
             Err(error @ (LinkError::Connect(_) | LinkError::UnknownNode(_))) => {
                 if reached.elapsed() > UNREACHABLE_TIMEOUT {
                     return Err(error);
@@ -223,7 +224,7 @@ async fn open_transfer(
         );
         match opened.await {
             Err(error @ (LinkError::Connect(_) | LinkError::Timeout))
-                if !error.refused() && Instant::now() < until =>
+                if !error.is_refused() && Instant::now() < until =>
             {
                 sleep(network.patience).await;
             }
@@ -245,7 +246,7 @@ pub(crate) fn install_patience(bytes: u64) -> Duration {
 async fn send_file(mut reader: SnapshotReader, mut sender: StreamSender) -> Result<(), LinkError> {
     let mut offset = 0;
     loop {
-        let (returned, chunk) = blocking(move || {
+        let (returned, chunk) = run_blocking(move || {
             let chunk = reader
                 .read_raw(offset, SNAPSHOT_CHUNK)
                 .map_err(io::Error::other)?;
@@ -293,10 +294,10 @@ impl TemporaryFile {
         let meta = encode(meta).map_err(LinkError::Malformed)?;
         let machine = self.machine.clone();
         let path = self.path.clone();
-        blocking(move || {
+        run_blocking(move || {
             let disk = machine.disk().as_ref();
             planted!(ShortSnapshot => {
-                let short = crate::simulation::planted::Short(rows(&source));
+                let short = crate::simulation::planted::TruncatedStore(rows(&source));
                 bailiwick_storage::write_snapshot(disk, &path, &meta, &short).map_err(io::Error::other)?;
                 return SnapshotReader::open(disk, &path).map_err(io::Error::other);
             });

@@ -124,18 +124,20 @@ impl Addressee {
 
 /// A small message together with its addressee.
 #[derive(Serialize, Deserialize)]
-pub(crate) struct Addressed<T> {
+pub(crate) struct AddressedMessage<T> {
     pub(crate) to: Addressee,
     pub(crate) message: T,
 }
 
 /// Encodes a small message for a member of a group.
-pub(crate) fn address<T: Serialize>(to: Addressee, message: T) -> io::Result<Bytes> {
-    encode(&Addressed { to, message })
+pub(crate) fn encode_addressed<T: Serialize>(to: Addressee, message: T) -> io::Result<Bytes> {
+    encode(&AddressedMessage { to, message })
 }
 
 /// Decodes a small message and its addressee.
-pub(crate) fn addressed<T: DeserializeOwned>(payload: &[u8]) -> Result<Addressed<T>, Refusal> {
+pub(crate) fn decode_addressed<T: DeserializeOwned>(
+    payload: &[u8],
+) -> Result<AddressedMessage<T>, Refusal> {
     decode(payload).map_err(|error| refuse(refusal::MALFORMED, error.to_string()))
 }
 
@@ -188,7 +190,7 @@ pub(crate) fn join(to: &[u8], append: &[u8]) -> Bytes {
 
 /// Decodes a payload built by [`join`] into its addressee and append.
 pub(crate) fn split(mut payload: Bytes) -> io::Result<(Addressee, AppendEntriesRequest<Types>)> {
-    let to = decode(&take(&mut payload)?)?;
+    let to = decode(&take_field(&mut payload)?)?;
     Ok((to, decode_append(payload)?))
 }
 
@@ -197,7 +199,7 @@ fn put_length(buffer: &mut BytesMut, length: usize) -> io::Result<()> {
     Ok(())
 }
 
-fn take(payload: &mut Bytes) -> io::Result<Bytes> {
+fn take_field(payload: &mut Bytes) -> io::Result<Bytes> {
     if payload.len() < 4 {
         return Err(malformed("truncated append"));
     }
@@ -210,14 +212,14 @@ fn take(payload: &mut Bytes) -> io::Result<Bytes> {
 
 /// Decodes an append; the commands share the payload's memory.
 pub(crate) fn decode_append(mut payload: Bytes) -> io::Result<AppendEntriesRequest<Types>> {
-    let head: AppendHead = decode(&take(&mut payload)?)?;
+    let head: AppendHead = decode(&take_field(&mut payload)?)?;
     if u64::from(head.entries) > APPEND_ENTRIES {
         return Err(malformed("too many entries in one append"));
     }
     let mut entries: Vec<Entry> = Vec::with_capacity(head.entries as usize);
     let mut next = head.prev_log_id.map_or(0, |id| id.index.saturating_add(1));
     for _ in 0..head.entries {
-        let decoded = entry(&take(&mut payload)?)?;
+        let decoded = entry(&take_field(&mut payload)?)?;
         if decoded.log_id.index != next {
             return Err(malformed("append with a gap between its entries"));
         }
@@ -293,10 +295,11 @@ pub(crate) enum SnapshotForm {
 pub(crate) fn snapshot_header(
     header: &[u8],
 ) -> Result<(Addressee, SnapshotHead, SnapshotForm), Refusal> {
-    if let Ok(Addressed { to, message }) = addressed::<SnapshotHead>(header) {
+    if let Ok(AddressedMessage { to, message }) = decode_addressed::<SnapshotHead>(header) {
         return Ok((to, message, SnapshotForm::Rows));
     }
-    let Addressed { to, message } = addressed::<(SnapshotHead, SnapshotForm)>(header)?;
+    let AddressedMessage { to, message } =
+        decode_addressed::<(SnapshotHead, SnapshotForm)>(header)?;
     Ok((to, message.0, message.1))
 }
 

@@ -23,7 +23,7 @@ const PAUSE: Duration = Duration::from_millis(20);
 const LOST_ANSWERS: u64 = 30;
 
 /// A block that the vaults have acknowledged to an edge as stored.
-struct Stored {
+struct AcknowledgedBlock {
     sid: SessionId,
     number: u16,
     manifest: Digest,
@@ -67,7 +67,7 @@ pub(super) async fn carry_out(
                 let waited = PATIENCE.as_secs();
                 cluster
                     .history
-                    .violated(format!("{} answered nothing for {waited} s", node.id));
+                    .record_violation(format!("{} answered nothing for {waited} s", node.id));
                 return None;
             }
         }
@@ -79,12 +79,12 @@ pub(super) async fn carry_out(
 /// Sends the commands that prepare a shard to accept blocks, and returns the key id for edges.
 /// Returns `None` if the simulation ends first.
 pub(super) async fn begin(cluster: &Arc<Cluster>, group: &Group) -> Option<KeyId> {
-    let (commands, kid) = records::beginning(group.shard);
+    let (commands, kid) = records::setup_commands(group.shard);
     for command in commands {
         if let Outcome::Rejected(rejection) = carry_out(cluster, group, &command).await? {
             let shard = group.shard;
             let text = format!("{shard} rejected a command that begins it: {rejection}");
-            cluster.history.violated(text);
+            cluster.history.record_violation(text);
             return None;
         }
     }
@@ -109,7 +109,7 @@ pub(super) async fn write(cluster: Arc<Cluster>, group: Group, edge: &'static st
         match carry_out(&cluster, &group, &block.command).await {
             None => break,
             Some(Outcome::BlockStored(outcome)) if outcome.duplicates.is_empty() => {
-                stored.push(Stored {
+                stored.push(AcknowledgedBlock {
                     sid: block.sid,
                     number: block.number,
                     manifest: block.manifest,
@@ -122,14 +122,14 @@ pub(super) async fn write(cluster: Arc<Cluster>, group: Group, edge: &'static st
             Some(other) => {
                 let shard = group.shard;
                 let number = block.number;
-                cluster.history.violated(format!(
+                cluster.history.record_violation(format!(
                     "{shard} answered {other:?} to block {number}, whose predecessors it has"
                 ));
                 return;
             }
         }
     }
-    cluster.until_whole().await;
+    cluster.until_caught_up().await;
     for node in cluster.members(&group) {
         let Some(view) = node.host().and_then(|host| host.read_local(group.id).ok()) else {
             continue;
@@ -140,7 +140,7 @@ pub(super) async fn write(cluster: Arc<Cluster>, group: Group, edge: &'static st
                 let shard = group.shard;
                 let number = block.number;
                 let node = node.id;
-                cluster.history.violated(format!(
+                cluster.history.record_violation(format!(
                     "block {number} of {shard} was acknowledged and is not on node {node}"
                 ));
             }
@@ -167,7 +167,7 @@ pub(super) async fn enrol(cluster: Arc<Cluster>, group: Group) {
             Some(Outcome::Accepted) => {}
             Some(other) => {
                 let shard = group.shard;
-                cluster.history.violated(format!(
+                cluster.history.record_violation(format!(
                     "{shard} answered {other:?} to change {number} of its services"
                 ));
                 return;

@@ -40,9 +40,9 @@ impl Entry {
     }
 }
 
-struct Patient;
+struct PatientJudge;
 
-impl Judge for Patient {
+impl Judge for PatientJudge {
     fn answers(&self, member: &MemberReport) -> bool {
         member.silent_ms.is_some_and(|silent| silent < SILENCE_MS)
     }
@@ -101,7 +101,7 @@ pub(super) async fn steer(cluster: Arc<Cluster>, group: Group) {
                 voters: &voters,
                 learners: &[],
             };
-            if let Some(step) = next_step(&report, wanted, &Patient) {
+            if let Some(step) = next_step(&report, wanted, &PatientJudge) {
                 cluster.note(|| format!("{}: {step:?}", group.shard));
                 // A failed step is noticed at the next check.
                 let _ = timeout(

@@ -40,7 +40,7 @@ pub(super) fn make_up(seed: u64) {
 }
 
 /// Looks up the C library's original function of this name.
-fn real(name: &CStr) -> *mut c_void {
+fn original_function(name: &CStr) -> *mut c_void {
     // SAFETY: `name` is a NUL-terminated string.
     let found = unsafe { libc::dlsym(libc::RTLD_NEXT, name.as_ptr()) };
     assert!(!found.is_null(), "the C library has {name:?}");
@@ -57,7 +57,9 @@ unsafe extern "C" fn getrandom(buffer: *mut c_void, length: usize, flags: u32) -
     let Some(mut environment) = SIMULATED_ENVIRONMENT.get() else {
         // SAFETY: the function has this type, and the arguments are the caller's own.
         return unsafe {
-            transmute::<*mut c_void, GetRandom>(real(c"getrandom"))(buffer, length, flags)
+            transmute::<*mut c_void, GetRandom>(original_function(c"getrandom"))(
+                buffer, length, flags,
+            )
         };
     };
     // SAFETY: the caller guarantees exclusive access to `length` bytes during the call.
@@ -85,7 +87,7 @@ unsafe extern "C" fn clock_gettime(clock: libc::clockid_t, time: *mut libc::time
     let Some(environment) = SIMULATED_ENVIRONMENT.get() else {
         // SAFETY: the function has this type, and the arguments are the caller's own.
         return unsafe {
-            transmute::<*mut c_void, ClockGetTime>(real(c"clock_gettime"))(clock, time)
+            transmute::<*mut c_void, ClockGetTime>(original_function(c"clock_gettime"))(clock, time)
         };
     };
     let now = libc::timespec {
@@ -136,7 +138,7 @@ unsafe extern "C" fn syscall(
     }
     // SAFETY: the function has this type as far as its caller's registers go, and the arguments are the caller's own.
     unsafe {
-        transmute::<*mut c_void, Syscall>(real(c"syscall"))(
+        transmute::<*mut c_void, Syscall>(original_function(c"syscall"))(
             number, first, second, third, fourth, fifth, sixth,
         )
     }

@@ -31,7 +31,7 @@ const SLIGHTLY_WRONG: Duration = Duration::from_secs(2);
 const QUITE_WRONG: Duration = Duration::from_secs(5 * 60 * 60);
 
 /// A simulated process that has reported a fatal error and must be ended.
-pub(super) struct Failed {
+pub(super) struct FailedProcess {
     pub(super) node: Arc<Node>,
     pub(super) alive: watch::Receiver<bool>,
 }
@@ -56,7 +56,7 @@ pub(super) async fn start(cluster: &Arc<Cluster>, node: &Arc<Node>) {
         Err(_) if node.is_full() => return,
         Err(error) => {
             let text = format!("node {} does not start again: {error}", node.id);
-            cluster.history.violated(text);
+            cluster.history.record_violation(text);
             return;
         }
     };
@@ -66,10 +66,10 @@ pub(super) async fn start(cluster: &Arc<Cluster>, node: &Arc<Node>) {
                 "node {} has an entry of an earlier term behind a later one in {}",
                 node.id, group.shard
             );
-            cluster.history.violated(text);
+            cluster.history.record_violation(text);
         }
     }
-    for group in cluster.groups_of(node.id) {
+    for group in cluster.groups_on_node(node.id) {
         let Err(error) = host
             .ensure_group(spec(&group, &cluster.entry(&group)))
             .await
@@ -83,7 +83,7 @@ pub(super) async fn start(cluster: &Arc<Cluster>, node: &Arc<Node>) {
         let has_power = !node.disk.has_no_power();
         if has_power && !node.is_full() {
             let text = format!("node {} does not open {}: {error}", node.id, group.shard);
-            cluster.history.violated(text);
+            cluster.history.record_violation(text);
         }
         let how = if has_power {
             End::Killed
@@ -125,8 +125,11 @@ fn end(cluster: &Arc<Cluster>, node: &Arc<Node>, end: End) {
 }
 
 /// Ends each process that reports a fatal error, as a real process would abort itself.
-pub(super) async fn bury(cluster: Arc<Cluster>, mut failed: mpsc::UnboundedReceiver<Failed>) {
-    while let Some(Failed { node, alive }) = failed.recv().await {
+pub(super) async fn end_failed_processes(
+    cluster: Arc<Cluster>,
+    mut failed: mpsc::UnboundedReceiver<FailedProcess>,
+) {
+    while let Some(FailedProcess { node, alive }) = failed.recv().await {
         if !*alive.borrow() {
             // The process has already been ended by another fault.
             continue;
@@ -174,7 +177,7 @@ async fn end_some(cluster: Arc<Cluster>) {
 }
 
 /// Partitions the network for a while, in one direction or in both.
-async fn part(cluster: Arc<Cluster>) {
+async fn partition_network(cluster: Arc<Cluster>) {
     let ids = cluster.node_ids();
     let is_mutual = !cluster.chance.one_in(3);
     let apart = cluster.chance.some(&ids);
@@ -200,7 +203,7 @@ async fn part(cluster: Arc<Cluster>) {
 }
 
 /// Delays, reorders and drops messages for a while.
-async fn storm(cluster: Arc<Cluster>) {
+async fn disturb_messages(cluster: Arc<Cluster>) {
     let lost = cluster.chance.within(0..150);
     // Sometimes simulate a long distance instead of jitter, so that every message is late.
     let delay = if lost < 30 {

@@ -67,7 +67,7 @@ impl Place {
 
 impl History {
     /// Records that an invariant was violated.
-    pub(super) fn violated(&self, what: String) {
+    pub(super) fn record_violation(&self, what: String) {
         lock(&self.violations).push(what);
     }
 
@@ -92,7 +92,7 @@ impl History {
         });
         if differs {
             let at = place.commands;
-            self.violated(format!(
+            self.record_violation(format!(
                 "node {node} applied another command {at} of {shard} than was applied before"
             ));
         }
@@ -107,7 +107,7 @@ impl History {
             place
         });
         if place.is_none() {
-            self.violated(format!(
+            self.record_violation(format!(
                 "a command of {shard} was acknowledged that nobody applied"
             ));
         }
@@ -124,7 +124,7 @@ impl History {
         self.group(shard, |group| group.known = group.known.max(place.commands));
         if place.commands < known {
             let seen = place.commands;
-            self.violated(format!(
+            self.record_violation(format!(
                 "a read of {shard} at node {node} saw {seen} commands, and {known} were known before it"
             ));
         }
@@ -139,7 +139,7 @@ impl History {
         });
         if expected.is_some_and(|expected| expected != Some(place.link)) {
             let at = place.commands;
-            self.violated(format!(
+            self.record_violation(format!(
                 "node {node} has another history of {shard} up to command {at}"
             ));
         }
@@ -166,7 +166,7 @@ impl History {
             *group.contents.entry(index).or_insert(digest) == digest
         });
         if !is_same {
-            self.violated(format!(
+            self.record_violation(format!(
                 "node {node} holds other rows of {shard} at index {index} than another node"
             ));
         }

@@ -42,7 +42,7 @@ use tokio::time::{Instant, sleep};
 
 use self::chance::SeededRandom;
 use self::directory::Entry;
-use self::faults::Failed;
+use self::faults::FailedProcess;
 use self::history::{History, Place};
 use self::network::Network;
 use self::node::{DiskLatency, End, Node};
@@ -113,7 +113,7 @@ struct Cluster {
     groups: Vec<Group>,
     directory: Mutex<BTreeMap<GroupId, Entry>>,
     phase: watch::Sender<Phase>,
-    failed: mpsc::UnboundedSender<Failed>,
+    failed: mpsc::UnboundedSender<FailedProcess>,
     counts: Mutex<Counts>,
     /// Cloned for each command that a client is waiting for, so that its reference count shows
     /// whether any is pending.
@@ -183,7 +183,7 @@ impl Cluster {
     }
 
     /// Waits until all replicas have caught up.
-    async fn until_whole(&self) {
+    async fn until_caught_up(&self) {
         // This cannot fail, because the cluster itself holds the sender.
         let mut phase = self.phase.subscribe();
         let _ = phase.wait_for(|phase| *phase == Phase::Whole).await;
@@ -220,7 +220,7 @@ impl Cluster {
         lock(&self.directory).entry(group.id).and_modify(change);
     }
 
-    fn groups_of(&self, node: NodeId) -> Vec<Group> {
+    fn groups_on_node(&self, node: NodeId) -> Vec<Group> {
         self.groups
             .iter()
             .filter(|group| self.entry(group).belongs_on(node))
@@ -255,11 +255,11 @@ impl Cluster {
         if !node.disk.has_no_power() && !node.is_full() {
             let id = node.id;
             self.history
-                .violated(format!("node {id} gives up with a healthy disk: {reason}"));
+                .record_violation(format!("node {id} gives up with a healthy disk: {reason}"));
         }
         // The receiver lives as long as the simulation runs.
         let node = node.clone();
-        let _ = self.failed.send(Failed { node, alive });
+        let _ = self.failed.send(FailedProcess { node, alive });
     }
 
     fn end(&self, node: &Node, end: End) {
@@ -292,7 +292,7 @@ impl Cluster {
 
     /// Returns whether the group has exactly its wanted members, and all of them have applied their
     /// whole logs up to the same index.
-    fn is_whole(&self, group: &Group) -> bool {
+    fn has_caught_up(&self, group: &Group) -> bool {
         if !directory::is_settled(self, group) {
             return false;
         }
@@ -326,7 +326,7 @@ impl Cluster {
             self.history.contents(id, shard, applied, &view).unwrap();
             if place.commands < self.history.known(shard) {
                 let text = format!("node {id} lacks commands of {shard} that were acknowledged");
-                self.history.violated(text);
+                self.history.record_violation(text);
             }
         }
     }
@@ -415,7 +415,7 @@ async fn live(seed: u64, is_told: bool) -> run::Report {
     if !cluster.begin().await {
         cluster.describe();
         let text = "a group does not begin though nothing is wrong".to_owned();
-        cluster.history.violated(text);
+        cluster.history.record_violation(text);
         return cluster.report();
     }
     cluster.phase.send_replace(Phase::Storm);
@@ -446,7 +446,7 @@ async fn live(seed: u64, is_told: bool) -> run::Report {
         if let Err(error) = client.await {
             cluster
                 .history
-                .violated(format!("a client failed: {error}"));
+                .record_violation(format!("a client failed: {error}"));
         }
     }
     cluster.report()
@@ -484,14 +484,19 @@ async fn calm_down(cluster: &Arc<Cluster>) {
             .values()
             .for_each(|node| node.disk.keep_power());
         cluster.phase.send_replace(Phase::Over);
-        while cluster.is_awaited() || !cluster.groups.iter().all(|group| cluster.is_whole(group)) {
+        while cluster.is_awaited()
+            || !cluster
+                .groups
+                .iter()
+                .all(|group| cluster.has_caught_up(group))
+        {
             keep_nodes_running(cluster).await;
         }
     };
     if tokio::time::timeout(RECOVERY, recovered).await.is_err() {
         cluster.describe();
         let text = format!("not whole {} s after the last fault", RECOVERY.as_secs());
-        cluster.history.violated(text);
+        cluster.history.record_violation(text);
         cluster.phase.send_replace(Phase::Whole);
         return;
     }

@@ -18,7 +18,7 @@ use super::planted::{Fault, faulty};
 use super::records::BEGINNING;
 use crate::error::HostError;
 use crate::group::GroupKind;
-use crate::host::{Host, prepare};
+use crate::host::{Host, prepare_disk};
 use crate::locks::lock;
 use crate::network::links::Links;
 use crate::options::{Clock, HostOptions, RaftTimings};
@@ -207,7 +207,7 @@ impl Node {
                 cluster.gives_up(&this, watched.clone(), reason);
             }
         });
-        prepare(&options)?;
+        prepare_disk(&options)?;
         let (wal, writer) = Wal::open_stepwise(faulty(options.disk.clone()), options.wal.clone())
             .map_err(|error| HostError::Storage(error.to_string()))?;
         tokio::spawn(write_log(

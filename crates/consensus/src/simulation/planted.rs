@@ -75,9 +75,9 @@ impl Fault {
 }
 
 /// A store view that hides the last row of every table that has more than one row.
-pub(crate) struct Short<'view>(pub(crate) &'view dyn ReadStore);
+pub(crate) struct TruncatedStore<'view>(pub(crate) &'view dyn ReadStore);
 
-impl ReadStore for Short<'_> {
+impl ReadStore for TruncatedStore<'_> {
     fn get(&self, table: Table, key: &[u8]) -> Result<Option<Vec<u8>>, StoreError> {
         self.0.get(table, key)
     }

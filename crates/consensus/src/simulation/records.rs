@@ -115,7 +115,7 @@ pub(super) const EDGES: [&str; 2] = ["edge-1", "edge-2"];
 
 /// Returns the commands that take a shard from genesis to its first key certificate, and the id of
 /// the certificate's key period.
-pub(super) fn beginning(shard: ShardId) -> (Vec<Bytes>, KeyId) {
+pub(super) fn setup_commands(shard: ShardId) -> (Vec<Bytes>, KeyId) {
     let mut store = MemoryStore::default();
     let mut commands = Vec::new();
     let mut take = |by: &str, what: String, body, store: &mut MemoryStore| {

@@ -143,7 +143,7 @@ fn run_in_subprocess(seed: u64, fault: Option<Fault>) -> Output {
 
 /// Runs seeds in parallel on all processors, until `take` returns `true`. Seeds may finish in any
 /// order.
-fn each(seeds: Range<u64>, fault: Option<Fault>, take: impl Fn(u64, Output) -> bool + Sync) {
+fn run_seeds(seeds: Range<u64>, fault: Option<Fault>, take: impl Fn(u64, Output) -> bool + Sync) {
     let next = AtomicU64::new(seeds.start);
     let has_enough = AtomicBool::new(false);
     let work = || {
@@ -164,7 +164,7 @@ fn each(seeds: Range<u64>, fault: Option<Fault>, take: impl Fn(u64, Output) -> b
 }
 
 /// Parses the statistics that a run printed.
-fn figures(output: &Output) -> BTreeMap<String, u64> {
+fn parse_statistics(output: &Output) -> BTreeMap<String, u64> {
     let text = String::from_utf8_lossy(&output.stdout);
     let line = text.lines().find_map(|line| line.split_once(REPORT));
     line.map_or("", |(_, line)| line)
@@ -177,7 +177,8 @@ fn figures(output: &Output) -> BTreeMap<String, u64> {
 #[test]
 fn a_seed_repeats_itself() {
     for seed in [1, 2] {
-        let [first, second] = [seed, seed].map(|seed| figures(&run_in_subprocess(seed, None)));
+        let [first, second] =
+            [seed, seed].map(|seed| parse_statistics(&run_in_subprocess(seed, None)));
         assert!(first["acknowledged"] > 0, "seed {seed} did nothing");
         assert_eq!(first, second, "seed {seed}");
     }
@@ -191,8 +192,8 @@ fn all_seeds_hold() {
     let begun = Instant::now();
     let sums = Mutex::new(BTreeMap::new());
     let failed = Mutex::new(Vec::new());
-    each(from..to, None, |seed, output| {
-        let figures = figures(&output)
+    run_seeds(from..to, None, |seed, output| {
+        let figures = parse_statistics(&output)
             .into_iter()
             .filter(|(name, _)| name != "digest");
         for (name, value) in figures {
@@ -227,7 +228,7 @@ const ENOUGH_SEEDS: u64 = 500;
 /// Returns the first seed whose run fails with `fault` planted.
 fn find(fault: Fault) -> Option<u64> {
     let found = Mutex::new(None);
-    each(0..ENOUGH_SEEDS, Some(fault), |seed, output| {
+    run_seeds(0..ENOUGH_SEEDS, Some(fault), |seed, output| {
         let is_found = !output.status.success();
         if is_found {
             let mut found = lock(&found);

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use bailiwick_storage::RecordStore;
 
-use crate::storage::group_machine::blocking;
+use crate::storage::group_machine::run_blocking;
 
 /// The pause after the work has failed, for example because the disk is nearly full.
 const RETRY_DELAY: Duration = Duration::from_secs(10);
@@ -26,7 +26,7 @@ impl BackgroundWork {
         let is_running = Arc::clone(&self.0);
         let store = store.clone();
         tokio::spawn(async move {
-            let work = blocking(move || {
+            let work = run_blocking(move || {
                 while store.maintain().map_err(io::Error::other)? {}
                 Ok(())
             });

@@ -14,8 +14,8 @@ use crate::host::Host;
 use crate::hosted_group::HostedGroup;
 use crate::network::snapshot_sender::max_load_time;
 use crate::raft::Types;
-use crate::storage::group_machine::blocking;
-use crate::storage::log_store::written;
+use crate::storage::group_machine::run_blocking;
+use crate::storage::log_store::write_durably;
 
 /// The timeout for building the snapshot and purging the log.
 const PURGE_DEADLINE: Duration = Duration::from_secs(120);
@@ -35,7 +35,7 @@ impl Host {
     /// Returns a [`HostError`] if the disk fails, the group stops, or a step times out.
     pub fn forget_applied(&self, id: GroupId, free: u64) -> BoxFuture<'_, Result<bool, HostError>> {
         Box::pin(async move {
-            let Some(group) = self.hosted(id) else {
+            let Some(group) = self.find_group(id) else {
                 return Ok(false);
             };
             let upto = group.machine.applied_index();
@@ -45,16 +45,16 @@ impl Host {
                 .await
                 .map_err(|_| stopped(format!("timed out removing the log up to entry {upto}")))?
                 .map_err(|error| stopped(error.to_string()))?;
-            written(|done| self.wal().forget_purged(done)).await?;
+            write_durably(|done| self.wal().forget_purged(done)).await?;
             // Rewrite one store at a time, and skip a group that was removed meanwhile, because
             // rewriting would recreate its files.
             let _one = self.lock_files().await;
-            let hosted = self.hosted(id);
+            let hosted = self.find_group(id);
             if !hosted.is_some_and(|hosted| Arc::ptr_eq(&hosted, &group)) {
                 return Ok(false);
             }
             let machine = group.machine.clone();
-            blocking(move || machine.rewrite(free))
+            run_blocking(move || machine.rewrite(free))
                 .await
                 .map_err(HostError::storage)
         })

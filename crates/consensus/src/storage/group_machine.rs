@@ -33,12 +33,12 @@ use crate::locks::lock;
 use crate::measure::Recorders;
 use crate::options::Fatal;
 use crate::raft::{
-    Entry, LogId, Outcome, SnapshotMeta, StoredMembership, Types, decode, encode, index_of,
+    Entry, LogId, Outcome, SnapshotMeta, StoredMembership, Types, decode, encode, index_or_zero,
     record_length,
 };
 use crate::state_machine::StateMachine;
 use crate::storage::background::BackgroundWork;
-use crate::storage::incoming::{Incoming, Turn};
+use crate::storage::incoming::{IncomingFiles, Turn};
 use crate::storage::snapshot_receivers::SnapshotReceivers;
 
 /// The table for this crate's own rows in every group's record store. The state machines number
@@ -66,14 +66,14 @@ const MAX_REWRITE_BYTES: u64 = 256 << 20;
 /// The last applied entry, with the membership and log time at that point. It is stored in the
 /// transaction that applies the entries.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct Applied {
+pub(crate) struct AppliedState {
     version: u8,
     pub(crate) last: Option<LogId>,
     pub(crate) membership: StoredMembership,
     pub(crate) log_time: Timestamp,
 }
 
-impl Default for Applied {
+impl Default for AppliedState {
     fn default() -> Self {
         Self {
             version: APPLIED_VERSION,
@@ -84,10 +84,10 @@ impl Default for Applied {
     }
 }
 
-impl Applied {
+impl AppliedState {
     /// Reads the last applied Raft log position from a store, or returns the default if the store
     /// is empty.
-    pub(crate) fn of(view: &dyn ReadStore) -> io::Result<Self> {
+    pub(crate) fn load(view: &dyn ReadStore) -> io::Result<Self> {
         let Some(row) = view
             .get(APPLIED_TABLE, APPLIED_KEY)
             .map_err(io::Error::other)?
@@ -149,7 +149,7 @@ struct Inner {
     options: MachineOptions,
     store: RecordStore,
     background: BackgroundWork,
-    applied: Mutex<Applied>,
+    applied: Mutex<AppliedState>,
     applied_index: watch::Sender<u64>,
     /// The index of the first entry that the store could lose in a power cut.
     durable_before: AtomicU64,
@@ -167,7 +167,7 @@ struct Inner {
     recorders: Recorders,
     checks: Checks,
     receivers: SnapshotReceivers,
-    incoming: Incoming,
+    incoming: IncomingFiles,
 }
 
 /// One group's record store together with the state machine that writes to it. Clones share the
@@ -189,10 +189,10 @@ impl GroupMachine {
             RecordStore::open(&options.disk, &path, &options.store).map_err(io::Error::other)?;
         store.check_files().map_err(io::Error::other)?;
         let view = store.read();
-        let applied = Applied::of(&view)?;
-        let index = index_of(applied.last);
+        let applied = AppliedState::load(&view)?;
+        let index = index_or_zero(applied.last);
         let before = applied.next_index();
-        let checks = Checks::of(&view, before)?;
+        let checks = Checks::load(&view, before)?;
         drop(view);
         options
             .last_stamp
@@ -213,11 +213,11 @@ impl GroupMachine {
             recorders: Recorders::default(),
             checks,
             receivers: SnapshotReceivers::default(),
-            incoming: Incoming::default(),
+            incoming: IncomingFiles::default(),
         })))
     }
 
-    fn applied(&self) -> MutexGuard<'_, Applied> {
+    fn applied(&self) -> MutexGuard<'_, AppliedState> {
         lock(&self.0.applied)
     }
 
@@ -261,7 +261,7 @@ impl GroupMachine {
     }
 
     /// Returns the state of the snapshots that this node receives.
-    pub(crate) fn incoming(&self) -> &Incoming {
+    pub(crate) fn incoming(&self) -> &IncomingFiles {
         &self.0.incoming
     }
 
@@ -342,7 +342,7 @@ impl GroupMachine {
             return;
         }
         let machine = self.clone();
-        tokio::spawn(blocking(move || {
+        tokio::spawn(run_blocking(move || {
             // A failure has been reported to the fatal hook.
             let result = machine.checkpoint();
             machine
@@ -397,7 +397,7 @@ impl GroupMachine {
     pub(crate) async fn ensure_durable(&self, index: u64) -> io::Result<()> {
         if self.0.durable_before.load(Ordering::Acquire) <= index {
             let machine = self.clone();
-            blocking(move || machine.checkpoint()).await?;
+            run_blocking(move || machine.checkpoint()).await?;
         }
         if self.0.durable_before.load(Ordering::Acquire) <= index {
             return Err(io::Error::other(
@@ -462,8 +462,8 @@ impl GroupMachine {
         Ok(outcomes)
     }
 
-    fn set_applied(&self, applied: Applied) {
-        let index = index_of(applied.last);
+    fn set_applied(&self, applied: AppliedState) {
+        let index = index_or_zero(applied.last);
         self.0
             .options
             .last_stamp
@@ -536,7 +536,7 @@ impl GroupMachine {
             (self.0.options.fatal)(&error.to_string());
             io::Error::other(error)
         })?;
-        let applied = Applied::of(&self.view())?;
+        let applied = AppliedState::load(&self.view())?;
         if applied.meta() != *meta {
             return Err(crate::raft::malformed(
                 "the snapshot's log position differs from the one in its header",
@@ -556,7 +556,7 @@ impl GroupMachine {
 }
 
 pub(crate) fn apply_entry(
-    applied: &mut Applied,
+    applied: &mut AppliedState,
     machine: &dyn StateMachine,
     store: &mut dyn WriteStore,
     entry: &Entry,
@@ -582,7 +582,7 @@ fn has_one_thread() -> bool {
 }
 
 /// Runs blocking work on tokio's blocking pool, or inline on a single-threaded runtime.
-pub(crate) async fn blocking<T: Send + 'static>(
+pub(crate) async fn run_blocking<T: Send + 'static>(
     work: impl FnOnce() -> io::Result<T> + Send + 'static,
 ) -> io::Result<T> {
     if has_one_thread() {
@@ -613,7 +613,7 @@ fn in_place<T>(is_brief: bool, work: impl FnOnce() -> io::Result<T>) -> io::Resu
 /// was requested.
 pub(crate) struct SnapshotBuilder {
     machine: GroupMachine,
-    applied: Applied,
+    applied: AppliedState,
     view: Option<StoreView>,
 }
 
@@ -624,7 +624,7 @@ impl RaftSnapshotBuilder<Types> for SnapshotBuilder {
         &mut self,
     ) -> io::Result<openraft::alias::SnapshotOf<Types, SnapshotData>> {
         let machine = self.machine.clone();
-        blocking(move || {
+        run_blocking(move || {
             planted!(EarlyPurge => return Ok(()));
             machine.checkpoint()
         })
@@ -695,7 +695,7 @@ impl RaftStateMachine<Types> for GroupMachine {
         let machine = self.clone();
         let meta = meta.clone();
         self.0.loading.store(true, Ordering::Release);
-        let installed = blocking(move || machine.install(&meta, snapshot)).await;
+        let installed = run_blocking(move || machine.install(&meta, snapshot)).await;
         self.0.loading.store(false, Ordering::Release);
         installed
     }

@@ -17,7 +17,7 @@ use bailiwick_storage::{DiskFile, FileEntry, FileList};
 use tokio::sync::{Mutex, OwnedMutexGuard, watch};
 use tokio::time::Instant;
 
-use crate::storage::group_machine::{GroupMachine, blocking};
+use crate::storage::group_machine::{GroupMachine, run_blocking};
 
 /// The start of the name of a store's file that a replica has received but not installed yet.
 pub const INCOMING_PREFIX: &str = "incoming-";
@@ -25,14 +25,14 @@ pub const INCOMING_PREFIX: &str = "incoming-";
 pub(crate) const ROWS_PREFIX: &str = "from-";
 
 /// Lets one transfer at a time write a group's incoming files.
-pub(crate) struct Incoming {
+pub(crate) struct IncomingFiles {
     /// The number of the newest transfer.
     newest: watch::Sender<u64>,
     /// The time since which files may have been left behind, or `None` if there are none.
     left_since: Arc<Mutex<Option<Instant>>>,
 }
 
-impl Default for Incoming {
+impl Default for IncomingFiles {
     fn default() -> Self {
         Self {
             newest: watch::Sender::new(0),
@@ -42,7 +42,7 @@ impl Default for Incoming {
     }
 }
 
-impl Incoming {
+impl IncomingFiles {
     /// Tells the running transfer to give way, and waits until it has.
     pub(crate) async fn begin(&self) -> Turn {
         let mut number = 0;
@@ -68,7 +68,7 @@ pub(crate) struct Turn {
 impl Turn {
     /// Waits until a newer transfer has begun. A sender that has lost its connection may never end
     /// its own.
-    pub(crate) async fn superseded(&mut self) {
+    pub(crate) async fn until_superseded(&mut self) {
         let number = self.number;
         // An error means that the group is gone, which ends the transfer too.
         let _ = self.newest.wait_for(|newest| *newest != number).await;
@@ -158,7 +158,7 @@ impl GroupMachine {
             let machine = self.clone();
             let is_received =
                 |name: &str| name.starts_with(INCOMING_PREFIX) || name.starts_with(ROWS_PREFIX);
-            blocking(move || machine.remove_files(is_received)).await?;
+            run_blocking(move || machine.remove_files(is_received)).await?;
             *left_since = None;
         }
         Ok(())

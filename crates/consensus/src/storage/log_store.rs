@@ -21,7 +21,7 @@ use crate::error::{HostError, with_causes};
 use crate::membership::member_id::{next_vote_record, read_vote};
 use crate::options::Fatal;
 use crate::raft::{Entry, LogId, Types, Vote, decode, encode, entry, malformed, record};
-use crate::storage::group_machine::{GroupMachine, blocking};
+use crate::storage::group_machine::{GroupMachine, run_blocking};
 
 /// The maximum size in bytes of the entries returned by one read for replication, unless a single
 /// entry is larger.
@@ -30,7 +30,7 @@ pub(crate) const READ_BYTES: usize = 1 << 20;
 const APPLY_BYTES: usize = 4 << 20;
 
 /// Starts a write to the write-ahead log, and waits until it is durable.
-pub(crate) async fn written(begin: impl FnOnce(Done)) -> Result<(), HostError> {
+pub(crate) async fn write_durably(begin: impl FnOnce(Done)) -> Result<(), HostError> {
     let (sender, receiver) = oneshot::channel();
     begin(Box::new(move |result| {
         // The waiting task may have been cancelled. The write takes effect regardless.
@@ -120,7 +120,7 @@ impl LogStore {
             Some(records) => records,
             None => {
                 let log = self.log.clone();
-                blocking(move || log.read(range, max_bytes).map_err(io::Error::other)).await?
+                run_blocking(move || log.read(range, max_bytes).map_err(io::Error::other)).await?
             }
         };
         records
@@ -152,7 +152,7 @@ impl LogStore {
         Ok(())
     }
 
-    fn bounds(range: &impl RangeBounds<u64>) -> Range<u64> {
+    fn to_range(range: &impl RangeBounds<u64>) -> Range<u64> {
         let start = match range.start_bound() {
             Bound::Included(start) => *start,
             Bound::Excluded(start) => start.saturating_add(1),

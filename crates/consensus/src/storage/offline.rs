@@ -18,11 +18,11 @@ use bailiwick_types::store::{ReadStore, StoreError, WriteStore};
 use bailiwick_types::{GroupId, NodeId, Timestamp};
 use openraft::{EmptyNode, EntryPayload, Membership};
 
-use crate::group::{GroupKind, directory};
+use crate::group::{GroupKind, group_directory};
 use crate::membership::member_id::{self, MemberId, next_vote_record, read_vote};
 use crate::raft::{Entry, LogId, Proposal, StoredMembership, Vote, encode, entry, log_id, record};
 use crate::state_machine::{StateMachine, shard_machines};
-use crate::storage::group_machine::{APPLIED_KEY, APPLIED_TABLE, Applied, apply_entry};
+use crate::storage::group_machine::{APPLIED_KEY, APPLIED_TABLE, AppliedState, apply_entry};
 use crate::storage::saved::{SnapshotPosition, snapshot_meta};
 
 /// The maximum size in bytes of the log entries held in memory during a trial replay.
@@ -137,7 +137,7 @@ impl OfflineNode {
             return Ok(false);
         }
         let view = self.store(group)?.read();
-        let applied = Applied::of(&view).map_err(storage(group))?;
+        let applied = AppliedState::load(&view).map_err(storage(group))?;
         Ok(applied.last.is_some())
     }
 
@@ -187,14 +187,14 @@ impl OfflineNode {
         };
         let members = membership(group, &firsts(voters), &firsts(learners))?;
         self.disk
-            .create_directory(&directory(group))
+            .create_directory(&group_directory(group))
             .map_err(OfflineError::Folder)?;
         let options = RecordStoreOptions::default();
         let store =
             RecordStore::open(&self.disk, &store_path(group), &options).map_err(storage(group))?;
         snapshot.load_into(&store).map_err(storage(group))?;
         let view = store.read();
-        let mut applied = Applied::of(&view).map_err(storage(group))?;
+        let mut applied = AppliedState::load(&view).map_err(storage(group))?;
         drop(view);
         let last = match applied.last {
             Some(last) if applied.meta() == meta => last,
@@ -212,7 +212,7 @@ impl OfflineNode {
             })
             .map_err(storage(group))?;
         self.begin_log(group, last)?;
-        Ok(SnapshotPosition::of(&applied))
+        Ok(SnapshotPosition::from_applied(&applied))
     }
 
     /// Initialises a group's log to start after a restored snapshot, with a vote in the term after
@@ -243,7 +243,8 @@ impl OfflineNode {
         let machine = shard_machines()(kind);
         let mut found = None;
         let tried = store.write(|rows| {
-            let mut applied = Applied::of(&*rows).map_err(|error| StoreError(error.to_string()))?;
+            let mut applied =
+                AppliedState::load(&*rows).map_err(|error| StoreError(error.to_string()))?;
             let stored = applied.next_index().saturating_sub(1);
             let last = replay(&log, machine.as_ref(), rows, &mut applied)
                 .map_err(|error| StoreError(error.to_string()))?;
@@ -254,7 +255,7 @@ impl OfflineNode {
         let Some((stored, last, applied, answer)) = found else {
             return Err(tried.map_or_else(storage(group), |()| storage(group)("nothing was read")));
         };
-        let position = SnapshotPosition::of(&applied);
+        let position = SnapshotPosition::from_applied(&applied);
         let survey = Survey {
             group,
             last: last.map_or((0, 0), |last| (last.leader_id.term, last.index)),
@@ -340,7 +341,7 @@ fn replay(
     log: &GroupLog,
     machine: &dyn StateMachine,
     rows: &mut dyn WriteStore,
-    applied: &mut Applied,
+    applied: &mut AppliedState,
 ) -> io::Result<Option<LogId>> {
     let end = log.state().last.map_or(0, |last| last.saturating_add(1));
     while applied.next_index() < end {
@@ -376,12 +377,12 @@ fn membership(
     Membership::new(vec![ids], nodes).map_err(storage(group))
 }
 
-fn row(applied: &Applied) -> Result<bytes::Bytes, StoreError> {
+fn row(applied: &AppliedState) -> Result<bytes::Bytes, StoreError> {
     encode(applied).map_err(|error| StoreError(error.to_string()))
 }
 
 fn store_path(group: GroupId) -> String {
-    format!("{}/records.redb", directory(group))
+    format!("{}/records.redb", group_directory(group))
 }
 
 /// Runs a write of the log and waits until it is durable.

@@ -16,8 +16,8 @@ use crate::consistency::replica_checks::write_content;
 use crate::host::Host;
 use crate::hosted_group::HostedGroup;
 use crate::membership::member_id::MemberId;
-use crate::raft::{SnapshotMeta, decode, encode, index_of};
-use crate::storage::group_machine::{Applied, blocking};
+use crate::raft::{SnapshotMeta, decode, encode, index_or_zero};
+use crate::storage::group_machine::{AppliedState, run_blocking};
 
 /// A snapshot's position in its group's Raft log.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -33,7 +33,7 @@ pub struct SnapshotPosition {
 }
 
 impl SnapshotPosition {
-    pub(crate) fn of(applied: &Applied) -> Self {
+    pub(crate) fn from_applied(applied: &AppliedState) -> Self {
         let mut voters: Vec<NodeId> = applied
             .membership
             .membership()
@@ -44,7 +44,7 @@ impl SnapshotPosition {
         voters.dedup();
         Self {
             term: applied.last.map_or(0, |last| last.leader_id.term),
-            index: index_of(applied.last),
+            index: index_or_zero(applied.last),
             log_time: applied.log_time,
             voters,
         }
@@ -140,8 +140,8 @@ impl Host {
         name: u64,
     ) -> BoxFuture<'_, Result<SavedSnapshot, SaveError>> {
         Box::pin(async move {
-            let group = self.hosted(id).ok_or(SaveError::NoSuchGroup(id))?;
-            blocking(move || save(&group, &view, name))
+            let group = self.find_group(id).ok_or(SaveError::NoSuchGroup(id))?;
+            run_blocking(move || save(&group, &view, name))
                 .await
                 .map_err(|source| SaveError::Storage { group: id, source })?
                 .ok_or(SaveError::Blank(id))
@@ -150,7 +150,7 @@ impl Host {
 }
 
 fn save(group: &HostedGroup, view: &StoreView, name: u64) -> io::Result<Option<SavedSnapshot>> {
-    let applied = Applied::of(view)?;
+    let applied = AppliedState::load(view)?;
     if applied.last.is_none() {
         return Ok(None);
     }
@@ -159,7 +159,7 @@ fn save(group: &HostedGroup, view: &StoreView, name: u64) -> io::Result<Option<S
     write_content(&*disk, &path, &encode(&applied.meta())?, view)?;
     let reader = SnapshotReader::open(&*disk, &path).map_err(io::Error::other)?;
     Ok(Some(SavedSnapshot {
-        position: SnapshotPosition::of(&applied),
+        position: SnapshotPosition::from_applied(&applied),
         reader,
         disk,
         path,

@@ -51,7 +51,7 @@ impl StateMachine for Keeper {
     }
 }
 
-struct Opened {
+struct OpenGroup {
     wal: Wal,
     log: LogStore,
     machine: GroupMachine,
@@ -60,7 +60,7 @@ struct Opened {
     reason: Arc<Mutex<String>>,
 }
 
-fn open(disk: Arc<dyn Disk>) -> io::Result<Opened> {
+fn open(disk: Arc<dyn Disk>) -> io::Result<OpenGroup> {
     let failed = Arc::new(AtomicBool::new(false));
     let reason = Arc::new(Mutex::new(String::new()));
     let hook = failed.clone();
@@ -88,7 +88,7 @@ fn open(disk: Arc<dyn Disk>) -> io::Result<Opened> {
         checkpoint_bytes: u64::MAX,
     })?;
     let log = LogStore::new(wal.group(GroupId(7)), machine.clone(), last_stamp, fatal);
-    Ok(Opened {
+    Ok(OpenGroup {
         wal,
         log,
         machine,
@@ -135,7 +135,7 @@ fn proposal(term: u64, index: u64, salt: u64) -> Entry {
 
 /// The writes that were acknowledged before the power failed, and so must survive.
 #[derive(Default, Debug)]
-struct Acknowledged {
+struct AcknowledgedWrites {
     entries: BTreeMap<u64, Entry>,
     vote: Option<Vote>,
     purged: u64,
@@ -162,9 +162,9 @@ async fn apply(machine: &mut GroupMachine, entries: Vec<Entry>) -> io::Result<()
 /// Performs random log and store operations, as openraft would, until the power fails. Records the
 /// acknowledged ones in `known`.
 async fn work(
-    opened: &mut Opened,
+    opened: &mut OpenGroup,
     random: &mut Random,
-    known: &mut Acknowledged,
+    known: &mut AcknowledgedWrites,
 ) -> io::Result<()> {
     let mut term = known.vote.map_or(1, |vote| vote.leader_id.term + 1);
     let mut next = opened
@@ -200,7 +200,7 @@ async fn work(
             }
             2 => {
                 let machine = opened.machine.clone();
-                crate::storage::group_machine::blocking(move || machine.checkpoint()).await?;
+                crate::storage::group_machine::run_blocking(move || machine.checkpoint()).await?;
             }
             3 if applied > 4 => {
                 let upto = applied - 3;
@@ -238,7 +238,7 @@ async fn work(
 
 /// Checks after a power cut that every acknowledged write survived, and that replaying the log
 /// brings the store up to date.
-async fn check(opened: &mut Opened, known: &Acknowledged) {
+async fn check(opened: &mut OpenGroup, known: &AcknowledgedWrites) {
     let vote = opened.log.read_vote().await.unwrap();
     assert!(
         vote >= known.vote,
@@ -300,7 +300,7 @@ async fn acknowledged_survives_power_cuts() {
     for seed in 0..24 {
         let disk = SimulatedDisk::new(seed);
         let mut random = Random(seed + 1);
-        let mut known = Acknowledged::default();
+        let mut known = AcknowledgedWrites::default();
         for _ in 0..4 {
             let mut opened = open(disk.shared()).expect("opens after a power cut");
             check(&mut opened, &known).await;
@@ -449,11 +449,11 @@ fn a_received_file_is_kept_only_if_it_is_undamaged() {
 /// single worker thread.
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn other_tasks_go_on_while_a_small_command_is_applied() {
-    struct Long {
+    struct SlowMachine {
         begun: Arc<Notify>,
         end: Mutex<mpsc::Receiver<()>>,
     }
-    impl StateMachine for Long {
+    impl StateMachine for SlowMachine {
         fn apply(
             &self,
             _store: &mut dyn WriteStore,
@@ -469,7 +469,7 @@ async fn other_tasks_go_on_while_a_small_command_is_applied() {
         }
     }
     let (begun, (sender, end)) = (Arc::new(Notify::new()), mpsc::channel());
-    let mut machine = open_machine(Long {
+    let mut machine = open_machine(SlowMachine {
         begun: begun.clone(),
         end: Mutex::new(end),
     });

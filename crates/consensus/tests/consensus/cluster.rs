@@ -182,7 +182,7 @@ async fn a_restarted_leader_stands_for_election() {
         terms.push(cluster.status(1).term);
         cluster.stop(1).await;
     }
-    assert!(terms.is_sorted_by(|one, next| one < next), "{terms:?}");
+    assert!(terms.is_sorted_by(|term, next| term < next), "{terms:?}");
 }
 
 /// Attack: a write is acknowledged before a majority has it on disk, as happened in NATS 2.12.1.

@@ -13,9 +13,9 @@ fn nodes(ids: &[u64]) -> Vec<NodeId> {
     ids.iter().copied().map(NodeId).collect()
 }
 
-struct Prompt;
+struct PromptJudge;
 
-impl Judge for Prompt {
+impl Judge for PromptJudge {
     fn answers(&self, member: &MemberReport) -> bool {
         member.silent_ms.is_some_and(|silent| silent < 1000)
     }
@@ -38,10 +38,15 @@ async fn settle(cluster: &Cluster, leader: u64, voters: &[u64]) {
         let host = cluster.host(leader);
         if let Some(report) = host.group_report(GROUP) {
             let is_there = report.voters() == voters && report.members.len() == voters.len();
-            if is_there && report.members.iter().all(|member| Prompt.keeps_up(member)) {
+            if is_there
+                && report
+                    .members
+                    .iter()
+                    .all(|member| PromptJudge.keeps_up(member))
+            {
                 return;
             }
-            if let Some(step) = next_step(&report, wanted, &Prompt) {
+            if let Some(step) = next_step(&report, wanted, &PromptJudge) {
                 // A step based on an outdated membership is refused. The next iteration sees the
                 // new one.
                 let _ = host.take_step(GROUP, report.membership, step).await;
@@ -183,7 +188,7 @@ async fn a_replica_moves_away_and_back() {
         .status(leader)
         .members
         .iter()
-        .map(|one| (one.node, one.voter))
+        .map(|member| (member.node, member.voter))
         .collect();
     assert_eq!(
         members,

@@ -107,9 +107,9 @@ async fn the_only_node_that_reaches_a_majority_becomes_leader() {
     }
     let leader = cluster.leader().await;
     let middle = leader % 5 + 1;
-    for one in 1..=5 {
-        for other in one + 1..=5 {
-            cluster.part(one, other, ![one, other].contains(&middle));
+    for connected in 1..=5 {
+        for other in connected + 1..=5 {
+            cluster.part(connected, other, ![connected, other].contains(&middle));
         }
     }
     until("the one in the middle to lead", || {

@@ -22,12 +22,12 @@ const PURGE_CHECKS: Duration = Duration::from_millis(1200);
 const COMPARE_PERIOD: Duration = Duration::from_millis(500);
 
 /// Three voters, and a learner that is in the middle of loading a snapshot.
-struct Loading {
+struct LoadingCluster {
     cluster: Cluster,
     loader: Arc<SlowLoader>,
 }
 
-impl Loading {
+impl LoadingCluster {
     async fn begin(keep_for_absent: Duration) -> Self {
         let timings = RaftTimings {
             keep_entries: 5,
@@ -107,7 +107,7 @@ impl Loading {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_new_leader_goes_on_with_the_log() {
-    let loading = Loading::begin(steady().keep_for_absent).await;
+    let loading = LoadingCluster::begin(steady().keep_for_absent).await;
     loading.log_goes_on().await;
     loading.hand_over(loading.follower().await).await;
     sleep(PURGE_CHECKS).await;
@@ -123,7 +123,7 @@ async fn a_new_leader_goes_on_with_the_log() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_voter_that_was_restarted_still_has_the_log() {
-    let mut loading = Loading::begin(steady().keep_for_absent).await;
+    let mut loading = LoadingCluster::begin(steady().keep_for_absent).await;
     loading.log_goes_on().await;
     let restarted = loading.follower().await;
     loading.cluster.stop(restarted).await;
@@ -144,7 +144,7 @@ async fn a_voter_that_was_restarted_still_has_the_log() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_deletion_waits_for_the_receiver_on_followers_too() {
-    let loading = Loading::begin(Duration::ZERO).await;
+    let loading = LoadingCluster::begin(Duration::ZERO).await;
     loading.log_goes_on().await;
     let follower = loading.follower().await;
     let host = loading.cluster.host(follower).clone();
@@ -158,7 +158,7 @@ async fn a_deletion_waits_for_the_receiver_on_followers_too() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_broken_connection_does_not_bring_a_second_snapshot() {
-    let loading = Loading::begin(steady().keep_for_absent).await;
+    let loading = LoadingCluster::begin(steady().keep_for_absent).await;
     loading.log_goes_on().await;
     loading.cluster.links[&(loading.leader().await, RECEIVER)].cut();
     // Wait long enough for a second snapshot to be written and sent.
@@ -168,7 +168,7 @@ async fn a_broken_connection_does_not_bring_a_second_snapshot() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn no_snapshot_is_accepted_while_another_is_loaded() {
-    let loading = Loading::begin(steady().keep_for_absent).await;
+    let loading = LoadingCluster::begin(steady().keep_for_absent).await;
     loading.log_goes_on().await;
     // The leader loses its connection and its poll is refused, so it gives up and starts a new
     // transfer.

@@ -474,8 +474,8 @@ impl Cluster {
     }
 
     /// Blocks or opens the links between two nodes.
-    pub fn part(&self, one: u64, other: u64, blocked: bool) {
-        for way in [(one, other), (other, one)] {
+    pub fn part(&self, node: u64, other: u64, blocked: bool) {
+        for way in [(node, other), (other, node)] {
             self.links[&way].blocked.send_replace(blocked);
         }
     }

@@ -48,7 +48,7 @@ pub fn find(store: &dyn ReadStore, name: &Name) -> Result<Option<AuthorityRow>, 
 }
 
 /// Returns all authorities, ordered by name.
-pub(crate) fn all(store: &dyn ReadStore) -> Result<Vec<AuthorityRow>, StoreError> {
+pub(crate) fn all_authorities(store: &dyn ReadStore) -> Result<Vec<AuthorityRow>, StoreError> {
     store
         .scan_prefix(AUTHORITIES, &[], MOST)?
         .iter()
@@ -76,7 +76,7 @@ pub fn page(
     Ok((rows?, more))
 }
 
-fn entry(statement: &AuthorityStatement) -> Result<AuthorityEntry, ChangeRejection> {
+fn decode_entry(statement: &AuthorityStatement) -> Result<AuthorityEntry, ChangeRejection> {
     let wrong = |reason: String| ChangeRejection::Entry { reason };
     let entry =
         AuthorityEntry::from_bytes(&statement.entry).map_err(|error| wrong(error.to_string()))?;
@@ -104,7 +104,7 @@ pub(crate) fn check_follows(
 /// Checks that a proposed entry in the register of authorities is valid, and returns whether it
 /// only takes rights away from the authority.
 pub(crate) fn check(machine: &Machine<'_>, statement: &AuthorityStatement) -> Result<bool, Stop> {
-    let entry = entry(statement)?;
+    let entry = decode_entry(statement)?;
     let current = find(machine.reader(), &statement.name)?;
     if let Some(row) = &current {
         if row.entry == entry {
@@ -118,7 +118,7 @@ pub(crate) fn check(machine: &Machine<'_>, statement: &AuthorityStatement) -> Re
         check_callback(machine.stamp, statement.callback.as_ref(), &entry)?;
     }
     // A key may belong to only one authority, so validate the register as a whole.
-    let mut entries: Vec<_> = all(machine.reader())?
+    let mut entries: Vec<_> = all_authorities(machine.reader())?
         .into_iter()
         .map(|row| row.entry)
         .filter(|other| other.name != entry.name)
@@ -155,7 +155,7 @@ pub(crate) fn enter(
     statement: AuthorityStatement,
     (proposed_by, confirmed_by): (Name, Name),
 ) -> Result<(), Stop> {
-    let entry = entry(&statement)?;
+    let entry = decode_entry(&statement)?;
     let change = AuthorityChange {
         authority: entry.name.clone(),
         digest: entry.digest(),

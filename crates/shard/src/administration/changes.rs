@@ -27,7 +27,7 @@ use crate::holds;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::rejection::ChangeRejection;
-use crate::state::rows::{ShardState, identified, read, write};
+use crate::state::rows::{ShardState, decode_rows_by_id, read, write};
 use crate::state::tables::{CHANGES, POLICY_TERMS, STATE};
 
 /// The maximum number of pending proposals. At 64 KiB each they fit in one message, and a desk
@@ -80,21 +80,21 @@ pub(crate) struct TermsRow {
 }
 
 /// Returns the terms of the policy in force, which are empty if none were stated.
-pub(crate) fn terms(store: &dyn ReadStore) -> Result<PolicyTerms, StoreError> {
-    Ok(statement(store)?.map_or_else(PolicyTerms::default, |statement| statement.terms))
+pub(crate) fn policy_terms(store: &dyn ReadStore) -> Result<PolicyTerms, StoreError> {
+    Ok(policy_statement(store)?.map_or_else(PolicyTerms::default, |statement| statement.terms))
 }
 
 /// Returns whether the policy in force defines instruments, and so judges orders. A policy has
 /// preservation terms exactly when it has instruments.
 pub(crate) fn has_instruments(store: &dyn ReadStore) -> Result<bool, StoreError> {
-    Ok(terms(store)?.preservation.is_some())
+    Ok(policy_terms(store)?.preservation.is_some())
 }
 
 /// Returns the policy in force with its terms, or `None` if its terms were never stated.
 ///
 /// # Errors
 /// [`StoreError`] when the disk fails.
-pub fn statement(store: &dyn ReadStore) -> Result<Option<PolicyStatement>, StoreError> {
+pub fn policy_statement(store: &dyn ReadStore) -> Result<Option<PolicyStatement>, StoreError> {
     let row: Option<TermsRow> = read(store, POLICY_TERMS, &[])?;
     let state: Option<ShardState> = read(store, STATE, &[])?;
     let in_force = state.and_then(|state| state.policy);
@@ -118,16 +118,16 @@ pub fn settled_statement(store: &dyn ReadStore) -> Result<Option<PolicyStatement
             version,
             terms: PolicyTerms::default(),
         });
-    Ok(statement(store)?.or(without_terms))
+    Ok(policy_statement(store)?.or(without_terms))
 }
 
 /// Returns all pending changes, ordered by id.
 ///
 /// # Errors
 /// [`StoreError`] when the disk fails.
-pub fn waiting(store: &dyn ReadStore) -> Result<Vec<(Digest, ChangeRow)>, StoreError> {
+pub fn pending_changes(store: &dyn ReadStore) -> Result<Vec<(Digest, ChangeRow)>, StoreError> {
     let rows = store.scan_prefix(CHANGES, &[], WAITING_LIMIT)?;
-    identified(CHANGES, &rows, Digest)
+    decode_rows_by_id(CHANGES, &rows, Digest)
 }
 
 pub(crate) fn propose(machine: &mut Machine<'_>, change: Change) -> Result<Outcome, Stop> {
@@ -136,7 +136,7 @@ pub(crate) fn propose(machine: &mut Machine<'_>, change: Change) -> Result<Outco
     let known: Option<ChangeRow> = read(machine.reader(), CHANGES, &id.0)?;
     if let Some(row) = known.filter(|row| row.confirmed.is_some() || machine.stamp < row.due_at()) {
         return if row.proposed_by == by {
-            Ok(proposed(id, &row))
+            Ok(proposal_outcome(id, &row))
         } else {
             Err(ChangeRejection::Proposed(row.proposed_by).into())
         };
@@ -144,7 +144,7 @@ pub(crate) fn propose(machine: &mut Machine<'_>, change: Change) -> Result<Outco
     if !check(machine, &change)? {
         machine.check_not_frozen()?;
     }
-    if waiting(machine.reader())?.len() >= WAITING_LIMIT {
+    if pending_changes(machine.reader())?.len() >= WAITING_LIMIT {
         return Err(ChangeRejection::TooMany {
             limit: WAITING_LIMIT,
         }
@@ -157,10 +157,10 @@ pub(crate) fn propose(machine: &mut Machine<'_>, change: Change) -> Result<Outco
         confirmed: None,
     };
     write(machine.store, CHANGES, &id.0, &row)?;
-    Ok(proposed(id, &row))
+    Ok(proposal_outcome(id, &row))
 }
 
-fn proposed(change: Digest, row: &ChangeRow) -> Outcome {
+fn proposal_outcome(change: Digest, row: &ChangeRow) -> Outcome {
     let confirm_before = row.proposed_at.plus(CONFIRM_WITHIN);
     Outcome::ChangeProposed {
         change,
@@ -220,7 +220,7 @@ fn check(machine: &Machine<'_>, change: &Change) -> Result<bool, Stop> {
     match change {
         Change::Authority(statement) => authorities::check(machine, statement),
         Change::Policy(statement) => {
-            for (_, row) in waiting(machine.reader())? {
+            for (_, row) in pending_changes(machine.reader())? {
                 if let (Change::Policy(other), Some(_)) = (row.change, row.confirmed) {
                     check_version(other.version, statement.version)?;
                 }
@@ -288,7 +288,7 @@ pub(crate) fn state_policy(
     statement: PolicyStatement,
 ) -> Result<Outcome, Stop> {
     let known = Some((statement.digest, statement.version));
-    let same_terms = terms(machine.reader())? == statement.terms;
+    let same_terms = policy_terms(machine.reader())? == statement.terms;
     if machine.state.policy == known && same_terms {
         return Ok(Outcome::Accepted);
     }
@@ -309,7 +309,7 @@ pub(crate) fn state_policy(
 /// dropped, and holds expire. The command is rejected while the shard is frozen.
 pub(crate) fn settle(machine: &mut Machine<'_>) -> Result<Outcome, Stop> {
     machine.check_not_frozen()?;
-    let mut due = waiting(machine.reader())?;
+    let mut due = pending_changes(machine.reader())?;
     due.retain(|(_, row)| row.due_at() <= machine.stamp);
     due.sort_by_key(|(_, row)| row.due_at());
     for (id, row) in due {
@@ -334,7 +334,7 @@ pub(crate) fn settle(machine: &mut Machine<'_>) -> Result<Outcome, Stop> {
 /// # Errors
 /// [`StoreError`] when the disk fails.
 pub fn is_due(store: &dyn ReadStore, now: Timestamp) -> Result<bool, StoreError> {
-    let changes = waiting(store)?;
+    let changes = pending_changes(store)?;
     Ok(changes.iter().any(|(_, row)| row.due_at() <= now)
         || holds::is_due(store, deletion_time(store, now)?)?)
 }

@@ -42,7 +42,10 @@ impl Topic {
 
 /// Returns the operators who have agreed to end the freeze or to delete the group, in order, each
 /// with the log time.
-fn given(store: &dyn ReadStore, topic: Topic) -> Result<Vec<(Name, Timestamp)>, StoreError> {
+fn load_consents(
+    store: &dyn ReadStore,
+    topic: Topic,
+) -> Result<Vec<(Name, Timestamp)>, StoreError> {
     Ok(read(store, CONSENTS, topic.as_str().as_bytes())?.unwrap_or_default())
 }
 
@@ -50,7 +53,7 @@ fn given(store: &dyn ReadStore, topic: Topic) -> Result<Vec<(Name, Timestamp)>, 
 /// operators whose consent has not expired.
 fn add(machine: &mut Machine<'_>, topic: Topic) -> Result<usize, StoreError> {
     let by = machine.by.clone();
-    let mut people = given(machine.reader(), topic)?;
+    let mut people = load_consents(machine.reader(), topic)?;
     people.retain(|(_, at)| machine.stamp < at.plus(CONFIRM_WITHIN));
     if people.iter().all(|(name, _)| *name != by) {
         let digest = hash(HashTag::CommandKey, |e| {
@@ -66,7 +69,7 @@ fn add(machine: &mut Machine<'_>, topic: Topic) -> Result<usize, StoreError> {
 /// Cancels all consents, because the freeze has ended.
 pub(crate) fn cancel(machine: &mut Machine<'_>) -> Result<(), StoreError> {
     for topic in [Topic::Unfreeze, Topic::Deletion] {
-        if !given(machine.reader(), topic)?.is_empty() {
+        if !load_consents(machine.reader(), topic)?.is_empty() {
             machine.store.delete(CONSENTS, topic.as_str().as_bytes())?;
         }
     }
@@ -93,7 +96,7 @@ pub(crate) fn unfreeze(machine: &mut Machine<'_>) -> Result<Outcome, Stop> {
 /// # Errors
 /// [`StoreError`] when the disk fails.
 pub fn unfreeze_obstacle(store: &dyn ReadStore) -> Result<Option<SignerRejection>, StoreError> {
-    let signed = given(store, Topic::Unfreeze)?.len() as u8;
+    let signed = load_consents(store, Topic::Unfreeze)?.len() as u8;
     let needed = unfreeze_signers(store)?;
     Ok((signed > 0).then_some(SignerRejection::Unfreeze { signed, needed }))
 }
@@ -104,7 +107,7 @@ pub(crate) fn consent_to_deletion(machine: &mut Machine<'_>) -> Result<Outcome, 
     if let Some(refusal) = in_use(machine.reader(), &machine.state, machine.stamp)? {
         return Err(refusal.into());
     }
-    if given(machine.reader(), Topic::Deletion)?.len() < DELETION_SIGNERS {
+    if load_consents(machine.reader(), Topic::Deletion)?.len() < DELETION_SIGNERS {
         add(machine, Topic::Deletion)?;
     }
     Ok(Outcome::Accepted)
@@ -124,7 +127,7 @@ pub fn deletion_obstacle(
     let Some(state) = state.filter(|state| state.certificates > 0) else {
         return Ok(None);
     };
-    let people = given(store, Topic::Deletion)?;
+    let people = load_consents(store, Topic::Deletion)?;
     let Some((_, agreed_at)) = people.get(DELETION_SIGNERS - 1) else {
         let signed = people.len() as u8;
         return Ok(Some(SignerRejection::Deletion { signed }));

@@ -64,7 +64,7 @@ pub(crate) fn edge_key(
 ///
 /// # Errors
 /// [`StoreError`] when the disk fails.
-pub fn all(store: &dyn ReadStore) -> Result<Vec<Enrolled>, StoreError> {
+pub fn all_enrolments(store: &dyn ReadStore) -> Result<Vec<Enrolled>, StoreError> {
     store
         .scan_prefix(ENROLMENTS, &[], 5 * ENROLLED_OF_A_KIND)?
         .iter()
@@ -74,7 +74,7 @@ pub fn all(store: &dyn ReadStore) -> Result<Vec<Enrolled>, StoreError> {
 
 /// Lists the enrolled keys of the rights panel, each as its kind, its owner and the owner's seat.
 /// Each of the 7 seats belongs to at most one person.
-fn panel(store: &dyn ReadStore) -> Result<Vec<(Kind, Name, Slot)>, StoreError> {
+fn panel_keys(store: &dyn ReadStore) -> Result<Vec<(Kind, Name, Slot)>, StoreError> {
     let mut persons = Vec::new();
     for kind in PANEL {
         for (_, value) in store.scan_prefix(ENROLMENTS, &[kind as u8], ENROLLED_OF_A_KIND)? {
@@ -88,12 +88,15 @@ fn panel(store: &dyn ReadStore) -> Result<Vec<(Kind, Name, Slot)>, StoreError> {
 
 /// Counts the occupied seats of the rights panel.
 pub(crate) fn panel_seats(store: &dyn ReadStore) -> Result<usize, StoreError> {
-    let seats: BTreeSet<Slot> = panel(store)?.into_iter().map(|(.., seat)| seat).collect();
+    let seats: BTreeSet<Slot> = panel_keys(store)?
+        .into_iter()
+        .map(|(.., seat)| seat)
+        .collect();
     Ok(seats.len())
 }
 
 /// Returns a person's seat on the rights panel if `signer` is their enrolled key file or passkey.
-pub(crate) fn seat_of(
+pub(crate) fn panel_seat(
     store: &dyn ReadStore,
     person: &Name,
     signer: &IdentityKey,
@@ -117,7 +120,10 @@ fn check_seat(machine: &Machine<'_>, kind: Kind, name: &Name, seat: Slot) -> Res
             *taken == seat
         }
     };
-    match panel(machine.reader())?.into_iter().find(stands_against) {
+    match panel_keys(machine.reader())?
+        .into_iter()
+        .find(stands_against)
+    {
         Some((_, person, seat)) => Err(EnrolmentRejection::Seat { person, seat }.into()),
         None => Ok(()),
     }
@@ -147,7 +153,7 @@ pub(crate) fn enrol(
     }
     machine.check_not_frozen()?;
     write(machine.store, ENROLMENTS, &key(kind, name), &enrolled)?;
-    let digest = enrolment_digest("enrol", |e| fields(e, &enrolled));
+    let digest = enrolment_digest("enrol", |e| encode_enrolment(e, &enrolled));
     machine.log(LeafContent::Enrolment { digest })?;
     Ok(Outcome::Accepted)
 }
@@ -168,7 +174,7 @@ pub(crate) fn revoke(machine: &mut Machine<'_>, kind: Kind, name: Name) -> Resul
         return Err(EnrolmentRejection::Unknown(name).into());
     };
     machine.store.delete(ENROLMENTS, &key(kind, &name))?;
-    let digest = enrolment_digest("revoke", |e| fields(e, &enrolled));
+    let digest = enrolment_digest("revoke", |e| encode_enrolment(e, &enrolled));
     machine.log(LeafContent::Enrolment { digest })?;
     Ok(Outcome::Accepted)
 }
@@ -199,9 +205,9 @@ pub(crate) fn set_policy(
 /// Logs all enrolments and the policy again. An audit log that continues under a new origin begins
 /// with these leaves.
 pub(crate) fn log_all(machine: &mut Machine<'_>) -> Result<(), StoreError> {
-    let mut digests: Vec<Digest> = all(machine.reader())?
+    let mut digests: Vec<Digest> = all_enrolments(machine.reader())?
         .iter()
-        .map(|enrolled| enrolment_digest("enrol", |e| fields(e, enrolled)))
+        .map(|enrolled| enrolment_digest("enrol", |e| encode_enrolment(e, enrolled)))
         .collect();
     digests.extend(machine.state.policy.map(policy_digest));
     for digest in digests {
@@ -224,7 +230,7 @@ fn enrolment_digest(action: &str, fill: impl FnOnce(&mut Encoder)) -> Digest {
     })
 }
 
-fn fields(encoder: &mut Encoder, enrolled: &Enrolled) {
+fn encode_enrolment(encoder: &mut Encoder, enrolled: &Enrolled) {
     match enrolled {
         Enrolled::Edge { name, key } => {
             encoder

@@ -10,7 +10,7 @@ use bailiwick_envelope::signers::Right;
 
 use super::changes::{self, CONFIRM_WITHIN, ChangeRow};
 use super::root::root;
-use super::signed::{check_unused, mark_used, owner};
+use super::signed::{check_unused, find_key_owner, mark_used};
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::rejection::SignerRejection;
@@ -45,7 +45,7 @@ pub(crate) fn apply(
     let unique = [consent.challenge().0, consent.key.0].concat();
     let used = check_unused(machine, consent.at, CONFIRM_WITHIN, &unique)?;
     let person = match root(machine.reader())? {
-        Some(root) => owner(machine, &root, &[Right::Panel], &consent.key)?,
+        Some(root) => find_key_owner(machine, &root, &[Right::Panel], &consent.key)?,
         None => None,
     };
     let signer = "a member of the rights panel".to_owned();

@@ -56,10 +56,10 @@ pub(crate) fn publish(machine: &mut Machine<'_>, roster: SignerRoster) -> Result
     let role = roster.role;
     let slot = roster.slot;
     let is_valid = is_for_here(machine, &roster) && roster.signers.is_bounded();
-    let member = occupant(machine, role, slot)?
+    let member = occupant_key(machine, role, slot)?
         .filter(|member| is_valid && roster.verify(member).is_ok())
         .ok_or(SignerRejection::Roster { role, slot })?;
-    let known = current(machine, role, slot)?;
+    let known = current_signer_roster(machine, role, slot)?;
     if known.is_some_and(|known| known != roster && known.issued_at >= roster.issued_at)
         || roster.issued_at > machine.stamp.plus(VALID_FOR)
     {
@@ -77,8 +77,8 @@ pub(crate) fn publish(machine: &mut Machine<'_>, roster: SignerRoster) -> Result
     )?;
     let before = root(machine.reader())?;
     let committees = [
-        committee(machine, Role::Workflow)?,
-        committee(machine, Role::LegalReview)?,
+        committee_signers(machine, Role::Workflow)?,
+        committee_signers(machine, Role::LegalReview)?,
     ];
     if let Some(agreed) = Root::agreed(&committees, before.as_ref())
         && before.as_ref() != Some(&agreed)
@@ -120,7 +120,7 @@ fn current_member(
 }
 
 /// Returns the identity of the approver that now has a slot of the newest certificate.
-pub(crate) fn occupant(
+pub(crate) fn occupant_key(
     machine: &Machine<'_>,
     role: Role,
     slot: Slot,
@@ -129,7 +129,7 @@ pub(crate) fn occupant(
 }
 
 /// Returns the keys of the reviewers who now decide for a slot of the newest certificate.
-pub(crate) fn reviewers(
+pub(crate) fn reviewer_keys(
     machine: &Machine<'_>,
     role: Role,
     slot: Slot,
@@ -139,25 +139,28 @@ pub(crate) fn reviewers(
 
 /// Returns the list of accepted signers that was sent for a slot, unless the approver that signed
 /// it has left the slot.
-fn current(
+fn current_signer_roster(
     machine: &Machine<'_>,
     role: Role,
     slot: Slot,
 ) -> Result<Option<SignerRoster>, StoreError> {
     let key = member_key(&[], role, slot, &[]);
     let row: Option<RosterRow> = read(machine.reader(), SIGNER_ROSTERS, &key)?;
-    let member = occupant(machine, role, slot)?;
+    let member = occupant_key(machine, role, slot)?;
     Ok(row
         .filter(|row| Some(row.member) == member)
         .map(|row| row.roster))
 }
 
 /// Returns a committee's quorum, and the signers that each of its approvers lists.
-fn committee(machine: &Machine<'_>, role: Role) -> Result<(usize, Vec<Signers>), StoreError> {
+fn committee_signers(
+    machine: &Machine<'_>,
+    role: Role,
+) -> Result<(usize, Vec<Signers>), StoreError> {
     let threshold = first_period(machine.reader(), machine.state.certificates)?.threshold(role);
     let mut lists = Vec::new();
     for slot in threshold.slots() {
-        lists.extend(current(machine, role, slot)?.map(|roster| roster.signers));
+        lists.extend(current_signer_roster(machine, role, slot)?.map(|roster| roster.signers));
     }
     Ok((usize::from(threshold.needed()), lists))
 }

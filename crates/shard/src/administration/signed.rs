@@ -12,7 +12,7 @@ use bailiwick_types::{Name, ShardId, Timestamp, codec};
 use serde::{Deserialize, Serialize};
 
 use super::changes::CONFIRM_WITHIN;
-use super::enrolment::{Kind, edge_key, find, seat_of};
+use super::enrolment::{Kind, edge_key, find, panel_seat};
 use super::root::root;
 use crate::compat::wire::CommandBody;
 use crate::machine::{Machine, Stop};
@@ -138,14 +138,14 @@ impl CommandBody {
 }
 
 /// A verified signature, which must be recorded as used once its command has succeeded.
-pub(crate) struct Verified {
+pub(crate) struct VerifiedSignature {
     /// The key in the table of used signatures: `expiry u64 | SHA-256 of the signature`.
     key: Vec<u8>,
     action: Action,
     proof: Proof,
 }
 
-impl Verified {
+impl VerifiedSignature {
     /// Records the signature as used, and deletes some that have expired.
     pub(crate) fn spend(self, machine: &mut Machine<'_>) -> Result<(), StoreError> {
         proofs::remember(machine, &self.action, &self.proof)?;
@@ -170,7 +170,7 @@ pub(super) fn mark_used(machine: &mut Machine<'_>, used: &[u8]) -> Result<(), St
 pub(crate) fn check(
     machine: &mut Machine<'_>,
     body: CommandBody,
-) -> Result<(CommandBody, Option<Verified>), Stop> {
+) -> Result<(CommandBody, Option<VerifiedSignature>), Stop> {
     let (body, proof) = match body {
         CommandBody::Signed { command, proof } => {
             let inner: CommandBody = codec::decode(&command).map_err(|_| Rejection::Malformed)?;
@@ -187,18 +187,18 @@ pub(crate) fn check(
     let Some(root) = root(machine.reader())?.filter(|root| root.requires_signatures) else {
         return Ok((body, None));
     };
-    let signer = describe(rights);
+    let signer = describe_signers(rights);
     let Some(proof) = proof else {
         return Err(SignerRejection::Unsigned { signer }.into());
     };
     let key = verify(machine, &proof, &action)?;
-    let owner = owner(machine, &root, rights, &proof.key())?;
+    let owner = find_key_owner(machine, &root, rights, &proof.key())?;
     machine.by = owner.ok_or(SignerRejection::Unknown { signer })?;
-    Ok((body, Some(Verified { key, action, proof })))
+    Ok((body, Some(VerifiedSignature { key, action, proof })))
 }
 
 /// Names the possible signers for a message, such as "an operator or intake".
-fn describe(rights: &[Right]) -> String {
+fn describe_signers(rights: &[Right]) -> String {
     let words: Vec<&str> = rights
         .iter()
         .map(|right| match right {
@@ -245,7 +245,7 @@ pub(super) fn check_unused(
 
 /// Finds the person or service for which the root gives `key` one of these rights. An enrolment
 /// grants no right, but a revocation takes it away at once.
-pub(super) fn owner(
+pub(super) fn find_key_owner(
     machine: &Machine<'_>,
     root: &Root,
     rights: &[Right],
@@ -259,7 +259,7 @@ pub(super) fn owner(
         let is_enrolled = match right {
             Right::Intake => find(store, Kind::Intake, name)?.is_some(),
             Right::Edge => edge_key(store, name)? == Some(*key),
-            Right::Panel => seat_of(store, name, key)?.is_some(),
+            Right::Panel => panel_seat(store, name, key)?.is_some(),
             _ => true,
         };
         if is_enrolled {

@@ -17,11 +17,12 @@ use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::partitions::count;
 use crate::period_end::{
-    ErasureRow, RECHECK_AFTER, has_ended, is_still_held, load, periods, reaches, save, step,
+    ErasureRow, RECHECK_AFTER, has_ended, is_still_held, load, periods, save, starts_before,
+    step_outcome,
 };
 use crate::requests::selection::records_in_period;
 use crate::state::rows::{
-    CertificateRow, PeriodRow, RequestRow, demand, numbered, rows_after, tail_u32,
+    CertificateRow, PeriodRow, RequestRow, read_numbered, read_required, rows_after, tail_u32,
 };
 use crate::state::tables::{CERTIFICATES, ERASURES, REQUEST_NUMBERS, REQUESTS};
 
@@ -32,14 +33,14 @@ const REQUESTS_PER_STEP: usize = 512;
 
 /// The progress of a scan for the holds and requests that need a key period's records.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub(crate) struct Closing {
+pub(crate) struct HolderScan {
     after: Option<HoldId>,
     /// The number of the last request examined, or `None` until all holds have been examined.
     requests: Option<u32>,
     found: PeriodClosed,
 }
 
-impl Closing {
+impl HolderScan {
     fn new(kid: KeyId) -> Self {
         let found = PeriodClosed {
             kid,
@@ -95,16 +96,16 @@ pub(crate) fn close(
     mut row: ErasureRow,
 ) -> Result<Outcome, Stop> {
     if !row.must_close(machine.reader(), machine.stamp)? {
-        return Ok(step(0, false));
+        return Ok(step_outcome(0, false));
     }
-    let mut closing = row.closing.take().unwrap_or_else(|| Closing::new(kid));
+    let mut closing = row.closing.take().unwrap_or_else(|| HolderScan::new(kid));
     let mut more = false;
     if closing.requests.is_none() {
-        more = look_at_holds(machine, number, period, &mut closing)?;
+        more = scan_holds(machine, number, period, &mut closing)?;
         closing.requests = (!more).then_some(row.looked);
     }
     if !more {
-        more = look_at_requests(machine, number, period, &mut closing, &mut row.looked)?;
+        more = scan_requests(machine, number, period, &mut closing, &mut row.looked)?;
     }
     if more {
         row.closing = Some(closing);
@@ -118,15 +119,15 @@ pub(crate) fn close(
         row.closed = Some((machine.stamp, found));
     }
     save(machine, number, &row)?;
-    Ok(step(0, more))
+    Ok(step_outcome(0, more))
 }
 
 /// Examines the next page of holds for records in the period, and returns whether there are more.
-fn look_at_holds(
+fn scan_holds(
     machine: &Machine<'_>,
     number: u32,
     period: &PeriodRow,
-    closing: &mut Closing,
+    closing: &mut HolderScan,
 ) -> Result<bool, StoreError> {
     let store = machine.reader();
     let (holds, more) = holds::page(store, closing.after, HOLDS_PER_STEP)?;
@@ -137,8 +138,8 @@ fn look_at_holds(
         }
         let scope = &hold.order.scope;
         if count(store)? > 1 {
-            if reaches(scope, period.not_after) {
-                closing.add(held_elsewhere(id));
+            if starts_before(scope, period.not_after) {
+                closing.add(holder_in_other_partition(id));
             }
             continue;
         }
@@ -156,11 +157,11 @@ fn look_at_holds(
 
 /// Examines the next page of requests, and returns whether there are more. `looked` advances for as
 /// long as no request needs the period.
-fn look_at_requests(
+fn scan_requests(
     machine: &Machine<'_>,
     number: u32,
     period: &PeriodRow,
-    closing: &mut Closing,
+    closing: &mut HolderScan,
     looked: &mut u32,
 ) -> Result<bool, StoreError> {
     let store = machine.reader();
@@ -168,18 +169,18 @@ fn look_at_requests(
     let after = closing.requests.unwrap_or_default().to_be_bytes();
     let rows = rows_after(store, REQUEST_NUMBERS, &after, REQUESTS_PER_STEP)?;
     for (key, rd) in &rows {
-        let row: RequestRow = demand(store, REQUESTS, rd)?;
+        let row: RequestRow = read_required(store, REQUESTS, rd)?;
         let at = tail_u32(REQUEST_NUMBERS, key)?;
         let before = closing.requests.replace(at);
         let there = if partitioned {
-            reaches(&row.request.scope, period.not_after)
+            starts_before(&row.request.scope, period.not_after)
         } else {
             row.periods.contains(&number)
         };
         if there && request_holds(&row, machine.stamp) {
             let hold = HoldId(row.request.id().0);
             closing.add(match partitioned {
-                true => held_elsewhere(hold),
+                true => holder_in_other_partition(hold),
                 // The root is zero because approvers keep no capsules for a request. They keep
                 // their keys until it ends.
                 false => HeldInPeriod {
@@ -195,7 +196,7 @@ fn look_at_requests(
     Ok(rows.len() == REQUESTS_PER_STEP)
 }
 
-fn held_elsewhere(hold: HoldId) -> HeldInPeriod {
+fn holder_in_other_partition(hold: HoldId) -> HeldInPeriod {
     HeldInPeriod {
         hold,
         count: u32::MAX,
@@ -206,14 +207,14 @@ fn held_elsewhere(hold: HoldId) -> HeldInPeriod {
 /// Restarts the scan of every period whose keys may still exist, because a scan in progress may
 /// already have passed a new hold's id.
 pub(crate) fn restart_scans(machine: &mut Machine<'_>) -> Result<(), StoreError> {
-    for (number, mut row) in numbered::<ErasureRow>(machine.reader(), ERASURES)? {
+    for (number, mut row) in read_numbered::<ErasureRow>(machine.reader(), ERASURES)? {
         let begun = row.closing.is_some() || row.closed.is_some();
         if !begun || row.dropped.is_some() {
             continue;
         }
         let period = certificates::period(machine.reader(), number)?;
         if !row.is_unreadable(&period) {
-            row.closing = Some(Closing::new(period.kid));
+            row.closing = Some(HolderScan::new(period.kid));
             save(machine, number, &row)?;
         }
     }
@@ -223,7 +224,10 @@ pub(crate) fn restart_scans(machine: &mut Machine<'_>) -> Result<(), StoreError>
 /// Makes the log list a new request as needing its key periods, where their lists of holds and
 /// requests were already logged. The keys then stay until the request ends. This is needed because
 /// approvers keep capsules only for holds.
-pub(crate) fn look_again_for(machine: &mut Machine<'_>, periods: &[u32]) -> Result<(), StoreError> {
+pub(crate) fn rescan_for_request(
+    machine: &mut Machine<'_>,
+    periods: &[u32],
+) -> Result<(), StoreError> {
     // With the index of live periods, `period_end::request_begins` does this instead.
     if !machine.has(Feature::SpentPeriods)? || machine.has(Feature::LivePeriods)? {
         return Ok(());
@@ -234,7 +238,7 @@ pub(crate) fn look_again_for(machine: &mut Machine<'_>, periods: &[u32]) -> Resu
         // newest request last.
         if row.closed.is_some() && row.closing.is_none() {
             let period = certificates::period(machine.reader(), *number)?;
-            row.closing = Some(Closing::new(period.kid));
+            row.closing = Some(HolderScan::new(period.kid));
             save(machine, *number, &row)?;
         }
     }
@@ -263,7 +267,7 @@ pub(crate) fn is_needed(
     let looked = row.looked.to_be_bytes();
     let rows = rows_after(store, REQUEST_NUMBERS, &looked, REQUESTS_PER_STEP)?;
     for (key, rd) in &rows {
-        let request: RequestRow = demand(store, REQUESTS, rd)?;
+        let request: RequestRow = read_required(store, REQUESTS, rd)?;
         if request.periods.contains(&number) && request_holds(&request, now) {
             return Ok((true, false));
         }
@@ -316,7 +320,7 @@ pub(crate) fn next_command(
 
 /// Counts the key periods whose data the shard has completely deleted.
 pub(crate) fn count_shredded(store: &dyn ReadStore) -> Result<u64, StoreError> {
-    let periods = numbered::<ErasureRow>(store, ERASURES)?;
+    let periods = read_numbered::<ErasureRow>(store, ERASURES)?;
     let gone = periods.iter().filter(|(_, row)| row.shredded.is_some());
     Ok(gone.count() as u64)
 }
@@ -325,7 +329,7 @@ pub(crate) fn count_shredded(store: &dyn ReadStore) -> Result<u64, StoreError> {
 pub(crate) fn count_live_certificates(store: &dyn ReadStore) -> Result<usize, StoreError> {
     let mut live = 0;
     // A certificate's last period outlives the others.
-    for (_, row) in numbered::<CertificateRow>(store, CERTIFICATES)? {
+    for (_, row) in read_numbered::<CertificateRow>(store, CERTIFICATES)? {
         let last = row.first_period + row.certificate.body.periods.len() as u32 - 1;
         live += usize::from(!has_ended(store, last)?);
     }

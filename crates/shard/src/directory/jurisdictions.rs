@@ -38,7 +38,7 @@ fn check_replicas(replicas: u8) -> Result<(), DirectoryRejection> {
     Ok(())
 }
 
-fn sorted(mut regions: Vec<Region>) -> Result<Vec<Region>, DirectoryRejection> {
+fn sort_and_check_regions(mut regions: Vec<Region>) -> Result<Vec<Region>, DirectoryRejection> {
     regions.sort();
     regions.dedup();
     let count = regions.len();
@@ -62,7 +62,7 @@ impl DirectoryState {
         if !(1..=PARTITION_LIMIT).contains(&plan.partitions) {
             return Err(DirectoryRejection::Partitions(plan.partitions));
         }
-        let allowed_regions = sorted(plan.allowed_regions)?;
+        let allowed_regions = sort_and_check_regions(plan.allowed_regions)?;
         let mut groups = Vec::new();
         for partition in 0..plan.partitions {
             let voters = place(&self.view, &allowed_regions, plan.replicas)?;
@@ -92,7 +92,7 @@ impl DirectoryState {
 
     /// Returns the entry to change, after checking that it is in state `begins` and at the version
     /// `expected`. Also advances the entry's version.
-    fn expected(
+    fn entry_to_change(
         &mut self,
         jurisdiction: Jurisdiction,
         expected: u64,
@@ -129,9 +129,9 @@ impl DirectoryState {
         change: ChangeJurisdiction,
     ) -> Result<(), DirectoryRejection> {
         let serving = JurisdictionState::Serving;
-        let entry = self.expected(change.jurisdiction, change.expected, serving)?;
+        let entry = self.entry_to_change(change.jurisdiction, change.expected, serving)?;
         if let Some(regions) = change.allowed_regions {
-            let new = sorted(regions)?;
+            let new = sort_and_check_regions(regions)?;
             let old = std::mem::replace(&mut entry.allowed_regions, new);
             // Replicas in the old regions keep running until they have moved. The directory then
             // drops those regions itself.
@@ -162,7 +162,7 @@ impl DirectoryState {
         jurisdiction: Jurisdiction,
         expected: u64,
     ) -> Result<(), DirectoryRejection> {
-        let entry = self.expected(jurisdiction, expected, JurisdictionState::Serving)?;
+        let entry = self.entry_to_change(jurisdiction, expected, JurisdictionState::Serving)?;
         entry.state = JurisdictionState::Retired;
         Ok(())
     }
@@ -172,7 +172,7 @@ impl DirectoryState {
         jurisdiction: Jurisdiction,
         expected: u64,
     ) -> Result<(), DirectoryRejection> {
-        let entry = self.expected(jurisdiction, expected, JurisdictionState::Retired)?;
+        let entry = self.entry_to_change(jurisdiction, expected, JurisdictionState::Retired)?;
         entry.state = JurisdictionState::Deleted;
         entry.leaving_regions.clear();
         let groups = &mut self.view.groups;
@@ -194,7 +194,7 @@ impl DirectoryState {
             return Err(DirectoryRejection::Voters(id));
         }
         if id != GroupId::DIRECTORY {
-            let jurisdiction = self.group(id)?.shard.jurisdiction;
+            let jurisdiction = self.group_mut(id)?.shard.jurisdiction;
             let Some(rules) = self.view.jurisdiction(jurisdiction) else {
                 return Err(DirectoryRejection::UnknownGroup(id));
             };
@@ -204,7 +204,7 @@ impl DirectoryState {
         }
         let voters = match id {
             GroupId::DIRECTORY => &mut self.view.directory_voters,
-            id => &mut self.group(id)?.voters,
+            id => &mut self.group_mut(id)?.voters,
         };
         if !voters.contains(&remove) || voters.contains(&add) {
             return Err(DirectoryRejection::Voters(id));
@@ -226,13 +226,13 @@ impl DirectoryState {
             self.view.directory_members = members;
             return Ok(());
         }
-        let group = self.group(id)?;
+        let group = self.group_mut(id)?;
         group.members = members;
         group.begun = true;
         Ok(())
     }
 
-    fn group(&mut self, id: GroupId) -> Result<&mut GroupEntry, DirectoryRejection> {
+    fn group_mut(&mut self, id: GroupId) -> Result<&mut GroupEntry, DirectoryRejection> {
         self.view
             .groups
             .iter_mut()

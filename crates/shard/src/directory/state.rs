@@ -19,7 +19,7 @@ use super::placement::place;
 use super::versions::{CommandVersions, command_versions};
 use crate::compat::Feature;
 use crate::compat::adoption::{DirectoryHead, check_undecodable};
-use crate::state::idempotency::{Known, command_digest, recall, remember};
+use crate::state::idempotency::{KeyStatus, command_digest, recall, remember};
 use crate::state::rows::{read, write};
 use crate::state::tables::DIRECTORY;
 
@@ -68,9 +68,9 @@ pub fn apply(
         return Ok(DirectoryOutcome::Rejected(DirectoryRejection::Malformed).to_bytes());
     };
     match recall(store, &command.key, &digest)? {
-        Known::New => {}
-        Known::Same(outcome) => return Ok(outcome),
-        Known::Other => {
+        KeyStatus::New => {}
+        KeyStatus::Same(outcome) => return Ok(outcome),
+        KeyStatus::Other => {
             return Ok(DirectoryOutcome::Rejected(DirectoryRejection::KeyReused).to_bytes());
         }
     }
@@ -83,7 +83,7 @@ pub fn apply(
     };
     versions.settle(&state.view);
     if versions != before {
-        versions.keep(store)?;
+        versions.save(store)?;
     }
     let outcome = outcome.to_bytes();
     remember(store, &mut state.remembered, &command.key, digest, &outcome)?;
@@ -138,7 +138,7 @@ fn change(
             expected,
         } => state.delete(jurisdiction, expected)?,
         Body::ConfigureAutopilot(autopilot) => state.configure_autopilot(autopilot)?,
-        Body::NodeCommands { node, newest } => versions.note(&state.view, node, newest)?,
+        Body::NodeCommands { node, newest } => versions.record_report(&state.view, node, newest)?,
         Body::PlaceAnew { group } => state.place_anew(group)?,
     }
     state.view.version += 1;

@@ -52,7 +52,7 @@ impl CommandVersions {
 
     /// Records the newest version that a node supports. A version below the one in force is
     /// rejected.
-    pub(super) fn note(
+    pub(super) fn record_report(
         &mut self,
         view: &ClusterView,
         node: NodeId,
@@ -87,7 +87,7 @@ impl CommandVersions {
         self.in_force = self.in_force.max(common);
     }
 
-    pub(super) fn keep(&self, store: &mut dyn WriteStore) -> Result<(), StoreError> {
+    pub(super) fn save(&self, store: &mut dyn WriteStore) -> Result<(), StoreError> {
         write(store, COMMAND_VERSIONS, &[], self)
     }
 }

@@ -19,7 +19,9 @@ use crate::machine::Machine;
 use crate::records::numbers::with_preserved;
 use crate::retention::partitioned;
 use crate::state::SHORT_PAGE;
-use crate::state::rows::{RequestRow, array, corrupt, demand, rows_after, rows_between, tail_u32};
+use crate::state::rows::{
+    RequestRow, array, corrupt, read_required, rows_after, rows_between, tail_u32,
+};
 use crate::state::tables::{HELD, REQUEST_NUMBERS, REQUESTS, held_key};
 use crate::view::RequestState;
 use crate::{holds, requests};
@@ -72,7 +74,7 @@ pub(crate) fn note_requests(machine: &mut Machine<'_>, noted: u32) -> Result<u32
         };
         from = last.clone();
         for (_, rd) in rows {
-            let row: RequestRow = demand(machine.reader(), REQUESTS, &rd)?;
+            let row: RequestRow = read_required(machine.reader(), REQUESTS, &rd)?;
             if !request_holds(&row, machine.deletion_time()) {
                 continue;
             }
@@ -104,7 +106,7 @@ pub fn kept_by_requests(
         .map(|(key, _)| tail_u32(REQUEST_NUMBERS, key));
     let mut kept = Vec::new();
     for (_, rd) in &rows {
-        let row: RequestRow = demand(store, REQUESTS, rd)?;
+        let row: RequestRow = read_required(store, REQUESTS, rd)?;
         if request_holds(&row, now) {
             let id = Digest(row.request.id().0);
             let scope = row.request.scope;
@@ -128,7 +130,7 @@ pub(crate) fn held_subjects(
     store: &dyn ReadStore,
 ) -> Result<BTreeSet<SubjectPseudonym>, StoreError> {
     rows_between(store, HELD, (Vec::new(), None), PAGE)
-        .map(|row| subject_of(&row?.0))
+        .map(|row| decode_subject(&row?.0))
         .collect()
 }
 
@@ -137,11 +139,11 @@ pub(crate) fn held_subjects(
 fn all_named(store: &dyn ReadStore) -> Result<Option<BTreeSet<SubjectPseudonym>>, StoreError> {
     let rows = store.scan(HELD, ALL_KEYS, WHOLE_INDEX_ROWS + 1)?;
     (rows.len() <= WHOLE_INDEX_ROWS)
-        .then(|| rows.iter().map(|(key, _)| subject_of(key)).collect())
+        .then(|| rows.iter().map(|(key, _)| decode_subject(key)).collect())
         .transpose()
 }
 
-fn subject_of(key: &[u8]) -> Result<SubjectPseudonym, StoreError> {
+fn decode_subject(key: &[u8]) -> Result<SubjectPseudonym, StoreError> {
     let subject = key.first_chunk().ok_or_else(|| corrupt(HELD))?;
     Ok(SubjectPseudonym(*subject))
 }
@@ -209,15 +211,15 @@ impl<'a> Guard<'a> {
         subject: &SubjectPseudonym,
     ) -> Result<Vec<ScopeLine>, StoreError> {
         let mut lines = Vec::new();
-        for place in self.places(subject)? {
-            let about = self.standing(place)?.iter();
+        for place in self.index_entries(subject)? {
+            let about = self.active_scope(place)?.iter();
             lines.extend(about.filter(|line| line.subject == *subject).cloned());
         }
         with_preserved(self.store, &lines)
     }
 
     /// Returns the entries that the `HELD` index has for a subject.
-    fn places(&self, subject: &SubjectPseudonym) -> Result<Vec<Place>, StoreError> {
+    fn index_entries(&self, subject: &SubjectPseudonym) -> Result<Vec<Place>, StoreError> {
         let place = |key: &[u8]| -> Result<Place, StoreError> {
             let (by, id) = key
                 .get(16..)
@@ -233,7 +235,7 @@ impl<'a> Guard<'a> {
     }
 
     /// Returns the scope of an index entry's hold or request, which is empty if that has ended.
-    fn standing(&mut self, place: Place) -> Result<&[ScopeLine], StoreError> {
+    fn active_scope(&mut self, place: Place) -> Result<&[ScopeLine], StoreError> {
         if !self.known.contains_key(&place) {
             let scope = self.scope(place)?;
             self.known.insert(place, scope);

@@ -35,7 +35,7 @@ use bailiwick_types::{HoldId, Name, RequestId, Role, Timestamp};
 use serde::{Deserialize, Serialize};
 
 use crate::administration::authorities;
-use crate::administration::changes::terms;
+use crate::administration::changes::policy_terms;
 use crate::compat::Feature;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
@@ -44,7 +44,7 @@ use crate::rejection::{HoldRejection, RequestRejection};
 use crate::report::tally;
 use crate::requests::entry::{check_sender, has_entered};
 use crate::retention::ended_cases;
-use crate::state::rows::{array, corrupt, identified, page_after, read, statistics, write};
+use crate::state::rows::{array, corrupt, decode_rows_by_id, page_after, read, statistics, write};
 use crate::state::tables::{HELD, HOLD_ENDS, HOLD_OF_ORDER, HOLDS, held_key};
 use crate::{partitions, period_end, requests};
 
@@ -119,7 +119,7 @@ impl HoldRow {
 
     /// Returns the latest time at which the hold could end, if it got every extension that its
     /// policy allows.
-    fn longest(&self) -> Timestamp {
+    fn latest_possible_end(&self) -> Timestamp {
         let extensions = (DAY * self.terms.extension_days).saturating_mul(self.terms.extensions);
         let first = self.logged_at.plus(DAY * self.terms.initial_days);
         first.plus(extensions)
@@ -158,7 +158,7 @@ pub fn load(store: &dyn ReadStore, id: HoldId) -> Result<Option<HoldRow>, StoreE
     read(store, HOLDS, &id.0)
 }
 
-fn known(machine: &Machine<'_>, id: &HoldId) -> Result<HoldRow, Stop> {
+fn load_or_reject(machine: &Machine<'_>, id: &HoldId) -> Result<HoldRow, Stop> {
     Ok(load(machine.reader(), *id)?.ok_or(HoldRejection::Unknown(*id))?)
 }
 
@@ -195,7 +195,7 @@ fn save(
     }
     write(machine.store, HOLDS, &id.0, row)?;
     if indexed && !row.phase.holds() {
-        period_end::ends(machine, &id.0)?;
+        period_end::holder_ends(machine, &id.0)?;
     }
     if !is_open(row.phase) && before.is_none_or(|before| is_open(before.phase)) {
         ended_cases::hold_ended(machine, id)?;
@@ -203,7 +203,7 @@ fn save(
     tally::follow_hold(machine, id, row)
 }
 
-pub(crate) fn changed(row: &HoldRow) -> Outcome {
+pub(crate) fn hold_outcome(row: &HoldRow) -> Outcome {
     Outcome::HoldChanged {
         phase: row.phase,
         until: row.until,
@@ -222,14 +222,14 @@ fn log_phase(machine: &mut Machine<'_>, id: HoldId, row: &HoldRow) -> Result<(),
 
 /// Checks and stores a new hold. The caller has already checked who entered it. The hold protects
 /// nothing until a quorum of reviewers has agreed.
-pub(crate) fn take(
+pub(crate) fn store_new_hold(
     machine: &mut Machine<'_>,
     order: HoldOrder,
     origin: HoldOrigin,
 ) -> Result<Outcome, Stop> {
     let id = order.id();
     machine.check_not_frozen()?;
-    let terms = terms(machine.reader())?
+    let terms = policy_terms(machine.reader())?
         .preservation
         .ok_or(HoldRejection::NoTerms)?;
     check_order(machine, &order, &terms)?;
@@ -262,7 +262,7 @@ pub(crate) fn take(
         log_phase(machine, id, &row)?;
     }
     save(machine, &id, None, &row)?;
-    Ok(changed(&row))
+    Ok(hold_outcome(&row))
 }
 
 /// Returns whether the scope has any records that a new hold could preserve. Records that only
@@ -399,18 +399,18 @@ pub(crate) fn decide(
     let decision = signed.listed();
     let statement = decision.statement;
     let id = statement.hold;
-    let before = known(machine, &id)?;
+    let before = load_or_reject(machine, &id)?;
     if before
         .decisions
         .iter()
         .any(|known| known.decision == decision)
     {
-        return Ok(changed(&before));
+        return Ok(hold_outcome(&before));
     }
     check_step(&before, machine.deletion_time(), &statement)?;
     signers::check_person(machine, &before, &signed)?;
     if signed.is_by_passkey() {
-        signers::keep(machine, &signed)?;
+        signers::store_passkey_decision(machine, &signed)?;
         machine.log(LeafContent::HoldPasskey(Box::new(signed)))?;
     } else {
         machine.log(LeafContent::HoldDecision(decision))?;
@@ -443,7 +443,7 @@ pub(crate) fn decide(
     if row.phase.holds() && !before.phase.holds() {
         period_end::hold_begins(machine, &id)?;
     }
-    Ok(changed(&row))
+    Ok(hold_outcome(&row))
 }
 
 /// Checks that a decision to place, refuse, extend or release a hold is possible in the hold's
@@ -488,9 +488,9 @@ pub(crate) fn link(
     id: HoldId,
     request: RequestId,
 ) -> Result<Outcome, Stop> {
-    let before = known(machine, &id)?;
+    let before = load_or_reject(machine, &id)?;
     if before.request == Some(request) {
-        return Ok(changed(&before));
+        return Ok(hold_outcome(&before));
     }
     check_sender(machine, &machine.by)?;
     let phase = before.phase_at(machine.deletion_time());
@@ -515,15 +515,15 @@ pub(crate) fn link(
     row.until = row.until.max(asked_until);
     log_phase(machine, id, &row)?;
     save(machine, &id, Some(&before), &row)?;
-    Ok(changed(&row))
+    Ok(hold_outcome(&row))
 }
 
 /// Cancels a hold that still waits for the reviewers' agreement. Only the person or service that
 /// entered it may do this.
 pub(crate) fn cancel(machine: &mut Machine<'_>, id: HoldId) -> Result<Outcome, Stop> {
-    let before = known(machine, &id)?;
+    let before = load_or_reject(machine, &id)?;
     if before.phase == Phase::Cancelled {
-        return Ok(changed(&before));
+        return Ok(hold_outcome(&before));
     }
     if !has_entered(
         machine.reader(),
@@ -541,7 +541,7 @@ pub(crate) fn cancel(machine: &mut Machine<'_>, id: HoldId) -> Result<Outcome, S
     (row.phase, row.until) = (Phase::Cancelled, machine.stamp);
     log_phase(machine, id, &row)?;
     save(machine, &id, Some(&before), &row)?;
-    Ok(changed(&row))
+    Ok(hold_outcome(&row))
 }
 
 /// Returns the holds that are active or waiting for agreement, ordered by their end times.
@@ -560,7 +560,11 @@ fn ends_key_parts(key: &[u8]) -> Result<(Timestamp, HoldId), StoreError> {
 }
 
 /// Returns up to `limit` holds whose end time has passed at `now`, earliest first.
-fn ended(store: &dyn ReadStore, now: Timestamp, limit: usize) -> Result<Vec<HoldId>, StoreError> {
+fn expired_holds(
+    store: &dyn ReadStore,
+    now: Timestamp,
+    limit: usize,
+) -> Result<Vec<HoldId>, StoreError> {
     let mut ended = Vec::new();
     for (key, _) in store.scan_prefix(HOLD_ENDS, &[], limit)? {
         let (until, id) = ends_key_parts(&key)?;
@@ -581,7 +585,7 @@ pub(crate) fn page(
 ) -> Result<(Vec<(HoldId, HoldRow)>, bool), StoreError> {
     let after = after.as_ref().map_or(&[][..], |id| &id.0[..]);
     let (rows, more) = page_after(store, HOLDS, after, limit)?;
-    Ok((identified(HOLDS, &rows, HoldId)?, more))
+    Ok((decode_rows_by_id(HOLDS, &rows, HoldId)?, more))
 }
 
 /// Counts the holds that are active or waiting for agreement.
@@ -605,14 +609,14 @@ pub fn count_ending(store: &dyn ReadStore, end: Timestamp) -> Result<u64, StoreE
 
 /// Returns whether any hold has passed its end time but is not yet marked as expired.
 pub(crate) fn is_due(store: &dyn ReadStore, now: Timestamp) -> Result<bool, StoreError> {
-    Ok(!ended(store, now, 1)?.is_empty())
+    Ok(!expired_holds(store, now, 1)?.is_empty())
 }
 
 /// Marks and logs the holds whose end time has passed as expired. They stopped protecting records
 /// at that time, whether or not they were marked.
 pub(crate) fn expire(machine: &mut Machine<'_>) -> Result<(), Stop> {
-    for id in ended(machine.reader(), machine.deletion_time(), EXPIRED_PER_STEP)? {
-        let before = known(machine, &id)?;
+    for id in expired_holds(machine.reader(), machine.deletion_time(), EXPIRED_PER_STEP)? {
+        let before = load_or_reject(machine, &id)?;
         let mut row = before.clone();
         row.phase = Phase::Expired;
         log_phase(machine, id, &row)?;

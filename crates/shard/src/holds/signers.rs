@@ -34,7 +34,7 @@ pub(crate) fn decide_by_passkey(
 }
 
 /// Keeps a decision by passkey, whose signature does not fit into the hold's row.
-pub(super) fn keep(
+pub(super) fn store_passkey_decision(
     machine: &mut Machine<'_>,
     decision: &SignedHoldDecision,
 ) -> Result<(), StoreError> {
@@ -46,14 +46,14 @@ pub(super) fn keep(
 }
 
 /// Returns all decisions about a hold with their signatures, in log order.
-pub(crate) fn signed(
+pub(crate) fn signed_decisions(
     store: &dyn ReadStore,
     row: &HoldRow,
 ) -> Result<Vec<SignedHoldDecision>, StoreError> {
     let kept: Vec<SignedHoldDecision> =
         read(store, HOLD_PASSKEYS, &row.order.id().0)?.unwrap_or_default();
     let with_signature = |known: &LoggedHoldDecision| {
-        let by_passkey = kept.iter().find(|one| one.listed() == known.decision);
+        let by_passkey = kept.iter().find(|stored| stored.listed() == known.decision);
         by_passkey.cloned().unwrap_or_else(|| known.decision.into())
     };
     Ok(row.decisions.iter().map(with_signature).collect())
@@ -111,7 +111,7 @@ pub(super) fn check_person(
     }
 }
 
-fn begins_or_refuses(one: HoldAction, other: HoldAction) -> bool {
+fn begins_or_refuses(action: HoldAction, other: HoldAction) -> bool {
     use HoldAction::{Place, Refuse};
-    matches!((one, other), (Place, Refuse) | (Refuse, Place))
+    matches!((action, other), (Place, Refuse) | (Refuse, Place))
 }

@@ -30,7 +30,7 @@ pub fn certificate_page(
 ) -> Result<(Vec<(u32, CertificateView)>, bool), StoreError> {
     let mut page = Vec::new();
     let mut bytes = 0;
-    for number in after.saturating_add(1)..=newest(store)? {
+    for number in after.saturating_add(1)..=newest_certificate_number(store)? {
         let (length, row) = load(store, number)?;
         bytes += length;
         if bytes > PAGE_BYTES && !page.is_empty() {
@@ -52,7 +52,7 @@ pub fn newest_certificates(
     store: &dyn ReadStore,
     now: Timestamp,
 ) -> Result<Vec<CertificateView>, StoreError> {
-    newest_of(store, 1..=newest(store)?, false, now)
+    newest_among(store, 1..=newest_certificate_number(store)?, false, now)
 }
 
 /// Works like [`newest_certificates`], but returns the lasting certificates that have not ended.
@@ -68,11 +68,11 @@ pub fn lasting_certificates(
         .filter(|(_, live)| live.is_lasting() && now < live.not_after)
         .map(|(period, _)| Ok(certificates::period(store, period)?.certificate_number))
         .collect::<Result<Vec<u32>, StoreError>>()?;
-    newest_of(store, numbers.into_iter(), true, now)
+    newest_among(store, numbers.into_iter(), true, now)
 }
 
 /// Returns the newest lasting or ordinary certificates among these ascending `numbers`.
-fn newest_of(
+fn newest_among(
     store: &dyn ReadStore,
     numbers: impl DoubleEndedIterator<Item = u32>,
     is_lasting: bool,
@@ -109,7 +109,7 @@ fn newest_of(
 ///
 /// # Errors
 /// [`StoreError`] when the disk fails.
-pub fn newest(store: &dyn ReadStore) -> Result<u32, StoreError> {
+pub fn newest_certificate_number(store: &dyn ReadStore) -> Result<u32, StoreError> {
     match store.last(CERTIFICATES)? {
         Some((key, _)) => tail_u32(CERTIFICATES, &key),
         None => Ok(0),
@@ -253,9 +253,17 @@ mod tests {
             assert!(bytes(found.iter()) <= PAGE_BYTES + PAGE_BYTES / 2);
             found.iter().map(number).collect()
         };
-        assert_eq!(newest(63), [61, 62, 63, 64]);
-        assert_eq!(newest(9), [10, 61, 62, 63, 64], "54 were made ahead");
-        assert_eq!(newest(99), [61, 62, 63, 64], "nothing covers it");
+        assert_eq!(newest_certificate_number(63), [61, 62, 63, 64]);
+        assert_eq!(
+            newest_certificate_number(9),
+            [10, 61, 62, 63, 64],
+            "54 were made ahead"
+        );
+        assert_eq!(
+            newest_certificate_number(99),
+            [61, 62, 63, 64],
+            "nothing covers it"
+        );
         let none = newest_certificates(&MemoryStore::default(), Timestamp(0));
         assert!(none.expect("memory").is_empty());
     }

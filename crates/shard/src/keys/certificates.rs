@@ -29,8 +29,8 @@ use crate::outcome::Outcome;
 use crate::payloads::{CertificatePlan, CommitteePlan, PlannedMember};
 use crate::rejection::CertificateRejection;
 use crate::state::rows::{
-    CertificateRow, DraftRow, MemberRow, PeriodRow, corrupt, demand, identified, read, read_array,
-    tail_u32, write,
+    CertificateRow, DraftRow, MemberRow, PeriodRow, corrupt, decode_rows_by_id, read, read_array,
+    read_required, tail_u32, write,
 };
 use crate::state::tables::{
     CERTIFICATE_OF, CERTIFICATES, DRAFT_OF, DRAFTS, MEMBERS, PERIOD_OF, PERIODS, member_key,
@@ -97,7 +97,7 @@ fn live_certificates(store: &dyn ReadStore, is_lasting: bool) -> Result<usize, S
     // A certificate's last period outlives the others.
     for (number, _) in live_periods::all(store)?
         .into_iter()
-        .filter(|(_, one)| one.is_lasting() == is_lasting)
+        .filter(|(_, live_period)| live_period.is_lasting() == is_lasting)
     {
         let own = period(store, number)?.certificate_number;
         let next: Option<PeriodRow> = read(store, PERIODS, &(number + 1).to_be_bytes())?;
@@ -202,7 +202,7 @@ pub(crate) fn offer_keys(machine: &mut Machine<'_>, offer: KeyOffer) -> Result<O
     row.offers.push((role, slot, offer.member));
     row.offers.sort_by_key(|(role, slot, _)| (*role, *slot));
     let mut outcome = Outcome::Accepted;
-    if let Some(body) = body_of(&row, machine.state.shard.jurisdiction) {
+    if let Some(body) = assemble_body(&row, machine.state.shard.jurisdiction) {
         let reason = |error: &dyn std::fmt::Display| error.to_string();
         body.check().map_err(|error| CertificateRejection::Body {
             reason: reason(&error),
@@ -243,7 +243,7 @@ fn check_offer(row: &DraftRow, offer: &KeyOffer) -> Result<(), CertificateReject
 }
 
 /// Assembles the certificate's body from a draft's offers, once all members have offered.
-pub(crate) fn body_of(row: &DraftRow, jurisdiction: Jurisdiction) -> Option<CertificateBody> {
+pub(crate) fn assemble_body(row: &DraftRow, jurisdiction: Jurisdiction) -> Option<CertificateBody> {
     let committee = |role: Role| -> Option<Committee> {
         let threshold = row.plan.committee(role).threshold;
         let members: Vec<Member> = row
@@ -281,8 +281,8 @@ pub(crate) fn sign_certificate(
             leaf_index,
         });
     };
-    let mut row: DraftRow = demand(machine.reader(), DRAFTS, &draft.0)?;
-    let body = body_of(&row, machine.state.shard.jurisdiction).ok_or(unknown)?;
+    let mut row: DraftRow = read_required(machine.reader(), DRAFTS, &draft.0)?;
+    let body = assemble_body(&row, machine.state.shard.jurisdiction).ok_or(unknown)?;
     check_signature(&body, &id, &signed)?;
     let role = signed.role;
     let slot = signed.slot;
@@ -400,7 +400,7 @@ pub(crate) fn by_id(
     id: &CertificateId,
 ) -> Result<Option<CertificateRow>, StoreError> {
     match store.get(CERTIFICATE_OF, &id.0)? {
-        Some(number) => demand(store, CERTIFICATES, &number).map(Some),
+        Some(number) => read_required(store, CERTIFICATES, &number).map(Some),
         None => Ok(None),
     }
 }
@@ -416,11 +416,11 @@ pub(crate) fn certificate_number(
 /// Returns all drafts, which are key certificates that still wait for offers or signatures.
 pub(crate) fn drafts(store: &dyn ReadStore) -> Result<Vec<(Digest, DraftRow)>, StoreError> {
     let rows = store.scan_prefix(DRAFTS, &[], usize::MAX)?;
-    identified(DRAFTS, &rows, Digest)
+    decode_rows_by_id(DRAFTS, &rows, Digest)
 }
 
 /// Looks up a key period's number and row by its key id.
-pub(crate) fn period_of(
+pub(crate) fn find_period(
     store: &dyn ReadStore,
     kid: &bailiwick_types::KeyId,
 ) -> Result<Option<(u32, PeriodRow)>, StoreError> {
@@ -432,7 +432,7 @@ pub(crate) fn period_of(
 
 /// Reads a key period's row by its number.
 pub(crate) fn period(store: &dyn ReadStore, number: u32) -> Result<PeriodRow, StoreError> {
-    demand(store, PERIODS, &number.to_be_bytes())
+    read_required(store, PERIODS, &number.to_be_bytes())
 }
 
 /// Finds a certificate's first key period. Its row has the committees' thresholds, which saves
@@ -472,7 +472,8 @@ pub(crate) fn member(
 /// Returns the number of the newest certificate that was logged before the leaf `index`.
 pub(crate) fn newest_before(machine: &Machine<'_>, index: u64) -> Result<Option<u32>, StoreError> {
     for number in (1..=machine.state.certificates).rev() {
-        let row: CertificateRow = demand(machine.reader(), CERTIFICATES, &number.to_be_bytes())?;
+        let row: CertificateRow =
+            read_required(machine.reader(), CERTIFICATES, &number.to_be_bytes())?;
         if row.leaf_index < index {
             return Ok(Some(number));
         }

@@ -16,7 +16,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::machine::Machine;
 use crate::period_end;
-use crate::state::rows::{PeriodRow, numbered, read, write};
+use crate::state::rows::{PeriodRow, read, read_numbered, write};
 use crate::state::tables::{LIVE_PERIODS, PERIODS};
 
 /// The stage that a period has reached on its way to erasure.
@@ -76,7 +76,7 @@ impl LivePeriod {
 
 /// Returns every live period with its number, in order.
 pub(crate) fn all(store: &dyn ReadStore) -> Result<Vec<(u32, LivePeriod)>, StoreError> {
-    numbered(store, LIVE_PERIODS)
+    read_numbered(store, LIVE_PERIODS)
 }
 
 /// Reads a live period. Returns `None` if the period has ended or the index does not exist yet.
@@ -110,7 +110,7 @@ pub(crate) fn end(machine: &mut Machine<'_>, number: u32) -> Result<(), StoreErr
 /// Builds the index of live key periods, which lists every period whose data is not all deleted
 /// yet.
 pub(crate) fn begin(machine: &mut Machine<'_>) -> Result<(), StoreError> {
-    for (number, period) in numbered(machine.reader(), PERIODS)? {
+    for (number, period) in read_numbered(machine.reader(), PERIODS)? {
         if period_end::has_ended(machine.reader(), number)? {
             continue;
         }

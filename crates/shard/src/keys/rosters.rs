@@ -19,18 +19,19 @@ use bailiwick_types::{KeyId, Role, Slot, Timestamp};
 
 pub use bailiwick_envelope::offer::LoggedUpdate;
 
-use super::certificates::{certificate_number, period_of};
+use super::certificates::{certificate_number, find_period};
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::partitions::check_not_home;
 use crate::rejection::CertificateRejection;
 use crate::state::rows::{
-    CertificateRow, MemberRow, corrupt, demand, identified, parse, rows_after, tail_u32, write,
+    CertificateRow, MemberRow, corrupt, decode_rows_by_id, parse, read_required, rows_after,
+    tail_u32, write,
 };
 use crate::state::tables::{CERTIFICATES, COPIED_ROSTERS, ROSTERS, headers};
 
 /// Returns whether a roster update changes this slot.
-fn is_of(logged: &LoggedUpdate, role: Role, slot: Slot) -> bool {
+fn changes_slot(logged: &LoggedUpdate, role: Role, slot: Slot) -> bool {
     (logged.signed.update.role, logged.signed.update.slot) == (role, slot)
 }
 
@@ -52,7 +53,7 @@ pub fn page(
     // Certificates are numbered from one.
     let after = after.unwrap_or_default().to_be_bytes();
     let rows = rows_after(store, ROSTERS, &after, limit)?;
-    identified(ROSTERS, &rows, u64::from_be_bytes)
+    decode_rows_by_id(ROSTERS, &rows, u64::from_be_bytes)
 }
 
 /// Returns up to `limit` sessions of a key period whose numbers follow `after`, in order. A
@@ -66,7 +67,7 @@ pub fn sessions_after(
     after: u32,
     limit: usize,
 ) -> Result<Vec<(u32, SessionHeader)>, StoreError> {
-    let Some((period, _)) = period_of(store, &kid)? else {
+    let Some((period, _)) = find_period(store, &kid)? else {
         return Ok(Vec::new());
     };
     let table = headers(period);
@@ -79,7 +80,7 @@ pub fn sessions_after(
 }
 
 /// Returns a certificate's updates, in order.
-fn updates(store: &dyn ReadStore, certificate: u32) -> Result<Vec<LoggedUpdate>, StoreError> {
+fn load_updates(store: &dyn ReadStore, certificate: u32) -> Result<Vec<LoggedUpdate>, StoreError> {
     store
         .scan_prefix(ROSTERS, &certificate.to_be_bytes(), usize::MAX)?
         .iter()
@@ -96,7 +97,7 @@ pub(crate) fn change(
     let id = signed.update.certificate;
     let unknown = CertificateRejection::UnknownCertificate(id);
     let number = certificate_number(machine.reader(), &id)?.ok_or(unknown)?;
-    let known = updates(machine.reader(), number)?;
+    let known = load_updates(machine.reader(), number)?;
     let same = known.iter().find(|row| row.signed.update == signed.update);
     if let Some(row) = same {
         let takes_effect_at = row.in_force_at();
@@ -120,7 +121,10 @@ pub(crate) fn change(
 }
 
 /// Returns the updates of a certificate that this partition has copied from the home group.
-fn copies(store: &dyn ReadStore, certificate: u32) -> Result<Vec<LoggedUpdate>, StoreError> {
+fn copied_updates(
+    store: &dyn ReadStore,
+    certificate: u32,
+) -> Result<Vec<LoggedUpdate>, StoreError> {
     store
         .scan_prefix(COPIED_ROSTERS, &certificate.to_be_bytes(), usize::MAX)?
         .iter()
@@ -135,8 +139,8 @@ pub(crate) fn copies_of_slot(
     role: Role,
     slot: Slot,
 ) -> Result<Vec<LoggedUpdate>, StoreError> {
-    let mut updates = copies(machine.reader(), machine.state.certificates)?;
-    updates.retain(|update| is_of(update, role, slot));
+    let mut updates = copied_updates(machine.reader(), machine.state.certificates)?;
+    updates.retain(|update| changes_slot(update, role, slot));
     Ok(updates)
 }
 
@@ -149,7 +153,7 @@ pub fn is_copied(store: &dyn ReadStore, logged: &LoggedUpdate) -> Result<bool, S
     let Some(number) = certificate_number(store, &update.certificate)? else {
         return Ok(false);
     };
-    let known = copies(store, number)?;
+    let known = copied_updates(store, number)?;
     Ok(known.iter().any(|row| row.signed.update == *update))
 }
 
@@ -166,7 +170,7 @@ pub(crate) fn copy(machine: &mut Machine<'_>, logged: LoggedUpdate) -> Result<Ou
     let id = logged.signed.update.certificate;
     let unknown = CertificateRejection::UnknownCertificate(id);
     let number = certificate_number(machine.reader(), &id)?.ok_or(unknown)?;
-    let known = copies(machine.reader(), number)?;
+    let known = copied_updates(machine.reader(), number)?;
     replay(machine.reader(), number, known)?
         .admit(logged.signed.clone(), logged.logged_at)
         .map_err(|error| CertificateRejection::Roster {
@@ -184,7 +188,7 @@ fn replay(
     certificate: u32,
     updates: Vec<LoggedUpdate>,
 ) -> Result<Roster, StoreError> {
-    let row: CertificateRow = demand(store, CERTIFICATES, &certificate.to_be_bytes())?;
+    let row: CertificateRow = read_required(store, CERTIFICATES, &certificate.to_be_bytes())?;
     let stated = TrustRoster::stated_by(&row.certificate.body);
     let verified = row.certificate.verify(&stated);
     let mut roster = Roster::new(verified.map_err(|_| corrupt(CERTIFICATES))?);
@@ -203,7 +207,7 @@ pub(crate) fn number_at(
     certificate: u32,
     at: Timestamp,
 ) -> Result<u32, StoreError> {
-    let in_force = updates(store, certificate)?
+    let in_force = load_updates(store, certificate)?
         .iter()
         .filter(|update| update.in_force_at() <= at)
         .count();
@@ -219,9 +223,9 @@ pub(crate) fn occupant_at(
     first: Option<MemberRow>,
     at: Timestamp,
 ) -> Result<Option<MemberRow>, StoreError> {
-    let in_force = updates(store, certificate)?
+    let in_force = load_updates(store, certificate)?
         .into_iter()
-        .rfind(|update| is_of(update, role, slot) && update.in_force_at() <= at);
+        .rfind(|update| changes_slot(update, role, slot) && update.in_force_at() <= at);
     Ok(match in_force {
         Some(last) => last.signed.update.successor.map(member_row),
         None => first,
@@ -236,9 +240,9 @@ pub(crate) fn successors(
     role: Role,
     slot: Slot,
 ) -> Result<Vec<MemberRow>, StoreError> {
-    Ok(updates(store, certificate)?
+    Ok(load_updates(store, certificate)?
         .into_iter()
-        .filter(|update| is_of(update, role, slot))
+        .filter(|update| changes_slot(update, role, slot))
         .filter_map(|update| update.signed.update.successor)
         .map(member_row)
         .collect())

@@ -145,7 +145,7 @@ pub(crate) fn mirror(machine: &mut Machine<'_>, home: HomeState) -> Result<Outco
     let edges: BTreeSet<_> = home.edges.iter().map(|(name, _)| name.clone()).collect();
     let intakes: BTreeSet<_> = home.intakes.iter().cloned().collect();
     // Revoke first, so that the number of enrolments never exceeds the limit.
-    for enrolled in enrolment::all(machine.reader())? {
+    for enrolled in enrolment::all_enrolments(machine.reader())? {
         match enrolled {
             Enrolled::Edge { name, .. } if !edges.contains(&name) => {
                 enrolment::revoke(machine, Kind::Edge, name)?;
@@ -242,7 +242,7 @@ pub(crate) fn check_roots(machine: &Machine<'_>, roots: &[PartitionRoot]) -> Res
         if !(1..count).contains(&partition) || !seen.insert(partition) {
             return Err(refused.into());
         }
-        let before = root_of(machine.reader(), partition)?;
+        let before = load_root(machine.reader(), partition)?;
         if before.is_some_and(|before| root.size <= before.size) {
             continue;
         }
@@ -258,7 +258,7 @@ pub(crate) fn log_roots(
     roots: Vec<PartitionRoot>,
 ) -> Result<(), StoreError> {
     for root in roots {
-        let before = root_of(machine.reader(), root.partition)?;
+        let before = load_root(machine.reader(), root.partition)?;
         if before.is_some_and(|before| root.size <= before.size) {
             continue;
         }
@@ -273,7 +273,7 @@ pub(crate) fn log_roots(
     Ok(())
 }
 
-pub(crate) fn root_of(
+pub(crate) fn load_root(
     store: &dyn ReadStore,
     partition: u16,
 ) -> Result<Option<RootRow>, StoreError> {

@@ -11,13 +11,13 @@ use bailiwick_tlog as tlog;
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Category, Digest, RequestId, SessionId, ShardId};
 
-use super::parts::{PartRow, part};
+use super::parts::{PartRow, load_part};
 use crate::keys::certificates::period;
 use crate::log::{log_nodes, store_error};
 use crate::records::reader::RecordReader;
 use crate::requests::evidence as pages;
 use crate::requests::selection::entries;
-use crate::state::rows::{ShardState, corrupt, demand, read_array};
+use crate::state::rows::{ShardState, corrupt, read_array, read_required};
 use crate::state::tables::{LEAVES, STATE, block_key, block_leaves};
 use crate::view::PartView;
 
@@ -35,7 +35,7 @@ pub fn frozen_part(
     store: &dyn ReadStore,
     request: RequestId,
 ) -> Result<Option<PartView>, StoreError> {
-    let Some(row) = part(store, &request)? else {
+    let Some(row) = load_part(store, &request)? else {
         return Ok(None);
     };
     let mut kids = Vec::with_capacity(row.periods.len());
@@ -59,7 +59,7 @@ pub fn partition_root(
     store: &dyn ReadStore,
     known: u64,
 ) -> Result<Option<PartitionRoot>, StoreError> {
-    let state: ShardState = demand(store, STATE, &[])?;
+    let state: ShardState = read_required(store, STATE, &[])?;
     let size = state.leaves;
     if size <= known {
         return Ok(None);
@@ -87,7 +87,7 @@ pub fn part_inputs(
     request: RequestId,
     from: u32,
 ) -> Result<Vec<(Digest, Category)>, StoreError> {
-    let state: ShardState = demand(store, STATE, &[])?;
+    let state: ShardState = read_required(store, STATE, &[])?;
     let mut reader = RecordReader::new(store, state.shard);
     let mut inputs = Vec::new();
     for entry in entries(store, &request, from, INPUTS_PER_PAGE)? {
@@ -113,8 +113,8 @@ pub fn part_page(
     limit: u32,
     size: u64,
 ) -> Result<Option<PartPage>, StoreError> {
-    let state: ShardState = demand(store, STATE, &[])?;
-    let Some(row) = part(store, &request)?.filter(|_| size <= state.leaves) else {
+    let state: ShardState = read_required(store, STATE, &[])?;
+    let Some(row) = load_part(store, &request)?.filter(|_| size <= state.leaves) else {
         return Ok(None);
     };
     let evidence = pages::evidence(store, state.shard, &request, from, limit.min(PAGE))?;
@@ -195,8 +195,8 @@ pub fn part_ciphertexts(
     from: u32,
     limit: u32,
 ) -> Result<Option<Ciphertexts>, StoreError> {
-    let state: ShardState = demand(store, STATE, &[])?;
-    let row: Option<PartRow> = part(store, &request)?;
+    let state: ShardState = read_required(store, STATE, &[])?;
+    let row: Option<PartRow> = load_part(store, &request)?;
     match row {
         Some(_) => pages::ciphertexts(store, state.shard, &request, from, limit).map(Some),
         None => Ok(None),

@@ -13,14 +13,14 @@ use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{KeyId, RequestId};
 use serde::{Deserialize, Serialize};
 
-use super::{check_roots, count, root_of};
-use crate::keys::certificates::period_of;
+use super::{check_roots, count, load_root};
+use crate::keys::certificates::find_period;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::payloads::{FrozenParts, PartClaim};
 use crate::period_end;
 use crate::rejection::{PartitionRejection, RequestRejection};
-use crate::requests::selection::{Found, find_records};
+use crate::requests::selection::{SelectedRecords, find_records};
 use crate::retention::ended_cases;
 use crate::state::rows::{read, write};
 use crate::state::tables::{PARTS, SELECTIONS, selection_key};
@@ -36,7 +36,10 @@ pub(crate) struct PartRow {
 }
 
 /// Reads this partition's part of a request's selection.
-pub(crate) fn part(store: &dyn ReadStore, rd: &RequestId) -> Result<Option<PartRow>, StoreError> {
+pub(crate) fn load_part(
+    store: &dyn ReadStore,
+    rd: &RequestId,
+) -> Result<Option<PartRow>, StoreError> {
     read(store, PARTS, &rd.0)
 }
 
@@ -49,13 +52,13 @@ pub(crate) fn freeze(
     spent: &[KeyId],
 ) -> Result<Outcome, Stop> {
     let rd = request.id();
-    if let Some(row) = part(machine.reader(), &rd)? {
-        return Ok(frozen(row));
+    if let Some(row) = load_part(machine.reader(), &rd)? {
+        return Ok(part_outcome(row));
     }
     machine.check_not_frozen()?;
-    check_part_of(machine, request)?;
+    check_part_request(machine, request)?;
     let spent = match machine.state.shard.partition {
-        0 => period_end::spent(machine, &request.scope)?,
+        0 => period_end::find_spent_periods(machine, &request.scope)?,
         _ => period_end::spent_by_home(machine, spent)?,
     };
     let found = find_records(machine, &rd, request, &spent)?;
@@ -68,17 +71,17 @@ pub(crate) fn freeze(
     };
     write(machine.store, PARTS, &rd.0, &row)?;
     ended_cases::part_frozen(machine, request)?;
-    Ok(frozen(row))
+    Ok(part_outcome(row))
 }
 
-fn frozen(row: PartRow) -> Outcome {
+fn part_outcome(row: PartRow) -> Outcome {
     Outcome::PartFrozen {
         selection: row.selection,
         leaf_index: row.leaf_index,
     }
 }
 
-fn check_part_of(machine: &Machine<'_>, request: &DisclosureRequest) -> Result<(), Stop> {
+fn check_part_request(machine: &Machine<'_>, request: &DisclosureRequest) -> Result<(), Stop> {
     let shard = machine.state.shard;
     if request.jurisdiction != shard.jurisdiction {
         return Err(RequestRejection::OtherJurisdiction.into());
@@ -93,7 +96,7 @@ fn check_part_of(machine: &Machine<'_>, request: &DisclosureRequest) -> Result<(
         return Err(RequestRejection::Lapsed { not_after }.into());
     }
     let count = count(machine.reader())?;
-    if count == 1 || !touched(request, count).contains(&shard.partition) {
+    if count == 1 || !partitions_of_subjects(request, count).contains(&shard.partition) {
         let partition = shard.partition;
         return Err(PartitionRejection::Part { partition }.into());
     }
@@ -101,7 +104,7 @@ fn check_part_of(machine: &Machine<'_>, request: &DisclosureRequest) -> Result<(
 }
 
 /// Returns the partitions that a request's subjects belong to.
-pub(crate) fn touched(request: &DisclosureRequest, count: u16) -> BTreeSet<u16> {
+pub(crate) fn partitions_of_subjects(request: &DisclosureRequest, count: u16) -> BTreeSet<u16> {
     request
         .scope
         .iter()
@@ -113,7 +116,7 @@ pub(crate) fn touched(request: &DisclosureRequest, count: u16) -> BTreeSet<u16> 
 pub(crate) fn store_entries(
     machine: &mut Machine<'_>,
     rd: &RequestId,
-    found: &Found,
+    found: &SelectedRecords,
 ) -> Result<(), StoreError> {
     for (index, entry) in found.entries.iter().enumerate() {
         // A selection has at most 100,000 records.
@@ -134,13 +137,13 @@ pub(crate) fn join(
     rd: &RequestId,
     request: &DisclosureRequest,
     parts: &FrozenParts,
-) -> Result<Found, Stop> {
+) -> Result<SelectedRecords, Stop> {
     check_roots(machine, &parts.roots)?;
     check_parts(machine, rd, request, parts)?;
-    Ok(Found {
+    Ok(SelectedRecords {
         selection: parts.selection.clone(),
         entries: Vec::new(),
-        periods: periods(machine, &parts.parts)?,
+        periods: period_numbers(machine, &parts.parts)?,
         empty: parts
             .parts
             .iter()
@@ -156,7 +159,7 @@ fn check_parts(
     request: &DisclosureRequest,
     parted: &FrozenParts,
 ) -> Result<(), Stop> {
-    let expected = touched(request, count(machine.reader())?);
+    let expected = partitions_of_subjects(request, count(machine.reader())?);
     let got = parted.parts.iter().map(|part| part.partition);
     if !got.eq(expected) {
         return Err(PartitionRejection::Touched.into());
@@ -204,14 +207,14 @@ fn check_claim(
         return Err(refused.into());
     }
     if partition == 0 {
-        let own = part(machine.reader(), rd)?;
+        let own = load_part(machine.reader(), rd)?;
         return if own.is_some_and(|own| own.selection == claim.selection) {
             Ok(())
         } else {
             Err(refused.into())
         };
     }
-    let logged = root_of(machine.reader(), partition)?.map_or(0, |row| row.size);
+    let logged = load_root(machine.reader(), partition)?.map_or(0, |row| row.size);
     let size = roots
         .iter()
         .find(|root| root.partition == partition)
@@ -225,13 +228,13 @@ fn check_claim(
 }
 
 /// Returns the home group's numbers for the key periods of the parts, in ascending order.
-fn periods(machine: &Machine<'_>, parts: &[PartClaim]) -> Result<Vec<u32>, Stop> {
+fn period_numbers(machine: &Machine<'_>, parts: &[PartClaim]) -> Result<Vec<u32>, Stop> {
     let mut numbers = BTreeSet::new();
     for claim in parts {
         let partition = claim.partition;
         for kid in &claim.kids {
-            let (number, period) =
-                period_of(machine.reader(), kid)?.ok_or(PartitionRejection::Part { partition })?;
+            let (number, period) = find_period(machine.reader(), kid)?
+                .ok_or(PartitionRejection::Part { partition })?;
             // The partition may have selected its records long ago, when enough approvers could
             // still open this key period's records.
             if period_end::is_spent(machine, (number, &period))? {

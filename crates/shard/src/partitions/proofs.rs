@@ -112,7 +112,7 @@ pub fn unfreeze_proof(store: &dyn ReadStore) -> Result<Option<HomeProof>, StoreE
 /// # Errors
 /// [`StoreError`] when the disk fails.
 pub fn policy_proof(store: &dyn ReadStore) -> Result<Option<HomeProof>, StoreError> {
-    let Some(policy) = changes::statement(store)? else {
+    let Some(policy) = changes::policy_statement(store)? else {
         return Ok(None);
     };
     let id = Change::Policy(policy).id();
@@ -137,7 +137,7 @@ pub(crate) fn accept(machine: &mut Machine<'_>, proof: HomeProof) -> Result<Outc
 
 /// Returns the person with one of these rights who signed `action` for the home group. A partition
 /// knows the origin of the home group's log only from the approvers' rosters.
-fn signer(
+fn find_signer(
     machine: &Machine<'_>,
     (root, rights): (&Root, &[Right]),
     action: &Action,
@@ -165,7 +165,7 @@ fn accept_unfreeze(machine: &mut Machine<'_>, root: &Root, proofs: &[Proof]) -> 
     }
     for proof in proofs {
         // The home group also keeps the signatures of operators who have left.
-        let Some(name) = signer(
+        let Some(name) = find_signer(
             machine,
             (root, &[Right::Operator]),
             &Action::Unfreeze,
@@ -195,8 +195,8 @@ fn accept_policy(
 ) -> Result<(), Stop> {
     let id = Change::Policy(policy).id();
     let people = (root, &[Right::Operator, Right::Panel][..]);
-    let proposer = signer(machine, people, &Action::Propose(id), &proposal)?;
-    let confirmer = signer(machine, people, &Action::Confirm(id), &confirmation)?;
+    let proposer = find_signer(machine, people, &Action::Propose(id), &proposal)?;
+    let confirmer = find_signer(machine, people, &Action::Confirm(id), &confirmation)?;
     let has_waited = confirmation.signed_at().plus(COOL_DOWN) <= machine.stamp.plus(VALID_FOR);
     if !has_waited || proposer.zip(confirmer).is_none_or(|(a, b)| a == b) {
         return Err(SignerRejection::UnprovenPolicy.into());

@@ -9,7 +9,7 @@ use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{HoldId, Role, Timestamp};
 use serde::{Deserialize, Serialize};
 
-use crate::administration::root::reviewers;
+use crate::administration::root::reviewer_keys;
 use crate::clock_jump::deletion_time;
 use crate::holds::{self, HoldRow};
 use crate::machine::{Machine, Stop};
@@ -17,7 +17,7 @@ use crate::records::numbers::with_preserved;
 use crate::rejection::{ErasureRejection, Rejection};
 use crate::report::tally;
 use crate::retention::partitioned;
-use crate::state::rows::{identified, read, write};
+use crate::state::rows::{decode_rows_by_id, read, write};
 use crate::state::tables::SIGNED_HOLDS;
 
 /// The maximum number of holds in one command.
@@ -37,7 +37,11 @@ pub struct SignedHold {
 impl SignedHold {
     /// Returns the proof that partitions need of a hold at `now`. There is none if the hold was
     /// never placed, or if the time that reviewers signed for has passed.
-    fn of(row: HoldRow, logged: Vec<SignedHoldDecision>, now: Timestamp) -> Option<Self> {
+    fn proof_for_hold(
+        row: HoldRow,
+        logged: Vec<SignedHoldDecision>,
+        now: Timestamp,
+    ) -> Option<Self> {
         let is_released = row.phase == PreservationPhase::Released;
         let end = logged
             .iter()
@@ -83,7 +87,7 @@ pub fn signed_hold(
     let Some(row) = holds::load(store, id)? else {
         return Ok(None);
     };
-    let logged = holds::signers::signed(store, &row)?;
+    let logged = holds::signers::signed_decisions(store, &row)?;
     Ok(SignedHold::of(row, logged, now))
 }
 
@@ -102,7 +106,7 @@ pub fn signed_holds(
     let next = rows.last().filter(|_| has_more).map(|(id, _)| *id);
     let mut signed = Vec::new();
     for (_, row) in rows {
-        let logged = holds::signers::signed(store, &row)?;
+        let logged = holds::signers::signed_decisions(store, &row)?;
         signed.extend(SignedHold::of(row, logged, now));
     }
     Ok((signed, next))
@@ -149,7 +153,7 @@ fn is_genuine(
     decision: &SignedHoldDecision,
 ) -> Result<bool, StoreError> {
     Ok(decision.statement.hold == id
-        && reviewers(machine, decision.role, decision.slot)?.contains(&decision.reviewer)
+        && reviewer_keys(machine, decision.role, decision.slot)?.contains(&decision.reviewer)
         && decision.verify_in(&machine.state.origin).is_ok())
 }
 
@@ -158,7 +162,7 @@ pub(crate) fn check_period(machine: &Machine<'_>, period: u32) -> Result<(), Sto
     let store = machine.reader();
     let now = machine.deletion_time();
     let rows = store.scan_prefix(SIGNED_HOLDS, &[], usize::MAX)?;
-    let ends: Vec<(HoldId, Timestamp)> = identified(SIGNED_HOLDS, &rows, HoldId)?;
+    let ends: Vec<(HoldId, Timestamp)> = decode_rows_by_id(SIGNED_HOLDS, &rows, HoldId)?;
     for (id, _) in ends.into_iter().filter(|(_, until)| now < *until) {
         for line in with_preserved(store, &partitioned::scope(store, &id.0, now)?)? {
             if tally::has_record(store, period, &line)? {

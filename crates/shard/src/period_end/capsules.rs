@@ -21,16 +21,16 @@ use crate::state::rows::{PeriodRow, read, write};
 use crate::state::tables::CAPSULES;
 
 /// An approver, identified by its committee, slot and identity key.
-pub(crate) type Sitting = (Role, Slot, IdentityKey);
+pub(crate) type SeatedApprover = (Role, Slot, IdentityKey);
 
 /// The approvers' statements about their capsules of one key period's held records.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(crate) struct CapsulesRow {
     /// Each hold's records in the period, paired with an approver that keeps capsules of them.
-    kept: Vec<(HeldInPeriod, Sitting)>,
+    kept: Vec<(HeldInPeriod, SeatedApprover)>,
     /// The approvers that announced the destruction of their keys before the audit log was
     /// restarted under a new origin. They cannot be made to keep those keys.
-    before: Vec<Sitting>,
+    before: Vec<SeatedApprover>,
 }
 
 /// Reads a period's row. It exists only if an approver has kept capsules of the period's records,
@@ -42,7 +42,7 @@ pub(crate) fn load(store: &dyn ReadStore, period: u32) -> Result<Option<Capsules
 impl CapsulesRow {
     /// Returns whether a quorum of each committee keeps capsules of exactly these records. Only the
     /// latest approver in each slot counts, because the disk of one that has left may be gone.
-    pub(crate) fn cover(
+    pub(crate) fn has_quorum_for(
         &self,
         store: &dyn ReadStore,
         period: &PeriodRow,
@@ -71,7 +71,7 @@ impl CapsulesRow {
     }
 
     /// Returns whether this approver keeps capsules of a hold's records.
-    pub(crate) fn has(&self, hold: HoldId, by: &Sitting) -> bool {
+    pub(crate) fn has(&self, hold: HoldId, by: &SeatedApprover) -> bool {
         self.kept
             .iter()
             .any(|(held, sits)| held.hold == hold && sits == by)
@@ -79,18 +79,18 @@ impl CapsulesRow {
 
     /// Returns whether the approver announced the destruction of its keys in an earlier log, before
     /// a continuation.
-    pub(crate) fn had_intent(&self, of: &Sitting) -> bool {
+    pub(crate) fn had_intent(&self, of: &SeatedApprover) -> bool {
         self.before.contains(of)
     }
 }
 
 /// Logs that an approver keeps capsules of a hold's records. They must be exactly the records that
 /// were listed when the period was `closed`.
-pub(crate) fn keep(
+pub(crate) fn record_capsules(
     machine: &mut Machine<'_>,
     (period, closed): (u32, Option<&PeriodClosed>),
     statement: CapsuleStatement,
-    by: Sitting,
+    by: SeatedApprover,
 ) -> Result<Outcome, Stop> {
     let held = HeldInPeriod {
         hold: statement.hold,
@@ -135,7 +135,7 @@ pub(crate) fn begin_anew(
     machine: &mut Machine<'_>,
     period: u32,
     mut row: CapsulesRow,
-    intents: &[Sitting],
+    intents: &[SeatedApprover],
 ) -> Result<(), StoreError> {
     row.kept.clear();
     for intent in intents {

@@ -20,8 +20,8 @@ use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Category, Digest, HoldId, RequestId, Timestamp};
 use serde::{Deserialize, Serialize};
 
-use super::{ErasureRow, reaches, save, step};
-use crate::administration::changes::terms;
+use super::{ErasureRow, save, starts_before, step_outcome};
+use crate::administration::changes::policy_terms;
 use crate::compat::{Feature, has_feature};
 use crate::holds::guard::{request_end, request_holds};
 use crate::keys::live_periods::{self, LivePeriod, Stage};
@@ -93,7 +93,11 @@ pub(super) fn is_held(store: &dyn ReadStore, number: u32) -> Result<bool, StoreE
     Ok(!holders.is_empty() || is_behind(store, number)?)
 }
 
-fn note(machine: &mut Machine<'_>, number: u32, id: &[u8; 32]) -> Result<(), StoreError> {
+fn queue_for_review(
+    machine: &mut Machine<'_>,
+    number: u32,
+    id: &[u8; 32],
+) -> Result<(), StoreError> {
     machine.store.put(UNSEEN, &key(number, id), &[])
 }
 
@@ -102,7 +106,7 @@ fn note(machine: &mut Machine<'_>, number: u32, id: &[u8; 32]) -> Result<(), Sto
 pub(crate) fn hold_begins(machine: &mut Machine<'_>, hold: &HoldId) -> Result<(), StoreError> {
     for (number, live) in live_periods::all(machine.reader())? {
         if matches!(live.stage, Stage::Closing | Stage::Closed) {
-            note(machine, number, &hold.0)?;
+            queue_for_review(machine, number, &hold.0)?;
         }
     }
     Ok(())
@@ -118,13 +122,13 @@ pub(crate) fn request_begins(
         return Ok(());
     }
     let id = row.request.id().0;
-    for (number, live) in periods_of(machine.reader(), row)? {
+    for (number, live) in periods_for_request(machine.reader(), row)? {
         match live.stage {
             Stage::Open | Stage::Closing => {
                 let holder = holder_of_request(machine.reader(), row)?;
                 write(machine.store, HOLDERS, &key(number, &id), &holder)?;
             }
-            Stage::Closed | Stage::Unreadable => note(machine, number, &id)?,
+            Stage::Closed | Stage::Unreadable => queue_for_review(machine, number, &id)?,
             Stage::Dropped => {}
         }
     }
@@ -133,7 +137,7 @@ pub(crate) fn request_begins(
 
 /// Handles the end of a hold or request. For each key period where the log lists it as needing
 /// records, it is queued to be examined again, so that a new leaf tells the approvers.
-pub(crate) fn ends(machine: &mut Machine<'_>, id: &[u8; 32]) -> Result<(), StoreError> {
+pub(crate) fn holder_ends(machine: &mut Machine<'_>, id: &[u8; 32]) -> Result<(), StoreError> {
     if !machine.has(Feature::LivePeriods)? {
         return Ok(());
     }
@@ -176,7 +180,7 @@ pub(super) fn begin_anew(machine: &mut Machine<'_>) -> Result<(), StoreError> {
 }
 
 /// Returns the live periods in which a request may have records.
-fn periods_of(
+fn periods_for_request(
     store: &dyn ReadStore,
     row: &RequestRow,
 ) -> Result<Vec<(u32, LivePeriod)>, StoreError> {
@@ -202,7 +206,7 @@ fn request_needs(
     }
     // A request also selects the phone number in use at the start of its window, which may be
     // stored in a key period that ended earlier.
-    Ok(reaches(&row.request.scope, not_after)
+    Ok(starts_before(&row.request.scope, not_after)
         || (is_selected && has_feature(store, Feature::NumbersInUse)?))
 }
 
@@ -224,7 +228,7 @@ fn may_carry(
     {
         return Ok(false);
     }
-    let has_only_addresses = terms(store)?.keeps_numbers_in_use()
+    let has_only_addresses = policy_terms(store)?.keeps_numbers_in_use()
         && live_periods::all(store)?.iter().any(|(_, live)| {
             live.is_lasting() && live.not_after.minus(LASTING_PERIOD) < period.not_before
         });
@@ -255,19 +259,19 @@ pub(super) fn close(
 ) -> Result<Outcome, Stop> {
     let now = machine.deletion_time();
     let Some(mut live) = live_periods::load(machine.reader(), number)? else {
-        return Ok(step(0, false));
+        return Ok(step_outcome(0, false));
     };
     // Requests that are older than the index must be indexed before a period can be closed.
-    let is_whole = ended_cases::is_whole(machine.reader())?;
+    let is_whole = ended_cases::is_backlog_scheduled(machine.reader())?;
     if !is_whole || !must_close(machine.reader(), (number, &live), now)? {
-        return Ok(step(0, false));
+        return Ok(step_outcome(0, false));
     }
     if live.stage == Stage::Open || live.again <= now {
         note_ended_by_time(machine, number, now)?;
     }
     if live.stage == Stage::Open {
         for hold in holds::open(machine.reader())? {
-            note(machine, number, &hold.0)?;
+            queue_for_review(machine, number, &hold.0)?;
         }
         live.stage = Stage::Closing;
         live_periods::save(machine, number, &live)?;
@@ -283,10 +287,10 @@ pub(super) fn close(
             }
         }
     } else if examine_unseen(machine, (number, period))? {
-        return Ok(step(0, true));
+        return Ok(step_outcome(0, true));
     }
     finish(machine, (number, period), (row, live))?;
-    Ok(step(0, false))
+    Ok(step_outcome(0, false))
 }
 
 fn note_ended_by_time(
@@ -319,7 +323,7 @@ fn examine_unseen(
             return Ok(true);
         }
         let id = array(UNSEEN, &key[4..])?;
-        match holder(machine, (number, period), id)? {
+        match find_holder(machine, (number, period), id)? {
             Some(holder) => {
                 records += holder.count.min(SELECTION_RECORDS);
                 write(machine.store, HOLDERS, key, &holder)?;
@@ -333,7 +337,7 @@ fn examine_unseen(
 
 /// Returns the count and Merkle root of the records that a hold or request needs from a key period,
 /// or `None` if it has ended or needs none.
-fn holder(
+fn find_holder(
     machine: &Machine<'_>,
     (number, period): (u32, &PeriodRow),
     id: [u8; 32],
@@ -363,7 +367,7 @@ fn holder_of_hold(
     let store = machine.reader();
     let (count, root) = if count(store)? == 1 {
         records_in_period(store, machine.state.shard, number, &order.scope)?
-    } else if reaches(&order.scope, period.not_after) || may_carry(store, order, period)? {
+    } else if starts_before(&order.scope, period.not_after) || may_carry(store, order, period)? {
         (u32::MAX, Digest::default())
     } else {
         return Ok(None);

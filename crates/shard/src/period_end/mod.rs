@@ -33,28 +33,30 @@ use bailiwick_types::{HoldId, KeyId, RequestId, Role, Slot, Timestamp};
 use serde::{Deserialize, Serialize};
 
 use crate::clock_jump::deletion_time;
-use crate::compat::period_scans::{self, Closing};
+use crate::compat::period_scans::{self, HolderScan};
 use crate::compat::wire::CommandBody;
 use crate::compat::{Feature, has_feature};
 use crate::holds::guard::request_holds;
-use crate::keys::certificates::{self, occupants, period_of};
+use crate::keys::certificates::{self, find_period, occupants};
 use crate::keys::live_periods::{self, Stage};
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::partitions::count;
 use crate::rejection::{ErasureRejection, UNNAMED_HOLDS};
 use crate::retention::ended_cases;
-use crate::state::rows::{PeriodRow, PeriodStatistics, ShardState, numbered, read, write};
+use crate::state::rows::{PeriodRow, PeriodStatistics, ShardState, read, read_numbered, write};
 use crate::state::tables::{ERASURES, PERIODS, STATE, STATISTICS};
 use crate::{holds, requests};
 
 use capsules::CapsulesRow;
 
-pub(crate) use holders::{ends, request_begins};
+pub(crate) use holders::{holder_ends, request_begins};
 pub(crate) use shredding::{Groups, shred};
 pub use spent::spent_in_groups;
-pub(crate) use spent::{Spent, is_past_keeping, is_spent, spent, spent_by_home};
-pub(crate) use views::shredded;
+pub(crate) use spent::{
+    SpentPeriods, find_spent_periods, is_past_keeping, is_spent, spent_by_home,
+};
+pub(crate) use views::count_shredded;
 pub use views::{OverdueKeys, closing, has_dropped, overdue_keys, page};
 
 /// The delay before a period that is still needed is checked again.
@@ -64,7 +66,7 @@ pub(crate) const RECHECK_AFTER: Duration = Duration::from_secs(24 * 3600);
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(crate) struct ErasureRow {
     /// The scan for holds and requests that need the key period's records, if one is in progress.
-    pub(crate) closing: Option<Closing>,
+    pub(crate) closing: Option<HolderScan>,
     /// The time and result of the last completed scan for holds and requests that need the key
     /// period's records.
     pub(crate) closed: Option<(Timestamp, PeriodClosed)>,
@@ -94,7 +96,7 @@ impl ErasureRow {
         let named = self.closed.iter().flat_map(|(_, closed)| &closed.holds);
         for held in named {
             let is_covered = match capsules {
-                Some(capsules) => capsules.cover(store, period, held)?,
+                Some(capsules) => capsules.has_quorum_for(store, period, held)?,
                 None => false,
             };
             if !is_covered && is_still_held(store, held.hold, now)? {
@@ -118,7 +120,7 @@ impl ErasureRow {
         Ok(closed.map(|(_, closed)| closed))
     }
 
-    fn has_attestation_of(&self, signer: &IdentityKey) -> bool {
+    fn is_attested_by(&self, signer: &IdentityKey) -> bool {
         self.attested
             .iter()
             .any(|known| known.verify(signer).is_ok())
@@ -134,7 +136,7 @@ impl ErasureRow {
     }
 
     /// Counts the slots for which no approver has attested to destroying the period's keys.
-    fn owed(&self, period: &PeriodRow) -> u64 {
+    fn missing_attestations(&self, period: &PeriodRow) -> u64 {
         Role::ALL
             .into_iter()
             .flat_map(|role| period.threshold(role).slots().map(move |slot| (role, slot)))
@@ -195,9 +197,12 @@ fn is_due(
 }
 
 /// Loads a period with its erasure progress, and rejects the command if its keys are not due yet.
-fn due(machine: &Machine<'_>, kid: KeyId) -> Result<(u32, PeriodRow, ErasureRow), Stop> {
+fn load_due_period(
+    machine: &Machine<'_>,
+    kid: KeyId,
+) -> Result<(u32, PeriodRow, ErasureRow), Stop> {
     let unknown = ErasureRejection::UnknownPeriod(kid);
-    let (number, period) = period_of(machine.reader(), &kid)?.ok_or(unknown)?;
+    let (number, period) = find_period(machine.reader(), &kid)?.ok_or(unknown)?;
     let erase_by = period.erase_by;
     if !is_due(machine.reader(), number, erase_by, machine.deletion_time())? {
         return Err(ErasureRejection::NotDue { erase_by }.into());
@@ -214,7 +219,7 @@ pub(crate) fn save(
     write(machine.store, ERASURES, &period.to_be_bytes(), row)
 }
 
-pub(crate) fn step(deleted: u64, more: bool) -> Outcome {
+pub(crate) fn step_outcome(deleted: u64, more: bool) -> Outcome {
     let deleted = u32::try_from(deleted).unwrap_or(u32::MAX);
     Outcome::Swept { deleted, more }
 }
@@ -223,7 +228,7 @@ pub(crate) fn step(deleted: u64, more: bool) -> Outcome {
 /// due. The result is logged, unless the log already has the same one.
 pub(crate) fn close(machine: &mut Machine<'_>, kid: KeyId) -> Result<Outcome, Stop> {
     machine.check_not_frozen()?;
-    let (number, period, row) = due(machine, kid)?;
+    let (number, period, row) = load_due_period(machine, kid)?;
     if !machine.has(Feature::LivePeriods)? {
         return period_scans::close(machine, kid, number, &period, row);
     }
@@ -232,7 +237,7 @@ pub(crate) fn close(machine: &mut Machine<'_>, kid: KeyId) -> Result<Outcome, St
 
 /// Returns whether a scope has a window that starts before a period's end. The home group cannot
 /// see the records of other partitions, so it assumes that such a scope has records in the period.
-pub(crate) fn reaches(scope: &[ScopeLine], not_after: Timestamp) -> bool {
+pub(crate) fn starts_before(scope: &[ScopeLine], not_after: Timestamp) -> bool {
     scope.iter().any(|line| line.from.start() < not_after)
 }
 
@@ -247,7 +252,7 @@ pub(crate) fn hold_begins(machine: &mut Machine<'_>, hold: &HoldId) -> Result<()
 /// Checks and logs an approver's signed statement about its keys of a closed period: an intent to
 /// destroy them, an attestation that it has, or that it keeps capsules.
 pub(crate) fn record(machine: &mut Machine<'_>, said: ErasureStep) -> Result<Outcome, Stop> {
-    let (number, period, mut row) = due(machine, said.kid())?;
+    let (number, period, mut row) = load_due_period(machine, said.kid())?;
     let (role, slot) = said.seat();
     let no_member = ErasureRejection::NoSuchMember { role, slot };
     let occupants = occupants(machine.reader(), period.certificate_number, role, slot)?;
@@ -283,7 +288,7 @@ pub(crate) fn record(machine: &mut Machine<'_>, said: ErasureStep) -> Result<Out
             machine.log(LeafContent::EraseIntent(intent))?;
             row.intents.push((role, slot, signer));
         }
-        ErasureStep::Erased(_) if row.has_attestation_of(&signer) => return Ok(Outcome::Accepted),
+        ErasureStep::Erased(_) if row.is_attested_by(&signer) => return Ok(Outcome::Accepted),
         ErasureStep::Erased(_) if !intended => {
             return Err(ErasureRejection::NoIntent { role, slot }.into());
         }
@@ -296,7 +301,7 @@ pub(crate) fn record(machine: &mut Machine<'_>, said: ErasureStep) -> Result<Out
         }
         ErasureStep::Kept(statement) => {
             let closed = (number, row.last_closed(machine.reader(), number)?);
-            return capsules::keep(machine, closed, statement, (role, slot, signer));
+            return capsules::record_capsules(machine, closed, statement, (role, slot, signer));
         }
     }
     save(machine, number, &row)?;
@@ -307,7 +312,7 @@ pub(crate) fn record(machine: &mut Machine<'_>, said: ErasureStep) -> Result<Out
 /// returns all periods that ever existed.
 pub(crate) fn periods(store: &dyn ReadStore) -> Result<Vec<(u32, PeriodRow)>, StoreError> {
     if !has_feature(store, Feature::LivePeriods)? {
-        return numbered(store, PERIODS);
+        return read_numbered(store, PERIODS);
     }
     live_periods::all(store)?
         .into_iter()
@@ -320,7 +325,10 @@ pub(crate) fn periods(store: &dyn ReadStore) -> Result<Vec<(u32, PeriodRow)>, St
 ///
 /// # Errors
 /// [`StoreError`] when the disk fails.
-pub fn next(store: &dyn ReadStore, now: Timestamp) -> Result<Option<CommandBody>, StoreError> {
+pub fn next_erasure(
+    store: &dyn ReadStore,
+    now: Timestamp,
+) -> Result<Option<CommandBody>, StoreError> {
     let now = deletion_time(store, now)?;
     let whole = count(store)? == 1;
     let state: Option<ShardState> = read(store, STATE, &[])?;
@@ -328,7 +336,7 @@ pub fn next(store: &dyn ReadStore, now: Timestamp) -> Result<Option<CommandBody>
     if !has_feature(store, Feature::LivePeriods)? {
         return period_scans::next_command(store, now, is_home, whole);
     }
-    let is_whole = ended_cases::is_whole(store)?;
+    let is_whole = ended_cases::is_backlog_scheduled(store)?;
     let mut ending = None;
     let mut dropped = None;
     for (number, live) in live_periods::all(store)? {
@@ -362,7 +370,7 @@ pub fn next(store: &dyn ReadStore, now: Timestamp) -> Result<Option<CommandBody>
 ///
 /// # Errors
 /// [`StoreError`] when the disk fails.
-pub fn dropped(store: &dyn ReadStore) -> Result<Vec<KeyId>, StoreError> {
+pub fn dropped_periods(store: &dyn ReadStore) -> Result<Vec<KeyId>, StoreError> {
     let mut dropped = Vec::new();
     for (number, period) in periods(store)? {
         let row = load(store, number)?;
@@ -379,7 +387,7 @@ pub fn dropped(store: &dyn ReadStore) -> Result<Vec<KeyId>, StoreError> {
 pub(crate) fn begin_anew(machine: &mut Machine<'_>) -> Result<(), StoreError> {
     let remembers = machine.has(Feature::SpentPeriods)?;
     let has_live_periods = machine.has(Feature::LivePeriods)?;
-    for (number, period) in numbered(machine.reader(), PERIODS)? {
+    for (number, period) in read_numbered(machine.reader(), PERIODS)? {
         let mut row = load(machine.reader(), number)?;
         if row.closed.is_none() && row.closing.is_none() {
             continue;
@@ -391,7 +399,7 @@ pub(crate) fn begin_anew(machine: &mut Machine<'_>) -> Result<(), StoreError> {
         let is_awaited = capsules
             .as_ref()
             .is_some_and(|known| !remembers || known.has_any());
-        if row.owed(&period) > 0 || is_awaited {
+        if row.missing_attestations(&period) > 0 || is_awaited {
             // Remember the intents, because an approver that has destroyed its keys does not get
             // them back in the new log.
             let capsules = if remembers && !row.intents.is_empty() {

@@ -7,7 +7,7 @@ use bailiwick_types::{KeyId, Role};
 
 use super::capsules;
 use super::holders::is_held;
-use super::{ErasureRow, RECHECK_AFTER, due, save, step};
+use super::{ErasureRow, RECHECK_AFTER, load_due_period, save, step_outcome};
 use crate::compat::{Feature, period_scans};
 use crate::keys::live_periods::{self, Stage};
 use crate::machine::{Machine, Stop};
@@ -41,9 +41,9 @@ pub(crate) fn shred(
     groups: Groups,
 ) -> Result<Outcome, Stop> {
     machine.check_not_frozen()?;
-    let (number, period, mut row) = due(machine, kid)?;
+    let (number, period, mut row) = load_due_period(machine, kid)?;
     if row.shredded.is_some() {
-        return Ok(step(0, false));
+        return Ok(step_outcome(0, false));
     }
     // Approvers attest in the home group's log. Other partitions rely on the home group for this,
     // and check only that the period is due and that no signed hold has records in it.
@@ -74,7 +74,7 @@ pub(crate) fn shred(
                 live.stage = Stage::Unreadable;
                 live_periods::save(machine, number, &live)?;
             }
-            return Ok(step(u64::from(deleted), true));
+            return Ok(step_outcome(u64::from(deleted), true));
         }
         gone = drop_records(machine, number)?;
         machine.log(LeafContent::Shredded { kid, records: gone })?;
@@ -85,7 +85,7 @@ pub(crate) fn shred(
         }
     }
     save(machine, number, &row)?;
-    Ok(step(gone, !needed))
+    Ok(step_outcome(gone, !needed))
 }
 
 /// Deletes all of a period's records, and returns their number. They go before the sessions, so
@@ -147,5 +147,5 @@ fn forget_sessions(
             live_periods::end(machine, number)?;
         }
     }
-    Ok(step(0, more))
+    Ok(step_outcome(0, more))
 }

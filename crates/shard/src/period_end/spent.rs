@@ -13,26 +13,29 @@ use bailiwick_envelope::request::ScopeLine;
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{KeyId, Role, Timestamp};
 
-use super::capsules::{self, Sitting};
+use super::capsules::{self, SeatedApprover};
 use super::holders::is_behind;
 use super::{has_ended, load, periods};
 use crate::clock_jump;
 use crate::compat::{Feature, has_feature};
 use crate::holds;
-use crate::keys::certificates::{member, period, period_of};
+use crate::keys::certificates::{find_period, member, period};
 use crate::machine::Machine;
 use crate::records::numbers::with_carried;
 use crate::state::rows::{PeriodRow, statistics};
 
 /// For each key period that too few approvers can still open in full, by number, the part of a
 /// scope that capsules can still open.
-pub(crate) type Spent = BTreeMap<u32, Vec<ScopeLine>>;
+pub(crate) type SpentPeriods = BTreeMap<u32, Vec<ScopeLine>>;
 
 /// Finds the home group's spent key periods, whose keys are due and which too few approvers can
 /// still open in full. Each comes with the part of `scope` that capsules can still open.
-pub(crate) fn spent(machine: &Machine<'_>, scope: &[ScopeLine]) -> Result<Spent, StoreError> {
+pub(crate) fn find_spent_periods(
+    machine: &Machine<'_>,
+    scope: &[ScopeLine],
+) -> Result<SpentPeriods, StoreError> {
     let store = machine.reader();
-    let mut spent = Spent::new();
+    let mut spent = SpentPeriods::new();
     if !has_feature(store, Feature::SpentPeriods)? {
         return Ok(spent);
     }
@@ -49,10 +52,13 @@ pub(crate) fn spent(machine: &Machine<'_>, scope: &[ScopeLine]) -> Result<Spent,
 /// Returns the key periods from which a partition must select nothing, because the home group lists
 /// them in `kids` as no longer decryptable. Only periods whose keys are due are accepted. A
 /// partitioned jurisdiction has no capsules that could open some of their records.
-pub(crate) fn spent_by_home(machine: &Machine<'_>, kids: &[KeyId]) -> Result<Spent, StoreError> {
-    let mut spent = Spent::new();
+pub(crate) fn spent_by_home(
+    machine: &Machine<'_>,
+    kids: &[KeyId],
+) -> Result<SpentPeriods, StoreError> {
+    let mut spent = SpentPeriods::new();
     for kid in kids {
-        if let Some((number, period)) = period_of(machine.reader(), kid)?
+        if let Some((number, period)) = find_period(machine.reader(), kid)?
             && machine.stamp >= period.erase_by
         {
             spent.insert(number, Vec::new());
@@ -102,7 +108,7 @@ pub(crate) fn is_past_keeping(
     let period = period(store, number)?;
     let row = load(store, number)?;
     let capsules = capsules::load(store, number)?.unwrap_or_default();
-    let mut with_keys = sitting(store, &period, now)?;
+    let mut with_keys = seated_approvers(store, &period, now)?;
     with_keys.retain(|sits| !row.intents.contains(sits) && !capsules.had_intent(sits));
     Ok(row.dropped.is_some() || !are_enough(&period, &with_keys))
 }
@@ -123,8 +129,8 @@ fn still_openable(
         return Ok(Some(Vec::new()));
     }
     let capsules = capsules::load(store, number)?.unwrap_or_default();
-    let is_gone = |sits: &Sitting| row.intents.contains(sits) || capsules.had_intent(sits);
-    let mut opening = sitting(store, period, now)?;
+    let is_gone = |sits: &SeatedApprover| row.intents.contains(sits) || capsules.had_intent(sits);
+    let mut opening = seated_approvers(store, period, now)?;
     let mut with_keys = opening.clone();
     with_keys.retain(|sits| !is_gone(sits));
     // The period also stays readable if all holds and requests that the log lists for it have
@@ -164,11 +170,11 @@ fn still_openable(
 
 /// Returns the approvers that occupy the slots of a period's certificate at `now`, skipping vacant
 /// slots.
-fn sitting(
+fn seated_approvers(
     store: &dyn ReadStore,
     period: &PeriodRow,
     now: Timestamp,
-) -> Result<Vec<Sitting>, StoreError> {
+) -> Result<Vec<SeatedApprover>, StoreError> {
     let mut sitting = Vec::new();
     for role in Role::ALL {
         for slot in period.threshold(role).slots() {
@@ -180,7 +186,7 @@ fn sitting(
 }
 
 /// Returns whether these approvers include a quorum of each committee.
-fn are_enough(period: &PeriodRow, members: &[Sitting]) -> bool {
+fn are_enough(period: &PeriodRow, members: &[SeatedApprover]) -> bool {
     Role::ALL.into_iter().all(|role| {
         let count = members.iter().filter(|(of, _, _)| *of == role).count();
         count >= usize::from(period.threshold(role).needed())

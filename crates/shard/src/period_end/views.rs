@@ -8,10 +8,10 @@ use bailiwick_types::{KeyId, Timestamp};
 
 use super::{ErasureRow, is_dropped, load, periods};
 use crate::compat::{Feature, has_feature, period_scans};
-use crate::keys::certificates::period_of;
+use crate::keys::certificates::find_period;
 use crate::keys::live_periods;
 use crate::state::SHORT_PAGE;
-use crate::state::rows::{PeriodRow, ShardState, demand, parse, rows_after, tail_u32};
+use crate::state::rows::{PeriodRow, ShardState, parse, read_required, rows_after, tail_u32};
 use crate::state::tables::{ERASURES, PERIODS, STATE};
 
 /// The size limit of a page of key periods, which is half a message. One period takes at most 45
@@ -50,13 +50,16 @@ pub fn page(
             return Ok((views, last));
         }
         let end = end.map(|end| parse(ERASURES, &end)).transpose()?;
-        views.push(view(parse(PERIODS, value)?, end.unwrap_or_default()));
+        views.push(period_end_view(
+            parse(PERIODS, value)?,
+            end.unwrap_or_default(),
+        ));
         last = Some(number);
     }
     Ok((views, last.filter(|_| rows.len() == SHORT_PAGE)))
 }
 
-fn view(period: PeriodRow, end: ErasureRow) -> PeriodEnd {
+fn period_end_view(period: PeriodRow, end: ErasureRow) -> PeriodEnd {
     PeriodEnd {
         kid: period.kid,
         certificate: period.certificate,
@@ -70,11 +73,11 @@ fn view(period: PeriodRow, end: ErasureRow) -> PeriodEnd {
 }
 
 /// Counts the key periods whose data the shard has completely deleted.
-pub(crate) fn shredded(store: &dyn ReadStore) -> Result<u64, StoreError> {
+pub(crate) fn count_shredded(store: &dyn ReadStore) -> Result<u64, StoreError> {
     if !has_feature(store, Feature::LivePeriods)? {
         return period_scans::count_shredded(store);
     }
-    let state: ShardState = demand(store, STATE, &[])?;
+    let state: ShardState = read_required(store, STATE, &[])?;
     let live = live_periods::all(store)?.len() as u64;
     Ok(u64::from(state.periods).saturating_sub(live))
 }
@@ -86,7 +89,7 @@ pub(crate) fn shredded(store: &dyn ReadStore) -> Result<u64, StoreError> {
 /// # Errors
 /// [`StoreError`] when the disk fails.
 pub fn closing(store: &dyn ReadStore, kid: &KeyId) -> Result<Option<ClosedPeriod>, StoreError> {
-    let Some((number, _)) = period_of(store, kid)? else {
+    let Some((number, _)) = find_period(store, kid)? else {
         return Ok(None);
     };
     let row = load(store, number)?;
@@ -105,7 +108,7 @@ pub fn closing(store: &dyn ReadStore, kid: &KeyId) -> Result<Option<ClosedPeriod
 /// # Errors
 /// [`StoreError`] when the disk fails.
 pub fn has_dropped(store: &dyn ReadStore, kid: &KeyId) -> Result<bool, StoreError> {
-    match period_of(store, kid)? {
+    match find_period(store, kid)? {
         Some((number, _)) => is_dropped(store, number),
         None => Ok(false),
     }
@@ -123,7 +126,7 @@ pub fn overdue_keys(store: &dyn ReadStore, now: Timestamp) -> Result<OverdueKeys
             continue;
         }
         let row = load(store, number)?;
-        let owed = row.owed(&period);
+        let owed = row.missing_attestations(&period);
         if owed > 0 && !row.is_unreadable(&period) {
             let since = debt.since.unwrap_or(period.erase_by);
             debt.since = Some(since.min(period.erase_by));

@@ -98,7 +98,7 @@ pub fn held_evidence(
 ) -> Result<Option<Evidence>, StoreError> {
     let info = shard_info(store)?;
     let hold = holds::load(store, hold)?;
-    let period = certificates::period_of(store, &kid)?;
+    let period = certificates::find_period(store, &kid)?;
     let (Some(info), Some(hold), Some((period, _))) = (info, hold, period) else {
         return Ok(None);
     };

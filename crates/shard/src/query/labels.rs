@@ -44,13 +44,13 @@ pub fn labels(
     if from < to {
         let end = end_of_window(to);
         let search = Search::new(store, subject)?;
-        let mut begin = day_of(from);
+        let mut begin = start_of_day(from);
         while let Some(day) = search.next_day(begin, end)? {
             if labels.len() >= limit && days >= PAGE_DAYS {
                 return Ok(LabelList { labels, more: true });
             }
-            begin = end_of(day);
-            labels.extend(search.day(day, begin)?);
+            begin = end_of_day(day);
+            labels.extend(search.records_of_day(day, begin)?);
             days += 1;
         }
     }
@@ -72,12 +72,12 @@ pub fn lines_with_records(
     let mut found = Vec::new();
     for (place, line) in (0..).zip(lines).filter(|(_, line)| line.from < line.to) {
         let days = ScopeLine {
-            from: day_of(line.from),
+            from: start_of_day(line.from),
             to: end_of_window(line.to),
             ..line.clone()
         };
         'line: for asked in with_carried(store, &[days])? {
-            for period in periods_of(&known, asked.from, asked.to) {
+            for period in periods_in_range(&known, asked.from, asked.to) {
                 if has_record(store, period, &asked)? {
                     found.push(place);
                     break 'line;
@@ -88,11 +88,11 @@ pub fn lines_with_records(
     Ok(found)
 }
 
-fn day_of(minute: Minute) -> Minute {
+fn start_of_day(minute: Minute) -> Minute {
     Minute(minute.0 - minute.0 % DAY_MINUTES)
 }
 
-fn end_of(day: Minute) -> Minute {
+fn end_of_day(day: Minute) -> Minute {
     Minute(day.0.saturating_add(DAY_MINUTES))
 }
 
@@ -112,7 +112,7 @@ fn known_periods(store: &dyn ReadStore) -> Result<Vec<KnownPeriod>, StoreError> 
 }
 
 /// Returns the periods that may have records in the minutes from `from` up to but excluding `to`.
-fn periods_of(known: &[KnownPeriod], from: Minute, to: Minute) -> impl Iterator<Item = u32> {
+fn periods_in_range(known: &[KnownPeriod], from: Minute, to: Minute) -> impl Iterator<Item = u32> {
     known
         .iter()
         .filter(move |(_, first, last)| from <= *last && *first < to)
@@ -164,22 +164,22 @@ impl<'a> Search<'a> {
                 (earliest, until) = (Some(minute), minute);
             }
         }
-        Ok(earliest.map(day_of))
+        Ok(earliest.map(start_of_day))
     }
 
     /// Returns the subject's records of one day, sorted by id.
-    fn day(
+    fn records_of_day(
         &self,
         day: Minute,
         end: Minute,
     ) -> Result<Vec<(Category, Minute, RecordId)>, StoreError> {
         let mut found = Vec::new();
-        for period in periods_of(&self.periods, day, end) {
+        for period in periods_in_range(&self.periods, day, end) {
             let table = subjects(period);
             let left = MAX_DAY_RECORDS - found.len();
             for (key, _) in self.rows(period, (day, end), left)? {
                 let (_, category) = subject_key_parts(&key).ok_or_else(|| corrupt(table))?;
-                let position = Position::of_tail(&key).ok_or_else(|| corrupt(table))?;
+                let position = Position::from_key_tail(&key).ok_or_else(|| corrupt(table))?;
                 let row = self
                     .store
                     .get(records(period), &position.key())?

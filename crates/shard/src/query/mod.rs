@@ -2,7 +2,7 @@
 //! store. None reads a clock, so the caller passes `now`.
 //!
 //! Queries about one area of the state are defined in that area's module and re-exported here, some
-//! under longer names. For example, `next_erasure` is `period_end::next`. The vault's authorisation
+//! under longer names. For example, `next_erasure` is `period_end::next_erasure`. The vault's authorisation
 //! decides who may run which query.
 
 mod cases;
@@ -23,8 +23,7 @@ use crate::administration::enrolment;
 use crate::continuation;
 use crate::keys::certificate_pages::certificate_view;
 pub use crate::keys::certificate_pages::{
-    certificate_page, lasting_certificates, newest as newest_certificate_number,
-    newest_certificates,
+    certificate_page, lasting_certificates, newest_certificate_number, newest_certificates,
 };
 use crate::keys::certificates as certificate_rows;
 use crate::log::{log_nodes, store_error};
@@ -40,11 +39,11 @@ use crate::view::{CertificateView, DraftView, Enrolled, ShardInfo};
 
 pub use crate::administration::authorities::{find as authority, page as authorities};
 pub use crate::administration::changes::{
-    is_due as must_settle, settled_statement as settled_policy, statement as policy,
-    waiting as changes,
+    is_due as must_settle, pending_changes as changes, policy_statement as policy,
+    settled_statement as settled_policy,
 };
 pub use crate::administration::consents::{deletion_obstacle, unfreeze_obstacle};
-pub use crate::administration::enrolment::all as enrolments;
+pub use crate::administration::enrolment::all_enrolments as enrolments;
 pub use crate::administration::root::{root, rosters as signer_rosters};
 pub use crate::compat::adopted::adopted as adopted_version;
 pub use crate::holds::guard::kept_by_requests;
@@ -55,8 +54,8 @@ pub use crate::partitions::proofs::{policy_proof, unfreeze_proof};
 pub use crate::partitions::signed_holds::{signed_hold, signed_holds};
 pub use crate::partitions::{count as partitions, sizes as partition_sizes};
 pub use crate::period_end::{
-    closing, dropped as dropped_periods, has_dropped as is_dropped, next as next_erasure,
-    overdue_keys, page as erasures, spent_in_groups as spent_periods,
+    closing, dropped_periods, has_dropped as is_dropped, next_erasure, overdue_keys,
+    page as erasures, spent_in_groups as spent_periods,
 };
 pub use crate::records::indexes::must_build as must_index;
 pub use crate::records::numbers::expiring::count as expiring_numbers;
@@ -64,9 +63,9 @@ pub use crate::records::sessions::view as session;
 pub use crate::records::stored_blocks::is_counted as counts_blocks;
 pub use crate::report::tally::quarter as report_period;
 pub use crate::requests::awaiting as awaiting_release;
-pub use crate::requests::timers::{is_due as is_timer_due, next as next_timer};
+pub use crate::requests::timers::{is_due as is_timer_due, next_timer};
 pub use crate::requests::triage_people::refused_clearance;
-pub use crate::requests::triage_row::waiting as awaiting_assessment;
+pub use crate::requests::triage_row::awaiting_assessment;
 pub use crate::retention::ended_cases::{count as forgotten, is_due as must_forget};
 pub use crate::retention::partitioned::may_delete_until;
 pub use crate::retention::purge::is_due as must_purge;
@@ -121,7 +120,7 @@ pub fn manifest_hash(
     sid: SessionId,
     block: u16,
 ) -> Result<Option<Digest>, StoreError> {
-    let Some((period, session)) = sessions::place(store, &sid)? else {
+    let Some((period, session)) = sessions::locate_session(store, &sid)? else {
         return Ok(None);
     };
     let row: Option<ManifestRow> = read(store, manifests(period), &block_key(session, block))?;
@@ -167,7 +166,7 @@ pub fn unanswered_sessions(
         }
         let period = tail_u32(UNANSWERED, value)?;
         let number = tail_u32(UNANSWERED, key)?;
-        let header = sessions::header(store, period, number)?;
+        let header = sessions::load_header(store, period, number)?;
         if header.body.expires_at > info.last_stamp {
             headers.push(header);
         } else {
@@ -224,12 +223,12 @@ pub fn home_state(store: &dyn ReadStore) -> Result<Option<HomeState>, StoreError
         return Ok(None);
     };
     let mut home = HomeState {
-        leaves: continuation::age(store, &state)?,
+        leaves: continuation::state_age(store, &state)?,
         edges: Vec::new(),
         intakes: Vec::new(),
         frozen: state.frozen,
     };
-    for enrolled in enrolment::all(store)? {
+    for enrolled in enrolment::all_enrolments(store)? {
         match enrolled {
             Enrolled::Edge { name, key } => home.edges.push((name, key)),
             Enrolled::Intake { name } => home.intakes.push(name),

@@ -9,7 +9,7 @@ use bailiwick_types::{Role, Threshold, Timestamp};
 
 use crate::period_end;
 use crate::requests::OPEN_REQUEST_LIMIT;
-use crate::state::rows::{RequestRow, array, demand};
+use crate::state::rows::{RequestRow, array, read_required};
 use crate::state::tables::{OPEN_REQUESTS, REQUESTS};
 use crate::view::RequestState;
 
@@ -39,7 +39,7 @@ pub fn overview(store: &dyn ReadStore, now: Timestamp) -> Result<ShardOverview, 
     };
     for (_, rd) in store.scan_prefix(OPEN_REQUESTS, &[], OPEN_REQUEST_LIMIT as usize)? {
         let rd: [u8; 32] = array(OPEN_REQUESTS, &rd)?;
-        let row: RequestRow = demand(store, REQUESTS, &rd)?;
+        let row: RequestRow = read_required(store, REQUESTS, &rd)?;
         *overview.pending.entry(row.state_at(now)).or_default() += 1;
     }
     let mut periods = Vec::new();
@@ -53,14 +53,14 @@ pub fn overview(store: &dyn ReadStore, now: Timestamp) -> Result<ShardOverview, 
         }
     }
     periods.sort_unstable();
-    overview.follow(&periods);
+    overview.extend_coverage(&periods);
     Ok(overview)
 }
 
 impl ShardOverview {
     /// Extends the coverage through `periods`, which are sorted by their start, up to the first
     /// gap.
-    fn follow(&mut self, periods: &[(Timestamp, Timestamp)]) {
+    fn extend_coverage(&mut self, periods: &[(Timestamp, Timestamp)]) {
         for (begin, end) in periods {
             if *begin > self.covered_until {
                 return;
@@ -88,7 +88,7 @@ mod tests {
         };
         let stamps = |(begin, end): &(u64, u64)| (Timestamp(*begin), Timestamp(*end));
         let periods: Vec<_> = periods.iter().map(stamps).collect();
-        overview.follow(&periods);
+        overview.extend_coverage(&periods);
         let until = overview.covered_until.0;
         (overview.covered, overview.periods_ahead, until)
     }

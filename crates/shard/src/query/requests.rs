@@ -30,7 +30,7 @@ use crate::requests::file_parts::{PARTS_MARK, part_key};
 use crate::requests::triage_row::{self, CaseRow};
 use crate::requests::{awaited, decisions, searches};
 use crate::state::PAGE;
-use crate::state::rows::{RequestRow, array, corrupt, demand, parse, rows_between};
+use crate::state::rows::{RequestRow, array, corrupt, parse, read_required, rows_between};
 use crate::state::tables::{
     CASES, DOCUMENTS, FILES, OPEN_REQUESTS, REQUEST_NUMBERS, REQUESTS, copy_key,
 };
@@ -92,11 +92,12 @@ pub fn release_quorum(
     let Some(row) = request_rows::load(store, &id)? else {
         return Ok(None);
     };
-    let certificates = decisions::certificates(store, &row)?;
+    let certificates = decisions::involved_certificates(store, &row)?;
     Ok(Some(ReleaseQuorum {
         periods: row.periods.len(),
         // A committee has at most 7 slots.
-        members: Role::ALL.map(|role| decisions::needed(&certificates, role).min(7) as u8),
+        members: Role::ALL
+            .map(|role| decisions::highest_threshold(&certificates, role).min(7) as u8),
     }))
 }
 
@@ -111,7 +112,7 @@ pub(super) fn request_view(
         triage_row::pass_time(&mut row, case, now);
     }
     row.state = row.state_at(now);
-    let certificates = decisions::certificates(store, &row)?;
+    let certificates = decisions::involved_certificates(store, &row)?;
     // The policy requires an order and this request came without one, so show it as waiting for a
     // correction and not for reviewers.
     let lacks_order =
@@ -119,7 +120,7 @@ pub(super) fn request_view(
     let awaited = if lacks_order {
         vec![Awaited::Correction(row.request.not_after)]
     } else {
-        awaited::awaited(&row, case.as_ref(), &certificates, now)
+        awaited::awaited_parties(&row, case.as_ref(), &certificates, now)
     };
     let awaited = match &case {
         Some(case) if row.state == RequestState::Incomplete => looked_at_again(case, awaited),
@@ -148,9 +149,9 @@ pub(super) fn request_view(
 /// Shows an incomplete request as waiting for assessments instead of a correction, if no approver
 /// has assessed it since a new statement such as a call-back. Until then it is unknown whether a
 /// correction is needed. Only readers see this adjustment, because replicas store the result of
-/// [`awaited::awaited`] and that must not change.
+/// [`awaited::awaited_parties`] and that must not change.
 fn looked_at_again(case: &CaseRow, awaited: Vec<Awaited>) -> Vec<Awaited> {
-    let members = case.unassessed(RequestState::Incomplete);
+    let members = case.pending_assessors(RequestState::Incomplete);
     if members.len() < case.members.len() {
         return awaited;
     }
@@ -158,7 +159,7 @@ fn looked_at_again(case: &CaseRow, awaited: Vec<Awaited>) -> Vec<Awaited> {
         .into_iter()
         .map(|(role, slot, _)| Awaited::Assessment(role, slot))
         .chain(awaited)
-        .filter(|one| !matches!(one, Awaited::Correction(_)))
+        .filter(|party| !matches!(party, Awaited::Correction(_)))
         .collect()
 }
 
@@ -294,7 +295,7 @@ pub fn requests(
     for found in rows_between(store, table, (after, None), PAGE) {
         let (_, rd) = found?;
         let id = RequestId(array(table, &rd)?);
-        let row: RequestRow = demand(store, REQUESTS, &rd)?;
+        let row: RequestRow = read_required(store, REQUESTS, &rd)?;
         if open_only && !row.state_at(now).is_pending() {
             continue;
         }
@@ -323,14 +324,16 @@ pub fn requests_about(
         None => BTreeSet::new(),
     };
     if subjects.is_empty() {
-        let rows = of_order.iter().map(|id| demand(store, REQUESTS, &id.0));
-        return latest(store, rows, limit, now);
+        let rows = of_order
+            .iter()
+            .map(|id| read_required(store, REQUESTS, &id.0));
+        return latest_views(store, rows, limit, now);
     }
     let is_asked = |line: &ScopeLine| subjects.contains(&line.subject);
     let rows = requests_where(store, |id, row| {
         of_order.contains(id) || row.request.scope.iter().any(is_asked)
     });
-    latest(store, rows, limit, now)
+    latest_views(store, rows, limit, now)
 }
 
 /// Finds requests by a `name` that a person has typed. A request matches if `name` is its case
@@ -357,7 +360,7 @@ pub fn requests_named(
             || (is_beginning && id.to_string().starts_with(&beginning));
         may_read && is_named
     });
-    latest(store, rows, limit, now)
+    latest_views(store, rows, limit, now)
 }
 
 /// Iterates over all rows of a table that is keyed by request id. One scan is several times as fast
@@ -401,7 +404,7 @@ fn requests_of_order(
 
 /// Returns the views of the latest `limit` of these requests, oldest first, and whether any were
 /// left out.
-fn latest(
+fn latest_views(
     store: &dyn ReadStore,
     rows: impl Iterator<Item = Result<RequestRow, StoreError>>,
     limit: usize,
@@ -454,7 +457,7 @@ pub fn ciphertexts(
     from: u32,
     limit: u32,
 ) -> Result<Option<Ciphertexts>, StoreError> {
-    released(store, id)?
+    load_released(store, id)?
         .map(|(shard, _)| pages::ciphertexts(store, shard, &id, from, limit))
         .transpose()
 }
@@ -471,7 +474,7 @@ pub fn records_of_tokens(
     tokens: &[(u32, SearchToken)],
 ) -> Result<Option<FoundRecords>, StoreError> {
     let stamp = state(store)?.map_or(Timestamp(0), |state| state.last_stamp);
-    released(store, id)?
+    load_released(store, id)?
         .filter(|(_, row)| row.request.purpose == Purpose::Search)
         .map(|(shard, row)| {
             searches::records_of_tokens(store, (shard, stamp), &row.request, tokens)
@@ -481,7 +484,7 @@ pub fn records_of_tokens(
 
 /// Loads a request if it has a release in force, which means that it is being released or has been
 /// disclosed and was not recalled.
-fn released(
+fn load_released(
     store: &dyn ReadStore,
     id: RequestId,
 ) -> Result<Option<(ShardId, RequestRow)>, StoreError> {
@@ -511,7 +514,7 @@ pub fn frozen_selection(
     Ok(if is_home {
         request_rows::load(store, &id)?.map(|row| row.selection.id())
     } else {
-        parts::part(store, &id)?.map(|part| part.selection.id())
+        parts::load_part(store, &id)?.map(|part| part.selection.id())
     })
 }
 
@@ -555,11 +558,17 @@ pub fn indexed(
     let mut shown = Vec::new();
     let mut bytes = 0;
     let mut looked = 0;
-    for one in asked {
-        let Some((subject, rows)) = indexes::show(store, &row.request.scope, one, size)? else {
+    for wanted in asked {
+        let Some((subject, rows)) =
+            indexes::prove_entries(store, &row.request.scope, wanted, size)?
+        else {
             break;
         };
-        let erased: usize = subject.erasures.iter().map(|one| one.entries.len()).sum();
+        let erased: usize = subject
+            .erasures
+            .iter()
+            .map(|erasure| erasure.entries.len())
+            .sum();
         let hashes = 2 * subject.bucket.len() + subject.records.len() + erased;
         bytes += PROOF_BYTES * (1 + subject.erasures.len()) + RECORD_BYTES * hashes;
         looked += rows;

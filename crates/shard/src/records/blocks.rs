@@ -15,7 +15,7 @@ use bailiwick_types::store::{StoreError, Table};
 use bailiwick_types::{Category, Digest, Timestamp};
 use bytes::Bytes;
 
-use super::duplicates::{Known, KnownIds, Place};
+use super::duplicates::{KnownIds, Place, StoredId};
 use super::sessions::{SessionPlace, place_of_blocks};
 use super::{numbers, stored_blocks, tokens};
 use crate::administration::enrolment::edge_key;
@@ -25,7 +25,7 @@ use crate::outcome::{BlockStored, CONFLICT, ERASED, INDEX_BITS, Outcome};
 use crate::partitions::check_subjects;
 use crate::rejection::BlockRejection;
 use crate::retention::{removal_budget, tombstones};
-use crate::state::rows::{ManifestRow, PeriodStatistics, SessionRow, demand, read, write};
+use crate::state::rows::{ManifestRow, PeriodStatistics, SessionRow, read, read_required, write};
 use crate::state::tables::{
     Position, STATISTICS, block_key, block_leaves as leaves_of_blocks, manifests, record_ids,
     records, sessions, subject_key, subjects,
@@ -97,7 +97,7 @@ fn check_and_store(
         before,
     } = place_of_blocks(machine.reader(), &sid)?.ok_or(unknown)?;
     let key = number.to_be_bytes();
-    let mut session: SessionRow = demand(machine.reader(), sessions(period), &key)?;
+    let mut session: SessionRow = read_required(machine.reader(), sessions(period), &key)?;
     if session.edge != machine.by {
         let edge = session.edge;
         let by = machine.by.clone();
@@ -118,13 +118,15 @@ fn check_and_store(
         && block
             .records
             .iter()
-            .any(|one| one.category != Category::Phone)
+            .any(|record| record.category != Category::Phone)
     {
         let reason = "a lasting key period takes only phone numbers".to_owned();
         return Err(BlockRejection::Malformed { reason }.into());
     }
     let known = match incoming.contents.as_deref() {
-        Some(tags) => KnownIds::tagged(machine.reader(), (period, before), &block.records, tags)?,
+        Some(tags) => {
+            KnownIds::with_content_tags(machine.reader(), (period, before), &block.records, tags)?
+        }
         None => KnownIds::new(period, before),
     };
     let duplicates = store_records(machine, &known, number, &block)?;
@@ -159,7 +161,7 @@ fn check_and_store(
         &manifest,
     )?;
     match machine.state.shard.partition {
-        0 => stored_blocks::note(machine, &manifest_hash)?,
+        0 => stored_blocks::count_block(machine, &manifest_hash)?,
         _ => log_block(machine, period, number, block_number, manifest_hash)?,
     }
     let outcome = BlockStored { duplicates };
@@ -271,7 +273,7 @@ fn store_records(
         read(machine.reader(), STATISTICS, &period.to_be_bytes())?.unwrap_or_default();
     let records_before = statistics.records;
     let phones_before = statistics.phones;
-    let erased = tombstones::cover(machine.reader(), &block.records)?;
+    let erased = tombstones::covered_records(machine.reader(), &block.records)?;
     let mut duplicates = Vec::new();
     let lookups = known.look_up(machine.reader(), &block.records)?;
     let mut new = Vec::new();
@@ -287,8 +289,8 @@ fn store_records(
         }
         if let Some(stored) = known.find(machine.reader(), (index, record), lookup)? {
             duplicates.push(match stored {
-                Known::Same => index,
-                Known::Other => index | CONFLICT,
+                StoredId::Same => index,
+                StoredId::Other => index | CONFLICT,
             });
             continue;
         }
@@ -299,7 +301,7 @@ fn store_records(
         };
         new.push(NewRecord {
             record,
-            place: known.place_of(position),
+            place: known.encode_place(position),
             subject_key: subject_key(&record.subject, record.minute, record.category, position),
         });
         statistics.records += 1;
@@ -328,13 +330,17 @@ fn put_records(
     new: &mut Vec<NewRecord<'_>>,
 ) -> Result<(), StoreError> {
     let mut rows: Vec<(Table, &[u8], &[u8])> = Vec::with_capacity(3 * new.len());
-    for one in new.iter() {
-        rows.push((records(period), one.place.position(), one.record.row));
-        rows.push((subjects(period), &one.subject_key, &[]));
+    for new_record in new.iter() {
+        rows.push((
+            records(period),
+            new_record.place.position(),
+            new_record.record.row,
+        ));
+        rows.push((subjects(period), &new_record.subject_key, &[]));
         rows.push((
             record_ids(period),
-            &one.record.record.0,
-            one.place.as_bytes(),
+            &new_record.record.record.0,
+            new_record.place.as_bytes(),
         ));
     }
     machine.store.put_many(&rows)?;

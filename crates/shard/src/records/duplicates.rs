@@ -30,7 +30,7 @@ type Tag = [u8; CONTENT_BYTES];
 
 /// The meaning of an id that is already stored.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Known {
+pub(crate) enum StoredId {
     /// The id belongs to the same record.
     Same,
     /// The id belongs to a different record.
@@ -87,7 +87,7 @@ impl<'a> KnownIds<'a> {
 
     /// Prepares to look for already stored record ids in a block that came with a content tag for
     /// each record.
-    pub(crate) fn tagged(
+    pub(crate) fn with_content_tags(
         store: &dyn ReadStore,
         (period, before): (u32, Option<u32>),
         block: &[BorrowedRecord<'_>],
@@ -129,10 +129,10 @@ impl<'a> KnownIds<'a> {
         block: &[BorrowedRecord<'_>],
     ) -> Result<Vec<Lookup>, StoreError> {
         let mut lookups: Vec<Lookup> = block.iter().map(|_| Lookup::default()).collect();
-        let ids = block.iter().map(|one| u128::from_be_bytes(one.record.0));
+        let ids = block.iter().map(|item| u128::from_be_bytes(item.record.0));
         let mut order: Vec<(u128, usize)> = ids.zip(0..).collect();
         order.sort_unstable_by_key(|(id, _)| *id);
-        for same in order.chunk_by(|one, next| one.0 == next.0) {
+        for same in order.chunk_by(|item, next| item.0 == next.0) {
             for (_, at) in same {
                 lookups[*at].is_repeated = same.len() > 1;
             }
@@ -163,7 +163,7 @@ impl<'a> KnownIds<'a> {
         store: &dyn ReadStore,
         (index, record): (u16, &BorrowedRecord<'_>),
         lookup: Lookup,
-    ) -> Result<Option<Known>, StoreError> {
+    ) -> Result<Option<StoredId>, StoreError> {
         let mut stored = lookup.stored;
         if lookup.is_repeated
             && let Some(place) = store.get(record_ids(self.period), &record.record.0)?
@@ -176,7 +176,7 @@ impl<'a> KnownIds<'a> {
     }
 
     /// Builds the value stored under a new record's id.
-    pub(crate) fn place_of(&self, position: Position) -> Place {
+    pub(crate) fn encode_place(&self, position: Position) -> Place {
         let tag = self.tag(position.index);
         let mut bytes = [0; POSITION_BYTES + CONTENT_BYTES];
         bytes[..POSITION_BYTES].copy_from_slice(&position.key());
@@ -200,12 +200,18 @@ impl<'a> KnownIds<'a> {
         place: &[u8],
         index: u16,
         record: &BorrowedRecord<'_>,
-    ) -> Result<Known, StoreError> {
-        let same = |is_same| if is_same { Known::Same } else { Known::Other };
+    ) -> Result<StoredId, StoreError> {
+        let same = |is_same| {
+            if is_same {
+                StoredId::Same
+            } else {
+                StoredId::Other
+            }
+        };
         // An edge that sends no content tags cannot handle the answer that an id belongs to a
         // different record.
         if self.tags.is_none() {
-            return Ok(Known::Same);
+            return Ok(StoredId::Same);
         }
         let table = record_ids(period);
         let (position, stored) = place
@@ -217,7 +223,7 @@ impl<'a> KnownIds<'a> {
         let table = records(period);
         let Some(row) = store.get(table, position)? else {
             // The period is being dropped, and its records are deleted before its ids.
-            return Ok(Known::Same);
+            return Ok(StoredId::Same);
         };
         let stored = BorrowedRecord::from_row(&row).map_err(|_| corrupt(table))?;
         let label = |record: &BorrowedRecord<'_>| (record.subject, record.category, record.minute);

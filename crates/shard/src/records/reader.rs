@@ -6,8 +6,8 @@ use bailiwick_types::store::{ReadStore, Row, StoreError};
 
 use super::blocks::CHUNK;
 use crate::period_end::is_dropped;
-use crate::state::row_cache::{Ahead, RowCache};
-use crate::state::rows::{ManifestRow, SessionRow, corrupt, demand, parse};
+use crate::state::row_cache::{ReadAhead, RowCache};
+use crate::state::rows::{ManifestRow, SessionRow, corrupt, parse, read_required};
 use crate::state::tables::{Position, block_key, manifests, records, sessions};
 
 /// The number of records that are read at once when consecutive ones are asked for.
@@ -60,7 +60,7 @@ impl<'a> RecordReader<'a> {
             block: u16::MAX,
             index: u16::MAX,
         };
-        let ahead = follows.then(|| Ahead {
+        let ahead = follows.then(|| ReadAhead {
             until: session_end.key(),
             rows: RECORDS_AHEAD,
         });
@@ -148,7 +148,7 @@ impl<'a> RecordReader<'a> {
                 }
                 _ => {
                     let key = position.session.to_be_bytes();
-                    let session: SessionRow = demand(self.store, sessions(period), &key)?;
+                    let session: SessionRow = read_required(self.store, sessions(period), &key)?;
                     (session.sid, session.edge)
                 }
             };
@@ -171,7 +171,7 @@ impl<'a> RecordReader<'a> {
                 && row.manifest.block.checked_add(1) == Some(position.block)
                 && row.manifest.count <= CHUNK
         });
-        let ahead = follows_small.then(|| Ahead {
+        let ahead = follows_small.then(|| ReadAhead {
             until: block_key(position.session, u16::MAX),
             rows: MANIFESTS_AHEAD,
         });

@@ -12,11 +12,11 @@ use bailiwick_types::{Digest, Role, SessionId, Slot, SlotMask, Timestamp};
 
 use crate::administration::enrolment::edge_key;
 use crate::compat::{Feature, has_feature};
-use crate::keys::certificates::{member, period, period_of};
+use crate::keys::certificates::{find_period, member, period};
 use crate::machine::{Machine, Stop};
 use crate::outcome::{BlockStored, Outcome};
 use crate::rejection::{Rejection, SessionRejection};
-use crate::state::rows::{PeriodRow, SessionRow, array, corrupt, demand, read, write};
+use crate::state::rows::{PeriodRow, SessionRow, array, corrupt, read, read_required, write};
 use crate::state::tables::{
     OLD_NONCES, RATES, SESSION_OF, UNANSWERED, answers, headers, member_key, nonces, sessions,
 };
@@ -41,7 +41,7 @@ pub(crate) fn open(machine: &mut Machine<'_>, header: SessionHeader) -> Result<O
     let not_enrolled = SessionRejection::NotEnrolled(edge.clone());
     let key = edge_key(store, &edge)?.ok_or(not_enrolled)?;
     let unknown = SessionRejection::UnknownPeriod(body.kid);
-    let (number, period) = period_of(store, &body.kid)?.ok_or(unknown)?;
+    let (number, period) = find_period(store, &body.kid)?.ok_or(unknown)?;
     let names_time = has_feature(store, Feature::LogTimeForEdges)?;
     check_times(machine.stamp, body, &period, names_time)?;
     let verified = header
@@ -203,7 +203,7 @@ pub(crate) fn acknowledge(
     let role = answer.role;
     let slot = answer.slot;
     let unknown = Rejection::from(SessionRejection::Unknown(answer.sid));
-    let (period_number, number) = place(machine.reader(), &answer.sid)?.ok_or(unknown)?;
+    let (period_number, number) = locate_session(machine.reader(), &answer.sid)?.ok_or(unknown)?;
     let certificate = period(machine.reader(), period_number)?.certificate_number;
     let member = member(machine.reader(), certificate, role, slot, machine.stamp)?
         .ok_or(SessionRejection::NoSuchMember { role, slot })?;
@@ -224,7 +224,7 @@ pub(crate) fn acknowledge(
 }
 
 /// Returns a session's period number and session number.
-pub(crate) fn place(
+pub(crate) fn locate_session(
     store: &dyn ReadStore,
     sid: &SessionId,
 ) -> Result<Option<(u32, u32)>, StoreError> {
@@ -271,10 +271,10 @@ pub fn view(
     sid: SessionId,
     now: Timestamp,
 ) -> Result<Option<SessionView>, StoreError> {
-    let Some((period_number, number)) = place(store, &sid)? else {
+    let Some((period_number, number)) = locate_session(store, &sid)? else {
         return Ok(None);
     };
-    let row: SessionRow = demand(store, sessions(period_number), &number.to_be_bytes())?;
+    let row: SessionRow = read_required(store, sessions(period_number), &number.to_be_bytes())?;
     let period = period(store, period_number)?;
     let answers = read_answers(store, period_number, number)?;
     let mut oks = Vec::new();
@@ -354,7 +354,7 @@ fn session_state(period: &PeriodRow, oks: &[(Role, Slot)], age: Duration) -> Ses
 }
 
 /// Reads a session's header.
-pub(crate) fn header(
+pub(crate) fn load_header(
     store: &dyn ReadStore,
     period_number: u32,
     number: u32,

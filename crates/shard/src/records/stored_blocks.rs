@@ -74,7 +74,7 @@ pub(crate) fn begin_anew(machine: &mut Machine<'_>) -> Result<(), StoreError> {
 }
 
 /// Adds a stored block to the count and the digest.
-pub(crate) fn note(machine: &mut Machine<'_>, manifest: &Digest) -> Result<(), StoreError> {
+pub(crate) fn count_block(machine: &mut Machine<'_>, manifest: &Digest) -> Result<(), StoreError> {
     let Some(mut blocks) = load(machine.reader())? else {
         return Ok(());
     };

@@ -17,8 +17,8 @@ use bailiwick_types::{Category, Minute};
 use crate::compat::Feature;
 use crate::machine::Machine;
 use crate::outcome::INDEX_BITS;
-use crate::retention::Placed;
-use crate::state::rows::{SessionRow, array, corrupt, demand, read_array, rows_between};
+use crate::retention::PlacedRecord;
+use crate::state::rows::{SessionRow, array, corrupt, read_array, read_required, rows_between};
 use crate::state::tables::{Position, sessions, token_sessions, tokens};
 
 /// The longest possible lifetime of a session, in minutes.
@@ -110,7 +110,7 @@ pub(crate) fn store(
 pub(crate) fn erase(
     machine: &mut Machine<'_>,
     period: u32,
-    gone: &[Placed],
+    gone: &[PlacedRecord],
 ) -> Result<(), StoreError> {
     let mut opened = BTreeMap::<u32, Minute>::new();
     let mut fewer = BTreeMap::<SessionKey, u32>::new();
@@ -126,7 +126,7 @@ pub(crate) fn erase(
             Entry::Occupied(known) => *known.get(),
             Entry::Vacant(unknown) => {
                 let row: SessionRow =
-                    demand(machine.reader(), sessions(period), &number.to_be_bytes())?;
+                    read_required(machine.reader(), sessions(period), &number.to_be_bytes())?;
                 *unknown.insert(row.opened_at.minute())
             }
         };
@@ -199,7 +199,7 @@ pub(crate) fn positions(
 ) -> Result<Vec<Position>, StoreError> {
     let table = tokens(period);
     let prefix = [&token.0[..], &session.to_be_bytes()].concat();
-    let position = |(key, _): &Row| Position::of_tail(key).ok_or_else(|| corrupt(table));
+    let position = |(key, _): &Row| Position::from_key_tail(key).ok_or_else(|| corrupt(table));
     store
         .scan_prefix(table, &prefix, limit)?
         .iter()

@@ -73,7 +73,7 @@ fn key(request: &DisclosureRequest, case: &CountedCase) -> Vec<u8> {
 }
 
 /// Returns the uncounted searches whose keys start with `prefix` and that have been released.
-fn released(
+fn released_searches(
     machine: &Machine<'_>,
     prefix: &[u8],
 ) -> Result<Vec<(Vec<u8>, UncountedSearch)>, StoreError> {
@@ -107,7 +107,7 @@ pub(super) fn begin(
         write(machine.store, UNCOUNTED, &key(request, &case), &row)?;
         return Ok(case);
     }
-    let searches = released(machine, &order_digest(request))?;
+    let searches = released_searches(machine, &order_digest(request))?;
     let Some((key, search)) = searches.into_iter().next() else {
         return Ok(case);
     };
@@ -166,7 +166,7 @@ pub(super) fn count_expired(
     machine: &mut Machine<'_>,
     period: &tally::PeriodRow,
 ) -> Result<(), StoreError> {
-    for (key, search) in released(machine, &[])? {
+    for (key, search) in released_searches(machine, &[])? {
         if search.not_after <= machine.stamp {
             machine.store.delete(UNCOUNTED, &key)?;
             search.count(machine, period)?;

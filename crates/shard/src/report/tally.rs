@@ -205,10 +205,10 @@ pub(crate) fn receive(
     let class = CaseClass {
         forum: request.forum,
         instrument: ticket.map(|ticket| ticket.instrument.clone()),
-        category: Some(category(request)),
+        category: Some(asked_category(request)),
         priority: ticket.map(|ticket| ticket.priority),
     };
-    let users = users(machine.reader(), row, empty)?;
+    let users = subjects_with_records(machine.reader(), row, empty)?;
     let case = match load(machine.reader(), &id)? {
         // A correction keeps the original's class, because the report lists the case as pending in
         // that class.
@@ -243,14 +243,14 @@ pub(crate) fn hand_over(
     if load(machine.reader(), &to)?.is_some() {
         return Ok(());
     }
-    case.narrowed |= extent(&next.scope) < extent(&before.scope);
+    case.narrowed |= scope_minutes(&next.scope) < scope_minutes(&before.scope);
     machine.store.delete(TALLIES, &from)?;
     save(machine, &to, case)
 }
 
 /// Measures the size of a scope as the total minutes of its windows, counted once per kind of
 /// record.
-fn extent(scope: &[ScopeLine]) -> u64 {
+fn scope_minutes(scope: &[ScopeLine]) -> u64 {
     let minutes = |line: &ScopeLine| u64::from(line.to.0.saturating_sub(line.from.0));
     scope
         .iter()
@@ -258,7 +258,7 @@ fn extent(scope: &[ScopeLine]) -> u64 {
         .sum()
 }
 
-fn category(request: &DisclosureRequest) -> AskedCategory {
+fn asked_category(request: &DisclosureRequest) -> AskedCategory {
     match DataCategory::of(request.purpose, &request.scope, IDENTIFY_MINUTES) {
         DataCategory::Subscriber => AskedCategory::Subscriber,
         DataCategory::Identification => AskedCategory::Identification,
@@ -269,7 +269,7 @@ fn category(request: &DisclosureRequest) -> AskedCategory {
 /// Returns the subjects that have records in the scope of a request that was just logged. In a
 /// partitioned jurisdiction, it returns all of the request's subjects except those in a partition
 /// whose part is `empty`.
-fn users(
+fn subjects_with_records(
     store: &dyn ReadStore,
     row: &RequestRow,
     empty: &BTreeSet<u16>,
@@ -312,7 +312,7 @@ pub(crate) fn has_record(
 
 /// Counts a request's events that have not been counted yet. This runs whenever the request's row
 /// is stored.
-pub(crate) fn follow(
+pub(crate) fn count_new_events(
     machine: &mut Machine<'_>,
     rd: &RequestId,
     row: &RequestRow,
@@ -321,7 +321,7 @@ pub(crate) fn follow(
     let Some(case) = load(machine.reader(), &rd.0)? else {
         return Ok(());
     };
-    let mut events = reached(row, &case, order);
+    let mut events = implied_events(row, &case, order);
     let order = order.filter(|order| order.ticket.is_some());
     let decided = [CaseEvent::Approved, CaseEvent::Refused, CaseEvent::Lapsed];
     let due = order.and_then(|order| order.late_after(row));
@@ -341,7 +341,7 @@ pub(crate) fn follow(
 }
 
 /// Returns all report events that a request's current state implies.
-fn reached(
+fn implied_events(
     row: &RequestRow,
     case: &CountedCase,
     order: Option<&triage_row::CaseRow>,

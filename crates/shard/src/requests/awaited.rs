@@ -4,7 +4,7 @@ use bailiwick_envelope::case::Awaited;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_types::{RequestState, Role, Timestamp};
 
-use super::decisions::{needed, slots_that};
+use super::decisions::{highest_threshold, slots_that};
 use super::triage::approvals_asked;
 use super::triage_people::panel_missing;
 use super::triage_row::CaseRow;
@@ -12,7 +12,7 @@ use crate::state::rows::{PeriodRow, RequestRow};
 
 /// Returns the parties that must act at `now`, starting with those that block progress. The list is
 /// empty if the request has ended.
-pub(crate) fn awaited(
+pub(crate) fn awaited_parties(
     row: &RequestRow,
     case: Option<&CaseRow>,
     certificates: &[PeriodRow],
@@ -21,16 +21,19 @@ pub(crate) fn awaited(
     use RequestState as State;
     // A committee has at most 7 slots.
     let few = |asked: usize, done: usize| asked.saturating_sub(done).min(7) as u8;
-    let missing = |role, done| few(needed(certificates, role), done);
+    let missing = |role, done| few(highest_threshold(certificates, role), done);
     let asked = |role| match case {
         Some(case) => approvals_asked(case, certificates, role),
-        None => needed(certificates, role),
+        None => highest_threshold(certificates, role),
     };
     let is_search = row.request.purpose == Purpose::Search;
     let mut awaited = match (row.state, case) {
         (State::Triage, Some(case)) => {
             let member = |(role, slot, _)| Awaited::Assessment(role, slot);
-            case.unassessed(row.state).into_iter().map(member).collect()
+            case.pending_assessors(row.state)
+                .into_iter()
+                .map(member)
+                .collect()
         }
         (State::Incomplete, Some(case)) => {
             vec![Awaited::Correction(
@@ -44,11 +47,11 @@ pub(crate) fn awaited(
             }
         }],
         (State::Escalated, Some(case)) => vec![Awaited::Panel(panel_missing(case))],
-        (State::InReview, _) => roles(|role| {
+        (State::InReview, _) => for_each_role(|role| {
             let more = few(asked(role), slots_that(row, role, true));
             (more > 0).then_some(Awaited::Approvals(role, more))
         }),
-        (State::Approved | State::Releasing | State::Failed, _) => roles(|role| {
+        (State::Approved | State::Releasing | State::Failed, _) => for_each_role(|role| {
             let released = row.releases.iter().filter(|(of, _, _)| *of == role).count();
             let more = missing(role, released);
             (more > 0).then_some(Awaited::Releases(role, more))
@@ -75,6 +78,6 @@ pub(crate) fn awaited(
     awaited
 }
 
-fn roles(of: impl Fn(Role) -> Option<Awaited>) -> Vec<Awaited> {
+fn for_each_role(of: impl Fn(Role) -> Option<Awaited>) -> Vec<Awaited> {
     Role::ALL.into_iter().filter_map(of).collect()
 }

@@ -32,7 +32,7 @@ pub(crate) fn decide(machine: &mut Machine<'_>, approval: Approval) -> Result<Ou
     if let Some(known) = row
         .decisions
         .iter()
-        .find(|known| place(known) == (role, slot))
+        .find(|known| decision_seat(known) == (role, slot))
     {
         return if known.approval == approval {
             Ok(Outcome::Decided {
@@ -49,7 +49,7 @@ pub(crate) fn decide(machine: &mut Machine<'_>, approval: Approval) -> Result<Ou
     check_open(machine, &row, case.as_ref(), statement.decision)?;
     check_order(machine, case.is_some(), statement.decision)?;
     check_statement(&row, statement)?;
-    let certificates = certificates(machine.reader(), &row)?;
+    let certificates = involved_certificates(machine.reader(), &row)?;
     let key = &approval.reviewer;
     check_reviewer(machine, &certificates, (role, slot), key, &row)?;
     approval
@@ -85,7 +85,7 @@ pub(crate) fn decide(machine: &mut Machine<'_>, approval: Approval) -> Result<Ou
     Ok(Outcome::Decided { leaf_index, state })
 }
 
-fn place(decision: &LoggedDecision) -> (Role, Slot) {
+fn decision_seat(decision: &LoggedDecision) -> (Role, Slot) {
     let statement = &decision.approval.statement;
     (statement.role, statement.slot)
 }
@@ -141,7 +141,7 @@ fn check_statement(
 }
 
 /// Returns one period of each certificate that the request involves.
-pub(crate) fn certificates(
+pub(crate) fn involved_certificates(
     store: &dyn ReadStore,
     row: &RequestRow,
 ) -> Result<Vec<PeriodRow>, StoreError> {
@@ -200,7 +200,7 @@ fn check_person(machine: &Machine<'_>, row: &RequestRow) -> Result<(), Stop> {
     }
     match row.decisions.iter().find(|known| known.by == by) {
         Some(known) => {
-            let (role, slot) = place(known);
+            let (role, slot) = decision_seat(known);
             Err(DecisionRejection::SamePerson { by, role, slot }.into())
         }
         None => Ok(()),
@@ -221,10 +221,10 @@ pub(super) fn count(
     let refused = |role| is_blocked(certificates, role, slots_that(row, role, false));
     match decision {
         Decision::Approve if roles.all(approved) => {
-            row.happens(Event::Approved);
+            row.apply_event(Event::Approved);
         }
         Decision::Refuse(code) if roles.any(refused) => {
-            row.happens(Event::Refused);
+            row.apply_event(Event::Refused);
             row.refusal = Some(code);
             let request = row.request.id();
             machine.log(LeafContent::Refusal { request, code })?;
@@ -245,7 +245,7 @@ pub(crate) fn slots_that(row: &RequestRow, role: Role, approve: bool) -> usize {
 
 /// Returns whether `count` slots of a role are a quorum in every certificate involved.
 pub(crate) fn is_quorum(certificates: &[PeriodRow], role: Role, count: usize) -> bool {
-    count >= needed(certificates, role)
+    count >= highest_threshold(certificates, role)
 }
 
 /// Returns whether a role can no longer give `asked` approvals, given that `against` slots
@@ -272,7 +272,7 @@ pub(crate) fn is_blocked(certificates: &[PeriodRow], role: Role, against: usize)
 }
 
 /// Returns a role's highest threshold among the certificates involved.
-pub(crate) fn needed(certificates: &[PeriodRow], role: Role) -> usize {
+pub(crate) fn highest_threshold(certificates: &[PeriodRow], role: Role) -> usize {
     certificates
         .iter()
         .map(|period| usize::from(period.threshold(role).needed()))

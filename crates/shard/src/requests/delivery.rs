@@ -4,7 +4,7 @@ use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_policy::lifecycle::Event;
 use bailiwick_types::{Digest, RequestId};
 
-use super::triage::changed;
+use super::triage::case_outcome;
 use super::{load_now, save};
 use crate::daily_budget::spend;
 use crate::machine::{Machine, Stop};
@@ -22,9 +22,9 @@ pub(crate) fn deliver(
     rd: RequestId,
     count: u32,
 ) -> Result<Outcome, Stop> {
-    let mut row = of_recipient(machine, rd)?;
+    let mut row = load_for_recipient(machine, rd)?;
     row.state = row.state_at(machine.stamp);
-    if !row.happens(Event::Delivered) {
+    if !row.apply_event(Event::Delivered) {
         let state = row.state;
         return Err(RequestRejection::State { state }.into());
     }
@@ -35,17 +35,17 @@ pub(crate) fn deliver(
     row.delivered = Some(count);
     let leaf_index = machine.log(LeafContent::Delivery { request: rd, count })?;
     save(machine, &row)?;
-    Ok(changed(leaf_index, &row))
+    Ok(case_outcome(leaf_index, &row))
 }
 
 /// Logs an answer to a request that has releases. An answer may be made again, and each one gets a
 /// leaf.
-pub(crate) fn answer(
+pub(crate) fn log_answer(
     machine: &mut Machine<'_>,
     request: RequestId,
     manifest: Digest,
 ) -> Result<Outcome, Stop> {
-    let row = of_recipient(machine, request)?;
+    let row = load_for_recipient(machine, request)?;
     if row.releases.is_empty() {
         let state = row.state_at(machine.stamp);
         return Err(RequestRejection::State { state }.into());
@@ -64,7 +64,7 @@ pub(crate) fn answer(
 }
 
 /// Loads a request, and checks that the caller is its recipient.
-fn of_recipient(machine: &Machine<'_>, rd: RequestId) -> Result<RequestRow, Stop> {
+fn load_for_recipient(machine: &Machine<'_>, rd: RequestId) -> Result<RequestRow, Stop> {
     let row = load_now(machine, &rd)?.ok_or(RequestRejection::Unknown(rd))?;
     if row.request.recipient.name == machine.by {
         Ok(row)

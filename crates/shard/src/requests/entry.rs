@@ -33,10 +33,10 @@ pub(crate) fn enter_hold(
     let id = order.id();
     let person = order.entered_by.clone();
     if let Some(row) = holds::load(machine.reader(), id)? {
-        return Ok(holds::changed(&row));
+        return Ok(holds::hold_outcome(&row));
     }
     check_person(machine, &person)?;
-    let outcome = holds::take(machine, order, origin)?;
+    let outcome = holds::store_new_hold(machine, order, origin)?;
     log_person(machine, id.0, person)?;
     Ok(outcome)
 }
@@ -53,7 +53,7 @@ pub(crate) fn enter_order(
     let id = request.id();
     let person = request.entered_by.clone();
     if let Some(row) = requests::load(machine.reader(), &id)? {
-        return Ok(submission::logged(id, &row));
+        return Ok(submission::request_outcome(id, &row));
     }
     check_person(machine, &person)?;
     let latest = machine.stamp.plus(REQUEST_LIFETIME);

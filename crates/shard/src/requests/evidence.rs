@@ -18,7 +18,7 @@ use super::selection::{SelectionEntry, entries, positions_in_period};
 use crate::keys::certificates::period;
 use crate::records::blocks::CHUNK;
 use crate::records::reader::RecordReader;
-use crate::records::sessions::header;
+use crate::records::sessions::load_header;
 use crate::state::rows::{ManifestRow, corrupt};
 use crate::state::tables::{Position, manifests, records};
 
@@ -40,7 +40,7 @@ pub(crate) fn evidence(
     limit: u32,
 ) -> Result<Evidence, StoreError> {
     let entries = entries(store, rd, from, limit.min(PAGE))?;
-    if searches::is_of_search(&entries) {
+    if searches::are_search_entries(&entries) {
         return searches::evidence(store, shard, rd, (from, &entries));
     }
     let places = entries
@@ -93,7 +93,7 @@ fn page(
                 signature: manifest.signature,
             });
         if sessions.insert(place.sid, ()).is_none() {
-            let header = header(store, period, at.session)?;
+            let header = load_header(store, period, at.session)?;
             bytes += header.to_bytes().len();
             headers.push(header);
         }
@@ -216,7 +216,9 @@ fn chunk_leaves(
     };
     for (key, row) in reader.rows(period, start, last)? {
         let record = BorrowedRecord::from_row(row).map_err(|_| corrupt(table))?;
-        let index = Position::of_tail(key).ok_or_else(|| corrupt(table))?.index;
+        let index = Position::from_key_tail(key)
+            .ok_or_else(|| corrupt(table))?
+            .index;
         leaves[usize::from(index % CHUNK)].get_or_insert_with(|| hasher.leaf(index, &record));
     }
     leaves[..=usize::from(last - first)]
@@ -235,7 +237,7 @@ pub(crate) fn ciphertexts(
 ) -> Result<Ciphertexts, StoreError> {
     let entries = entries(store, rd, from, limit.min(PAGE))?;
     let mut periods: BTreeMap<SessionId, u32> = BTreeMap::new();
-    let page = if searches::is_of_search(&entries) {
+    let page = if searches::are_search_entries(&entries) {
         searches::ciphertexts(store, shard, rd, (from, &entries), &mut periods)?
     } else {
         sealed_records(store, shard, (from, &entries), &mut periods)?

@@ -11,7 +11,7 @@ use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Name, RequestId};
 
 use super::entry::has_entered;
-use super::triage::illegal;
+use super::triage::illegal_event;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::rejection::{CaseRejection, RequestRejection};
@@ -49,7 +49,7 @@ pub fn cover_note_part(
 
 /// Stores a part of a file for an open request, if the caller entered that request. A part that is
 /// sent again replaces the earlier one, because a restarted service encrypts the file afresh.
-pub(crate) fn keep(
+pub(crate) fn store_part(
     machine: &mut Machine<'_>,
     id: RequestId,
     part: &FilePart,
@@ -65,7 +65,7 @@ pub(crate) fn keep(
     }
     let state = row.state_at(machine.stamp);
     if !state.is_open() {
-        return Err(illegal(state, "keep a file").into());
+        return Err(illegal_event(state, "keep a file").into());
     }
     let key = part_key(&id, part.number, part.part);
     let total_key = [&id.0[..], &[PARTS_MARK]].concat();

@@ -28,10 +28,10 @@ pub fn history(
         return Ok(None);
     };
     let mut indexes = BTreeSet::from([row.leaf_index]);
-    indexes.extend(row.decisions.iter().map(|one| one.leaf_index));
+    indexes.extend(row.decisions.iter().map(|logged| logged.leaf_index));
     indexes.extend(row.releases.iter().map(|(_, _, index)| *index));
     if let Some(case) = triage_row::load(store, &id)? {
-        indexes.extend(case.assessments.iter().map(|one| one.leaf_index));
+        indexes.extend(case.assessments.iter().map(|logged| logged.leaf_index));
         indexes.extend(case.statements.iter().map(|(_, index)| *index));
         indexes.extend(case.panel.iter().map(|(_, _, index)| *index));
     }

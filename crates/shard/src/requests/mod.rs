@@ -31,7 +31,7 @@ use bailiwick_types::{RequestId, Role, Slot, Timestamp};
 use crate::machine::Machine;
 use crate::period_end;
 use crate::report::tally;
-use crate::state::rows::{RequestRow, array, demand, read, write};
+use crate::state::rows::{RequestRow, array, read, read_required, write};
 use crate::state::tables::{AWAITING, OPEN_REQUESTS, REQUESTS, member_key};
 use crate::view::RequestState;
 
@@ -80,9 +80,9 @@ pub(crate) fn save(machine: &mut Machine<'_>, row: &RequestRow) -> Result<(), St
     // The id is a hash of the whole request.
     let rd = &row.request.id();
     save_row(machine, rd, row)?;
-    let case = triage_row::follow(machine, rd, row)?;
-    queue::index(machine, rd, row, case.as_ref())?;
-    tally::follow(machine, rd, row, case.as_ref())
+    let case = triage_row::update_indexes(machine, rd, row)?;
+    queue::update_index(machine, rd, row, case.as_ref())?;
+    tally::count_new_events(machine, rd, row, case.as_ref())
 }
 
 /// Stores a request's row together with its order's row, and updates the indexes and the report's
@@ -95,8 +95,8 @@ pub(crate) fn save_with(
     let rd = &row.request.id();
     save_row(machine, rd, row)?;
     let case = triage_row::save(machine, rd, row, case)?;
-    queue::index(machine, rd, row, Some(&case))?;
-    tally::follow(machine, rd, row, Some(&case))
+    queue::update_index(machine, rd, row, Some(&case))?;
+    tally::count_new_events(machine, rd, row, Some(&case))
 }
 
 fn save_row(machine: &mut Machine<'_>, rd: &RequestId, row: &RequestRow) -> Result<(), StoreError> {
@@ -115,7 +115,7 @@ fn save_row(machine: &mut Machine<'_>, rd: &RequestId, row: &RequestRow) -> Resu
         _ => {}
     }
     if !row.state.is_open() && row.state != RequestState::Disclosed {
-        period_end::ends(machine, &rd.0)?;
+        period_end::holder_ends(machine, &rd.0)?;
     }
     let asks_again = tally::is_open(machine.reader())?;
     for (role, slot, waits) in members_asked(row, asks_again) {
@@ -169,7 +169,7 @@ pub fn awaiting(
     let mut waiting = Vec::new();
     let prefix = member_key(&[], role, slot, &[]);
     for (_, rd) in store.scan_prefix(AWAITING, &prefix, OPEN_REQUEST_LIMIT as usize)? {
-        let row: RequestRow = demand(store, REQUESTS, &rd)?;
+        let row: RequestRow = read_required(store, REQUESTS, &rd)?;
         if now < row.request.not_after {
             waiting.push(RequestId(array(AWAITING, &rd)?));
         }

@@ -9,7 +9,7 @@ use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{RequestId, Role, Slot};
 
 use super::file_parts::PARTS_MARK;
-use super::triage::illegal;
+use super::triage::illegal_event;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::rejection::{CaseRejection, RequestRejection};
@@ -37,7 +37,7 @@ pub fn sealed_objection(
 
 /// Stores the sealed reason for a slot's refusal of an open request, if the caller made that
 /// refusal. A reason that is sent again replaces the earlier one.
-pub(crate) fn keep(
+pub(crate) fn store_objection(
     machine: &mut Machine<'_>,
     id: RequestId,
     seat: (Role, Slot),
@@ -55,7 +55,7 @@ pub(crate) fn keep(
     }
     let state = row.state_at(machine.stamp);
     if !state.is_open() {
-        return Err(illegal(state, "keep an objection").into());
+        return Err(illegal_event(state, "keep an objection").into());
     }
     if !(1..=FILE_PART_BYTES).contains(&sealed.len()) {
         return Err(RequestRejection::Files.into());

@@ -8,7 +8,7 @@ use bailiwick_envelope::case::Awaited;
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{RequestId, Timestamp};
 
-use super::queue::{QueueEntry, QueuePlace, look_through};
+use super::queue::{QueueEntry, QueuePlace, visit_entries};
 
 /// The parameters of a desk's query.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -36,13 +36,13 @@ pub struct OfficePage {
 /// The waiting requests with the earliest deadlines in one list, such as those that need the rights
 /// panel.
 #[derive(Default)]
-struct MostUrgent {
+struct UrgentRequests {
     entries: BTreeMap<(Timestamp, u32), QueueEntry>,
     more: bool,
 }
 
-impl MostUrgent {
-    fn note(&mut self, due: Timestamp, entry: &QueueEntry, limit: usize) {
+impl UrgentRequests {
+    fn consider(&mut self, due: Timestamp, entry: &QueueEntry, limit: usize) {
         let place = (due, entry.place.number);
         self.entries.insert(place, entry.clone());
         if self.entries.len() > limit {
@@ -79,20 +79,20 @@ pub fn office_queue(
     query: &OfficeQuery,
     now: Timestamp,
 ) -> Result<OfficePage, StoreError> {
-    let [mut desk, mut panel, mut entered] = [(); 3].map(|()| MostUrgent::default());
+    let [mut desk, mut panel, mut entered] = [(); 3].map(|()| UrgentRequests::default());
     let mut waiting = Vec::new();
-    look_through(store, None, now, |entry| {
+    visit_entries(store, None, now, |entry| {
         for awaited in &entry.awaited {
             let kind = match awaited {
                 Awaited::Panel(_) => &mut panel,
                 _ => &mut desk,
             };
             if let Some(due) = due_at_office(awaited, entry.place.due) {
-                kind.note(due, &entry, query.limit);
+                kind.consider(due, &entry, query.limit);
             }
         }
         if query.entered.contains(&entry.id) {
-            entered.note(entry.lapses, &entry, query.limit);
+            entered.consider(entry.lapses, &entry, query.limit);
             waiting.push(entry.id);
         }
         ControlFlow::Continue(())

@@ -17,8 +17,8 @@ use bailiwick_types::{
 use serde::{Deserialize, Serialize};
 
 use super::OPEN_REQUEST_LIMIT;
-use super::awaited::awaited;
-use super::decisions::{certificates, demands_ticket};
+use super::awaited::awaited_parties;
+use super::decisions::{demands_ticket, involved_certificates};
 use super::triage_row::CaseRow;
 use crate::machine::Machine;
 use crate::state::rows::{
@@ -86,7 +86,7 @@ pub struct QueueEntry {
 
 /// The stored formats of an entry. Add a new format as another variant, and never change this one.
 #[derive(Serialize, Deserialize)]
-enum Stored {
+enum StoredEntry {
     First(QueueEntry),
 }
 
@@ -118,7 +118,7 @@ pub struct QueuePage {
 const NEVER: u64 = u64::MAX;
 
 /// Updates the index after a request's row has changed. Every open request has a row in `QUEUED`.
-pub(crate) fn index(
+pub(crate) fn update_index(
     machine: &mut Machine<'_>,
     rd: &RequestId,
     row: &RequestRow,
@@ -132,7 +132,7 @@ pub(crate) fn index(
     if !row.state.is_open() {
         return machine.store.delete(QUEUED, &number);
     }
-    let entry = entry(machine.reader(), rd, row, case, machine.stamp)?;
+    let entry = build_entry(machine.reader(), rd, row, case, machine.stamp)?;
     let due = entry.as_ref().map_or(NEVER, |entry| entry.place.due.0);
     let lapses = row.request.not_after.0;
     let place = [due.to_be_bytes(), lapses.to_be_bytes()].concat();
@@ -140,21 +140,21 @@ pub(crate) fn index(
     match entry {
         Some(entry) => {
             let key = entry.place.key();
-            write(machine.store, QUEUE, &key, &Stored::First(entry))
+            write(machine.store, QUEUE, &key, &StoredEntry::First(entry))
         }
         None => Ok(()),
     }
 }
 
 /// Decodes the deadline and the lapse time from a row of `QUEUED`.
-fn instants(place: &[u8]) -> Result<(Timestamp, Timestamp), StoreError> {
+fn decode_times(place: &[u8]) -> Result<(Timestamp, Timestamp), StoreError> {
     let place: [u8; 16] = array(QUEUED, place)?;
     let both = u128::from_be_bytes(place);
     Ok((Timestamp((both >> 64) as u64), Timestamp(both as u64)))
 }
 
 /// Builds a request's queue entry, or returns `None` if it is not waiting for a decision.
-fn entry(
+fn build_entry(
     store: &dyn ReadStore,
     rd: &RequestId,
     row: &RequestRow,
@@ -172,7 +172,7 @@ fn entry(
         .map(|line| line.to.0.saturating_sub(line.from.0))
         .max();
     let case = case.filter(|case| case.ticket.is_some());
-    let certificates = certificates(store, row)?;
+    let certificates = involved_certificates(store, row)?;
     let due = case.and_then(|case| case.decide_by(row));
     let ticket = case.and_then(|case| case.ticket.as_ref());
     Ok(Some(QueueEntry {
@@ -191,16 +191,16 @@ fn entry(
         logged_at: row.logged_at,
         lapses: request.not_after,
         priority: ticket.map(|ticket| ticket.priority),
-        awaited: awaited(row, case, &certificates, now),
+        awaited: awaited_parties(row, case, &certificates, now),
         undecided: match row.state {
-            RequestState::InReview => undecided(row, &certificates),
+            RequestState::InReview => undecided_slots(row, &certificates),
             _ => Vec::new(),
         },
     }))
 }
 
 /// Returns the slots of the certificates involved whose reviewers have not decided.
-fn undecided(row: &RequestRow, certificates: &[PeriodRow]) -> Vec<(Role, Slot)> {
+fn undecided_slots(row: &RequestRow, certificates: &[PeriodRow]) -> Vec<(Role, Slot)> {
     let of_role = |role: Role| {
         certificates
             .iter()
@@ -234,7 +234,7 @@ pub fn review_queue(
 ) -> Result<QueuePage, StoreError> {
     let limit = query.limit.clamp(1, PAGE);
     let mut entries = Vec::new();
-    look_through(store, query.after, now, |entry| {
+    visit_entries(store, query.after, now, |entry| {
         let is_asked = |seat| entry.undecided.contains(&seat);
         if query.seat.is_none_or(is_asked) {
             entries.push(entry);
@@ -249,10 +249,10 @@ pub fn review_queue(
     entries.truncate(limit);
     let mut open = 0;
     let mut overdue = 0;
-    let last = newest(store)?.to_be_bytes();
+    let last = newest_request_number(store)?.to_be_bytes();
     let keys = (Bound::Unbounded, Bound::Included(&last[..]));
     for (_, place) in store.scan(QUEUED, keys, OPEN_REQUEST_LIMIT as usize)? {
-        let (due, lapses) = instants(&place)?;
+        let (due, lapses) = decode_times(&place)?;
         if due.0 != NEVER && now < lapses {
             open += 1;
             overdue += u32::from(due <= now);
@@ -268,8 +268,8 @@ pub fn review_queue(
 
 /// Decodes an entry and adjusts it for the current policy. If a request cannot be approved without
 /// a ticket (`demands_ticket`), it waits for the signed order instead of for reviewers.
-fn current(row: &[u8], demands_ticket: bool) -> Result<QueueEntry, StoreError> {
-    let Stored::First(mut entry) = parse(QUEUE, row)?;
+fn decode_current_entry(row: &[u8], demands_ticket: bool) -> Result<QueueEntry, StoreError> {
+    let StoredEntry::First(mut entry) = parse(QUEUE, row)?;
     let has_ticket = entry.priority.is_some();
     if demands_ticket && !has_ticket && entry.state == RequestState::InReview {
         entry.awaited = vec![Awaited::Correction(entry.lapses)];
@@ -280,23 +280,23 @@ fn current(row: &[u8], demands_ticket: bool) -> Result<QueueEntry, StoreError> {
 
 /// Returns the number of the newest request. A log that continues under a new origin numbers its
 /// requests from one again, so higher numbers belong to the old log.
-fn newest(store: &dyn ReadStore) -> Result<u32, StoreError> {
+fn newest_request_number(store: &dyn ReadStore) -> Result<u32, StoreError> {
     let state: Option<ShardState> = read(store, STATE, &[])?;
     Ok(state.map_or(0, |state| state.requests))
 }
 
 /// Passes the entries after a position to `note`, most urgent first, until it breaks.
-pub(super) fn look_through(
+pub(super) fn visit_entries(
     store: &dyn ReadStore,
     after: Option<QueuePlace>,
     now: Timestamp,
     mut note: impl FnMut(QueueEntry) -> ControlFlow<()>,
 ) -> Result<(), StoreError> {
-    let newest = newest(store)?;
+    let newest = newest_request_number(store)?;
     let demands_ticket = demands_ticket(store)?;
     let after = after.map_or_else(Vec::new, |place| place.key().to_vec());
     for row in rows_between(store, QUEUE, (after, None), ROWS_PER_STEP) {
-        let entry = current(&row?.1, demands_ticket)?;
+        let entry = decode_current_entry(&row?.1, demands_ticket)?;
         let is_open = entry.place.number <= newest && now < entry.lapses;
         if is_open && note(entry).is_break() {
             break;

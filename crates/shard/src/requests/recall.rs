@@ -5,7 +5,7 @@ use bailiwick_policy::lifecycle::Event;
 use bailiwick_types::RequestId;
 use bailiwick_types::store::StoreError;
 
-use super::triage::changed;
+use super::triage::case_outcome;
 use super::{load_now, save};
 use crate::administration::enrolment::{Kind, find};
 use crate::machine::{Machine, Stop, check_text};
@@ -28,13 +28,13 @@ pub(crate) fn recall(
     } else {
         Event::Recalled
     };
-    if !row.happens(event) {
+    if !row.apply_event(event) {
         let state = row.state;
         return Err(RequestRejection::State { state }.into());
     }
     let leaf_index = log(machine, rd, &reason)?;
     save(machine, &row)?;
-    Ok(changed(leaf_index, &row))
+    Ok(case_outcome(leaf_index, &row))
 }
 
 /// Logs that a request has ended early, with the reason.

@@ -8,7 +8,7 @@ use bailiwick_envelope::release::ReleaseIntent;
 use bailiwick_policy::lifecycle::Event;
 use bailiwick_types::{Role, Slot, Timestamp};
 
-use super::decisions::{certificates, is_blocked, needed};
+use super::decisions::{highest_threshold, involved_certificates, is_blocked};
 use super::{load_now, save};
 use crate::keys::certificates::member;
 use crate::machine::{Machine, Stop, check_text};
@@ -26,10 +26,10 @@ pub(crate) fn record(machine: &mut Machine<'_>, intent: ReleaseIntent) -> Result
     machine.check_not_frozen()?;
     check_state(machine, &row)?;
     check_intent(&row, &intent)?;
-    let certificates = certificates(machine.reader(), &row)?;
+    let certificates = involved_certificates(machine.reader(), &row)?;
     let role = intent.role;
     let slot = intent.slot;
-    for member in members(machine, &certificates, role, slot, row.logged_at)? {
+    for member in members_in_slot(machine, &certificates, role, slot, row.logged_at)? {
         intent
             .verify(&member.identity)
             .map_err(|_| ReleaseRejection::Signature { role, slot })?;
@@ -71,7 +71,7 @@ pub(super) fn follow_answers(row: &mut RequestRow, certificates: &[PeriodRow], m
     let mut roles = Role::ALL.into_iter();
     let event = if roles
         .clone()
-        .all(|role| released(role) >= needed(certificates, role))
+        .all(|role| released(role) >= highest_threshold(certificates, role))
     {
         Event::ReleasedByQuorum
     } else if may_fail && roles.any(|role| is_blocked(certificates, role, refused(role))) {
@@ -81,7 +81,7 @@ pub(super) fn follow_answers(row: &mut RequestRow, certificates: &[PeriodRow], m
     } else {
         return;
     };
-    row.happens(event);
+    row.apply_event(event);
 }
 
 /// Checks that the request is approved and has neither been recalled nor lapsed. A disclosed
@@ -115,7 +115,7 @@ fn check_intent(row: &RequestRow, intent: &ReleaseIntent) -> Result<(), ReleaseR
 
 /// Returns the slot's member in each certificate involved, as of the time `at` when the request was
 /// logged.
-fn members(
+fn members_in_slot(
     machine: &Machine<'_>,
     certificates: &[PeriodRow],
     role: Role,
@@ -145,7 +145,7 @@ pub(crate) fn refuse(
         Some(signature) => refusal.verify(&member.identity, signature).is_ok(),
         None => member.name == by,
     };
-    if let Some((row, certificates)) = refused(machine, &refusal, genuine)? {
+    if let Some((row, certificates)) = check_refusal(machine, &refusal, genuine)? {
         note_refusal(machine, row, &certificates, refusal)?;
     }
     Ok(Outcome::Accepted)
@@ -163,7 +163,7 @@ pub(crate) fn record_refusal(
         reason: signed.reason.clone(),
     };
     let genuine = |member: &MemberRow| signed.verify(&member.identity).is_ok();
-    if let Some((row, certificates)) = refused(machine, &refusal, genuine)? {
+    if let Some((row, certificates)) = check_refusal(machine, &refusal, genuine)? {
         machine.log(LeafContent::MemberRefusal(Box::new(signed)))?;
         note_refusal(machine, row, &certificates, refusal)?;
     }
@@ -185,7 +185,7 @@ fn note_refusal(
 
 /// Checks a member's refusal, and returns the request with its certificates. Returns `None` if the
 /// member has already refused.
-fn refused(
+fn check_refusal(
     machine: &Machine<'_>,
     refusal: &MemberRefusal,
     genuine: impl Fn(&MemberRow) -> bool,
@@ -199,8 +199,8 @@ fn refused(
     if !state.may_release() {
         return Err(ReleaseRejection::NotApproved { state }.into());
     }
-    let certificates = certificates(machine.reader(), &row)?;
-    if !members(machine, &certificates, role, slot, row.logged_at)?
+    let certificates = involved_certificates(machine.reader(), &row)?;
+    if !members_in_slot(machine, &certificates, role, slot, row.logged_at)?
         .iter()
         .all(genuine)
     {

@@ -28,7 +28,7 @@ pub fn search_gaps(
     let Some(row) = load(store, &id)?.filter(|row| row.request.purpose == Purpose::Search) else {
         return Ok(None);
     };
-    gaps_of(store, &row.request).map(Some)
+    find_gaps(store, &row.request).map(Some)
 }
 
 /// Returns whether a request that selects nothing is a search that had to skip stored records. It
@@ -39,10 +39,10 @@ pub(super) fn is_unsearchable(
 ) -> Result<bool, StoreError> {
     Ok(request.purpose == Purpose::Search
         && has_feature(store, Feature::UnsearchableRefused)?
-        && !gaps_of(store, request)?.is_empty())
+        && !find_gaps(store, request)?.is_empty())
 }
 
-fn gaps_of(
+fn find_gaps(
     store: &dyn ReadStore,
     request: &DisclosureRequest,
 ) -> Result<Vec<SearchGap>, StoreError> {
@@ -50,7 +50,13 @@ fn gaps_of(
     for (period, stored) in statistics(store)? {
         for category in Category::ALL {
             for window in windows(&request.scope, category) {
-                gaps.extend(gap(store, request, (period, &stored), category, window)?);
+                gaps.extend(find_gap(
+                    store,
+                    request,
+                    (period, &stored),
+                    category,
+                    window,
+                )?);
             }
         }
     }
@@ -69,7 +75,7 @@ fn gaps_of(
 
 /// Returns the time span with records that a search could not examine in one key period, for one
 /// kind of record and one time window.
-fn gap(
+fn find_gap(
     store: &dyn ReadStore,
     request: &DisclosureRequest,
     (period, stored): (u32, &PeriodStatistics),

@@ -32,15 +32,15 @@ use bytes::Bytes;
 
 use super::evidence::{PAGE_BYTES, Prover, RECORD_BYTES};
 use super::load;
-use super::selection::{Found, SelectionEntry, check_cap};
+use super::selection::{SelectedRecords, SelectionEntry, check_cap};
 use crate::keys::certificates;
 use crate::machine::{Machine, Stop};
 use crate::period_end::is_dropped;
 use crate::records::reader::RecordReader;
-use crate::records::sessions::header;
+use crate::records::sessions::load_header;
 use crate::records::tokens;
 use crate::retention::backdated;
-use crate::state::rows::{SessionRow, corrupt, demand, rows_between, statistics, tail_u32};
+use crate::state::rows::{SessionRow, corrupt, read_required, rows_between, statistics, tail_u32};
 use crate::state::tables::{
     Position, REQUESTS, SELECTIONS, selection_key, sessions, token_sessions,
 };
@@ -66,7 +66,7 @@ pub(super) fn find_sessions(
     machine: &Machine<'_>,
     rd: &RequestId,
     request: &DisclosureRequest,
-) -> Result<Found, Stop> {
+) -> Result<SelectedRecords, Stop> {
     let store = machine.reader();
     let mut search = Search {
         store,
@@ -75,16 +75,19 @@ pub(super) fn find_sessions(
     };
     for (period, _) in statistics(store)? {
         if certificates::period(store, period)?.erase_by >= request.kept_until() {
-            search.period(period)?;
+            search.search_period(period)?;
         }
     }
     check_cap(request, search.found.len())?;
-    Ok(Found::of(*rd, search.found.into_values().collect()))
+    Ok(SelectedRecords::from_entries(
+        *rd,
+        search.found.into_values().collect(),
+    ))
 }
 
 /// The search tokens to look for in a session.
 #[derive(Clone, Copy)]
-enum Wanted {
+enum TokenFilter {
     /// Tokens of this kind of record that were stored during the search's window.
     Stored(Category),
     /// Tokens of late addresses (IP records dated before their session opened) in the hour that
@@ -104,11 +107,11 @@ impl Search<'_> {
         self.found.len() > SELECTION_RECORDS as usize
     }
 
-    fn period(&mut self, period: u32) -> Result<(), StoreError> {
+    fn search_period(&mut self, period: u32) -> Result<(), StoreError> {
         for category in Category::ALL {
             for (from, to) in windows(self.scope, category) {
                 let bounds = tokens::session_bounds(category, from, to);
-                self.window((period, Wanted::Stored(category)), bounds)?;
+                self.search_window((period, TokenFilter::Stored(category)), bounds)?;
             }
         }
         let hours: BTreeSet<Minute> = self
@@ -118,14 +121,14 @@ impl Search<'_> {
             .flat_map(|line| late_hours(line.from, line.to))
             .collect();
         for hour in hours {
-            self.window((period, Wanted::Late(hour)), tokens::late_bounds(hour))?;
+            self.search_window((period, TokenFilter::Late(hour)), tokens::late_bounds(hour))?;
         }
         Ok(())
     }
 
-    fn window(
+    fn search_window(
         &mut self,
-        (period, wanted): (u32, Wanted),
+        (period, wanted): (u32, TokenFilter),
         [from, end]: [Vec<u8>; 2],
     ) -> Result<(), StoreError> {
         let table = token_sessions(period);
@@ -134,24 +137,30 @@ impl Search<'_> {
             if self.is_full() {
                 break;
             }
-            self.session((period, wanted), tail_u32(table, &key)?)?;
+            self.search_session((period, wanted), tail_u32(table, &key)?)?;
         }
         Ok(())
     }
 
-    fn session(&mut self, (period, wanted): (u32, Wanted), session: u32) -> Result<(), StoreError> {
-        let row: SessionRow = demand(self.store, sessions(period), &session.to_be_bytes())?;
+    fn search_session(
+        &mut self,
+        (period, wanted): (u32, TokenFilter),
+        session: u32,
+    ) -> Result<(), StoreError> {
+        let row: SessionRow = read_required(self.store, sessions(period), &session.to_be_bytes())?;
         let entries: Vec<SearchEntry> = match wanted {
-            Wanted::Stored(category) => {
+            TokenFilter::Stored(category) => {
                 SearchEntry::of_session(self.scope, &row.sid, (row.opened_at, row.expires_at))
                     .into_iter()
                     .filter(|entry| entry.category == category)
                     .collect()
             }
-            Wanted::Late(hour) => SearchEntry::late_in_session(self.scope, &row.sid, row.opened_at)
-                .into_iter()
-                .filter_map(|(of, entry)| (of == hour).then_some(entry))
-                .collect(),
+            TokenFilter::Late(hour) => {
+                SearchEntry::late_in_session(self.scope, &row.sid, row.opened_at)
+                    .into_iter()
+                    .filter_map(|(of, entry)| (of == hour).then_some(entry))
+                    .collect()
+            }
         };
         for SearchEntry {
             index,
@@ -187,7 +196,7 @@ impl Search<'_> {
 
 /// Returns the entries that a search with this scope has in a session, one for each number or
 /// address to look for.
-fn entries_of(scope: &[ScopeLine], session: &SessionRow) -> Vec<SearchEntry> {
+fn session_entries(scope: &[ScopeLine], session: &SessionRow) -> Vec<SearchEntry> {
     let times = (session.opened_at, session.expires_at);
     SearchEntry::allowed(scope, &session.sid, times)
 }
@@ -212,7 +221,7 @@ pub(super) fn windows(scope: &[ScopeLine], category: Category) -> Vec<(Minute, M
 }
 
 /// Returns whether these selection entries belong to a search.
-pub(super) fn is_of_search(entries: &[SelectionEntry]) -> bool {
+pub(super) fn are_search_entries(entries: &[SelectionEntry]) -> bool {
     entries
         .first()
         .is_some_and(|entry| entry.position.block == SEARCH_BLOCK)
@@ -230,7 +239,7 @@ struct ShownEntry {
 
 /// Builds a label for each indexed entry of a search, skipping the entries of key periods that have
 /// been deleted.
-fn show(
+fn label_entries(
     store: &dyn ReadStore,
     shard: ShardId,
     scope: &[ScopeLine],
@@ -243,12 +252,12 @@ fn show(
         if is_dropped(store, period)? {
             continue;
         }
-        let row: SessionRow = demand(store, sessions(period), &session.to_be_bytes())?;
-        let searched = entries_of(scope, &row);
+        let row: SessionRow = read_required(store, sessions(period), &session.to_be_bytes())?;
+        let searched = session_entries(scope, &row);
         for (index, entry) in of_session {
             let searched = searched
                 .iter()
-                .find(|one| one.index == entry.position.index)
+                .find(|candidate| candidate.index == entry.position.index)
                 .ok_or_else(|| corrupt(SELECTIONS))?;
             shown.push(ShownEntry {
                 index: *index,
@@ -270,7 +279,7 @@ fn page(
 ) -> Result<Vec<ShownEntry>, StoreError> {
     let row = load(store, rd)?.ok_or_else(|| corrupt(REQUESTS))?;
     let entries: Vec<_> = (from..).zip(entries.iter().copied()).collect();
-    show(store, shard, &row.request.scope, &entries)
+    label_entries(store, shard, &row.request.scope, &entries)
 }
 
 /// Builds a page of a search's selection for approvers. It has the session headers, which contain
@@ -287,7 +296,7 @@ pub(super) fn evidence(
     let mut bytes = 0;
     for entry in page(store, shard, rd, entries)? {
         if last.replace(entry.session) != Some(entry.session) {
-            let header = header(store, entry.period, entry.session)?;
+            let header = load_header(store, entry.period, entry.session)?;
             bytes += header.to_bytes().len();
             sessions.push(header);
         }
@@ -363,15 +372,17 @@ pub(crate) fn records_of_tokens(
         if positions.is_empty() {
             continue;
         }
-        for searched in show(store, shard, &request.scope, &[(*index, entry)])? {
+        for searched in label_entries(store, shard, &request.scope, &[(*index, entry)])? {
             for position in &positions {
                 let (record, _) = reader.read(entry.period, *position)?;
                 if record.category == Category::Phone {
                     let places = match withheld.entry(record.subject) {
                         Entry::Occupied(known) => known.into_mut(),
-                        Entry::Vacant(unknown) => {
-                            unknown.insert(backdated::withheld(store, &record.subject, stamp)?)
-                        }
+                        Entry::Vacant(unknown) => unknown.insert(backdated::withheld_numbers(
+                            store,
+                            &record.subject,
+                            stamp,
+                        )?),
                     };
                     if places.contains(&(entry.period, *position)) {
                         continue;
@@ -396,11 +407,11 @@ pub(crate) fn records_of_tokens(
     found.sort_by_key(|(turn, _)| *turn);
     let mut records = Vec::new();
     let mut bytes = 0;
-    for (_, one) in &found {
+    for (_, matched) in &found {
         if records.len() == FOUND_RECORDS || bytes >= PAGE_BYTES {
             break;
         }
-        let record = record_of(store, &mut reader, *one)?;
+        let record = load_matching_record(store, &mut reader, *matched)?;
         bytes += RECORD_BYTES + record.header.to_bytes().len();
         records.push(record);
     }
@@ -419,7 +430,7 @@ fn is_asked(scope: &[ScopeLine], searched: &Label, record: &SealedRecord) -> boo
     }
 }
 
-fn record_of(
+fn load_matching_record(
     store: &dyn ReadStore,
     reader: &mut RecordReader<'_>,
     (index, period, at): Match,
@@ -430,7 +441,7 @@ fn record_of(
     let (manifest, _) = reader.block(period, at)?;
     Ok(RecordOfToken {
         index,
-        header: header(store, period, at.session)?,
+        header: load_header(store, period, at.session)?,
         manifest: manifest.manifest.clone(),
         signature: manifest.signature,
         label,

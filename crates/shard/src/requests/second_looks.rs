@@ -15,9 +15,9 @@ use bailiwick_types::RequestId;
 use bailiwick_types::store::{ReadStore, StoreError};
 use serde::{Deserialize, Serialize};
 
-use super::decisions::{certificates, check_reviewer, count};
+use super::decisions::{check_reviewer, count, involved_certificates};
 use super::releases::follow_answers;
-use super::triage::{advance, changed};
+use super::triage::{advance, case_outcome};
 use super::triage_row::CaseRow;
 use super::{load_at, save, save_with};
 use crate::administration::root::root;
@@ -41,7 +41,7 @@ struct LoggedLook {
     leaf_index: u64,
 }
 
-fn looks(store: &dyn ReadStore, rd: &RequestId) -> Result<Vec<LoggedLook>, StoreError> {
+fn load_second_looks(store: &dyn ReadStore, rd: &RequestId) -> Result<Vec<LoggedLook>, StoreError> {
     Ok(read(store, SECOND_LOOKS, &rd.0)?.unwrap_or_default())
 }
 
@@ -55,7 +55,7 @@ pub(super) fn is_taken_back(
         return Ok(false);
     }
     let approves = approval.statement.decision == Decision::Approve;
-    let looks = looks(store, &approval.statement.request)?;
+    let looks = load_second_looks(store, &approval.statement.request)?;
     let is_like_it = |known: &LoggedLook| {
         known.look.takes_back()
             && known.decided_by == approval.reviewer
@@ -70,11 +70,11 @@ pub(crate) fn look_again(machine: &mut Machine<'_>, look: SecondLook) -> Result<
     let unknown = DecisionRejection::UnknownRequest(rd);
     let (mut row, case) = load_at(machine.reader(), &rd, machine.stamp)?.ok_or(unknown)?;
     let case = case.filter(|case| case.ticket.is_some());
-    let mut looks = looks(machine.reader(), &rd)?;
+    let mut looks = load_second_looks(machine.reader(), &rd)?;
     if let Some(known) = find_same(&row, &looks, &look) {
-        return Ok(changed(known.leaf_index, &row));
+        return Ok(case_outcome(known.leaf_index, &row));
     }
-    let certificates = certificates(machine.reader(), &row)?;
+    let certificates = involved_certificates(machine.reader(), &row)?;
     let at = find_decision(machine, &row, &certificates, &look)?;
     let leaf_index = machine.log(LeafContent::SecondLook(Box::new(look.clone())))?;
     let decided = &row.decisions[at].approval;
@@ -94,7 +94,7 @@ pub(crate) fn look_again(machine: &mut Machine<'_>, look: SecondLook) -> Result<
         machine.store.delete(AWAITING, &key)?;
         count_again(machine, &mut row, case, &certificates)?;
     }
-    Ok(changed(leaf_index, &row))
+    Ok(case_outcome(leaf_index, &row))
 }
 
 /// Finds a logged second look with the same effect, so that signing again changes nothing. A web
@@ -173,7 +173,7 @@ fn count_again(
     case: Option<CaseRow>,
     certificates: &[PeriodRow],
 ) -> Result<(), StoreError> {
-    if row.happens(Event::DecisionTakenBack) {
+    if row.apply_event(Event::DecisionTakenBack) {
         row.releases.clear();
     }
     let may_fail = tally::is_open(machine.reader())?;

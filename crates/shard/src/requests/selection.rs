@@ -13,12 +13,12 @@ use bailiwick_types::{Category, Digest, RequestId, ShardId, Timestamp};
 
 use super::searches;
 use crate::machine::{Machine, Stop};
-use crate::period_end::Spent;
+use crate::period_end::SpentPeriods;
 use crate::records::numbers::{with_carried, with_preserved};
 use crate::records::reader::RecordReader;
 use crate::rejection::RequestRejection;
 use crate::retention::backdated;
-use crate::state::rows::{SessionRow, corrupt, demand, rows_between, statistics};
+use crate::state::rows::{SessionRow, corrupt, read_required, rows_between, statistics};
 use crate::state::tables::{
     Position, SELECTIONS, selection_key, sessions, subject_bound, subject_key_parts, subjects,
 };
@@ -27,7 +27,7 @@ use crate::state::tables::{
 const PAGE: usize = 1024;
 
 /// The records that a request's scope selects.
-pub(crate) struct Found {
+pub(crate) struct SelectedRecords {
     pub(crate) selection: Selection,
     /// The selected records, in selection order.
     pub(crate) entries: Vec<SelectionEntry>,
@@ -38,10 +38,10 @@ pub(crate) struct Found {
     pub(crate) empty: BTreeSet<u16>,
 }
 
-impl Found {
+impl SelectedRecords {
     /// Builds a request's selection from its entries, which are in order and each come with their
     /// kind of record.
-    pub(super) fn of(rd: RequestId, entries: Vec<(SelectionEntry, Category)>) -> Self {
+    pub(super) fn from_entries(rd: RequestId, entries: Vec<(SelectionEntry, Category)>) -> Self {
         let inputs = entries
             .iter()
             .map(|(entry, category)| (entry.input, *category));
@@ -89,7 +89,7 @@ impl SelectionEntry {
             let (period, position) = head.split_first_chunk::<4>()?;
             Some(Self {
                 period: u32::from_be_bytes(*period),
-                position: Position::of_tail(position)?,
+                position: Position::from_key_tail(position)?,
                 input: Digest(input.try_into().ok()?),
             })
         };
@@ -110,8 +110,8 @@ pub(crate) fn find_records(
     machine: &Machine<'_>,
     rd: &RequestId,
     request: &DisclosureRequest,
-    spent: &Spent,
-) -> Result<Found, Stop> {
+    spent: &SpentPeriods,
+) -> Result<SelectedRecords, Stop> {
     if request.purpose == Purpose::Search {
         return searches::find_sessions(machine, rd, request);
     }
@@ -120,7 +120,7 @@ pub(crate) fn find_records(
     let positions = find_positions(store, shard, request, spent, machine.stamp)?;
     check_cap(request, positions.len())?;
     let entries = read_entries(store, shard, positions.into_values())?;
-    Ok(Found::of(*rd, entries))
+    Ok(SelectedRecords::from_entries(*rd, entries))
 }
 
 /// Builds the selection entries for the records at these positions, each with its kind of record.
@@ -184,7 +184,7 @@ pub(crate) fn positions_in_period(
     }
     let mut search = Search::new(store, shard);
     for line in &with_preserved(store, &present)? {
-        search.line(period, line)?;
+        search.select_line(period, line)?;
     }
     Ok(search.positions.into_values().collect())
 }
@@ -193,13 +193,13 @@ fn find_positions(
     store: &dyn ReadStore,
     shard: ShardId,
     request: &DisclosureRequest,
-    spent: &Spent,
+    spent: &SpentPeriods,
     stamp: Timestamp,
 ) -> Result<Positions, StoreError> {
     let mut search = Search::new(store, shard);
     for line in &request.scope {
         if line.categories.contains(&Category::Phone) {
-            let withheld = backdated::withheld(store, &line.subject, stamp)?;
+            let withheld = backdated::withheld_numbers(store, &line.subject, stamp)?;
             search.withheld.extend(withheld);
         }
     }
@@ -211,7 +211,7 @@ fn find_positions(
             }
             let apart = statistics.last_minute < line.from || line.to <= statistics.first_minute;
             if !apart {
-                search.line(period, line)?;
+                search.select_line(period, line)?;
             }
         }
     }
@@ -243,12 +243,12 @@ impl<'a> Search<'a> {
         self.positions.len() > SELECTION_RECORDS as usize
     }
 
-    fn line(&mut self, period: u32, line: &ScopeLine) -> Result<(), StoreError> {
+    fn select_line(&mut self, period: u32, line: &ScopeLine) -> Result<(), StoreError> {
         let table = subjects(period);
         let [from, end] =
             [line.from, line.to].map(|minute| subject_bound(&line.subject, minute).to_vec());
         for row in rows_between(self.store, table, (from, Some(end)), PAGE) {
-            self.take(period, line, &row?.0)?;
+            self.select_record(period, line, &row?.0)?;
             if self.is_full() {
                 break;
             }
@@ -256,13 +256,18 @@ impl<'a> Search<'a> {
         Ok(())
     }
 
-    fn take(&mut self, period: u32, line: &ScopeLine, key: &[u8]) -> Result<(), StoreError> {
+    fn select_record(
+        &mut self,
+        period: u32,
+        line: &ScopeLine,
+        key: &[u8],
+    ) -> Result<(), StoreError> {
         let table = subjects(period);
         let (_, category) = subject_key_parts(key).ok_or_else(|| corrupt(table))?;
         if !line.categories.contains(&category) {
             return Ok(());
         }
-        let position = Position::of_tail(key).ok_or_else(|| corrupt(table))?;
+        let position = Position::from_key_tail(key).ok_or_else(|| corrupt(table))?;
         if self.withheld.contains(&(period, position)) {
             return Ok(());
         }
@@ -271,7 +276,7 @@ impl<'a> Search<'a> {
             Some(sid) => *sid,
             None => {
                 let key = position.session.to_be_bytes();
-                let row: SessionRow = demand(self.store, sessions(period), &key)?;
+                let row: SessionRow = read_required(self.store, sessions(period), &key)?;
                 self.sids.insert(session, row.sid);
                 row.sid
             }

@@ -17,7 +17,7 @@ use bailiwick_types::store::StoreError;
 
 use super::recall;
 use super::search_gaps::is_unsearchable;
-use super::selection::{Found, find_records};
+use super::selection::{SelectedRecords, find_records};
 use super::triage_row::CaseRow;
 use super::{OPEN_REQUEST_LIMIT, load_now, save, save_with};
 use crate::administration::enrolment::{Kind, find};
@@ -34,7 +34,7 @@ use crate::records::stored_blocks;
 use crate::rejection::{PartitionRejection, RequestRejection};
 use crate::report::tally;
 use crate::retention::ended_cases;
-use crate::state::rows::{CertificateRow, RequestRow, array, corrupt, demand};
+use crate::state::rows::{CertificateRow, RequestRow, array, corrupt, read_required};
 use crate::state::tables::{
     CERTIFICATES, DOCUMENTS, FILES, ORDERS, REQUEST_NUMBERS, REQUESTS, copy_key,
 };
@@ -83,7 +83,7 @@ pub(crate) fn take_order(
             found
         }
         _ => {
-            let spent = period_end::spent(machine, &request.scope)?;
+            let spent = period_end::find_spent_periods(machine, &request.scope)?;
             let found = find_records(machine, &rd, &request, &spent)?;
             store_entries(machine, &rd, &found)?;
             found
@@ -91,7 +91,7 @@ pub(crate) fn take_order(
     };
     supersede(machine, &request)?;
     let row = store_request(machine, *request, found, (case, documents))?;
-    Ok(logged(rd, &row))
+    Ok(request_outcome(rd, &row))
 }
 
 /// Checks that an order's files are within the size limit, and that their numbers are ascending and
@@ -143,7 +143,7 @@ fn check_order(
     let first = documents.first().ok_or(RequestRejection::Copies)?;
     let number = certificate_number(machine.reader(), &first.certificate)?
         .ok_or(RequestRejection::Copies)?;
-    let row: CertificateRow = demand(machine.reader(), CERTIFICATES, &number.to_be_bytes())?;
+    let row: CertificateRow = read_required(machine.reader(), CERTIFICATES, &number.to_be_bytes())?;
     let body = &row.certificate.body;
     let members: Vec<_> = body.members().map(|(role, m)| (role, m.slot)).collect();
     let copies = documents.iter().map(|copy| (copy.role, copy.slot));
@@ -163,7 +163,7 @@ fn check_order(
     Ok(CaseRow::new(number, members, ticket))
 }
 
-pub(crate) fn logged(request: RequestId, row: &RequestRow) -> Outcome {
+pub(crate) fn request_outcome(request: RequestId, row: &RequestRow) -> Outcome {
     Outcome::RequestLogged {
         request,
         selection: row.selection.id(),
@@ -260,7 +260,7 @@ fn supersede(machine: &mut Machine<'_>, request: &DisclosureRequest) -> Result<(
         earlier.retain(shares_subject);
     }
     for mut row in earlier {
-        if row.request.generation < request.generation && row.happens(Event::Superseded) {
+        if row.request.generation < request.generation && row.apply_event(Event::Superseded) {
             tally::hand_over(machine, &row.request, request)?;
             save(machine, &row)?;
             let reason = format!("superseded by generation {}", request.generation);
@@ -285,7 +285,7 @@ pub(crate) fn order_digest(request: &DisclosureRequest) -> [u8; 32] {
 fn store_request(
     machine: &mut Machine<'_>,
     request: DisclosureRequest,
-    found: Found,
+    found: SelectedRecords,
     (case, copies): (CaseRow, Vec<SealedDocument>),
 ) -> Result<RequestRow, StoreError> {
     let rd = request.id();
@@ -312,7 +312,7 @@ fn store_request(
     }
     rosters.sort();
     rosters.dedup();
-    period_scans::look_again_for(machine, &found.periods)?;
+    period_scans::rescan_for_request(machine, &found.periods)?;
     let mut state = first_state(found.selection.count, case.ticket.is_some());
     let mut refusal = None;
     if state == RequestState::NoData && is_unsearchable(machine.reader(), &request)? {

@@ -15,7 +15,7 @@ use crate::clock_jump;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::requests;
-use crate::state::rows::{RequestRow, array, corrupt, demand};
+use crate::state::rows::{RequestRow, array, corrupt, read_required};
 use crate::state::tables::{CASES, REQUESTS, TIMERS, timer_key};
 
 /// The maximum number of requests that one command changes. With a leaf for each, this takes well
@@ -23,12 +23,12 @@ use crate::state::tables::{CASES, REQUESTS, TIMERS, timer_key};
 const REQUESTS_PER_STEP: usize = 256;
 
 /// Advances the requests whose timers are due. Any beyond the limit wait for the next command.
-pub(crate) fn pass(machine: &mut Machine<'_>) -> Result<Outcome, Stop> {
+pub(crate) fn fire_due_timers(machine: &mut Machine<'_>) -> Result<Outcome, Stop> {
     let now = machine.deletion_time();
     let later = timer_key(Timestamp(now.0.saturating_add(1)), 0);
     let keys = (Bound::Unbounded, Bound::Excluded(&later[..]));
     for (_, rd) in machine.store.scan(TIMERS, keys, REQUESTS_PER_STEP)? {
-        let mut row: RequestRow = demand(machine.reader(), REQUESTS, &rd)?;
+        let mut row: RequestRow = read_required(machine.reader(), REQUESTS, &rd)?;
         let id = RequestId(array(TIMERS, &rd)?);
         let mut case = triage_row::load(machine.reader(), &id)?.ok_or_else(|| corrupt(CASES))?;
         match pass_time(&mut row, &mut case, now) {
@@ -49,9 +49,12 @@ pub(crate) fn pass(machine: &mut Machine<'_>) -> Result<Outcome, Stop> {
 ///
 /// # Errors
 /// [`StoreError`] when the disk fails.
-pub fn next(store: &dyn ReadStore) -> Result<Option<Timestamp>, StoreError> {
+pub fn next_timer(store: &dyn ReadStore) -> Result<Option<Timestamp>, StoreError> {
     let first = store.scan_prefix(TIMERS, &[], 1)?;
-    first.first().map(|(key, _)| instant(key)).transpose()
+    first
+        .first()
+        .map(|(key, _)| decode_due_time(key))
+        .transpose()
 }
 
 /// Returns whether the shard's earliest timer is due at `now`, or `None` if there are no timers.
@@ -59,13 +62,13 @@ pub fn next(store: &dyn ReadStore) -> Result<Option<Timestamp>, StoreError> {
 /// # Errors
 /// [`StoreError`] when the disk fails.
 pub fn is_due(store: &dyn ReadStore, now: Timestamp) -> Result<Option<bool>, StoreError> {
-    let Some(next) = next(store)? else {
+    let Some(next_timer) = next_timer(store)? else {
         return Ok(None);
     };
     Ok(Some(next <= clock_jump::deletion_time(store, now)?))
 }
 
-fn instant(key: &[u8]) -> Result<Timestamp, StoreError> {
+fn decode_due_time(key: &[u8]) -> Result<Timestamp, StoreError> {
     let due = key.first_chunk::<8>().ok_or_else(|| corrupt(TIMERS))?;
     Ok(Timestamp(u64::from_be_bytes(*due)))
 }

@@ -15,7 +15,9 @@ use bailiwick_policy::lifecycle::Event;
 use bailiwick_types::store::StoreError;
 use bailiwick_types::{RequestId, Role, Timestamp};
 
-use super::decisions::{certificates, is_blocked, is_out_of_reach, is_quorum, needed, slots_that};
+use super::decisions::{
+    highest_threshold, involved_certificates, is_blocked, is_out_of_reach, is_quorum, slots_that,
+};
 use super::triage_row::{self, CaseRow, LoggedAssessment};
 use super::unanswered;
 use crate::compat::Feature;
@@ -35,8 +37,11 @@ pub(crate) fn assess(
     turn: u32,
 ) -> Result<Outcome, Stop> {
     let (mut row, mut case) = load(machine, &assessment.request)?;
-    if let Some(known) = case.counting().find(|known| known.assessment == assessment) {
-        return Ok(changed(known.leaf_index, &row));
+    if let Some(known) = case
+        .valid_assessments()
+        .find(|known| known.assessment == assessment)
+    {
+        return Ok(case_outcome(known.leaf_index, &row));
     }
     // After the approval, an approver may still say why it does not release. After the request's
     // end, it may say whether the order is secret. Such a late assessment is logged, but changes no
@@ -64,7 +69,7 @@ pub(crate) fn assess(
     });
     advance(machine, &mut row, &mut case)?;
     requests::save_with(machine, &row, case)?;
-    Ok(changed(leaf_index, &row))
+    Ok(case_outcome(leaf_index, &row))
 }
 
 /// Logs an approver's signed reason for not releasing a request that came without an order's
@@ -81,12 +86,12 @@ pub(crate) fn refuse(machine: &mut Machine<'_>, assessment: Assessment) -> Resul
     let place =
         |said: &&LoggedAssessment| (said.assessment.role, said.assessment.slot) == (role, slot);
     if let Some(known) = case.assessments.iter().find(place) {
-        return Ok(changed(known.leaf_index, &row));
+        return Ok(case_outcome(known.leaf_index, &row));
     }
     let refuses = matches!(assessment.disposition, Says::Refuse { .. });
     let state = row.state_at(machine.stamp);
     if !refuses || !state.may_release() {
-        return Err(illegal(state, "refuse").into());
+        return Err(illegal_event(state, "refuse").into());
     }
     check_member(machine, &case, &assessment)?;
     let leaf_index = machine.log(LeafContent::Assessment(assessment))?;
@@ -96,7 +101,7 @@ pub(crate) fn refuse(machine: &mut Machine<'_>, assessment: Assessment) -> Resul
         leaf_index,
     });
     requests::save_with(machine, &row, case)?;
-    Ok(changed(leaf_index, &row))
+    Ok(case_outcome(leaf_index, &row))
 }
 
 /// Checks that an assessment is signed by the approver in that slot of the order's certificate.
@@ -117,7 +122,7 @@ fn check_member(
     }
 }
 
-pub(crate) fn changed(leaf_index: u64, row: &RequestRow) -> Outcome {
+pub(crate) fn case_outcome(leaf_index: u64, row: &RequestRow) -> Outcome {
     let state = row.state;
     Outcome::StateChanged { leaf_index, state }
 }
@@ -147,11 +152,11 @@ pub(crate) fn load_any(
 pub(crate) fn check_pending(row: &RequestRow, event: &str) -> Result<(), CaseRejection> {
     match row.state {
         state if state.is_pending() => Ok(()),
-        state => Err(illegal(state, event)),
+        state => Err(illegal_event(state, event)),
     }
 }
 
-pub(crate) fn illegal(state: RequestState, event: &str) -> CaseRejection {
+pub(crate) fn illegal_event(state: RequestState, event: &str) -> CaseRejection {
     let event = event.to_owned();
     CaseRejection::State { state, event }
 }
@@ -166,7 +171,7 @@ pub(crate) fn advance(
     if !row.state.is_pending() {
         return Ok(());
     }
-    let certificates = certificates(machine.reader(), row)?;
+    let certificates = involved_certificates(machine.reader(), row)?;
     case.terms = agreed_terms(case, &certificates).or(case.terms);
     if let Some(notice) = agreed_notice(case, &certificates)
         && notice != case.notice
@@ -185,7 +190,7 @@ pub(crate) fn advance(
         machine.log(LeafContent::Refusal { request, code })?;
         row.refusal = Some(code);
     }
-    row.happens(event);
+    row.apply_event(event);
     Ok(())
 }
 
@@ -202,7 +207,7 @@ fn wait_on(
     certificates: &[PeriodRow],
 ) -> Result<(), StoreError> {
     let waits = |a: &Assessment| a.disposition == Says::HoldForAuthority;
-    if case.notice.notified_with_order || !blocks(case, certificates, &waits) {
+    if case.notice.notified_with_order || !any_role_is_blocked(case, certificates, &waits) {
         return Ok(());
     }
     let is_over = |until: Timestamp| until <= machine.stamp;
@@ -233,19 +238,19 @@ fn next_notification(
 /// Returns the case's terms, such as its deadlines, if a quorum of each committee has stated the
 /// same ones.
 fn agreed_terms(case: &CaseRow, certificates: &[PeriodRow]) -> Option<CaseTerms> {
-    case.counting()
+    case.valid_assessments()
         .map(|said| said.assessment.terms)
-        .find(|terms| every(case, certificates, &|a| a.terms == *terms))
+        .find(|terms| every_role_has_quorum(case, certificates, &|a| a.terms == *terms))
 }
 
 /// Returns the terms for informing the subject and the enforcing authority, if a quorum of each
 /// committee has stated the same ones. Returns `None` if there is no such quorum, or the terms are
 /// the default.
 fn agreed_notice(case: &CaseRow, certificates: &[PeriodRow]) -> Option<NoticeTerms> {
-    case.counting()
+    case.valid_assessments()
         .map(|said| said.assessment.notice)
         .filter(|notice| *notice != NoticeTerms::default())
-        .find(|notice| every(case, certificates, &|a| a.notice == *notice))
+        .find(|notice| every_role_has_quorum(case, certificates, &|a| a.notice == *notice))
 }
 
 /// Returns how many reviewers of a committee must approve. This is the quorum of every certificate
@@ -253,27 +258,35 @@ fn agreed_notice(case: &CaseRow, certificates: &[PeriodRow]) -> Option<NoticeTer
 /// policies require it.
 pub(crate) fn approvals_asked(case: &CaseRow, certificates: &[PeriodRow], role: Role) -> usize {
     let agreed = case
-        .counting()
+        .valid_assessments()
         .map(|said| said.assessment.quorum.of(role))
-        .filter(|asked| every(case, certificates, &|a| a.quorum.of(role) >= *asked))
+        .filter(|asked| every_role_has_quorum(case, certificates, &|a| a.quorum.of(role) >= *asked))
         .max()
         .unwrap_or(0);
-    needed(certificates, role).max(usize::from(agreed))
+    highest_threshold(certificates, role).max(usize::from(agreed))
 }
 
 fn count(case: &CaseRow, role: Role, says: &dyn Fn(&Assessment) -> bool) -> usize {
-    case.counting()
+    case.valid_assessments()
         .map(|said| &said.assessment)
         .filter(|a| a.role == role && says(a))
         .count()
 }
 
-fn every(case: &CaseRow, certificates: &[PeriodRow], says: &dyn Fn(&Assessment) -> bool) -> bool {
+fn every_role_has_quorum(
+    case: &CaseRow,
+    certificates: &[PeriodRow],
+    says: &dyn Fn(&Assessment) -> bool,
+) -> bool {
     let met = |role| is_quorum(certificates, role, count(case, role, says));
     Role::ALL.into_iter().all(met)
 }
 
-fn blocks(case: &CaseRow, certificates: &[PeriodRow], says: &dyn Fn(&Assessment) -> bool) -> bool {
+fn any_role_is_blocked(
+    case: &CaseRow,
+    certificates: &[PeriodRow],
+    says: &dyn Fn(&Assessment) -> bool,
+) -> bool {
     let blocked = |role| is_blocked(certificates, role, count(case, role, says));
     Role::ALL.into_iter().any(blocked)
 }
@@ -288,7 +301,7 @@ fn review_event(
 ) -> (Event, Option<RefusalCode>) {
     let refuses = |a: &Assessment| matches!(a.disposition, Says::Refuse { .. });
     let misses = |a: &Assessment| matches!(a.disposition, Says::Incomplete { .. });
-    if blocks(case, certificates, &refuses) {
+    if any_role_is_blocked(case, certificates, &refuses) {
         return (Event::Refused, members_code(case));
     }
     let refused = |role| {
@@ -298,7 +311,7 @@ fn review_event(
     if Role::ALL.into_iter().any(refused) {
         return (Event::Refused, reviewers_code(row));
     }
-    if blocks(case, certificates, &|a| refuses(a) || misses(a)) {
+    if any_role_is_blocked(case, certificates, &|a| refuses(a) || misses(a)) {
         return (Event::FoundIncomplete, None);
     }
     let Some(terms) = case.terms else {
@@ -309,11 +322,11 @@ fn review_event(
         let stopped = refuses(a) || misses(a) || (waits(a) && case.authority_cleared);
         a.terms == terms && !stopped
     };
-    if !every(case, certificates, &counted) {
+    if !every_role_has_quorum(case, certificates, &counted) {
         return (Event::AssessmentsMissing, None);
     }
     let any = |says: &dyn Fn(&Assessment) -> bool| {
-        case.counting()
+        case.valid_assessments()
             .map(|said| &said.assessment)
             .any(|a| counted(a) && says(a))
     };

@@ -20,11 +20,11 @@ use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Name, Timestamp};
 
 use super::entry::has_entered;
-use super::triage::{advance, changed, check_pending, illegal, load, load_any};
+use super::triage::{advance, case_outcome, check_pending, illegal_event, load, load_any};
 use super::triage_row::{self, CaseRow};
 use super::{recall, unanswered};
 use crate::administration::authorities;
-use crate::administration::enrolment::{Kind, find, panel_seats, seat_of};
+use crate::administration::enrolment::{Kind, find, panel_seat, panel_seats};
 use crate::administration::root::root;
 use crate::compat::{Feature, StatementRules, has_feature};
 use crate::keys::certificates::member;
@@ -65,7 +65,7 @@ pub(crate) fn record_statement(
     };
     let is_known = |(known, _): &&(CaseStatement, u64)| statement.repeats(known);
     if let Some((_, leaf)) = case.statements.iter().find(is_known) {
-        return Ok(changed(*leaf, &row));
+        return Ok(case_outcome(*leaf, &row));
     }
     check_speaker(machine, &case, &statement, service.as_ref())?;
     check_allowed(machine.reader(), &case, &statement)?;
@@ -95,7 +95,7 @@ pub(crate) fn record_statement(
         }
         _ => {}
     }
-    let effect = effect(&row, &mut case, &statement, rules, machine.stamp)?;
+    let effect = apply_statement(&row, &mut case, &statement, rules, machine.stamp)?;
     let what = statement.what.as_str();
     let leaf_index = machine.log(LeafContent::Statement(Box::new(statement.clone())))?;
     case.statements.push((statement, leaf_index));
@@ -114,7 +114,7 @@ pub(crate) fn record_statement(
         }
     }
     requests::save_with(machine, &row, case)?;
-    Ok(changed(leaf_index, &row))
+    Ok(case_outcome(leaf_index, &row))
 }
 
 /// Checks that the sender signed the statement and may speak about the case. The sender must be an
@@ -131,7 +131,7 @@ fn check_speaker(
         return Err(CaseRejection::Signature(by.clone()).into());
     }
     let mut known = find(machine.reader(), Kind::Intake, service.unwrap_or(by))?.is_some();
-    known |= seat_of(machine.reader(), by, &statement.key)?.is_some();
+    known |= panel_seat(machine.reader(), by, &statement.key)?.is_some();
     for (role, slot) in &case.members {
         if known {
             break;
@@ -160,8 +160,12 @@ fn check_allowed(
     statement: &CaseStatement,
 ) -> Result<(), Stop> {
     let root = root(store)?;
-    let is_allowed = |one: &CaseStatement| {
-        let grant = Grant::new(Right::States(one.what.as_str()), one.by.clone(), one.key);
+    let is_allowed = |candidate: &CaseStatement| {
+        let grant = Grant::new(
+            Right::States(candidate.what.as_str()),
+            candidate.by.clone(),
+            candidate.key,
+        );
         root.as_ref()
             .is_none_or(|root| root.signers.grants.contains(&grant))
     };
@@ -345,7 +349,7 @@ fn may_validate(validator: IssuerKind, issuer: Option<IssuerKind>) -> bool {
 
 /// Returns a statement's effect in the request's current state, and stores any facts that it adds
 /// in `case`.
-fn effect(
+fn apply_statement(
     row: &RequestRow,
     case: &mut CaseRow,
     statement: &CaseStatement,
@@ -357,7 +361,7 @@ fn effect(
     let moves = |event| {
         next_state(state, event)
             .map(Effect::Moves)
-            .ok_or_else(|| illegal(state, word))
+            .ok_or_else(|| illegal_event(state, word))
     };
     match &statement.what {
         Stated::CalledBack { .. } => {
@@ -371,7 +375,7 @@ fn effect(
                 .as_ref()
                 .is_some_and(|it| it.signature.is_some())
             {
-                return Err(illegal(state, word));
+                return Err(illegal_event(state, word));
             }
             case.ask_again();
         }
@@ -379,7 +383,7 @@ fn effect(
             let may_repeat =
                 rules.allows_repeats && state.is_open() && !has_notified(case, &statement.by);
             if state.is_end() || (case.notified_at.is_some() && !may_repeat) {
-                return Err(illegal(state, word));
+                return Err(illegal_event(state, word));
             }
             // The time to object runs from the first notification, until the approvers show that
             // they trust only a later one.
@@ -388,19 +392,19 @@ fn effect(
         }
         Stated::EnforcingCleared => {
             if !may_be_cleared(state, rules) {
-                return Err(illegal(state, word));
+                return Err(illegal_event(state, word));
             }
             // If the approvers keep waiting, they distrusted the first person who stated the
             // enforcing authority's consent. Except under the oldest command versions, another
             // person may then state it.
             if case.authority_cleared && !rules.restricts_speakers {
-                return Err(illegal(state, word));
+                return Err(illegal_event(state, word));
             }
             if is_confirmed(case, &statement.by) {
                 case.clear_authority();
             }
         }
-        Stated::EnforcingObjected => return objected(row, case, now),
+        Stated::EnforcingObjected => return apply_objection(row, case, now),
         Stated::Validated(validation) => {
             let awaited = state.is_pending() || case.validate_by(row).is_some();
             let is_known = if rules.allows_several_validators {
@@ -409,7 +413,7 @@ fn effect(
                 case.validated
             };
             if state.is_end() || is_known || !awaited {
-                return Err(illegal(state, word));
+                return Err(illegal_event(state, word));
             }
             let of_order = case
                 .ticket
@@ -457,12 +461,16 @@ fn awaits_notice(row: &RequestRow, case: &CaseRow) -> bool {
 /// an undisclosed request and recalls a disclosed one. The time limit does not run while the
 /// approvers distrust every statement of the notification, because the authority may have been
 /// notified all the same.
-fn objected(row: &RequestRow, case: &CaseRow, now: Timestamp) -> Result<Effect, CaseRejection> {
+fn apply_objection(
+    row: &RequestRow,
+    case: &CaseRow,
+    now: Timestamp,
+) -> Result<Effect, CaseRejection> {
     let state = row.state;
     let notified = |(known, _): &(CaseStatement, u64)| known.what == Stated::Notified;
     let next = next_state(state, Event::AuthorityObjected)
         .filter(|_| case.notified_at.is_some() || case.statements.iter().any(notified))
-        .ok_or_else(|| illegal(state, Stated::EnforcingObjected.as_str()))?;
+        .ok_or_else(|| illegal_event(state, Stated::EnforcingObjected.as_str()))?;
     let in_time = match case.notified_at {
         Some(_) => case.objection_until().is_some_and(|until| now < until),
         None => state.is_open(),
@@ -480,13 +488,13 @@ pub(crate) fn decide(machine: &mut Machine<'_>, decision: PanelDecision) -> Resu
     let seat = decision.seat;
     if let Some((known, _, leaf)) = case.panel.iter().find(|known| known.0.seat == seat) {
         return if *known == decision {
-            Ok(changed(*leaf, &row))
+            Ok(case_outcome(*leaf, &row))
         } else {
             Err(CaseRejection::SeatDecided { seat }.into())
         };
     }
     if row.state != RequestState::Escalated {
-        return Err(illegal(row.state, "panel decision").into());
+        return Err(illegal_event(row.state, "panel decision").into());
     }
     check_panel_person(machine, &row, &decision)?;
     let leaf_index = machine.log(LeafContent::Panel(Box::new(decision.clone())))?;
@@ -500,7 +508,7 @@ pub(crate) fn decide(machine: &mut Machine<'_>, decision: PanelDecision) -> Resu
         Decision::Refuse(code) if seats - against.min(seats) < needed => {
             let request = row.request.id();
             machine.log(LeafContent::Refusal { request, code })?;
-            row.happens(Event::PanelRefused);
+            row.apply_event(Event::PanelRefused);
             row.refusal = Some(code);
         }
         _ if case.panel.len() - against >= needed => {
@@ -510,7 +518,7 @@ pub(crate) fn decide(machine: &mut Machine<'_>, decision: PanelDecision) -> Resu
         _ => {}
     }
     requests::save_with(machine, &row, case)?;
-    Ok(changed(leaf_index, &row))
+    Ok(case_outcome(leaf_index, &row))
 }
 
 /// Checks that the sender is enrolled with this seat and key, did not enter or review the request,
@@ -521,7 +529,7 @@ fn check_panel_person(
     decision: &PanelDecision,
 ) -> Result<(), Stop> {
     let by = &machine.by;
-    if seat_of(machine.reader(), by, &decision.key)? != Some(decision.seat) {
+    if panel_seat(machine.reader(), by, &decision.key)? != Some(decision.seat) {
         return Err(CaseRejection::Person(by.clone()).into());
     }
     check_other(machine.reader(), row, by)?;

@@ -188,7 +188,10 @@ impl CaseRow {
         let committees = first_period(store, self.certificate)?;
         let are_enough = |until: &Timestamp| {
             Role::ALL.into_iter().all(|role| {
-                let alike = said.iter().filter(|one| **one == (role, *until)).count();
+                let alike = said
+                    .iter()
+                    .filter(|stated| **stated == (role, *until))
+                    .count();
                 alike >= usize::from(committees.threshold(role).needed())
             })
         };
@@ -221,14 +224,15 @@ impl CaseRow {
         store: &dyn ReadStore,
         state: RequestState,
     ) -> Result<bool, StoreError> {
-        let was_asked = !self.asked.is_empty() || self.unassessed(RequestState::Triage).is_empty();
+        let was_asked =
+            !self.asked.is_empty() || self.pending_assessors(RequestState::Triage).is_empty();
         let has_readers = self.assessments.iter().any(|said| said.has_read(state));
         Ok((was_asked || !has_readers) && self.lacks_readers(store, state)?)
     }
 
     /// Returns the assessments that still count. An assessment that said to wait for the enforcing
     /// authority stops counting once that wait is over.
-    pub(crate) fn counting(&self) -> impl Iterator<Item = &LoggedAssessment> {
+    pub(crate) fn valid_assessments(&self) -> impl Iterator<Item = &LoggedAssessment> {
         self.assessments.iter().filter(|said| !said.is_past())
     }
 
@@ -336,25 +340,25 @@ impl CaseRow {
 
     fn is_behind(&self, store: &dyn ReadStore, row: &RequestRow) -> Result<bool, StoreError> {
         Ok(self.timer != self.next_timer(row)
-            || self.asked != self.wanted(store, reading_state(row))?)
+            || self.asked != self.wanted_assessors(store, reading_state(row))?)
     }
 
     /// Returns the approvers that should assess a request now. They are asked in every round of a
     /// pending request, and after its end if too few have read its order.
-    fn wanted(
+    fn wanted_assessors(
         &self,
         store: &dyn ReadStore,
         state: RequestState,
     ) -> Result<Vec<(Role, Slot, u32)>, StoreError> {
         Ok(if self.lacks_readers(store, state)? {
-            self.unassessed(RequestState::Triage)
+            self.pending_assessors(RequestState::Triage)
         } else {
-            self.unassessed(state)
+            self.pending_assessors(state)
         })
     }
 
     /// Returns the approvers that have not assessed a pending request in the current round.
-    pub(crate) fn unassessed(&self, state: RequestState) -> Vec<(Role, Slot, u32)> {
+    pub(crate) fn pending_assessors(&self, state: RequestState) -> Vec<(Role, Slot, u32)> {
         if self.ticket.is_none() || !state.is_pending() {
             return Vec::new();
         }
@@ -397,11 +401,11 @@ pub(crate) fn pass_time(
     ];
     let is_past = |at: Option<Timestamp>| at.is_some_and(|at| now >= at);
     for (at, event, reason) in ends {
-        if is_past(at) && row.happens(event) {
+        if is_past(at) && row.apply_event(event) {
             return Some(reason);
         }
     }
-    if is_past(case.window_until()) && row.happens(Event::AuthorityWindowEnded) {
+    if is_past(case.window_until()) && row.apply_event(Event::AuthorityWindowEnded) {
         case.clear_authority();
     }
     None
@@ -434,7 +438,7 @@ pub(crate) fn set_notice(
 
 /// Updates the awaited assessments and the next timer after only the request's own row has changed.
 /// Returns the order's row.
-pub(crate) fn follow(
+pub(crate) fn update_indexes(
     machine: &mut Machine<'_>,
     rd: &RequestId,
     row: &RequestRow,
@@ -461,7 +465,7 @@ pub(crate) fn save(
         case.assessments.retain(|said| !said.is_past());
     }
     let number = row.number.to_be_bytes();
-    let wanted = case.wanted(machine.reader(), reading_state(row))?;
+    let wanted = case.wanted_assessors(machine.reader(), reading_state(row))?;
     for (role, slot, _) in case.asked.iter().filter(|asked| !wanted.contains(asked)) {
         let key = member_key(&[], *role, *slot, &number);
         machine.store.delete(TRIAGE, &key)?;
@@ -519,7 +523,7 @@ pub(crate) fn ask_nobody(machine: &mut Machine<'_>, row: &RequestRow) -> Result<
 ///
 /// # Errors
 /// [`StoreError`] when the disk fails.
-pub fn waiting(
+pub fn awaiting_assessment(
     store: &dyn ReadStore,
     role: Role,
     slot: Slot,

@@ -14,7 +14,7 @@ use bailiwick_types::RequestId;
 use bailiwick_types::store::StoreError;
 
 use super::submission::{CASE_REQUESTS, order_digest};
-use super::triage::{changed, illegal};
+use super::triage::{case_outcome, illegal_event};
 use super::triage_row::{self, CaseRow, reading_state};
 use super::{load_now, save_with};
 use crate::compat::{Feature, has_feature};
@@ -65,7 +65,7 @@ pub(crate) fn settle(
 ) -> Result<Outcome, Stop> {
     row.state = row.state_at(machine.stamp);
     if case.is_notice_settled() {
-        return Err(illegal(row.state, statement.what.as_str()).into());
+        return Err(illegal_event(row.state, statement.what.as_str()).into());
     }
     let until = case.secret_until(machine.reader(), reading_state(&row))?;
     if machine.stamp < until {
@@ -78,7 +78,7 @@ pub(crate) fn settle(
     let leaf_index = machine.log(LeafContent::Statement(Box::new(statement.clone())))?;
     case.statements.push((statement, leaf_index));
     save_with(machine, &row, case)?;
-    Ok(changed(leaf_index, &row))
+    Ok(case_outcome(leaf_index, &row))
 }
 
 /// Checks that all requests for the same case may be made public, because this request would reveal

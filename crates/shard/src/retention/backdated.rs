@@ -19,8 +19,8 @@ use crate::clock_jump::deletion_time;
 use crate::compat::{Feature, has_feature};
 use crate::holds::guard::Guard;
 use crate::records::numbers::checks::Place;
-use crate::records::numbers::{Standing, periods, standings};
-use crate::state::rows::{SessionRow, demand};
+use crate::records::numbers::{NumberRecord, number_periods, number_records};
+use crate::state::rows::{SessionRow, read_required};
 use crate::state::tables::sessions;
 
 /// The length of the delay. It is cut to the policy's `max_days`, so that it never postpones the
@@ -36,14 +36,14 @@ const DELAY_DAYS: u32 = 7;
 pub(super) fn retention_start(
     store: &dyn ReadStore,
     terms: &RetentionTerms,
-    history: &[Standing],
-    (one, end): (&Standing, Minute),
+    history: &[NumberRecord],
+    (phone, end): (&NumberRecord, Minute),
 ) -> Result<Minute, StoreError> {
     if !has_feature(store, Feature::DelayedNumberDeletion)? {
         return Ok(end);
     }
-    let replacement = replacement(history, end).unwrap_or(one);
-    let arrived = arrival(store, one)?.max(arrival(store, replacement)?);
+    let replacement = find_replacement(history, end).unwrap_or(phone);
+    let arrived = arrival_time(store, phone)?.max(arrival_time(store, replacement)?);
     let passed = DAY * terms.phone.max.saturating_sub(DELAY_DAYS);
     Ok(end.max(arrived.minus(passed).minute()))
 }
@@ -52,12 +52,12 @@ pub(super) fn retention_start(
 /// long after its date. Deleting that number counts against a daily budget.
 pub(super) fn has_backdated_replacement(
     store: &dyn ReadStore,
-    history: &[Standing],
+    history: &[NumberRecord],
     end: Minute,
 ) -> Result<bool, StoreError> {
-    match replacement(history, end) {
+    match find_replacement(history, end) {
         Some(record) if has_feature(store, Feature::FirmBudgets)? => {
-            Ok(end.end().plus(DAY * DELAY_DAYS) < arrival(store, record)?)
+            Ok(end.end().plus(DAY * DELAY_DAYS) < arrival_time(store, record)?)
         }
         _ => Ok(false),
     }
@@ -65,21 +65,21 @@ pub(super) fn has_backdated_replacement(
 
 /// Returns a record of the minute `end`. Only one is read, so that the work stays linear in the
 /// history.
-fn replacement(history: &[Standing], end: Minute) -> Option<&Standing> {
+fn find_replacement(history: &[NumberRecord], end: Minute) -> Option<&NumberRecord> {
     history
         .get(history.partition_point(|next| next.minute < end))
         .filter(|next| next.minute == end)
 }
 
-fn arrival(store: &dyn ReadStore, record: &Standing) -> Result<Timestamp, StoreError> {
+fn arrival_time(store: &dyn ReadStore, record: &NumberRecord) -> Result<Timestamp, StoreError> {
     let key = record.position.session.to_be_bytes();
-    let session: SessionRow = demand(store, sessions(record.period), &key)?;
+    let session: SessionRow = read_required(store, sessions(record.period), &key)?;
     Ok(session.committed_at)
 }
 
 /// Returns a subject's phone records that must not be disclosed at the log time `stamp`, because
 /// their number ended more than `max_days` ago and no hold or open request keeps them.
-pub(crate) fn withheld(
+pub(crate) fn withheld_numbers(
     store: &dyn ReadStore,
     subject: &SubjectPseudonym,
     stamp: Timestamp,
@@ -95,9 +95,9 @@ pub(crate) fn withheld(
     let now = deletion_time(store, stamp)?;
     let is_due = |end: Minute| terms.due_at(Category::Phone, end) <= now;
     let mut guard = Guard::new(store, now);
-    for one in standings(store, &periods(store)?, subject)? {
-        let place = (one.period, one.position);
-        if one.span.end.minute().is_some_and(is_due)
+    for phone in number_records(store, &number_periods(store)?, subject)? {
+        let place = (phone.period, phone.position);
+        if phone.span.end.minute().is_some_and(is_due)
             && let Some(record) = record_at(store, place)?
             && !guard.keeps(&record)?
         {

@@ -32,7 +32,7 @@ use crate::outcome::Outcome;
 use crate::requests::triage_row;
 use crate::requests::{self, submission, triage_people};
 use crate::state::rows::{
-    RequestRow, ShardState, array, corrupt, demand, read, rows_after, tail_u32, write,
+    RequestRow, ShardState, array, corrupt, read, read_required, rows_after, tail_u32, write,
 };
 use crate::state::tables::{
     AWAITING, CASE_LEAVES, DOCUMENTS, ENTERED_FOR, FILES, FORGETTING, HELD, HOLD_OF_ORDER,
@@ -53,7 +53,7 @@ const ROWS_PER_STEP: usize = 4096;
 /// change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(u8)]
-enum Outdated {
+enum DeletionKind {
     /// A request's selection and the copies of its order.
     Copies = 1,
     /// A request with all its remaining rows.
@@ -64,7 +64,7 @@ enum Outdated {
     Part = 4,
 }
 
-impl Outdated {
+impl DeletionKind {
     fn from_code(code: u8) -> Option<Self> {
         [Self::Copies, Self::Request, Self::Hold, Self::Part]
             .into_iter()
@@ -74,7 +74,7 @@ impl Outdated {
 
 /// The progress of scheduling the deletion of data that is older than [`Feature::CaseDeletion`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-enum Noted {
+enum BacklogProgress {
     /// The deletion of requests up to this number is scheduled.
     Requests(u32),
     /// The deletion of all requests, and of holds up to this id, is scheduled.
@@ -91,7 +91,7 @@ enum Noted {
 
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 struct ForgettingRow {
-    noted: Noted,
+    noted: BacklogProgress,
     /// Key periods up to this number may have sessions whose nonces are in the `OLD_NONCES` table.
     old_nonces: Option<u32>,
     /// The number of rows deleted so far.
@@ -99,14 +99,14 @@ struct ForgettingRow {
 }
 
 /// Builds the key of a scheduled deletion: `due u64 | kind u8 | hold or request id 32`.
-fn key(due: Timestamp, what: Outdated, id: &[u8; 32]) -> Vec<u8> {
+fn key(due: Timestamp, what: DeletionKind, id: &[u8; 32]) -> Vec<u8> {
     [&due.0.to_be_bytes()[..], &[what as u8], id].concat()
 }
 
-fn expect(
+fn schedule_deletion(
     machine: &mut Machine<'_>,
     due: Timestamp,
-    what: Outdated,
+    what: DeletionKind,
     id: &[u8; 32],
 ) -> Result<(), StoreError> {
     machine.store.put(OUTDATED, &key(due, what, id), &[])
@@ -121,9 +121,9 @@ pub(crate) fn begin(machine: &mut Machine<'_>) -> Result<(), StoreError> {
     }
     let row = ForgettingRow {
         noted: if is_blank {
-            Noted::All
+            BacklogProgress::All
         } else {
-            Noted::Requests(0)
+            BacklogProgress::Requests(0)
         },
         old_nonces: Some(machine.state.periods),
         forgotten: 0,
@@ -137,8 +137,8 @@ pub(crate) fn begin_to_ask(machine: &mut Machine<'_>) -> Result<(), StoreError> 
     let row: Option<ForgettingRow> = read(machine.reader(), FORGETTING, &[])?;
     // If the deletion of older requests is still being scheduled, that process ends by asking the
     // approvers to read their orders anyway.
-    if let Some(mut row) = row.filter(|row| row.noted == Noted::All) {
-        row.noted = Noted::Asked(0);
+    if let Some(mut row) = row.filter(|row| row.noted == BacklogProgress::All) {
+        row.noted = BacklogProgress::Asked(0);
         write(machine.store, FORGETTING, &[], &row)?;
     }
     Ok(())
@@ -155,11 +155,14 @@ pub fn count(store: &dyn ReadStore) -> Result<u64, StoreError> {
 
 /// Returns whether all requests and holds that are older than [`Feature::CaseDeletion`] have been
 /// scheduled for deletion.
-pub(crate) fn is_whole(store: &dyn ReadStore) -> Result<bool, StoreError> {
-    Ok(matches!(noted(store)?, Some(Noted::All | Noted::Asked(_))))
+pub(crate) fn is_backlog_scheduled(store: &dyn ReadStore) -> Result<bool, StoreError> {
+    Ok(matches!(
+        backlog_progress(store)?,
+        Some(BacklogProgress::All | BacklogProgress::Asked(_))
+    ))
 }
 
-fn noted(store: &dyn ReadStore) -> Result<Option<Noted>, StoreError> {
+fn backlog_progress(store: &dyn ReadStore) -> Result<Option<BacklogProgress>, StoreError> {
     let row: Option<ForgettingRow> = read(store, FORGETTING, &[])?;
     Ok(row.map(|row| row.noted))
 }
@@ -173,7 +176,7 @@ pub(crate) fn request_logged(
         return Ok(());
     }
     let due = request_until(row).plus(COPIES_KEPT);
-    expect(machine, due, Outdated::Copies, &row.request.id().0)
+    schedule_deletion(machine, due, DeletionKind::Copies, &row.request.id().0)
 }
 
 /// Schedules the deletion of a partition's part of a request's selection.
@@ -185,7 +188,7 @@ pub(crate) fn part_frozen(
         return Ok(());
     }
     let due = request.kept_until().plus(COPIES_KEPT);
-    expect(machine, due, Outdated::Part, &request.id().0)
+    schedule_deletion(machine, due, DeletionKind::Part, &request.id().0)
 }
 
 /// Schedules the deletion of a hold that has just ended.
@@ -194,7 +197,7 @@ pub(crate) fn hold_ended(machine: &mut Machine<'_>, id: &HoldId) -> Result<(), S
         return Ok(());
     }
     let due = machine.stamp.plus(CASES_KEPT);
-    expect(machine, due, Outdated::Hold, &id.0)
+    schedule_deletion(machine, due, DeletionKind::Hold, &id.0)
 }
 
 /// Returns whether the leader should propose [`crate::CommandBody::Forget`] at `now`. It should if
@@ -206,7 +209,7 @@ pub fn is_due(store: &dyn ReadStore, now: Timestamp) -> Result<bool, StoreError>
     if !has_feature(store, Feature::CaseDeletion)? {
         return Ok(false);
     }
-    let state: ShardState = demand(store, STATE, &[])?;
+    let state: ShardState = read_required(store, STATE, &[])?;
     if now.since(state.last_stamp) >= QUIET {
         return Ok(true);
     }
@@ -214,14 +217,19 @@ pub fn is_due(store: &dyn ReadStore, now: Timestamp) -> Result<bool, StoreError>
         return Ok(false);
     }
     let due = clock_jump::deletion_time(store, now)?;
-    Ok(noted(store)? != Some(Noted::All) || !outdated(store, due, 1)?.is_empty())
+    Ok(backlog_progress(store)? != Some(BacklogProgress::All)
+        || !due_deletions(store, due, 1)?.is_empty())
 }
 
 /// A scheduled deletion: its row's key, the kind of data, and the id of the hold or request.
-type Entry = (Vec<u8>, Outdated, [u8; 32]);
+type Entry = (Vec<u8>, DeletionKind, [u8; 32]);
 
 /// Returns up to `limit` scheduled deletions that are due at `now`, earliest first.
-fn outdated(store: &dyn ReadStore, now: Timestamp, limit: usize) -> Result<Vec<Entry>, StoreError> {
+fn due_deletions(
+    store: &dyn ReadStore,
+    now: Timestamp,
+    limit: usize,
+) -> Result<Vec<Entry>, StoreError> {
     let end = now.0.saturating_add(1).to_be_bytes();
     let keys = (Bound::Unbounded, Bound::Excluded(&end[..]));
     let rows = store.scan(OUTDATED, keys, limit)?;
@@ -230,7 +238,7 @@ fn outdated(store: &dyn ReadStore, now: Timestamp, limit: usize) -> Result<Vec<E
             .get(8..)
             .and_then(<[u8]>::split_first)
             .ok_or_else(|| corrupt(OUTDATED))?;
-        let what = Outdated::from_code(*what).ok_or_else(|| corrupt(OUTDATED))?;
+        let what = DeletionKind::from_code(*what).ok_or_else(|| corrupt(OUTDATED))?;
         let id = array(OUTDATED, id)?;
         Ok((key, what, id))
     };
@@ -248,8 +256,8 @@ pub(crate) fn forget(machine: &mut Machine<'_>) -> Result<Outcome, Stop> {
     let Some(mut row) = row.filter(|_| machine.state.frozen.is_none()) else {
         return Ok(swept(0, false));
     };
-    if row.noted != Noted::All {
-        row.noted = note(machine, row.noted)?;
+    if row.noted != BacklogProgress::All {
+        row.noted = schedule_backlog(machine, row.noted)?;
         write(machine.store, FORGETTING, &[], &row)?;
         return Ok(swept(0, true));
     }
@@ -261,7 +269,7 @@ pub(crate) fn forget(machine: &mut Machine<'_>) -> Result<Outcome, Stop> {
             write(machine.store, FORGETTING, &[], &row)?;
         }
     }
-    let due = outdated(machine.reader(), machine.deletion_time(), NOTED_PER_STEP)?;
+    let due = due_deletions(machine.reader(), machine.deletion_time(), NOTED_PER_STEP)?;
     let mut deleted = 0;
     let mut more = due.len() == NOTED_PER_STEP;
     for (key, what, id) in due {
@@ -285,7 +293,7 @@ pub(crate) fn forget(machine: &mut Machine<'_>) -> Result<Outcome, Stop> {
 /// deleted, and whether the deletion is complete.
 fn forget_one(
     machine: &mut Machine<'_>,
-    what: Outdated,
+    what: DeletionKind,
     id: &[u8; 32],
     room: usize,
 ) -> Result<(usize, bool), StoreError> {
@@ -293,16 +301,16 @@ fn forget_one(
         return Ok((0, false));
     }
     match what {
-        Outdated::Request => return forget_request(machine, &RequestId(*id)),
-        Outdated::Hold => return forget_hold(machine, &HoldId(*id)),
-        Outdated::Copies | Outdated::Part => {}
+        DeletionKind::Request => return forget_request(machine, &RequestId(*id)),
+        DeletionKind::Hold => return forget_hold(machine, &HoldId(*id)),
+        DeletionKind::Copies | DeletionKind::Part => {}
     }
     let gone = delete_prefix(machine, SELECTIONS, id, room)?;
     if gone == room {
         return Ok((gone, false));
     }
     machine.store.delete(PARTS, id)?;
-    if what == Outdated::Copies {
+    if what == DeletionKind::Copies {
         forget_copies(machine, &RequestId(*id))?;
     }
     Ok((gone + 1, true))
@@ -338,7 +346,7 @@ fn forget_copies(machine: &mut Machine<'_>, rd: &RequestId) -> Result<(), StoreE
     }
     forget_indexes(machine, &row)?;
     let due = request_until(&row).plus(CASES_KEPT);
-    expect(machine, due, Outdated::Request, &rd.0)
+    schedule_deletion(machine, due, DeletionKind::Request, &rd.0)
 }
 
 /// Deletes the index rows that find a request by its subjects and by the approvers that it waits
@@ -365,7 +373,7 @@ fn forget_request(machine: &mut Machine<'_>, rd: &RequestId) -> Result<(usize, b
     let now = machine.deletion_time();
     let is_notice_owed = triage_people::is_notice_owed(machine.reader(), &row)?;
     if is_notice_owed && now < request_until(&row).plus(NOTICE_AWAITED) {
-        expect(machine, now.plus(COPIES_KEPT), Outdated::Request, &rd.0)?;
+        schedule_deletion(machine, now.plus(COPIES_KEPT), DeletionKind::Request, &rd.0)?;
         return Ok((1, true));
     }
     // A statement that the subjects were informed may have added index rows since they were first
@@ -407,26 +415,29 @@ fn forget_hold(machine: &mut Machine<'_>, id: &HoldId) -> Result<(usize, bool), 
 
 /// Schedules the next batch of data that is older than [`Feature::CaseDeletion`], and returns the
 /// new progress.
-fn note(machine: &mut Machine<'_>, noted: Noted) -> Result<Noted, StoreError> {
+fn schedule_backlog(
+    machine: &mut Machine<'_>,
+    noted: BacklogProgress,
+) -> Result<BacklogProgress, StoreError> {
     Ok(match noted {
-        Noted::Requests(after) => match note_requests(machine, after)? {
-            Some(last) => Noted::Requests(last),
-            None => Noted::Holds(None),
+        BacklogProgress::Requests(after) => match note_requests(machine, after)? {
+            Some(last) => BacklogProgress::Requests(last),
+            None => BacklogProgress::Holds(None),
         },
-        Noted::Holds(after) => match note_holds(machine, after)? {
-            Some(last) => Noted::Holds(Some(last)),
-            None => Noted::Parts(None),
+        BacklogProgress::Holds(after) => match note_holds(machine, after)? {
+            Some(last) => BacklogProgress::Holds(Some(last)),
+            None => BacklogProgress::Parts(None),
         },
-        Noted::Parts(after) => match note_parts(machine, after)? {
-            Some(last) => Noted::Parts(Some(last)),
-            None if machine.has(Feature::ReadingEndedOrders)? => Noted::Asked(0),
-            None => Noted::All,
+        BacklogProgress::Parts(after) => match note_parts(machine, after)? {
+            Some(last) => BacklogProgress::Parts(Some(last)),
+            None if machine.has(Feature::ReadingEndedOrders)? => BacklogProgress::Asked(0),
+            None => BacklogProgress::All,
         },
-        Noted::Asked(after) => match ask_members(machine, after)? {
-            Some(last) => Noted::Asked(last),
-            None => Noted::All,
+        BacklogProgress::Asked(after) => match ask_members(machine, after)? {
+            Some(last) => BacklogProgress::Asked(last),
+            None => BacklogProgress::All,
         },
-        Noted::All => Noted::All,
+        BacklogProgress::All => BacklogProgress::All,
     })
 }
 
@@ -436,10 +447,10 @@ fn ask_members(machine: &mut Machine<'_>, after: u32) -> Result<Option<u32>, Sto
     let after = after.to_be_bytes();
     let rows = rows_after(machine.reader(), REQUEST_NUMBERS, &after, NOTED_PER_STEP)?;
     for (_, rd) in &rows {
-        let row: RequestRow = demand(machine.reader(), REQUESTS, rd)?;
+        let row: RequestRow = read_required(machine.reader(), REQUESTS, rd)?;
         let has_copies = machine.deletion_time() < request_until(&row).plus(COPIES_KEPT);
         if row.state.is_end() && has_copies {
-            triage_row::follow(machine, &row.request.id(), &row)?;
+            triage_row::update_indexes(machine, &row.request.id(), &row)?;
         }
     }
     last_number(&rows)
@@ -458,7 +469,7 @@ fn note_requests(machine: &mut Machine<'_>, after: u32) -> Result<Option<u32>, S
     let after = after.to_be_bytes();
     let rows = rows_after(machine.reader(), REQUEST_NUMBERS, &after, NOTED_PER_STEP)?;
     for (_, rd) in &rows {
-        let row: RequestRow = demand(machine.reader(), REQUESTS, rd)?;
+        let row: RequestRow = read_required(machine.reader(), REQUESTS, rd)?;
         request_logged(machine, &row)?;
         period_end::request_begins(machine, &row)?;
     }
@@ -472,7 +483,12 @@ fn note_holds(
     let (rows, more) = holds::page(machine.reader(), after, NOTED_PER_STEP)?;
     for (id, row) in &rows {
         if holds::has_ended(row) {
-            expect(machine, row.until.plus(CASES_KEPT), Outdated::Hold, &id.0)?;
+            schedule_deletion(
+                machine,
+                row.until.plus(CASES_KEPT),
+                DeletionKind::Hold,
+                &id.0,
+            )?;
         }
     }
     Ok(rows.last().map(|(id, _)| *id).filter(|_| more))
@@ -490,7 +506,7 @@ fn note_parts(
     let mut last = None;
     for (rd, _) in &rows {
         let rd = array(PARTS, rd)?;
-        expect(machine, due, Outdated::Part, &rd)?;
+        schedule_deletion(machine, due, DeletionKind::Part, &rd)?;
         last = Some(RequestId(rd));
     }
     Ok(last.filter(|_| rows.len() == NOTED_PER_STEP))

@@ -45,7 +45,7 @@ use crate::records::numbers::{checks, endings};
 use crate::records::reader::RecordReader;
 use crate::records::{indexes, tokens};
 use crate::state::rows::{
-    PeriodStatistics, array, corrupt, numbered, read, rows_after, statistics, write,
+    PeriodStatistics, array, corrupt, read, read_numbered, rows_after, statistics, write,
 };
 use crate::state::tables::{
     Position, STATISTICS, SWEEP, SWEPT, UNLOGGED, block_key, manifests, record_ids, records,
@@ -142,7 +142,7 @@ fn next_sweep_at(
 
 /// Returns, for every period with records, the time of its next sweep, its number and its
 /// statistics.
-fn turns(
+fn sweep_schedule(
     store: &dyn ReadStore,
     terms: &RetentionTerms,
 ) -> Result<Vec<(Timestamp, u32, PeriodStatistics)>, StoreError> {
@@ -167,10 +167,10 @@ pub fn view(store: &dyn ReadStore, now: Timestamp) -> Result<RetentionView, Stor
     let mut view = RetentionView {
         terms: retention_terms(store, now)?.ok(),
         deleted: row.deleted,
-        shredded: period_end::shredded(store)?,
+        shredded: period_end::count_shredded(store)?,
         ..RetentionView::default()
     };
-    for (_, swept) in numbered::<SweptRow>(store, SWEPT)? {
+    for (_, swept) in read_numbered::<SweptRow>(store, SWEPT)? {
         view.held += swept.held;
     }
     let Some(terms) = view.terms else {
@@ -178,7 +178,7 @@ pub fn view(store: &dyn ReadStore, now: Timestamp) -> Result<RetentionView, Stor
     };
     let now = deletion_time(store, now)?;
     view.due_since = checks::due_since(store, &terms, now)?;
-    for (turn, _, statistics) in turns(store, &terms)? {
+    for (turn, _, statistics) in sweep_schedule(store, &terms)? {
         if turn <= now {
             view.unswept += statistics.records;
             view.due_since = Some(view.due_since.map_or(turn, |since| since.min(turn)));
@@ -227,11 +227,11 @@ pub(crate) fn sweep(machine: &mut Machine<'_>) -> Result<Outcome, Stop> {
     }
     erase(machine, pass.period, &gone)?;
     end_older_numbers(machine, &terms, &gone)?;
-    indexes::swept(machine, pass.period, &gone)?;
+    indexes::drop_after_sweep(machine, pass.period, &gone)?;
     // The count is at most `RECORDS_PER_STEP`, so it fits.
     let deleted = gone.len() as u32;
     row.deleted += u64::from(deleted);
-    let unlogged = unlogged(machine)? + u64::from(deleted);
+    let unlogged = unlogged_deletions(machine)? + u64::from(deleted);
     write(machine.store, UNLOGGED, &[], &unlogged)?;
     if finished {
         if log_swept(machine, pass.period)? {
@@ -254,10 +254,12 @@ pub(crate) fn sweep(machine: &mut Machine<'_>) -> Result<Outcome, Stop> {
 fn leave_numbers_to_checks(
     machine: &mut Machine<'_>,
     period: u32,
-    gone: &mut Vec<Placed>,
+    gone: &mut Vec<PlacedRecord>,
 ) -> Result<(), StoreError> {
     checks::begin(machine)?;
-    for (position, record) in gone.extract_if(.., |(_, one)| one.category == Category::Phone) {
+    for (position, record) in
+        gone.extract_if(.., |(_, candidate)| candidate.category == Category::Phone)
+    {
         checks::schedule(machine, record.minute, (period, position))?;
     }
     Ok(())
@@ -269,16 +271,16 @@ fn leave_numbers_to_checks(
 fn end_older_numbers(
     machine: &mut Machine<'_>,
     terms: &RetentionTerms,
-    gone: &[Placed],
+    gone: &[PlacedRecord],
 ) -> Result<(), StoreError> {
-    let deleted = endings::deleted(gone);
+    let deleted = endings::deleted_minutes(gone);
     if deleted.is_empty() {
         return Ok(());
     }
     let soon = machine
         .deletion_time()
         .plus(LOG_INTERVAL.max(RECHECK_GROWN));
-    let due: BTreeSet<u32> = turns(machine.reader(), terms)?
+    let due: BTreeSet<u32> = sweep_schedule(machine.reader(), terms)?
         .into_iter()
         .filter(|(turn, ..)| *turn <= soon)
         .map(|(_, period, _)| period)
@@ -287,14 +289,14 @@ fn end_older_numbers(
 }
 
 /// Returns the number of records that the current pass has deleted and not logged yet.
-fn unlogged(machine: &Machine<'_>) -> Result<u64, StoreError> {
+fn unlogged_deletions(machine: &Machine<'_>) -> Result<u64, StoreError> {
     Ok(read(machine.reader(), UNLOGGED, &[])?.unwrap_or_default())
 }
 
 /// Logs how many records a finished pass deleted from a period, if it deleted any. Returns whether
 /// it logged a leaf.
 fn log_swept(machine: &mut Machine<'_>, period: u32) -> Result<bool, StoreError> {
-    let records = unlogged(machine)?;
+    let records = unlogged_deletions(machine)?;
     if records == 0 {
         return Ok(false);
     }
@@ -322,7 +324,7 @@ pub(crate) fn count_deleted(machine: &mut Machine<'_>, records: u64) -> Result<(
 /// Starts a pass through the period that has waited longest for a sweep.
 fn next_pass(machine: &Machine<'_>, terms: RetentionTerms) -> Result<Option<Pass>, StoreError> {
     let now = machine.deletion_time();
-    let first = turns(machine.reader(), &terms)?
+    let first = sweep_schedule(machine.reader(), &terms)?
         .into_iter()
         .filter(|(turn, ..)| *turn <= now)
         .min_by_key(|(turn, period, _)| (*turn, *period));
@@ -336,14 +338,14 @@ fn next_pass(machine: &Machine<'_>, terms: RetentionTerms) -> Result<Option<Pass
 }
 
 /// A sealed record with its position.
-pub(crate) type Placed = (Position, SealedRecord);
+pub(crate) type PlacedRecord = (Position, SealedRecord);
 
 /// Examines the next batch of records in a pass. Returns the records to delete, and whether the end
 /// of the period was reached.
 fn examine_batch(
     machine: &Machine<'_>,
     pass: &mut Pass,
-) -> Result<(Vec<Placed>, bool), StoreError> {
+) -> Result<(Vec<PlacedRecord>, bool), StoreError> {
     let table = records(pass.period);
     let after = pass.after.as_ref().map_or(&[][..], |key| &key[..]);
     let rows = rows_after(machine.reader(), table, after, RECORDS_PER_STEP)?;
@@ -360,7 +362,7 @@ fn examine_batch(
             pass.held += 1;
             pass.next = pass.next.min(now.plus(RECHECK_HELD));
         } else {
-            let position = Position::of_tail(&key).ok_or_else(|| corrupt(table))?;
+            let position = Position::from_key_tail(&key).ok_or_else(|| corrupt(table))?;
             gone.push((position, record));
         }
         pass.after = Some(array(table, &key)?);
@@ -382,18 +384,19 @@ fn finish(machine: &mut Machine<'_>, pass: &Pass) -> Result<(), StoreError> {
 }
 
 /// Deletes records of one period, which must be sorted by position.
-fn erase(machine: &mut Machine<'_>, period: u32, gone: &[Placed]) -> Result<(), StoreError> {
+fn erase(machine: &mut Machine<'_>, period: u32, gone: &[PlacedRecord]) -> Result<(), StoreError> {
     if gone.is_empty() {
         return Ok(());
     }
-    let same = |(a, _): &Placed, (b, _): &Placed| (a.session, a.block) == (b.session, b.block);
+    let same =
+        |(a, _): &PlacedRecord, (b, _): &PlacedRecord| (a.session, a.block) == (b.session, b.block);
     for block in gone.chunk_by(same) {
         erase_in_block(machine, period, block)?;
     }
     tokens::erase(machine, period, gone)?;
     crate::records::numbers::erase(machine, period, gone)?;
     let count = gone.len() as u64;
-    let phone = |(_, record): &&Placed| record.category == Category::Phone;
+    let phone = |(_, record): &&PlacedRecord| record.category == Category::Phone;
     let phones = gone.iter().filter(phone).count() as u64;
     let key = period.to_be_bytes();
     let mut statistics: PeriodStatistics =
@@ -409,7 +412,7 @@ fn erase(machine: &mut Machine<'_>, period: u32, gone: &[Placed]) -> Result<(), 
 fn erase_in_block(
     machine: &mut Machine<'_>,
     period: u32,
-    gone: &[Placed],
+    gone: &[PlacedRecord],
 ) -> Result<(), StoreError> {
     let Some((first, _)) = gone.first() else {
         return Ok(());

@@ -18,14 +18,14 @@ use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Category, Minute, SubjectPseudonym};
 
 use super::removal_budget::Removal;
-use super::{Placed, RECHECK_HELD, backdated, count_deleted, erase};
+use super::{PlacedRecord, RECHECK_HELD, backdated, count_deleted, erase};
 use crate::holds::guard::Guard;
 use crate::keys::certificates;
 use crate::machine::Machine;
 use crate::records::indexes;
 use crate::records::numbers::checks::{self, Place};
-use crate::records::numbers::endings::{self, Deleted};
-use crate::records::numbers::{periods, standings};
+use crate::records::numbers::endings::{self, DeletedMinutes};
+use crate::records::numbers::{number_periods, number_records};
 use crate::state::rows::{PeriodStatistics, corrupt, read, rows_after};
 use crate::state::tables::{Position, STATISTICS, records};
 
@@ -51,12 +51,12 @@ impl Clock {
     ) -> Result<Self, StoreError> {
         let mut clock = Self::default();
         if terms.keeps_numbers_in_use {
-            for one in standings(store, &periods(store)?, subject)? {
-                let place = (one.period, one.position);
-                clock.ends.insert(place, one.span.end);
+            for phone in number_records(store, &number_periods(store)?, subject)? {
+                let place = (phone.period, phone.position);
+                clock.ends.insert(place, phone.span.end);
                 clock
                     .repeated
-                    .extend(one.repeated_at.map(|next| (place, next)));
+                    .extend(phone.repeated_at.map(|next| (place, next)));
             }
         }
         Ok(clock)
@@ -93,9 +93,9 @@ pub(super) fn record_at(
 #[derive(Default)]
 struct Findings {
     /// The records to delete, by key period.
-    gone: BTreeMap<u32, Vec<Placed>>,
+    gone: BTreeMap<u32, Vec<PlacedRecord>>,
     /// Those of the records to delete whose number has ended.
-    ended: Deleted,
+    ended: DeletedMinutes,
     /// The later checks for former phone numbers to schedule, each with its minute and the record
     /// that it names.
     again: Vec<(Minute, Place)>,
@@ -143,48 +143,48 @@ fn examine(
     let is_due = |minute: Minute| terms.due_at(Category::Phone, minute) <= now;
     // A check that is scheduled under this minute is due after `RECHECK_HELD`.
     let tomorrow = now.plus(RECHECK_HELD).minus(DAY * terms.phone.max).minute();
-    let periods = periods(store)?;
+    let periods = number_periods(store)?;
     let mut guard = Guard::new(store, now);
     let mut findings = Findings::default();
     let budget = Removal::BackdatedReplacement.remaining(machine)? as usize;
     for subject in subjects {
-        let history = standings(store, &periods, &subject)?;
+        let history = number_records(store, &periods, &subject)?;
         // Records of ordinary key periods are lost when their keys are destroyed. So always keep a
         // phone number's first and last record in lasting periods, even if ordinary periods have
         // earlier or later ones.
         let mut outermost: BTreeMap<Minute, [Place; 2]> = BTreeMap::new();
-        for one in &history {
-            if certificates::period(store, one.period)?.is_lasting() {
-                let place = (one.period, one.position);
-                outermost.entry(one.span.from).or_insert([place; 2])[1] = place;
+        for phone in &history {
+            if certificates::period(store, phone.period)?.is_lasting() {
+                let place = (phone.period, phone.position);
+                outermost.entry(phone.span.from).or_insert([place; 2])[1] = place;
             }
         }
-        for one in &history {
-            let place = (one.period, one.position);
-            let end = one.span.end.minute();
+        for phone in &history {
+            let place = (phone.period, phone.position);
+            let end = phone.span.end.minute();
             let has_ended = end.is_some_and(is_due);
             let is_outermost = outermost
-                .get(&one.span.from)
+                .get(&phone.span.from)
                 .is_some_and(|places| places.contains(&place));
-            let is_spare = !is_outermost && one.repeated_at.is_some_and(is_due);
+            let is_spare = !is_outermost && phone.repeated_at.is_some_and(is_due);
             if !has_ended && !is_spare {
                 // The phone number's end may have been recorded before this group began to schedule
                 // checks for former numbers, so schedule one now.
-                if one.minute == one.span.from {
+                if phone.minute == phone.span.from {
                     findings.again.extend(end.map(|end| (end, place)));
                 }
                 continue;
             }
             let mut is_charged = false;
             if let Some(end) = end.filter(|_| has_ended) {
-                let start = backdated::retention_start(store, terms, &history, (one, end))?;
+                let start = backdated::retention_start(store, terms, &history, (phone, end))?;
                 if !is_due(start) {
                     findings.again.push((start, place));
                     continue;
                 }
                 is_charged = backdated::has_backdated_replacement(store, &history, end)?;
             }
-            let record = record_at(store, place)?.ok_or_else(|| corrupt(records(one.period)))?;
+            let record = record_at(store, place)?.ok_or_else(|| corrupt(records(phone.period)))?;
             let is_over_budget = is_charged
                 && findings.replaced.len() >= budget
                 && !findings.replaced.contains(&subject);
@@ -200,22 +200,26 @@ fn examine(
                     .ended
                     .entry(subject)
                     .or_default()
-                    .insert(one.minute);
+                    .insert(phone.minute);
             }
             findings
                 .gone
-                .entry(one.period)
+                .entry(phone.period)
                 .or_default()
-                .push((one.position, record));
+                .push((phone.position, record));
         }
     }
     Ok(findings)
 }
 
 /// Deletes records of one period, which must be sorted by position, and logs their number.
-fn delete(machine: &mut Machine<'_>, period: u32, gone: &[Placed]) -> Result<u32, StoreError> {
+fn delete(
+    machine: &mut Machine<'_>,
+    period: u32,
+    gone: &[PlacedRecord],
+) -> Result<u32, StoreError> {
     erase(machine, period, gone)?;
-    indexes::swept(machine, period, gone)?;
+    indexes::drop_after_sweep(machine, period, gone)?;
     let records = gone.len() as u64;
     let kid = certificates::period(machine.reader(), period)?.kid;
     machine.log(LeafContent::Swept { kid, records })?;
@@ -238,20 +242,20 @@ pub(crate) fn clear(machine: &mut Machine<'_>, period: u32) -> Result<Option<u32
     let gone = rows_after(store, table, &[], ACCOUNTS_PER_STEP)?
         .iter()
         .map(|(key, row)| {
-            Position::of_tail(key)
+            Position::from_key_tail(key)
                 .zip(SealedRecord::from_row(row).ok())
                 .ok_or_else(|| corrupt(table))
         })
-        .collect::<Result<Vec<Placed>, StoreError>>()?;
-    let periods = periods(store)?;
-    let mut ended = endings::deleted(&gone);
+        .collect::<Result<Vec<PlacedRecord>, StoreError>>()?;
+    let periods = number_periods(store)?;
+    let mut ended = endings::deleted_minutes(&gone);
     for (subject, minutes) in &mut ended {
-        for one in standings(store, &periods, subject)? {
+        for phone in number_records(store, &periods, subject)? {
             // Losing a record changes no other number's end if it only repeats a number in use, or
             // if another period has a record of the same minute.
-            let repeats = one.span.from < one.minute && one.span.end == NumberEnd::Open;
-            if repeats || one.period != period {
-                minutes.remove(&one.minute);
+            let repeats = phone.span.from < phone.minute && phone.span.end == NumberEnd::Open;
+            if repeats || phone.period != period {
+                minutes.remove(&phone.minute);
             }
         }
     }

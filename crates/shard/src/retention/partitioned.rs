@@ -19,7 +19,7 @@ use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{ShardId, Timestamp};
 use serde::{Deserialize, Serialize};
 
-use crate::administration::changes::{settled_statement, terms};
+use crate::administration::changes::{policy_terms, settled_statement};
 use crate::compat::Feature;
 use crate::holds::guard::BY_HOME;
 use crate::machine::{Machine, Stop};
@@ -229,7 +229,7 @@ pub(crate) fn retention_terms(
     now: Timestamp,
 ) -> Result<Result<RetentionTerms, RetentionRejection>, StoreError> {
     let stated = match count(store)? {
-        1 => terms(store)?.retention,
+        1 => policy_terms(store)?.retention,
         _ => {
             let row: Option<DeletionRow> = read(store, DELETION, &[])?;
             let Some(row) = row.filter(|row| now < row.until) else {

@@ -18,8 +18,8 @@ use bailiwick_types::{RecordId, SubjectPseudonym, Timestamp};
 use serde::{Deserialize, Serialize};
 
 use super::RECORDS_PER_STEP;
-use super::subject_erasure::{Found, carry_out, note_open_requests};
-use super::subject_records::{Lifetimes, known_terms, listed};
+use super::subject_erasure::{ErasurePlan, carry_out, note_open_requests};
+use super::subject_records::{Lifetimes, known_terms, list_records};
 use crate::clock_jump::deletion_time;
 use crate::holds::guard::Guard;
 use crate::machine::{Machine, Stop};
@@ -137,7 +137,7 @@ pub(crate) fn step(machine: &mut Machine<'_>) -> Result<Outcome, Stop> {
 }
 
 /// The key periods and ids of erased records that must stay for now.
-type Staying = Vec<(u32, RecordId)>;
+type KeptRecords = Vec<(u32, RecordId)>;
 
 /// Examines up to `room` further records of an erased subject, to find those that can be deleted
 /// now.
@@ -146,14 +146,14 @@ fn examine(
     (terms, subject): (Option<RetentionTerms>, SubjectPseudonym),
     pass: &mut PassRow,
     room: &mut usize,
-) -> Result<(Found, Staying), StoreError> {
+) -> Result<(ErasurePlan, KeptRecords), StoreError> {
     let store = machine.reader();
     let now = machine.deletion_time();
     let lifetimes = Lifetimes::read(store, terms, &subject)?;
     let last = lifetimes.erased.ok_or_else(|| corrupt(PURGES))?;
     let standing = Guard::new(store, now).lines_about(&subject)?;
-    let mut found = Found::default();
-    let mut staying = Staying::new();
+    let mut found = ErasurePlan::default();
+    let mut staying = KeptRecords::new();
     for (period, _) in statistics(store)? {
         if period < pass.after.0 || found.more {
             continue;
@@ -162,7 +162,7 @@ fn examine(
             pass.after = (period, Vec::new());
         }
         let mut gone = Vec::new();
-        for record in listed(store, subject, pass.after.clone(), last) {
+        for record in list_records(store, subject, pass.after.clone(), last) {
             let record = record?;
             if *room == 0 {
                 found.more = true;

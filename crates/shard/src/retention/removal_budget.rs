@@ -8,7 +8,7 @@ use bailiwick_types::store::{StoreError, Table};
 use serde::{Deserialize, Serialize};
 
 use crate::compat::Feature;
-use crate::daily_budget::{remaining, spend_of, today};
+use crate::daily_budget::{remaining, spend_budget, today};
 use crate::machine::Machine;
 use crate::state::rows::{parse, rows_after, write};
 use crate::state::tables::{DAILY_SIZES, ENDINGS, ERASED_TODAY};
@@ -57,7 +57,7 @@ impl Removal {
         accounts: u32,
     ) -> Result<bool, StoreError> {
         let limit = self.limit(machine)?;
-        spend_of(machine, self.row(), accounts, limit)
+        spend_budget(machine, self.row(), accounts, limit)
     }
 
     /// Returns the number of accounts for which today's budget is still enough.

@@ -21,8 +21,8 @@ use bailiwick_types::store::StoreError;
 use bailiwick_types::{Minute, ShardId, SubjectPseudonym};
 
 use super::removal_budget::Removal;
-use super::subject_records::{Lifetimes, known_terms, listed};
-use super::{Placed, SweepRow, check_terms, erase, tombstones};
+use super::subject_records::{Lifetimes, known_terms, list_records};
+use super::{PlacedRecord, SweepRow, check_terms, erase, tombstones};
 use crate::administration::enrolment::edge_key;
 use crate::compat::{Feature, has_feature};
 use crate::holds::guard::{Guard, note_requests};
@@ -62,7 +62,7 @@ pub(crate) fn erase_subject(
         terms
     };
     note_open_requests(machine)?;
-    let found = find(machine, terms, subject)?;
+    let found = plan_erasure(machine, terms, subject)?;
     let receipt = carry_out(machine, subject, &found)?;
     // The outcome omits the subject, because remembered outcomes outlive the erased records.
     Ok(Outcome::SubjectErased {
@@ -163,7 +163,7 @@ fn has_live_records(
         subject_bound(&subject, Minute(erased.0.saturating_add(1))).to_vec()
     });
     for (period, _) in statistics(store)? {
-        for record in listed(store, subject, (period, after.clone()), last) {
+        for record in list_records(store, subject, (period, after.clone()), last) {
             if lifetimes.keeps(store, &record?, machine.deletion_time())? {
                 return Ok(true);
             }
@@ -181,9 +181,9 @@ pub(super) fn note_open_requests(machine: &mut Machine<'_>) -> Result<(), StoreE
 
 /// A subject's records, classified by whether they can be erased.
 #[derive(Default)]
-pub(super) struct Found {
+pub(super) struct ErasurePlan {
     /// The records to erase, grouped by key period and sorted by position.
-    pub(super) gone: Vec<(u32, Vec<Placed>)>,
+    pub(super) gone: Vec<(u32, Vec<PlacedRecord>)>,
     pub(super) held: u32,
     pub(super) owed: u32,
     /// Whether there are more records than one command handles.
@@ -194,17 +194,17 @@ pub(super) struct Found {
 pub(super) fn carry_out(
     machine: &mut Machine<'_>,
     subject: SubjectPseudonym,
-    found: &Found,
+    found: &ErasurePlan,
 ) -> Result<ErasureReceipt, StoreError> {
     let mut erased = 0;
     let mut indexed = Vec::new();
     for (period, gone) in found.gone.iter().filter(|(_, gone)| !gone.is_empty()) {
-        let known = indexes::known(machine.reader(), &subject, (*period, gone))?;
+        let known = indexes::capture_entries(machine.reader(), &subject, (*period, gone))?;
         indexed.extend(known);
         erase(machine, *period, gone)?;
         erased += gone.len() as u32;
     }
-    let deleted = endings::deleted(found.gone.iter().flat_map(|(_, gone)| gone));
+    let deleted = endings::deleted_minutes(found.gone.iter().flat_map(|(_, gone)| gone));
     endings::after_deletion(machine, &deleted, |_| true)?;
     super::count_deleted(machine, u64::from(erased))?;
     let salt = hash(HashTag::Salt, |e| {
@@ -228,11 +228,11 @@ pub(super) fn carry_out(
     Ok(receipt)
 }
 
-fn find(
+fn plan_erasure(
     machine: &Machine<'_>,
     terms: Option<RetentionTerms>,
     subject: SubjectPseudonym,
-) -> Result<Found, StoreError> {
+) -> Result<ErasurePlan, StoreError> {
     let store = machine.reader();
     let now = machine.deletion_time();
     // Stop once the batch is full, and leave the full counts of kept records to the last step.
@@ -240,14 +240,14 @@ fn find(
     let stops_when_full = has_feature(store, Feature::BoundedErasureSteps)?;
     let standing = Guard::new(store, now).lines_about(&subject)?;
     let lifetimes = Lifetimes::read(store, terms, &subject)?;
-    let mut found = Found::default();
+    let mut found = ErasurePlan::default();
     let mut room = ERASED_PER_STEP;
     for (period, _) in statistics(store)? {
         if found.more && stops_when_full {
             break;
         }
         let mut gone = Vec::new();
-        for record in listed(store, subject, (period, Vec::new()), LAST_MINUTE) {
+        for record in list_records(store, subject, (period, Vec::new()), LAST_MINUTE) {
             let record = record?;
             let covers = |line: &ScopeLine| line.covers(&subject, record.category, record.minute);
             if standing.iter().any(covers) {

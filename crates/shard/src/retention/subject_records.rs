@@ -10,7 +10,7 @@ use bailiwick_types::{Category, Minute, SubjectPseudonym, Timestamp};
 
 use super::numbers::{Clock, record_at};
 use super::partitioned::retention_terms;
-use super::{NEVER, Placed, RECORDS_PER_STEP, tombstones};
+use super::{NEVER, PlacedRecord, RECORDS_PER_STEP, tombstones};
 use crate::keys::certificates;
 use crate::records::sessions;
 use crate::rejection::RetentionRejection;
@@ -21,20 +21,20 @@ use crate::state::tables::{Position, records, subject_bound, subject_key_parts, 
 /// A record as the table of subjects lists it. Decisions use only these fields, because reading a
 /// million held records would take too long for one command.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Listed {
+pub(super) struct ListedRecord {
     pub(super) period: u32,
     pub(super) position: Position,
     pub(super) minute: Minute,
     pub(super) category: Category,
 }
 
-impl Listed {
+impl ListedRecord {
     fn place(&self) -> (u32, Position) {
         (self.period, self.position)
     }
 
     /// Reads the whole record.
-    pub(super) fn read(&self, store: &dyn ReadStore) -> Result<Placed, StoreError> {
+    pub(super) fn read(&self, store: &dyn ReadStore) -> Result<PlacedRecord, StoreError> {
         let record = record_at(store, self.place())?;
         Ok((
             self.position,
@@ -45,21 +45,21 @@ impl Listed {
 
 /// Iterates over a subject's records in one key period, oldest first, up to and including the minute
 /// `last`. It starts after the key `after`, or at the subject's first record if that is empty.
-pub(super) fn listed<'a>(
+pub(super) fn list_records<'a>(
     store: &'a dyn ReadStore,
     subject: SubjectPseudonym,
     (period, after): (u32, Vec<u8>),
     last: Minute,
-) -> impl Iterator<Item = Result<Listed, StoreError>> + 'a {
+) -> impl Iterator<Item = Result<ListedRecord, StoreError>> + 'a {
     let table = subjects(period);
     let from = after.max(subject.0.to_vec());
     let end = subject_bound(&subject, Minute(last.0.saturating_add(1))).to_vec();
     rows_between(store, table, (from, Some(end)), RECORDS_PER_STEP).map(move |row| {
         let (key, _) = row?;
         let (minute, category) = subject_key_parts(&key).ok_or_else(|| corrupt(table))?;
-        Ok(Listed {
+        Ok(ListedRecord {
             period,
-            position: Position::of_tail(&key).ok_or_else(|| corrupt(table))?,
+            position: Position::from_key_tail(&key).ok_or_else(|| corrupt(table))?,
             minute,
             category,
         })
@@ -102,7 +102,7 @@ impl Lifetimes {
 
     /// Returns the time until which the law forbids erasing a record. The duty to keep a number has
     /// not even begun while the number is in use.
-    pub(super) fn owed_until(&self, record: &Listed) -> Timestamp {
+    pub(super) fn owed_until(&self, record: &ListedRecord) -> Timestamp {
         match self.terms.map(|terms| terms.of(record.category).min) {
             None => Timestamp(0),
             Some(0) => record.minute.start(),
@@ -114,7 +114,7 @@ impl Lifetimes {
     }
 
     /// Returns the time at which a record is past its retention.
-    fn due_at(&self, record: &Listed) -> Timestamp {
+    fn due_at(&self, record: &ListedRecord) -> Timestamp {
         self.terms
             .zip(self.clock.expiry_start(record.place(), record.minute))
             .map_or(NEVER, |(terms, start)| terms.due_at(record.category, start))
@@ -125,7 +125,7 @@ impl Lifetimes {
     pub(super) fn keeps(
         &self,
         store: &dyn ReadStore,
-        record: &Listed,
+        record: &ListedRecord,
         now: Timestamp,
     ) -> Result<bool, StoreError> {
         let is_erased = Some(record.minute) <= self.erased && self.owed_until(record) <= now;
@@ -155,7 +155,7 @@ pub fn kept_by_policy(
         lifetimes.push((line.subject, Lifetimes::read(store, terms, &line.subject)?));
     }
     let is_kept = |place: &RecordPosition| -> Result<bool, StoreError> {
-        let Some((period, session)) = sessions::place(store, &place.sid)? else {
+        let Some((period, session)) = sessions::locate_session(store, &place.sid)? else {
             return Ok(false);
         };
         let position = Position {
@@ -166,7 +166,7 @@ pub fn kept_by_policy(
         let Some(record) = record_at(store, (period, position))? else {
             return Ok(false);
         };
-        let listed = Listed {
+        let listed = ListedRecord {
             period,
             position,
             minute: record.minute,

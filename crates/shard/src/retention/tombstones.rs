@@ -45,24 +45,24 @@ pub(super) fn place(
         return Ok(());
     }
     write(machine.store, TOMBSTONES, &key(subject), &last)?;
-    if latest(machine.reader())? < Some(last) {
+    if latest_erased_minute(machine.reader())? < Some(last) {
         write(machine.store, TOMBSTONES, &[], &last)?;
     }
     purge::schedule(machine, subject, delay)
 }
 
 /// Returns the latest minute up to which any subject's records were erased.
-fn latest(store: &dyn ReadStore) -> Result<Option<Minute>, StoreError> {
+fn latest_erased_minute(store: &dyn ReadStore) -> Result<Option<Minute>, StoreError> {
     read(store, TOMBSTONES, &[])
 }
 
 /// Returns for each record of a block whether it is from before its subject's erasure, and so must
 /// not be stored. Records that are newer than every erasure need no lookup.
-pub(crate) fn cover(
+pub(crate) fn covered_records(
     store: &dyn ReadStore,
     block: &[BorrowedRecord<'_>],
 ) -> Result<Vec<bool>, StoreError> {
-    let latest = latest(store)?;
+    let latest = latest_erased_minute(store)?;
     let asked: Vec<(usize, [u8; 32])> = (0..)
         .zip(block)
         .filter(|(_, record)| Some(record.minute) <= latest)

@@ -20,7 +20,7 @@ struct RememberedRow {
 }
 
 /// The result of looking up a command's key.
-pub(crate) enum Known {
+pub(crate) enum KeyStatus {
     /// The key is new.
     New,
     /// The same command used this key before, with this outcome.
@@ -38,12 +38,12 @@ pub(crate) fn recall(
     store: &dyn ReadStore,
     key: &CommandKey,
     command: &Digest,
-) -> Result<Known, StoreError> {
+) -> Result<KeyStatus, StoreError> {
     let row: Option<RememberedRow> = read(store, REMEMBERED, &key.0)?;
     Ok(match row {
-        None => Known::New,
-        Some(row) if row.command == *command => Known::Same(row.outcome.to_vec()),
-        Some(_) => Known::Other,
+        None => KeyStatus::New,
+        Some(row) if row.command == *command => KeyStatus::Same(row.outcome.to_vec()),
+        Some(_) => KeyStatus::Other,
     })
 }
 
@@ -96,9 +96,9 @@ mod tests {
             remember(&mut store, &mut range, &key(number), digest, b"done").expect("memory");
         }
         let known = |number: u64, command| recall(&store, &key(number), &command).expect("memory");
-        assert!(matches!(known(1, digest), Known::New));
-        assert!(matches!(known(2, digest), Known::Same(outcome) if outcome == b"done"));
-        assert!(matches!(known(2, Digest([2; 32])), Known::Other));
+        assert!(matches!(known(1, digest), KeyStatus::New));
+        assert!(matches!(known(2, digest), KeyStatus::Same(outcome) if outcome == b"done"));
+        assert!(matches!(known(2, Digest([2; 32])), KeyStatus::Other));
         let rows = |table| {
             store
                 .scan_prefix(table, &[], usize::MAX)

@@ -12,7 +12,7 @@ type Keys<const N: usize> = RangeInclusive<[u8; N]>;
 
 /// How far a read goes beyond the keys that were asked for.
 #[derive(Clone, Copy)]
-pub(crate) struct Ahead<const N: usize> {
+pub(crate) struct ReadAhead<const N: usize> {
     /// The last key to read. It must not be before the keys that were asked for.
     pub(crate) until: [u8; N],
     /// The maximum number of rows. It must be at least the number of keys that were asked for.
@@ -41,14 +41,14 @@ impl<'a, const N: usize> RowCache<'a, N> {
         &mut self,
         table: Table,
         keys: Keys<N>,
-        ahead: Option<Ahead<N>>,
+        ahead: Option<ReadAhead<N>>,
     ) -> Result<&[Row], StoreError> {
         let (first, last) = keys.into_inner();
         let is_known = self.known.as_ref().is_some_and(|(of, known)| {
             *of == table && *known.start() <= first && last <= *known.end()
         });
         if !is_known {
-            let asked = Ahead {
+            let asked = ReadAhead {
                 until: last,
                 rows: usize::MAX,
             };
@@ -60,8 +60,13 @@ impl<'a, const N: usize> RowCache<'a, N> {
         Ok(&rows[..within.count()])
     }
 
-    fn load(&mut self, table: Table, first: [u8; N], ahead: Ahead<N>) -> Result<(), StoreError> {
-        let Ahead { until, rows: limit } = ahead;
+    fn load(
+        &mut self,
+        table: Table,
+        first: [u8; N],
+        ahead: ReadAhead<N>,
+    ) -> Result<(), StoreError> {
+        let ReadAhead { until, rows: limit } = ahead;
         let rows = if first == until {
             // Unlike a scan, a lookup can use the store's filters.
             let value = self.store.get(table, &first)?;
@@ -96,7 +101,7 @@ mod tests {
                 store.put(table, &[key], &[gap, key]).expect("in memory");
             }
         }
-        let ahead = Ahead {
+        let ahead = ReadAhead {
             until: [45],
             rows: 5,
         };

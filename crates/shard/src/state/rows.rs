@@ -44,7 +44,7 @@ pub(crate) fn read<T: DeserializeOwned>(
 }
 
 /// Reads a row that must exist because another row refers to it.
-pub(crate) fn demand<T: DeserializeOwned>(
+pub(crate) fn read_required<T: DeserializeOwned>(
     store: &dyn ReadStore,
     table: Table,
     key: &[u8],
@@ -140,7 +140,7 @@ pub(crate) fn rows_between(
 }
 
 /// Decodes rows whose keys are ids.
-pub(crate) fn identified<const N: usize, I, T: DeserializeOwned>(
+pub(crate) fn decode_rows_by_id<const N: usize, I, T: DeserializeOwned>(
     table: Table,
     rows: &[Row],
     id: impl Fn([u8; N]) -> I,
@@ -151,7 +151,7 @@ pub(crate) fn identified<const N: usize, I, T: DeserializeOwned>(
 }
 
 /// Reads all rows of a table whose keys are numbers, in order.
-pub(crate) fn numbered<T: DeserializeOwned>(
+pub(crate) fn read_numbered<T: DeserializeOwned>(
     store: &dyn ReadStore,
     table: Table,
 ) -> Result<Vec<(u32, T)>, StoreError> {
@@ -164,7 +164,7 @@ pub(crate) fn numbered<T: DeserializeOwned>(
 pub(crate) fn statistics(
     store: &dyn ReadStore,
 ) -> Result<Vec<(u32, PeriodStatistics)>, StoreError> {
-    numbered(store, STATISTICS)
+    read_numbered(store, STATISTICS)
 }
 
 /// The shard's one row of counters and settings.
@@ -335,7 +335,7 @@ impl RequestRow {
     }
 
     /// Applies an event to the request's state, and returns whether the event was possible.
-    pub(crate) fn happens(&mut self, event: Event) -> bool {
+    pub(crate) fn apply_event(&mut self, event: Event) -> bool {
         let next = next_state(self.state, event);
         self.state = next.unwrap_or(self.state);
         next.is_some()

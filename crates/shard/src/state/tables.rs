@@ -343,7 +343,7 @@ impl Position {
     }
 
     /// Decodes a position from the last 8 bytes of a key.
-    pub(crate) fn of_tail(key: &[u8]) -> Option<Self> {
+    pub(crate) fn from_key_tail(key: &[u8]) -> Option<Self> {
         let (_, tail) = key.split_last_chunk::<8>()?;
         let [a, b, c, d, e, f, g, h] = *tail;
         Some(Self {

@@ -28,7 +28,7 @@ use crate::changes::{change, enrolment, entry, propose};
 use crate::erasures::{erase, first_period, keep, settle};
 use crate::holds::{agree, order, place};
 use crate::orders::*;
-use crate::partitions::{Trio, of};
+use crate::partitions::{Trio, subject_in};
 use crate::retention::write;
 use crate::world::*;
 use crate::{continuation, passkeys, people_with_passkeys, rosters, searches};
@@ -235,7 +235,7 @@ fn partitions() -> Vec<World> {
     let (kid, _) = first_period(home);
     further.now = START.plus(DAY * 40);
     further.by("vault-1", CommandBody::EndPeriod { kid });
-    let mut late = home.request(of(1), 9);
+    let mut late = home.request(subject_in(1), 9);
     late.not_after = START.plus(DAY * 90);
     let request = Box::new(late);
     let spent = vec![kid];

@@ -596,7 +596,7 @@ fn a_call_is_judged_before_a_correction_is_asked_for() {
         let awaited = world.view(id).awaited;
         awaited
             .iter()
-            .any(|one| matches!(one, Awaited::Correction(_)))
+            .any(|party| matches!(party, Awaited::Correction(_)))
     };
     world.assess_all(id, lacks_call);
     assert!(asks(&world));

@@ -18,7 +18,7 @@ use crate::world::*;
 
 /// A store that counts its reads and writes.
 #[derive(Default)]
-pub struct Counting {
+pub struct CountingStore {
     pub inner: MemoryStore,
     pub gets: Cell<usize>,
     pub rows: Cell<usize>,
@@ -26,14 +26,14 @@ pub struct Counting {
     pub bytes: usize,
 }
 
-impl Counting {
+impl CountingStore {
     /// Returns the total number of rows read and written.
     pub fn cost(&self) -> usize {
         self.gets.get() + self.rows.get() + self.puts
     }
 }
 
-impl ReadStore for Counting {
+impl ReadStore for CountingStore {
     fn get(&self, table: Table, key: &[u8]) -> Result<Option<Vec<u8>>, StoreError> {
         self.gets.set(self.gets.get() + 1);
         self.inner.get(table, key)
@@ -54,7 +54,7 @@ impl ReadStore for Counting {
     }
 }
 
-impl WriteStore for Counting {
+impl WriteStore for CountingStore {
     fn put(&mut self, table: Table, key: &[u8], value: &[u8]) -> Result<(), StoreError> {
         self.puts += 1;
         self.bytes += key.len() + value.len();
@@ -81,7 +81,7 @@ fn a_record_costs_three_puts_and_one_get() {
     let records = world.records_of(1, 4096);
     let block = session.block(world.now, records);
     let command = world.command("edge-1", append(&block));
-    let mut store = Counting {
+    let mut store = CountingStore {
         inner: world.store.clone(),
         ..Counting::default()
     };
@@ -102,7 +102,7 @@ fn a_record_costs_three_puts_and_one_get() {
     // Once the table of phone numbers is in use, each phone record (every third one here) costs
     // another row, and the block updates their count.
     world.adopt();
-    let mut store = Counting {
+    let mut store = CountingStore {
         inner: world.store.clone(),
         ..Counting::default()
     };
@@ -121,7 +121,7 @@ fn a_further_partitions_block_costs_a_leaf() {
     let records = world.records_of(number.unwrap(), 4096);
     let block = session.block(world.now, records);
     let command = world.command("edge-1", append(&block));
-    let mut store = Counting {
+    let mut store = CountingStore {
         inner: world.store.clone(),
         ..Counting::default()
     };
@@ -135,7 +135,7 @@ fn a_further_partitions_block_costs_a_leaf() {
 /// Applies a command, and returns the number of rows that it read and wrote, with its outcome.
 fn cost_of(world: &mut World, by: &str, body: CommandBody) -> (usize, Outcome) {
     let command = world.command(by, body);
-    let mut store = Counting {
+    let mut store = CountingStore {
         inner: world.store.clone(),
         ..Counting::default()
     };

@@ -125,7 +125,10 @@ fn a_crash_at_every_write_of_a_periods_end_loses_nothing() {
             let store = open(&disk);
             let found = dump(&store.read());
             // The interrupted command must be applied either completely or not at all.
-            let under_way = states[done..].iter().take(2).position(|one| *one == found);
+            let under_way = states[done..]
+                .iter()
+                .take(2)
+                .position(|state| *state == found);
             let Some(under_way) = under_way else {
                 panic!("neither {done} commands nor one more, after {cut} of {writes} writes");
             };

@@ -229,21 +229,25 @@ fn same_person_decides_once() {
 fn decision_by_a_key_that_is_no_reviewer_is_refused() {
     let (mut world, id) = in_review();
     let role = Role::Workflow;
-    let one = slot(1);
+    let first_slot = slot(1);
     for key in [
         SigningKey::from_bytes(&[123; 32]),
-        identity(role, one),
+        identity(role, first_slot),
         reviewer(role, slot(2)),
-        reviewer(Role::LegalReview, one),
+        reviewer(Role::LegalReview, first_slot),
     ] {
         let approval = Approval::sign(world.statement(id, role, 1), &key);
         let refused = rejected(world.by("somebody", decide(approval)));
         assert_eq!(
             refused,
-            DecisionRejection::NotReviewer { role, slot: one }.into()
+            DecisionRejection::NotReviewer {
+                role,
+                slot: first_slot
+            }
+            .into()
         );
     }
-    let honest = Approval::sign(world.statement(id, role, 1), &reviewer(role, one));
+    let honest = Approval::sign(world.statement(id, role, 1), &reviewer(role, first_slot));
     let mut forged = honest.clone();
     forged.statement.checklist = Digest([0; 32]);
     let refused = rejected(world.by("somebody", decide(forged)));

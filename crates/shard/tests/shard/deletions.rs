@@ -17,7 +17,7 @@ use bailiwick_types::{Category, Minute, SubjectPseudonym, Timestamp};
 use crate::holds::{agree, order, place};
 use crate::kept::{allow, keep, whole};
 use crate::numbers::{confirm, end};
-use crate::partitions::{COUNT, of, others_of};
+use crate::partitions::{COUNT, second_subject_in, subject_in};
 use crate::retention::kept;
 use crate::world::*;
 
@@ -200,8 +200,8 @@ fn deleting_an_account_ends_its_number() {
 fn a_partition_deletes_an_account_but_keeps_what_the_home_group_holds() {
     let mut world = World::further(&World::partitioned(COUNT), 1);
     world.adopt();
-    let held = of(1);
-    let free = others_of(1);
+    let held = subject_in(1);
+    let free = second_subject_in(1);
     store(&mut world, held, 40);
     store(&mut world, free, 40);
     let unaware = Outcome::Rejected(RetentionRejection::Partitioned.into());
@@ -358,7 +358,7 @@ fn a_users_own_answer_has_no_record_that_only_a_hold_keeps() {
         let places: Vec<_> = page
             .records
             .iter()
-            .map(|one| one.label.position(0))
+            .map(|listed| listed.label.position(0))
             .collect();
         assert_eq!(places.len(), 18);
         let shown = query::kept_by_policy(&world.store, &request, &places, world.now);
@@ -366,7 +366,7 @@ fn a_users_own_answer_has_no_record_that_only_a_hold_keeps() {
             .iter()
             .zip(shown.unwrap().unwrap())
             .filter(|(_, is_shown)| *is_shown)
-            .map(|(one, _)| (START.minute().0 - one.label.minute.0) / 1440)
+            .map(|(listed, _)| (START.minute().0 - listed.label.minute.0) / 1440)
             .collect()
     };
     let mut world = governed();

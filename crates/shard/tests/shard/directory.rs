@@ -21,9 +21,9 @@ fn node(id: u64, region: &str) -> VaultNode {
     }
 }
 
-fn create(code: &str, regions: &[&str], replicas: u8, partitions: u16) -> Body {
+fn create(country: &str, regions: &[&str], replicas: u8, partitions: u16) -> Body {
     Body::CreateJurisdiction(CreateJurisdiction {
-        jurisdiction: code.parse().unwrap(),
+        jurisdiction: country.parse().unwrap(),
         allowed_regions: regions.iter().map(|region| name(region)).collect(),
         replicas,
         partitions,
@@ -91,9 +91,9 @@ impl Directory {
         }
     }
 
-    fn version_of(&self, code: &str) -> u64 {
+    fn version_of(&self, country: &str) -> u64 {
         let view = self.view();
-        view.jurisdiction(code.parse().unwrap()).unwrap().version
+        view.jurisdiction(country.parse().unwrap()).unwrap().version
     }
 
     fn voters(&self, group: u32) -> Vec<u64> {
@@ -285,10 +285,10 @@ fn a_retried_command_is_the_same_command() {
     assert_eq!(directory.store, before);
 }
 
-fn change(directory: &Directory, code: &str, regions: &[&str]) -> ChangeJurisdiction {
+fn change(directory: &Directory, country: &str, regions: &[&str]) -> ChangeJurisdiction {
     ChangeJurisdiction {
-        jurisdiction: code.parse().unwrap(),
-        expected: directory.version_of(code),
+        jurisdiction: country.parse().unwrap(),
+        expected: directory.version_of(country),
         allowed_regions: Some(regions.iter().map(|region| name(region)).collect()),
         replicas: None,
         policy: None,
@@ -526,7 +526,7 @@ proptest! {
             let group = GroupId(a as u32);
             let remove = NodeId(u64::from(b));
             let add = NodeId(a);
-            let code = ["FR", "DE", "US", "GB"][usize::from(b)];
+            let country = ["FR", "DE", "US", "GB"][usize::from(b)];
             directory.by(match kind {
                 0 => Body::AddNode { node: node(a + 3, region) },
                 1 => Body::RemoveNode { node: NodeId(a) },
@@ -556,7 +556,7 @@ proptest! {
                     }
                 }
                 9 => Body::PlaceAnew { group },
-                _ => create(code, &[region], a as u8 % 4, u16::from(b)),
+                _ => create(country, &[region], a as u8 % 4, u16::from(b)),
             });
             let view = description(&directory.store).unwrap().unwrap();
             for group in &view.groups {

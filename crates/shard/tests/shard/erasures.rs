@@ -16,9 +16,9 @@ use bailiwick_types::limits::LIVE_CERTIFICATES;
 use bailiwick_types::store::{MemoryStore, ReadStore, Table, WriteStore};
 use bailiwick_types::{HoldId, KeyId, Role, Slot, Timestamp, codec};
 
-use crate::cost::Counting;
+use crate::cost::CountingStore;
 use crate::holds::{agree, order, place, stands};
-use crate::partitions::{COUNT, of};
+use crate::partitions::{COUNT, subject_in};
 use crate::replay::run;
 use crate::retention::{kept, write};
 use crate::world::*;
@@ -567,8 +567,8 @@ fn a_period_ends_in_every_partition() {
     let mut home = World::partitioned(COUNT);
     let mut further = World::further(&home, 1);
     let (kid, erase_by) = first_period(&home);
-    write(&mut home, &[of(0)], 1);
-    write(&mut further, &[of(1)], 1);
+    write(&mut home, &[subject_in(0)], 1);
+    write(&mut further, &[subject_in(1)], 1);
     (home.now, further.now) = (erase_by, erase_by);
     assert_eq!(settle(&mut home), 1);
     let end = || CommandBody::EndPeriod { kid };
@@ -585,11 +585,14 @@ fn a_period_ends_in_every_partition() {
     assert!(!query::is_dropped(&home.store, &kid).unwrap());
     assert!(settle(&mut home) >= 2);
     assert!(query::is_dropped(&home.store, &kid).unwrap());
-    assert_eq!(kept(&home, of(0)), 0);
+    assert_eq!(kept(&home, subject_in(0)), 0);
     let ended = &query::erasures(&home.store, 0).unwrap().0[0];
     assert_eq!(ended.shredded, Some(home.now));
 
-    assert_eq!((settle(&mut further), kept(&further, of(1))), (0, 6));
+    assert_eq!(
+        (settle(&mut further), kept(&further, subject_in(1))),
+        (0, 6)
+    );
     let deleted = 6;
     let more = true;
     let told = further.by("vault-1", end());
@@ -611,10 +614,10 @@ fn a_partitions_part_has_nothing_that_members_refuse() {
     let mut home = World::partitioned(COUNT);
     let mut further = World::further(&home, 1);
     let (kid, erase_by) = first_period(&home);
-    write(&mut further, &[of(1)], 1);
+    write(&mut further, &[subject_in(1)], 1);
     let mut frozen = |now: Timestamp, salt: u8, spent: &[KeyId]| {
         further.now = now;
-        let mut request = further.request(of(1), salt);
+        let mut request = further.request(subject_in(1), salt);
         request.scope[0].from = bailiwick_types::Minute(0);
         let request = Box::new(request);
         let spent = spent.to_vec();
@@ -719,7 +722,7 @@ fn periods_end_alike_with_the_index_of_live_periods() {
 /// Applies a command, and returns the number of rows that it read.
 fn rows_read(world: &mut World, body: CommandBody) -> usize {
     let command = world.command("vault-1", body);
-    let mut store = Counting {
+    let mut store = CountingStore {
         inner: std::mem::take(&mut world.store),
         ..Counting::default()
     };
@@ -764,8 +767,8 @@ fn a_new_hold_does_not_rescan_the_period() {
     let key = identity(Role::Workflow, slot(1));
     let early = world.by("member", intent(kid, erase_by, Role::Workflow, 1, &key));
     assert_eq!(refused(early), ErasureRejection::NotClosed);
-    let one = rows_read(&mut world, close());
-    assert!(one < 60, "{one} rows for one more");
+    let for_one_hold = rows_read(&mut world, close());
+    assert!(for_one_hold < 60, "{for_one_hold} rows for one more");
     let named = closings(&world).pop().unwrap();
     let mut expected = [first, second];
     expected.sort_unstable();

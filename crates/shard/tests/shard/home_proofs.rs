@@ -13,7 +13,7 @@ use bailiwick_types::{Digest, Minute, Role};
 
 use crate::holds::{agree, decide, order, place};
 use crate::kept::{allow, keep, whole};
-use crate::partitions::{COUNT, of, others_of};
+use crate::partitions::{COUNT, second_subject_in, subject_in};
 use crate::retention::{kept, sweep, write};
 use crate::signed::{freeze, is_frozen, publish, publishing, refused, send, staff};
 use crate::world::*;
@@ -27,7 +27,7 @@ fn groups(unfreeze_signers: u8) -> (World, World) {
     home.by("operator", CommandBody::StatePolicy(policy(1, 365)));
     home.furnish();
     let mut further = World::further(&home, 1);
-    write(&mut further, &[of(1), others_of(1)], 1);
+    write(&mut further, &[subject_in(1), second_subject_in(1)], 1);
     publish(
         &mut home,
         &members(),
@@ -180,8 +180,8 @@ fn a_partitions_retention_changes_only_with_two_signatures_and_a_day() {
 
 /// Places a hold on all records of a subject of the further partition.
 fn placed(home: &mut World) -> HoldOrder {
-    let mut order = order(home, of(1), 1);
-    order.scope = whole(home, 0, &[of(1)]).scope;
+    let mut order = order(home, subject_in(1), 1);
+    order.scope = whole(home, 0, &[subject_in(1)]).scope;
     place(home, &order);
     agree(home, order.id(), HoldAction::Place, order.expires_at);
     order
@@ -198,7 +198,7 @@ fn survivors(further: &mut World) -> usize {
     allow(further, 1, 365);
     let body = CommandBody::EraseSubject {
         shard: further.shard,
-        subject: subject(of(1)),
+        subject: subject(subject_in(1)),
     };
     let (action, _) = body.action().unwrap();
     let origin = query::shard_info(&further.store).unwrap().unwrap().origin;
@@ -214,7 +214,7 @@ fn survivors(further: &mut World) -> usize {
         matches!(outcome, Outcome::SubjectErased { .. }),
         "{outcome:?}"
     );
-    kept(further, of(1))
+    kept(further, subject_in(1))
 }
 
 #[test]
@@ -237,12 +237,12 @@ fn a_partition_keeps_held_records_until_both_committees_have_signed_the_release(
     let release = (HoldAction::Release, home.now);
     decide(&mut home, order.id(), release, (Role::Workflow, 1));
     let row = query::hold(&home.store, order.id()).unwrap().unwrap();
-    let one = row.decisions.last().unwrap().decision;
-    let mut forged = one;
+    let last_decision = row.decisions.last().unwrap().decision;
+    let mut forged = last_decision;
     forged.role = Role::LegalReview;
     let half = SignedHold {
         order: order.clone(),
-        decisions: vec![one.into(), forged.into()],
+        decisions: vec![last_decision.into(), forged.into()],
     };
     prove(&mut further, Some(HomeProof::Holds(vec![half])));
     assert_eq!(survivors(&mut further), 6);
@@ -276,5 +276,5 @@ fn a_partition_does_not_drop_a_key_period_with_held_records() {
     assert_eq!(refused(&mut further, "liar", end.clone()), held);
     further.now = order.expires_at;
     further.by("vault-1", end);
-    assert_eq!(kept(&further, of(1)), 0);
+    assert_eq!(kept(&further, subject_in(1)), 0);
 }

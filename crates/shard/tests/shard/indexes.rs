@@ -96,14 +96,18 @@ fn compare(world: &mut World, number: u8, salt: u8) -> (usize, usize) {
             shown
                 .erasures
                 .iter()
-                .all(|one| one.is_logged((size, &root)))
+                .all(|item| item.is_logged((size, &root)))
         );
-        let erased: BTreeSet<_> = shown.erasures.iter().flat_map(|one| &one.entries).collect();
+        let erased: BTreeSet<_> = shown
+            .erasures
+            .iter()
+            .flat_map(|item| &item.entries)
+            .collect();
         for record in shown.verify(&asked, index).expect("what the log has") {
             known += 1;
             match record {
-                ShownRecord::Kept(one) => {
-                    assert!(got.contains(&(one.minute, one.block, one.index)));
+                ShownRecord::Kept(item) => {
+                    assert!(got.contains(&(item.minute, item.block, item.index)));
                 }
                 ShownRecord::Erased(entry) => {
                     assert!(erased.contains(entry));
@@ -248,7 +252,12 @@ fn an_erasure_that_overfills_its_row_is_applied_and_hides_its_bucket() {
     world.wait(ENDED);
     assert_eq!(index(&mut world), 1);
     let built = indexes(&world);
-    let of = |category: Category| built.iter().find(|one| one.category == category).unwrap();
+    let of = |category: Category| {
+        built
+            .iter()
+            .find(|built_index| built_index.category == category)
+            .unwrap()
+    };
     let addresses = of(Category::Ip);
     let phones = of(Category::Phone);
     let shard = world.shard;

@@ -12,7 +12,7 @@ use bailiwick_types::store::MemoryStore;
 use bailiwick_types::{Digest, Minute};
 
 use crate::holds;
-use crate::partitions::{COUNT, of, others_of};
+use crate::partitions::{COUNT, second_subject_in, subject_in};
 use crate::retention::{kept, sweep, write};
 use crate::world::*;
 
@@ -55,13 +55,13 @@ pub fn allow(world: &mut World, leaves: u64, max_days: u32) {
 fn a_partition_deletes_only_with_recent_permission() {
     let home = World::partitioned(COUNT);
     let mut world = World::further(&home, 1);
-    let asked = of(1);
-    let due = others_of(1);
+    let asked = subject_in(1);
+    let due = second_subject_in(1);
     write(&mut world, &[asked, due], 1);
     world.now = START.plus(DAY * 366);
     let silent = refused(RetentionRejection::Partitioned);
     assert_eq!(world.by("vault-1", CommandBody::SweepAndLog), silent);
-    let stands = whole(&world, 7, &[of(0), asked]);
+    let stands = whole(&world, 7, &[subject_in(0), asked]);
     keep(&mut world, stands.clone());
     assert_eq!(world.by("vault-1", CommandBody::SweepAndLog), silent);
     allow(&mut world, 10, 365);
@@ -96,7 +96,7 @@ fn a_partition_deletes_only_with_recent_permission() {
 fn a_subject_is_answered_by_the_partition_that_has_its_records() {
     let home = World::partitioned(COUNT);
     let mut world = World::further(&home, 1);
-    write(&mut world, &[of(1)], 1);
+    write(&mut world, &[subject_in(1)], 1);
     world.now = START.plus(DAY * 31);
     let shard = world.shard;
     let erase = |number| CommandBody::EraseSubject {
@@ -104,11 +104,11 @@ fn a_subject_is_answered_by_the_partition_that_has_its_records() {
         subject: subject(number),
     };
     allow(&mut world, 10, 365);
-    let elsewhere = world.by("intake-1", erase(of(2)));
+    let elsewhere = world.by("intake-1", erase(subject_in(2)));
     assert_eq!(elsewhere, refused(RetentionRejection::OtherPartition));
-    let stands = whole(&world, 7, &[of(1)]);
+    let stands = whole(&world, 7, &[subject_in(1)]);
     keep(&mut world, stands);
-    let held = world.by("intake-1", erase(of(1)));
+    let held = world.by("intake-1", erase(subject_in(1)));
     assert!(
         matches!(
             held,
@@ -122,7 +122,7 @@ fn a_subject_is_answered_by_the_partition_that_has_its_records() {
     );
     world.now = world.now.plus(DAY * 3);
     allow(&mut world, 10, 365);
-    let gone = world.by("intake-1", erase(of(1)));
+    let gone = world.by("intake-1", erase(subject_in(1)));
     assert!(
         matches!(
             gone,
@@ -173,7 +173,7 @@ fn a_home_group_names_everything_that_keeps_records() {
     let mut named = Vec::new();
     loop {
         let (kept, next) = query::kept_by_requests(&world.store, after, 2, world.now).unwrap();
-        named.extend(kept.into_iter().map(|one| one.id.0));
+        named.extend(kept.into_iter().map(|scope| scope.id.0));
         match next {
             Some(next) => after = next,
             None => break,

@@ -31,7 +31,7 @@ use bailiwick_types::{
     SubjectPseudonym, Timestamp,
 };
 
-use crate::cost::Counting;
+use crate::cost::CountingStore;
 use crate::erasures::keep;
 use crate::holds::{order, place};
 use crate::orders::ticket;
@@ -72,7 +72,7 @@ const REMEMBERED_A_DAY: usize = 6 << 10;
 const REMEMBERED_AN_ORDER: usize = 1 << 10;
 
 /// One day's records, which are four IP addresses and two phone numbers of one subject.
-struct Written {
+struct DailyRecords {
     subject: u8,
     at: Timestamp,
     held_until: Timestamp,
@@ -83,7 +83,7 @@ struct Lapse {
     people: People,
     approvers: [Approver; 2],
     disk: DiskThread,
-    written: Vec<Written>,
+    written: Vec<DailyRecords>,
     /// The id of the newest certificate. It is cached because rereading all certificates would add
     /// half a minute.
     certificate: CertificateId,
@@ -110,7 +110,7 @@ struct Lapse {
 }
 
 /// The measurements that are compared between the second and third year.
-struct Measured {
+struct Measurements {
     /// The size of each table's rows in bytes.
     tables: BTreeMap<u16, usize>,
     dearest: usize,
@@ -121,7 +121,7 @@ struct Measured {
     states: [usize; 2],
 }
 
-impl Measured {
+impl Measurements {
     /// Returns the size in bytes of the tables that should grow only with the live data.
     fn alive(&self) -> usize {
         let is_alive = |(table, _): &(&u16, &usize)| !LASTING.contains(table);
@@ -331,7 +331,7 @@ impl Lapse {
             self.agree(hold.id(), HoldAction::Place, held_until);
             self.holds.insert(hold.id(), self.written.len());
         }
-        self.written.push(Written {
+        self.written.push(DailyRecords {
             subject,
             at: self.world.now,
             held_until,
@@ -458,8 +458,8 @@ impl Lapse {
     }
 
     /// Runs a function on the store, and counts the rows that it reads and writes.
-    fn counted<T>(&mut self, run: impl FnOnce(&mut Counting) -> Result<T, StoreError>) -> T {
-        let mut store = Counting {
+    fn counted<T>(&mut self, run: impl FnOnce(&mut CountingStore) -> Result<T, StoreError>) -> T {
+        let mut store = CountingStore {
             inner: std::mem::take(&mut self.world.store),
             ..Counting::default()
         };
@@ -557,7 +557,7 @@ impl Lapse {
             }
         }
         let recent = self.written.iter().rev().take(240);
-        for Written {
+        for DailyRecords {
             subject,
             at,
             held_until,
@@ -580,7 +580,7 @@ impl Lapse {
         }
     }
 
-    fn measure(&self) -> Measured {
+    fn measure(&self) -> Measurements {
         let store = &self.world.store;
         let mut tables = BTreeMap::new();
         for table in store.tables().unwrap() {
@@ -592,7 +592,7 @@ impl Lapse {
                 .sum();
             *tables.entry(table.kind).or_default() += length;
         }
-        Measured {
+        Measurements {
             tables,
             dearest: self.dearest,
             rows: self.rows,
@@ -671,7 +671,7 @@ fn shard_size_and_cost_do_not_grow_over_three_years() {
     );
     // This fails if the write-ahead log is not truncated, or the store's file does not free the
     // space of deleted rows.
-    let folders = [then, later].map(Measured::folder_a_byte);
+    let folders = [then, later].map(Measurements::folder_a_byte);
     assert!(
         folders[1] <= folders[0] * 1.25,
         "bytes of the folder for a byte of rows: {folders:?}"

@@ -322,7 +322,7 @@ fn endings_have_a_daily_budget() {
     assert!(
         end(&mut world, &minutes)
             .iter()
-            .all(|one| *one == EndingOutcome::Ended)
+            .all(|ending| *ending == EndingOutcome::Ended)
     );
     assert_eq!(end(&mut world, &[ago(200)]), [EndingOutcome::OverBudget]);
     assert_eq!(selected(&world, 150, 140), [300]);

@@ -214,7 +214,7 @@ fn a_lasting_period_takes_no_address_and_is_not_the_current_one() {
     let series = |found: Vec<bailiwick_shard::view::CertificateView>| -> Vec<bool> {
         found
             .iter()
-            .map(|one| one.certificate.body.is_lasting())
+            .map(|listed| listed.certificate.body.is_lasting())
             .collect()
     };
     assert_eq!(
@@ -278,7 +278,7 @@ fn importing_an_earlier_number_again_saves_it() {
         let counts = query::expiring_numbers(&world.store).unwrap();
         counts
             .iter()
-            .map(|one| (one.lost_at, one.count, one.is_estimate))
+            .map(|expiry| (expiry.lost_at, expiry.count, expiry.is_estimate))
             .collect()
     };
     let mut world = without_lasting_keys();

@@ -138,7 +138,7 @@ fn a_passkey_agrees_to_a_hold_and_its_owner_counts_once() {
         proof
             .decisions
             .iter()
-            .filter(|one| one.verify().is_ok())
+            .filter(|signed| signed.verify().is_ok())
             .count(),
         2
     );

@@ -21,12 +21,12 @@ use crate::world::*;
 pub const COUNT: u16 = 3;
 
 /// Returns a subject that belongs to this partition.
-pub fn of(partition: u16) -> u8 {
+pub fn subject_in(partition: u16) -> u8 {
     subjects_of(partition).next().expect("one of many subjects")
 }
 
 /// Returns a second subject that belongs to this partition.
-pub fn others_of(partition: u16) -> u8 {
+pub fn second_subject_in(partition: u16) -> u8 {
     subjects_of(partition).nth(1).expect("one of many subjects")
 }
 
@@ -36,7 +36,7 @@ fn subjects_of(partition: u16) -> impl Iterator<Item = u8> {
 
 /// A request with the parts of its selection.
 #[derive(Clone)]
-pub struct Parted {
+pub struct RequestWithParts {
     request: DisclosureRequest,
     pub frozen: FrozenParts,
 }
@@ -62,7 +62,7 @@ impl Trio {
         for partition in 0..COUNT {
             let world = &mut trio.groups[usize::from(partition)];
             let mut session = world.open("edge-1", 1);
-            let records = world.records_of(of(partition), 3);
+            let records = world.records_of(subject_in(partition), 3);
             world.append(&mut session, records);
         }
         trio
@@ -74,10 +74,10 @@ impl Trio {
 
     /// Builds a request for one subject in each of these partitions.
     pub fn request(&self, partitions: &[u16]) -> DisclosureRequest {
-        let mut request = self.groups[0].request(of(partitions[0]), 1);
+        let mut request = self.groups[0].request(subject_in(partitions[0]), 1);
         let window = request.scope[0].clone();
         let line = |partition: &u16| ScopeLine {
-            subject: subject(of(*partition)),
+            subject: subject(subject_in(*partition)),
             ..window.clone()
         };
         request.scope = partitions.iter().map(line).collect();
@@ -87,7 +87,7 @@ impl Trio {
 
     /// Does the work of an honest leader: it has each partition fix its part, reads their roots and
     /// lists of records, and joins them.
-    pub fn parted(&mut self, request: &DisclosureRequest, partitions: &[u16]) -> Parted {
+    pub fn parted(&mut self, request: &DisclosureRequest, partitions: &[u16]) -> RequestWithParts {
         let rd = request.id();
         let known = query::partition_sizes(&self.groups[0].store).unwrap();
         let mut parts = Vec::new();
@@ -116,7 +116,7 @@ impl Trio {
             });
         }
         roots.retain(|root| root.partition > 0);
-        Parted {
+        RequestWithParts {
             request: request.clone(),
             frozen: FrozenParts {
                 selection: Selection::of(rd, inputs),
@@ -126,11 +126,11 @@ impl Trio {
         }
     }
 
-    pub fn submit(&mut self, parted: &Parted) -> Outcome {
+    pub fn submit(&mut self, parted: &RequestWithParts) -> Outcome {
         enter(self.home(), parted)
     }
 
-    fn refused(&mut self, parted: &Parted) -> Rejection {
+    fn refused(&mut self, parted: &RequestWithParts) -> Rejection {
         let before = self.home().store.clone();
         match self.submit(parted) {
             Outcome::Rejected(rejection) => {
@@ -142,14 +142,14 @@ impl Trio {
     }
 }
 
-fn enter(home: &mut World, parted: &Parted) -> Outcome {
+fn enter(home: &mut World, parted: &RequestWithParts) -> Outcome {
     let mut order = home.order_of(parted.request.clone(), None);
     order.parts = Some(parted.frozen.clone());
     let entry = Entry::Order(Box::new(order));
     home.by("intake-1", CommandBody::Enter(entry))
 }
 
-fn same(one: &MemoryStore, other: &MemoryStore) -> bool {
+fn same(first: &MemoryStore, other: &MemoryStore) -> bool {
     let rows = |store: &MemoryStore| {
         let rows = store
             .tables()
@@ -158,7 +158,7 @@ fn same(one: &MemoryStore, other: &MemoryStore) -> bool {
             .map(|table| store.scan_prefix(table, &[], usize::MAX).unwrap());
         rows.filter(|rows| !rows.is_empty()).collect::<Vec<_>>()
     };
-    rows(one) == rows(other)
+    rows(first) == rows(other)
 }
 
 fn freeze_part(world: &mut World, request: &DisclosureRequest) -> Outcome {
@@ -189,13 +189,16 @@ fn a_subject_lives_in_one_partition() {
     for here in 0..COUNT {
         let world = &mut trio.groups[usize::from(here)];
         let session = world.open("edge-1", 1);
-        let stray = of((here + 1) % COUNT);
+        let stray = subject_in((here + 1) % COUNT);
         let index = 1;
         assert_eq!(
-            try_append(world, &session, &[of(here), stray]),
+            try_append(world, &session, &[subject_in(here), stray]),
             rejected(PartitionRejection::Subject { index })
         );
-        assert_eq!(try_append(world, &session, &[of(here), of(here)]), Ok(()));
+        assert_eq!(
+            try_append(world, &session, &[subject_in(here), subject_in(here)]),
+            Ok(())
+        );
         let info = query::shard_info(&world.store).unwrap().unwrap();
         assert_eq!(info.records, 2);
     }
@@ -301,8 +304,8 @@ fn a_subject_of_an_empty_part_is_no_user() {
     trio.home().by("vault-1", CommandBody::OpenReportPeriod);
     let mut request = trio.request(&[0, 1]);
     for line in &mut request.scope {
-        if line.subject == subject(of(1)) {
-            line.subject = subject(others_of(1));
+        if line.subject == subject(subject_in(1)) {
+            line.subject = subject(second_subject_in(1));
         }
     }
     request.scope.sort_by_key(|line| line.subject);
@@ -368,7 +371,7 @@ fn a_request_over_all_partitions_runs_its_course() {
     for partition in 0..COUNT {
         let world = &mut trio.groups[usize::from(partition)];
         let mut session = world.open("edge-1", 2);
-        let records = world.records_of(of(partition), 1);
+        let records = world.records_of(subject_in(partition), 1);
         world.append(&mut session, records);
     }
     assert_eq!(
@@ -520,7 +523,7 @@ fn a_root_that_does_not_extend_the_last_one_is_refused() {
 
     let world = &mut trio.groups[1];
     let mut session = world.open("edge-1", 3);
-    let records = world.records_of(of(1), 1);
+    let records = world.records_of(subject_in(1), 1);
     world.append(&mut session, records);
     let second = query::partition_root(&trio.groups[1].store, first.size)
         .unwrap()
@@ -598,7 +601,7 @@ fn where_there_is_one_partition_there_are_no_parts() {
     let partition = 0;
     let refused = Outcome::Rejected(PartitionRejection::Part { partition }.into());
     assert_eq!(freeze_part(&mut world, &request), refused);
-    let parted = Parted {
+    let parted = RequestWithParts {
         frozen: FrozenParts {
             selection: Selection::of(request.id(), []),
             parts: Vec::new(),

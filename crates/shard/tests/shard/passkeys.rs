@@ -34,7 +34,9 @@ fn in_review() -> (World, RequestId) {
         let mut member = world.offer(draft, role, at).member;
         if (role, at.number()) == SEAT {
             let passkeys = [passkey(), second_passkey()];
-            member.reviewers.extend(passkeys.map(|one| one.identity()));
+            member
+                .reviewers
+                .extend(passkeys.map(|signer| signer.identity()));
         }
         let offer = KeyOffer::sign(draft, role, member, &identity(role, at));
         world.by("member", CommandBody::OfferKeys { offer });
@@ -296,7 +298,7 @@ fn only_its_slots_reviewers_look_at_a_decision_again() {
     let decisions = world.view(id).decisions;
     let read = decisions
         .iter()
-        .find(|one| one.reviewer == IdentityKey::of(&other));
+        .find(|look_by| look_by.reviewer == IdentityKey::of(&other));
     let again = by_file(&world, read.unwrap(), LookAction::TakeBack, &other);
     assert_eq!(look(&mut world, again), refused(DecisionRejection::Unknown));
 

@@ -21,9 +21,9 @@ fn node(id: u64, region: &str) -> VaultNode {
 
 fn started() -> MemoryStore {
     let mut store = MemoryStore::default();
-    let create = |code: &str, region: &str, replicas| {
+    let create = |country: &str, region: &str, replicas| {
         Body::CreateJurisdiction(CreateJurisdiction {
-            jurisdiction: code.parse().unwrap(),
+            jurisdiction: country.parse().unwrap(),
             allowed_regions: vec![name(region)],
             replicas,
             partitions: 2,

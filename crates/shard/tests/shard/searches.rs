@@ -186,7 +186,11 @@ fn the_tokens_of_a_released_search_lead_to_everybody_in_its_window() {
         query::records_of_tokens(&world.store, id, &tokens).unwrap()
     };
     let found = find(0, 8).unwrap();
-    let people: Vec<_> = found.records.iter().map(|one| one.label.subject).collect();
+    let people: Vec<_> = found
+        .records
+        .iter()
+        .map(|matched| matched.label.subject)
+        .collect();
     assert_eq!(
         people,
         [1, 2, 1].map(subject),
@@ -227,7 +231,11 @@ fn a_search_finds_no_number_that_awaits_its_deletion() {
     let found = query::records_of_tokens(&world.store, id, &tokens)
         .unwrap()
         .unwrap();
-    let people: Vec<_> = found.records.iter().map(|one| one.label.subject).collect();
+    let people: Vec<_> = found
+        .records
+        .iter()
+        .map(|matched| matched.label.subject)
+        .collect();
     assert_eq!(people, [subject(2)]);
 }
 
@@ -545,7 +553,11 @@ fn a_search_finds_addresses_that_were_stored_late() {
     let found = query::records_of_tokens(&world.store, id, &tokens)
         .unwrap()
         .unwrap();
-    let people: Vec<_> = found.records.iter().map(|one| one.label.subject).collect();
+    let people: Vec<_> = found
+        .records
+        .iter()
+        .map(|matched| matched.label.subject)
+        .collect();
     assert_eq!(people, [subject(1)]);
 }
 

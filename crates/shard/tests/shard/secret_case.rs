@@ -25,7 +25,7 @@ const PERSON: u8 = 1;
 const STRANGER: u8 = 5;
 
 /// The data that is available to the person.
-struct Known {
+struct VisibleData {
     /// The published leaves by index, with `None` for those whose content is withheld.
     public: Vec<(u64, Option<ReportTuple>)>,
     /// The leaves of the person's public case, as `log open` shows them once notice is settled.
@@ -36,7 +36,7 @@ struct Known {
 
 /// Runs a quarter with two cases, and returns the person's view of it. The secret case is about the
 /// subject `secret`, and takes place while the person's own case is open.
-fn known(is_adopted: bool, secret: u8) -> Known {
+fn known(is_adopted: bool, secret: u8) -> VisibleData {
     let mut world = stocked();
     stock(&mut world, STRANGER, 7);
     if is_adopted {
@@ -73,7 +73,7 @@ fn known(is_adopted: bool, secret: u8) -> Known {
     };
     let public = openings.leaves.into_iter();
     let about = |leaf: &(u64, OpenedLeaf)| leaf.1.content.request() == Some(own);
-    Known {
+    VisibleData {
         public: public.map(|half| (half.leaf, tuple(half.report))).collect(),
         own: (0..).zip(log).filter(about).collect(),
         records: u64::from(world.view(own).selection.count),
@@ -81,7 +81,7 @@ fn known(is_adopted: bool, secret: u8) -> Known {
 }
 
 /// Returns those links from the threat model that connect the person's own case to another case.
-fn links(known: &Known) -> BTreeSet<&'static str> {
+fn links(known: &VisibleData) -> BTreeSet<&'static str> {
     let opened = || {
         known
             .public
@@ -178,7 +178,7 @@ fn no_link_leads_from_an_opened_case_to_a_secret_one() {
 #[test]
 fn what_is_published_does_not_depend_on_whom_a_case_is_about() {
     let seen = |is_adopted, secret| {
-        let Known { public, own, .. } = known(is_adopted, secret);
+        let VisibleData { public, own, .. } = known(is_adopted, secret);
         let places: Vec<_> = own.iter().map(|(at, leaf)| (*at, leaf.logged_at)).collect();
         (public, places)
     };

@@ -28,19 +28,21 @@ use bailiwick_types::store::{ReadStore, StoreError, prefix_end};
 use bailiwick_types::{Category, Digest, Minute, SessionId, SubjectPseudonym, Timestamp};
 use serde::{Deserialize, Serialize};
 
-use crate::administration::changes::terms;
+use crate::administration::changes::policy_terms;
 use crate::keys::certificates;
 use crate::log::{TreeNodes, append_hash, store_error};
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::records::blocks::MINUTE_LEAD;
-use crate::retention::Placed;
-use crate::state::rows::{SessionRow, array, corrupt, demand, parse, read, statistics, write};
+use crate::retention::PlacedRecord;
+use crate::state::rows::{
+    SessionRow, array, corrupt, parse, read, read_required, statistics, write,
+};
 use crate::state::tables::{
     INDEXES, INDEXING, Position, index_erased, index_nodes, sessions, subject_key_parts, subjects,
 };
 
-pub(crate) use proofs::show;
+pub(crate) use proofs::prove_entries;
 
 /// The approximate number of records that one command indexes, which costs as much as storing a
 /// full block.
@@ -67,7 +69,7 @@ enum IndexRow {
 /// The progress of building a period's indexes. The kinds of records are stored together, so all
 /// their indexes are built in one pass.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-struct Building {
+struct BuildProgress {
     period: u32,
     /// The indexes, which all have the same number of buckets. Their roots are filled in at the
     /// end.
@@ -132,12 +134,15 @@ fn erased_key(index: &PeriodIndex, subject: &SubjectPseudonym) -> Vec<u8> {
 /// # Errors
 /// [`StoreError`] when the disk fails.
 pub fn must_build(store: &dyn ReadStore, now: Timestamp) -> Result<bool, StoreError> {
-    Ok(store.get(INDEXING, &[])?.is_some() || next(store, now)?.is_some())
+    Ok(store.get(INDEXING, &[])?.is_some() || next_to_index(store, now)?.is_some())
 }
 
 /// Finds the oldest ended period that lacks an index for a kind of record, where no record of that
 /// kind is due yet.
-fn next(store: &dyn ReadStore, now: Timestamp) -> Result<Option<Building>, StoreError> {
+fn next_to_index(
+    store: &dyn ReadStore,
+    now: Timestamp,
+) -> Result<Option<BuildProgress>, StoreError> {
     let mut retention = None;
     for (number, statistics) in statistics(store)? {
         let period = certificates::period(store, number)?;
@@ -160,7 +165,7 @@ fn next(store: &dyn ReadStore, now: Timestamp) -> Result<Option<Building>, Store
             }
             let retention = match retention {
                 Some(retention) => retention,
-                None => *retention.insert(terms(store)?.retention),
+                None => *retention.insert(policy_terms(store)?.retention),
             };
             let from = period.not_before.minus(MAX_INDEXED_LATENESS).minute();
             let until = retention.map_or(period.erase_by, |terms| {
@@ -180,7 +185,7 @@ fn next(store: &dyn ReadStore, now: Timestamp) -> Result<Option<Building>, Store
             }
         }
         if !indexes.is_empty() {
-            return Ok(Some(Building {
+            return Ok(Some(BuildProgress {
                 period: number,
                 indexes,
                 buckets: 0,
@@ -195,7 +200,7 @@ pub(crate) fn build(machine: &mut Machine<'_>) -> Result<Outcome, Stop> {
     machine.check_not_frozen()?;
     let building = match read(machine.reader(), INDEXING, &[])? {
         Some(building) => Some(building),
-        None => next(machine.reader(), machine.stamp)?,
+        None => next_to_index(machine.reader(), machine.stamp)?,
     };
     let more = building.is_some();
     if let Some(building) = building {
@@ -204,7 +209,7 @@ pub(crate) fn build(machine: &mut Machine<'_>) -> Result<Outcome, Stop> {
     Ok(Outcome::Swept { deleted: 0, more })
 }
 
-fn build_buckets(machine: &mut Machine<'_>, mut building: Building) -> Result<(), StoreError> {
+fn build_buckets(machine: &mut Machine<'_>, mut building: BuildProgress) -> Result<(), StoreError> {
     let period = building.period;
     let whole = building.indexes.first().map_or(0, PeriodIndex::buckets);
     let mut sids = Sids::new();
@@ -217,9 +222,9 @@ fn build_buckets(machine: &mut Machine<'_>, mut building: Building) -> Result<()
         let bounds = bucket_bounds(&building.indexes[0], at);
         let rows = rows_within(machine.reader(), period, &bounds, &mut sids)?;
         for index in &mut building.indexes {
-            let own = of_index(index, &rows);
+            let own = rows_covered_by(index, &rows);
             let told = if rows.len() < CROWDED_RECORDS {
-                entries(machine.reader(), (period, index), at, &own)?
+                bucket_entries(machine.reader(), (period, index), at, &own)?
             } else {
                 None
             };
@@ -281,13 +286,13 @@ pub(crate) fn begin_anew(machine: &mut Machine<'_>) -> Result<(), StoreError> {
 }
 
 /// Returns the progress of building a period's indexes, if that is under way.
-fn under_way(store: &dyn ReadStore, period: u32) -> Result<Option<Building>, StoreError> {
-    let building: Option<Building> = read(store, INDEXING, &[])?;
+fn under_way(store: &dyn ReadStore, period: u32) -> Result<Option<BuildProgress>, StoreError> {
+    let building: Option<BuildProgress> = read(store, INDEXING, &[])?;
     Ok(building.filter(|building| building.period == period))
 }
 
 /// Returns a period's indexes, including those that are still being built.
-fn indexes_of(store: &dyn ReadStore, period: u32) -> Result<Vec<PeriodIndex>, StoreError> {
+fn period_indexes(store: &dyn ReadStore, period: u32) -> Result<Vec<PeriodIndex>, StoreError> {
     let mut indexes = under_way(store, period)?.map_or_else(Vec::new, |building| building.indexes);
     for (_, row) in store.scan_prefix(INDEXES, &period.to_be_bytes(), Category::ALL.len())? {
         if let IndexRow::Whole(index) = parse(INDEXES, &row)? {
@@ -299,18 +304,18 @@ fn indexes_of(store: &dyn ReadStore, period: u32) -> Result<Vec<PeriodIndex>, St
 
 /// Returns whether an index covers this record of its period, judged by the record's kind and
 /// minute.
-fn has(index: &PeriodIndex, (_, record): &Placed) -> bool {
+fn covers_record(index: &PeriodIndex, (_, record): &PlacedRecord) -> bool {
     record.category == index.category && index.has(record.minute)
 }
 
 /// Drops each of a period's indexes that covered one of the records which a sweep has just deleted.
-pub(crate) fn swept(
+pub(crate) fn drop_after_sweep(
     machine: &mut Machine<'_>,
     period: u32,
-    gone: &[Placed],
+    gone: &[PlacedRecord],
 ) -> Result<(), StoreError> {
-    for index in indexes_of(machine.reader(), period)? {
-        if gone.iter().any(|placed| has(&index, placed)) {
+    for index in period_indexes(machine.reader(), period)? {
+        if gone.iter().any(|placed| covers_record(&index, placed)) {
             end(machine, period, index.category)?;
         }
     }
@@ -318,7 +323,7 @@ pub(crate) fn swept(
 }
 
 /// A subject's entries in one index, captured just before some of the subject's records are erased.
-pub(crate) struct Known {
+pub(crate) struct CapturedEntries {
     period: u32,
     index: PeriodIndex,
     row: ErasedRow,
@@ -327,18 +332,18 @@ pub(crate) struct Known {
 }
 
 /// Captures a subject's entries in a period's indexes before the records in `gone` are erased.
-pub(crate) fn known(
+pub(crate) fn capture_entries(
     store: &dyn ReadStore,
     subject: &SubjectPseudonym,
-    (period, gone): (u32, &[Placed]),
-) -> Result<Vec<Known>, StoreError> {
+    (period, gone): (u32, &[PlacedRecord]),
+) -> Result<Vec<CapturedEntries>, StoreError> {
     let mut known = Vec::new();
     let mut sids = Sids::new();
-    for index in indexes_of(store, period)? {
+    for index in period_indexes(store, period)? {
         let mut entries = Vec::new();
-        for (place, record) in gone.iter().filter(|placed| has(&index, placed)) {
-            let sid = sid_of(store, period, place.session, &mut sids)?;
-            entries.push(indexed(record.minute, sid, *place).entry());
+        for (place, record) in gone.iter().filter(|placed| covers_record(&index, placed)) {
+            let sid = session_id(store, period, place.session, &mut sids)?;
+            entries.push(indexed_record(record.minute, sid, *place).entry());
         }
         if entries.is_empty() {
             continue;
@@ -351,7 +356,7 @@ pub(crate) fn known(
                 let bounds = (subject.0.to_vec(), prefix_end(&subject.0));
                 let rows = rows_within(store, period, &bounds, &mut sids)?;
                 ErasedRow {
-                    entries: of_index(&index, &rows)
+                    entries: rows_covered_by(&index, &rows)
                         .into_iter()
                         .map(|row| row.record.entry())
                         .collect(),
@@ -359,7 +364,7 @@ pub(crate) fn known(
                 }
             }
         };
-        known.push(Known {
+        known.push(CapturedEntries {
             period,
             index,
             row,
@@ -374,7 +379,7 @@ pub(crate) fn known(
 pub(crate) fn log_tombstones(
     machine: &mut Machine<'_>,
     subject: &SubjectPseudonym,
-    known: Vec<Known>,
+    known: Vec<CapturedEntries>,
 ) -> Result<(), StoreError> {
     if known.is_empty() {
         return Ok(());
@@ -393,7 +398,7 @@ pub(crate) fn log_tombstones(
         root: Digest(MerkleTree::from_leaves(leaves.clone()).root()),
     }))?;
     let mut first = 0;
-    for Known {
+    for CapturedEntries {
         period,
         index,
         mut row,
@@ -443,7 +448,7 @@ fn is_crowded(nodes: &TreeNodes<'_>, at: u64) -> Result<bool, StoreError> {
 /// A cache of session ids by session number.
 type Sids = BTreeMap<u32, SessionId>;
 
-fn sid_of(
+fn session_id(
     store: &dyn ReadStore,
     period: u32,
     session: u32,
@@ -452,12 +457,12 @@ fn sid_of(
     if let Some(sid) = sids.get(&session) {
         return Ok(*sid);
     }
-    let row: SessionRow = demand(store, sessions(period), &session.to_be_bytes())?;
+    let row: SessionRow = read_required(store, sessions(period), &session.to_be_bytes())?;
     sids.insert(session, row.sid);
     Ok(row.sid)
 }
 
-fn indexed(minute: Minute, sid: SessionId, place: Position) -> IndexedRecord {
+fn indexed_record(minute: Minute, sid: SessionId, place: Position) -> IndexedRecord {
     IndexedRecord {
         minute,
         sid,
@@ -479,19 +484,19 @@ fn rows_within(
     let rows = store.scan(table, (Bound::Included(&from[..]), to), CROWDED_RECORDS)?;
     let row = |(key, _): (Vec<u8>, Vec<u8>)| {
         let (minute, category) = subject_key_parts(&key).ok_or_else(|| corrupt(table))?;
-        let place = Position::of_tail(&key).ok_or_else(|| corrupt(table))?;
-        let sid = sid_of(store, period, place.session, sids)?;
+        let place = Position::from_key_tail(&key).ok_or_else(|| corrupt(table))?;
+        let sid = session_id(store, period, place.session, sids)?;
         Ok(Row {
             subject: SubjectPseudonym(array(table, &key[..16])?),
             category,
-            record: indexed(minute, sid, place),
+            record: indexed_record(minute, sid, place),
         })
     };
     rows.into_iter().map(row).collect()
 }
 
 /// Returns those of `rows` that an index covers.
-fn of_index<'a>(index: &PeriodIndex, rows: &'a [Row]) -> Vec<&'a Row> {
+fn rows_covered_by<'a>(index: &PeriodIndex, rows: &'a [Row]) -> Vec<&'a Row> {
     let has = |row: &&Row| row.category == index.category && index.has(row.record.minute);
     rows.iter().filter(has).collect()
 }
@@ -499,7 +504,7 @@ fn of_index<'a>(index: &PeriodIndex, rows: &'a [Row]) -> Vec<&'a Row> {
 /// Returns a bucket's entries, one per subject, as its Merkle leaf commits to them, and its number
 /// of records. A subject that had records erased keeps its original entry. Returns `None` if a
 /// subject had too many erased to list.
-fn entries(
+fn bucket_entries(
     store: &dyn ReadStore,
     (period, index): (u32, &PeriodIndex),
     at: u64,
@@ -511,7 +516,7 @@ fn entries(
         (BucketEntry::new(owner, &entries), entries.len() as u64)
     };
     let mut bucket: Vec<(BucketEntry, u64)> = own
-        .chunk_by(|one, next| one.subject == next.subject)
+        .chunk_by(|indexed, next| indexed.subject == next.subject)
         .map(of_subject)
         .collect();
     let table = index_erased(period, index.category);
@@ -521,7 +526,7 @@ fn entries(
             return Ok(None);
         }
         let owner = Digest(array(table, &key[8..])?);
-        bucket.retain(|(one, _)| one.owner != owner);
+        bucket.retain(|(indexed, _)| indexed.owner != owner);
         bucket.push((
             BucketEntry::new(owner, &row.entries),
             row.entries.len() as u64,
@@ -529,7 +534,7 @@ fn entries(
     }
     bucket.sort_unstable();
     let records = bucket.iter().map(|(_, records)| records).sum();
-    let bucket = bucket.into_iter().map(|(one, _)| one).collect();
+    let bucket = bucket.into_iter().map(|(indexed, _)| indexed).collect();
     Ok(Some((bucket, records)))
 }
 
@@ -580,7 +585,7 @@ mod tests {
         let mut bucket = |steps| {
             let row = erased(steps).to_bytes().expect("always fits");
             store.put(table, &key, &row).expect("in memory");
-            entries(&store, (0, &index), 0, &[]).expect("reads")
+            bucket_entries(&store, (0, &index), 0, &[]).expect("reads")
         };
         let (told, records) = bucket(2).expect("fits");
         assert_eq!((told.len(), records), (1, CROWDED_RECORDS as u64));

@@ -11,13 +11,13 @@ use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Category, Digest};
 
 use super::{
-    ErasedRow, IndexRow, Sids, bucket_bounds, entries, erased_key, is_crowded, of_index, row_key,
-    rows_within,
+    ErasedRow, IndexRow, Sids, bucket_bounds, bucket_entries, erased_key, is_crowded, row_key,
+    rows_covered_by, rows_within,
 };
-use crate::keys::certificates::period_of;
+use crate::keys::certificates::find_period;
 use crate::log::{TreeNodes, store_error};
 use crate::partitions::part_evidence::prove;
-use crate::state::rows::{ShardState, demand, read};
+use crate::state::rows::{ShardState, read, read_required};
 use crate::state::tables::{INDEXES, STATE, index_erased, index_nodes};
 
 /// Returns a subject's entries in an index with their proofs, for an approver that has read `size`
@@ -25,13 +25,13 @@ use crate::state::tables::{INDEXES, STATE, index_erased, index_nodes};
 ///
 /// Returns `None` if the scope asks for nothing in this index, if there is no index, or if an
 /// erasure of the subject's records was logged after those leaves.
-pub(crate) fn show(
+pub(crate) fn prove_entries(
     store: &dyn ReadStore,
     scope: &[ScopeLine],
     asked: &IndexedSubject,
     size: u64,
 ) -> Result<Option<(ShownSubject, usize)>, StoreError> {
-    let Some((period, _)) = period_of(store, &asked.kid)? else {
+    let Some((period, _)) = find_period(store, &asked.kid)? else {
         return Ok(None);
     };
     let row = read(store, INDEXES, &row_key(period, asked.category))?;
@@ -65,8 +65,8 @@ pub(crate) fn show(
     }
     let bounds = bucket_bounds(&index, at);
     let rows = rows_within(store, period, &bounds, &mut Sids::new())?;
-    let records = of_index(&index, &rows);
-    let Some((bucket, _)) = entries(store, (period, &index), at, &records)? else {
+    let records = rows_covered_by(&index, &rows);
+    let Some((bucket, _)) = bucket_entries(store, (period, &index), at, &records)? else {
         return Ok(None);
     };
     shown.bucket = bucket;
@@ -109,7 +109,7 @@ fn prove_erasures(
     row: &ErasedRow,
     size: u64,
 ) -> Result<Option<Vec<ProvenErasure>>, StoreError> {
-    let state: ShardState = demand(store, STATE, &[])?;
+    let state: ShardState = read_required(store, STATE, &[])?;
     if size > state.leaves {
         return Ok(None);
     }

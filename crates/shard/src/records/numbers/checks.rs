@@ -87,7 +87,7 @@ pub(crate) fn take_due(
             break;
         }
         let period = key.get(4..8).ok_or_else(|| corrupt(NUMBER_CHECKS))?;
-        let position = Position::of_tail(&key).ok_or_else(|| corrupt(NUMBER_CHECKS))?;
+        let position = Position::from_key_tail(&key).ok_or_else(|| corrupt(NUMBER_CHECKS))?;
         places.push((u32::from_be_bytes(array(NUMBER_CHECKS, period)?), position));
         machine.store.delete(NUMBER_CHECKS, &key)?;
     }

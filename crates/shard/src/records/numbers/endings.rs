@@ -13,7 +13,7 @@ use bailiwick_types::store::StoreError;
 use bailiwick_types::{Category, Minute, ShardId, SubjectPseudonym};
 
 use super::history::{Confirmation, History};
-use super::{NumberPeriod, NumberRow, change_row_count, checks, periods};
+use super::{NumberPeriod, NumberRow, change_row_count, checks, number_periods};
 use crate::administration::enrolment::edge_key;
 use crate::compat::Feature;
 use crate::holds::guard::{held_subjects, is_named};
@@ -22,7 +22,7 @@ use crate::outcome::Outcome;
 use crate::partitions::count;
 use crate::rejection::{BlockRejection, HoldRejection, Rejection, RetentionRejection};
 use crate::retention::removal_budget::Removal;
-use crate::retention::{Placed, tombstones};
+use crate::retention::{PlacedRecord, tombstones};
 use crate::state::rows::{read, write};
 use crate::state::tables::{numbers, subject_key};
 
@@ -30,11 +30,13 @@ use crate::state::tables::{numbers, subject_key};
 const ENDINGS_PER_COMMAND: usize = 1_000;
 
 /// The minutes of deleted phone records, by subject.
-pub(crate) type Deleted = BTreeMap<SubjectPseudonym, BTreeSet<Minute>>;
+pub(crate) type DeletedMinutes = BTreeMap<SubjectPseudonym, BTreeSet<Minute>>;
 
 /// Collects the minutes of the phone records in `gone`, by subject.
-pub(crate) fn deleted<'a>(gone: impl IntoIterator<Item = &'a Placed>) -> Deleted {
-    let mut deleted = Deleted::new();
+pub(crate) fn deleted_minutes<'a>(
+    gone: impl IntoIterator<Item = &'a PlacedRecord>,
+) -> DeletedMinutes {
+    let mut deleted = DeletedMinutes::new();
     for (_, record) in gone {
         if record.category == Category::Phone {
             deleted
@@ -54,7 +56,7 @@ pub(crate) fn end(
     endings: &[(SubjectPseudonym, Minute)],
 ) -> Result<Outcome, Stop> {
     check(machine, shard, endings)?;
-    let periods = periods(machine.reader())?;
+    let periods = number_periods(machine.reader())?;
     let mut outcomes = Vec::with_capacity(endings.len());
     for (subject, minute) in endings {
         let history = History::read(machine.reader(), &periods, subject, *minute)?;
@@ -63,13 +65,15 @@ pub(crate) fn end(
         // Answer as if an erased number were gone, because a hold may be what keeps it.
         if records
             .first()
-            .is_some_and(|one| Some(one.minute) <= erased)
+            .is_some_and(|confirmation| Some(confirmation.minute) <= erased)
         {
             end_erased(machine, subject, *minute)?;
             outcomes.push(EndingOutcome::NoNumber);
             continue;
         }
-        let known = records.first().map(|one| history.end_after(one.minute));
+        let known = records
+            .first()
+            .map(|confirmation| history.end_after(confirmation.minute));
         outcomes.push(match known {
             None => EndingOutcome::NoNumber,
             Some(end) if end == NumberEnd::At(*minute) => EndingOutcome::Repeated,
@@ -91,11 +95,11 @@ pub(crate) fn end_erased(
     subject: &SubjectPseudonym,
     minute: Minute,
 ) -> Result<(), StoreError> {
-    let periods = periods(machine.reader())?;
+    let periods = number_periods(machine.reader())?;
     let history = History::read(machine.reader(), &periods, subject, minute)?;
     let records = history.last_before(minute);
-    let is_open = records.first().is_some_and(|one| {
-        let end = history.end_after(one.minute);
+    let is_open = records.first().is_some_and(|confirmation| {
+        let end = history.end_after(confirmation.minute);
         end.minute().is_none()
     });
     if is_open {
@@ -135,7 +139,7 @@ fn check(
 pub(super) fn pass_on(
     machine: &mut Machine<'_>,
     period: u32,
-    gone: &[Placed],
+    gone: &[PlacedRecord],
 ) -> Result<(), StoreError> {
     // Listing the periods costs one lookup for each, so it is not repeated for every record.
     let mut known = None;
@@ -148,20 +152,22 @@ pub(super) fn pass_on(
         let Some(NumberEnd::At(end)) = row.map(|row| row.end) else {
             continue;
         };
-        let periods = known.take().map_or_else(|| periods(machine.reader()), Ok)?;
+        let periods = known
+            .take()
+            .map_or_else(|| number_periods(machine.reader()), Ok)?;
         let history = History::read(machine.reader(), &periods, &record.subject, end)?;
         let heirs: Vec<Confirmation> = history
             .last_before(end)
             .iter()
-            .filter(|one| one.minute >= record.minute)
-            .filter(|one| one.row().end.minute().is_none_or(|own| end < own))
+            .filter(|confirmation| confirmation.minute >= record.minute)
+            .filter(|confirmation| confirmation.row().end.minute().is_none_or(|own| end < own))
             .copied()
             .collect();
         record_end(machine, &record.subject, &heirs, NumberEnd::At(end))?;
         // A new row in the table of numbers can make its period complete.
         known = heirs
             .iter()
-            .all(|one| one.stored.is_some())
+            .all(|confirmation| confirmation.stored.is_some())
             .then_some(periods);
     }
     Ok(())
@@ -172,13 +178,13 @@ pub(super) fn pass_on(
 /// For a subject that no hold or request names, only the key periods that `may_have_older` accepts are read.
 pub(crate) fn after_deletion(
     machine: &mut Machine<'_>,
-    deleted: &Deleted,
+    deleted: &DeletedMinutes,
     may_have_older: impl Fn(u32) -> bool,
 ) -> Result<(), StoreError> {
     if deleted.is_empty() || !machine.has(Feature::NumberStates)? {
         return Ok(());
     }
-    let all = periods(machine.reader())?;
+    let all = number_periods(machine.reader())?;
     let mut some = all.clone();
     some.retain(|period| may_have_older(period.number));
     for (subject, minutes) in deleted {
@@ -200,9 +206,9 @@ pub(crate) fn before_dropping(machine: &mut Machine<'_>, period: u32) -> Result<
     if !machine.has(Feature::NumberStates)? {
         return Ok(());
     }
-    let (dropped, others): (Vec<_>, Vec<_>) = periods(machine.reader())?
+    let (dropped, others): (Vec<_>, Vec<_>) = number_periods(machine.reader())?
         .into_iter()
-        .partition(|one| one.number == period);
+        .partition(|candidate| candidate.number == period);
     if dropped.is_empty() {
         return Ok(());
     }
@@ -228,7 +234,10 @@ fn end_before(
     for minute in deleted {
         let records = history.last_before(*minute);
         // Only the first deleted record after a number ends it.
-        let Some(first) = records.first().filter(|one| ended != Some(one.minute)) else {
+        let Some(first) = records
+            .first()
+            .filter(|confirmation| ended != Some(confirmation.minute))
+        else {
             continue;
         };
         ended = Some(first.minute);

@@ -10,9 +10,9 @@ use bailiwick_envelope::numbers::{ExpiringNumbers, NumberEnd};
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Category, SubjectPseudonym};
 
-use super::{NumberPeriod, periods, standings};
+use super::{NumberPeriod, number_periods, number_records};
 use crate::keys::certificates;
-use crate::state::rows::{PeriodStatistics, corrupt, demand, rows_between};
+use crate::state::rows::{PeriodStatistics, corrupt, read_required, rows_between};
 use crate::state::tables::{STATISTICS, numbers, subject_key_parts, subjects};
 
 /// The number of history lookups, one for each sampled record and key period, that a count may
@@ -31,7 +31,7 @@ const PAGE: usize = 1024;
 /// # Errors
 /// [`StoreError`] when the disk fails.
 pub fn count(store: &dyn ReadStore) -> Result<Vec<ExpiringNumbers>, StoreError> {
-    let all = periods(store)?;
+    let all = number_periods(store)?;
     let mut lasting = BTreeSet::new();
     let mut ordinary = Vec::new();
     for period in &all {
@@ -45,22 +45,23 @@ pub fn count(store: &dyn ReadStore) -> Result<Vec<ExpiringNumbers>, StoreError> 
     let size = (LOOKUPS / (all.len() * ordinary.len()).max(1)).max(MIN_SAMPLE);
     let mut counts = Vec::new();
     for (period, lost_at) in ordinary {
-        let mut sample = sample(store, period, size)?;
+        let mut sample = sample_subjects(store, period, size)?;
         let sampled = sample.len() as u64;
         sample.dedup();
         let mut lost: u64 = 0;
         for subject in &sample {
-            let history = standings(store, &all, subject)?;
+            let history = number_records(store, &all, subject)?;
             let is_lost = history.last().is_some_and(|last| {
                 last.period == period.number
                     && last.span.end == NumberEnd::Open
-                    && !history
-                        .iter()
-                        .any(|one| one.minute == last.minute && lasting.contains(&one.period))
+                    && !history.iter().any(|record| {
+                        record.minute == last.minute && lasting.contains(&record.period)
+                    })
             });
             lost += u64::from(is_lost);
         }
-        let statistics: PeriodStatistics = demand(store, STATISTICS, &period.number.to_be_bytes())?;
+        let statistics: PeriodStatistics =
+            read_required(store, STATISTICS, &period.number.to_be_bytes())?;
         // If the sample found no phone record, all of them may be lost.
         let count = (lost * statistics.phones)
             .checked_div(sampled)
@@ -77,7 +78,7 @@ pub fn count(store: &dyn ReadStore) -> Result<Vec<ExpiringNumbers>, StoreError> 
 }
 
 /// Returns the subject of each of a period's first `size` phone records.
-fn sample(
+fn sample_subjects(
     store: &dyn ReadStore,
     period: &NumberPeriod,
     size: usize,

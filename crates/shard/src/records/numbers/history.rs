@@ -33,7 +33,7 @@ impl Confirmation {
 
 /// A phone record's place in its account's history.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Standing {
+pub(crate) struct NumberRecord {
     pub(crate) minute: Minute,
     pub(crate) period: u32,
     pub(crate) position: Position,
@@ -74,7 +74,7 @@ impl History {
                 confirmations.push(Confirmation {
                     minute,
                     period: period.number,
-                    position: Position::of_tail(&key).ok_or_else(|| corrupt(table))?,
+                    position: Position::from_key_tail(&key).ok_or_else(|| corrupt(table))?,
                     stored: if period.is_complete {
                         Some(parse(table, &value)?)
                     } else {
@@ -83,13 +83,21 @@ impl History {
                 });
             }
         }
-        confirmations.sort_by_key(|one| (one.minute, one.period, one.position));
+        confirmations.sort_by_key(|confirmation| {
+            (
+                confirmation.minute,
+                confirmation.period,
+                confirmation.position,
+            )
+        });
         Ok(Self(confirmations))
     }
 
     /// Returns the records of the latest minute before `minute` that has any.
     pub(super) fn last_before(&self, minute: Minute) -> &[Confirmation] {
-        let before = &self.0[..self.0.partition_point(|one| one.minute < minute)];
+        let before = &self.0[..self
+            .0
+            .partition_point(|confirmation| confirmation.minute < minute)];
         before
             .chunk_by(|a, b| a.minute == b.minute)
             .next_back()
@@ -108,8 +116,8 @@ impl History {
     pub(super) fn end_after(&self, confirmed: Minute) -> NumberEnd {
         self.0
             .iter()
-            .take_while(|one| one.minute <= confirmed)
-            .map(|one| one.row().end)
+            .take_while(|confirmation| confirmation.minute <= confirmed)
+            .map(|confirmation| confirmation.row().end)
             .filter(|end| end.minute().is_some_and(|end| confirmed < end))
             .min_by_key(|end| end.minute())
             .unwrap_or(NumberEnd::Open)
@@ -118,14 +126,22 @@ impl History {
     /// Returns the minute in which the number in force at `minute` was last confirmed, or `None` if
     /// no number was in force.
     pub(super) fn in_force(&self, minute: Minute) -> Option<Minute> {
-        let confirmed = self.0.iter().rfind(|one| one.minute <= minute)?.minute;
+        let confirmed = self
+            .0
+            .iter()
+            .rfind(|confirmation| confirmation.minute <= minute)?
+            .minute;
         let end = self.end_after(confirmed).minute();
         end.is_none_or(|end| minute < end).then_some(confirmed)
     }
 
     /// Like [`Self::in_force`], but only a later record ends a number. A backend's ending does not.
     pub(super) fn in_force_despite_endings(&self, minute: Minute) -> Option<Minute> {
-        let confirmed = self.0.iter().rfind(|one| one.minute <= minute)?.minute;
+        let confirmed = self
+            .0
+            .iter()
+            .rfind(|confirmation| confirmation.minute <= minute)?
+            .minute;
         let is_replaced =
             matches!(self.end_after(confirmed), NumberEnd::NotBefore(end) if end <= minute);
         (!is_replaced).then_some(confirmed)
@@ -133,29 +149,30 @@ impl History {
 
     /// Returns the account's phone records, oldest first, each with the time during which the
     /// account had that number.
-    pub(super) fn standings(&self) -> Vec<Standing> {
+    pub(super) fn number_records(&self) -> Vec<NumberRecord> {
         let spans = self.spans();
-        let span = |one: &Confirmation| spans[&(one.period, one.position)];
+        let span =
+            |confirmation: &Confirmation| spans[&(confirmation.period, confirmation.position)];
         let minutes: Vec<&[Confirmation]> = self.minutes().collect();
         let repeated: BTreeMap<Minute, Minute> = minutes
             .windows(3)
             .filter(|three| {
                 let first = &three[0][0];
-                three.iter().copied().flatten().all(|one| {
-                    one.row().tag.is_same_number(first.row().tag) == Some(true)
-                        && span(one) == span(first)
+                three.iter().copied().flatten().all(|confirmation| {
+                    confirmation.row().tag.is_same_number(first.row().tag) == Some(true)
+                        && span(confirmation) == span(first)
                 })
             })
             .map(|three| (three[1][0].minute, three[2][0].minute))
             .collect();
         self.0
             .iter()
-            .map(|one| Standing {
-                minute: one.minute,
-                period: one.period,
-                position: one.position,
-                span: span(one),
-                repeated_at: repeated.get(&one.minute).copied(),
+            .map(|confirmation| NumberRecord {
+                minute: confirmation.minute,
+                period: confirmation.period,
+                position: confirmation.position,
+                span: span(confirmation),
+                repeated_at: repeated.get(&confirmation.minute).copied(),
             })
             .collect()
     }
@@ -171,7 +188,7 @@ impl History {
         let mut ends: BTreeMap<Minute, NumberEnd> = BTreeMap::new();
         for (at, records) in minutes.iter().enumerate() {
             let minute = records[0].minute;
-            let recorded = records.iter().map(|one| one.row().end);
+            let recorded = records.iter().map(|confirmation| confirmation.row().end);
             ends.extend(recorded.filter_map(|end| Some((end.minute()?, end))));
             ends = ends.split_off(&Minute(minute.0.saturating_add(1)));
             let next = minutes.get(at + 1).copied().unwrap_or_default();
@@ -201,7 +218,7 @@ impl History {
             .flat_map(|(span, records)| {
                 records
                     .iter()
-                    .map(|one| ((one.period, one.position), *span))
+                    .map(|confirmation| ((confirmation.period, confirmation.position), *span))
             })
             .collect()
     }
@@ -210,8 +227,9 @@ impl History {
 /// Returns when an account stopped using a record's phone number, judging by its `next` phone
 /// records. The time is exact if they all have different numbers, and otherwise only a lower bound.
 fn end_by(record: &Confirmation, next: &[Confirmation]) -> NumberEnd {
-    let differs =
-        |one: &Confirmation| one.row().tag.is_same_number(record.row().tag) == Some(false);
+    let differs = |confirmation: &Confirmation| {
+        confirmation.row().tag.is_same_number(record.row().tag) == Some(false)
+    };
     match next.first() {
         None => NumberEnd::Open,
         Some(first) if next.iter().all(differs) => NumberEnd::At(first.minute),

@@ -25,12 +25,12 @@ use super::sessions;
 use crate::compat::{Feature, has_feature};
 use crate::machine::Machine;
 use crate::outcome::INDEX_BITS;
-use crate::retention::Placed;
+use crate::retention::PlacedRecord;
 use crate::state::rows::{PeriodStatistics, corrupt, read, statistics, write};
 use crate::state::tables::{Position, numbers, records, subject_key};
 
 use history::History;
-pub(crate) use history::Standing;
+pub(crate) use history::NumberRecord;
 
 /// The data that a vault stores about a phone record in addition to its label.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
@@ -59,7 +59,7 @@ pub(crate) struct NumberPeriod {
 }
 
 /// Returns the key periods that have phone records.
-pub(crate) fn periods(store: &dyn ReadStore) -> Result<Vec<NumberPeriod>, StoreError> {
+pub(crate) fn number_periods(store: &dyn ReadStore) -> Result<Vec<NumberPeriod>, StoreError> {
     periods_until(store, Minute(u32::MAX))
 }
 
@@ -139,13 +139,13 @@ pub(crate) fn store(
 pub(crate) fn erase(
     machine: &mut Machine<'_>,
     period: u32,
-    gone: &[Placed],
+    gone: &[PlacedRecord],
 ) -> Result<(), StoreError> {
     endings::pass_on(machine, period, gone)?;
     let mut removed = 0;
     for (position, record) in gone
         .iter()
-        .filter(|(_, one)| one.category == Category::Phone)
+        .filter(|(_, candidate)| candidate.category == Category::Phone)
     {
         let key = subject_key(&record.subject, record.minute, Category::Phone, *position);
         if machine.store.get(numbers(period), &key)?.is_some() {
@@ -170,12 +170,12 @@ pub(crate) fn forget(machine: &mut Machine<'_>, period: u32) -> Result<(), Store
 
 /// Returns all of a subject's phone records in these key periods, oldest first, each with the time
 /// during which the account had that number.
-pub(crate) fn standings(
+pub(crate) fn number_records(
     store: &dyn ReadStore,
     periods: &[NumberPeriod],
     subject: &SubjectPseudonym,
-) -> Result<Vec<Standing>, StoreError> {
-    Ok(History::read(store, periods, subject, Minute(u32::MAX))?.standings())
+) -> Result<Vec<NumberRecord>, StoreError> {
+    Ok(History::read(store, periods, subject, Minute(u32::MAX))?.number_records())
 }
 
 /// Returns the scope with an extra line for each carried phone number. A number is carried into a
@@ -184,7 +184,7 @@ pub(crate) fn with_carried(
     store: &dyn ReadStore,
     scope: &[ScopeLine],
 ) -> Result<Vec<ScopeLine>, StoreError> {
-    carry(store, scope, History::in_force)
+    add_numbers_in_force(store, scope, History::in_force)
 }
 
 /// Like [`with_carried`], extends a scope to the phone numbers in use at the start of its windows,
@@ -195,10 +195,10 @@ pub(crate) fn with_preserved(
     store: &dyn ReadStore,
     scope: &[ScopeLine],
 ) -> Result<Vec<ScopeLine>, StoreError> {
-    carry(store, scope, History::in_force_despite_endings)
+    add_numbers_in_force(store, scope, History::in_force_despite_endings)
 }
 
-fn carry(
+fn add_numbers_in_force(
     store: &dyn ReadStore,
     scope: &[ScopeLine],
     in_force: fn(&History, Minute) -> Option<Minute>,
@@ -234,7 +234,7 @@ pub(crate) fn spans(
     allowed: impl Fn(&SubjectPseudonym) -> bool,
     last: Minute,
 ) -> Result<Vec<Option<NumberSpan>>, StoreError> {
-    let periods = periods(store)?;
+    let periods = number_periods(store)?;
     let mut known = BTreeMap::new();
     let mut spans = Vec::with_capacity(asked.len());
     for (place, id) in asked {
@@ -259,8 +259,8 @@ pub(crate) fn spans(
 fn phone_record(
     store: &dyn ReadStore,
     place: &RecordPosition,
-) -> Result<Option<(u32, Placed)>, StoreError> {
-    let Some((period, session)) = sessions::place(store, &place.sid)? else {
+) -> Result<Option<(u32, PlacedRecord)>, StoreError> {
+    let Some((period, session)) = sessions::locate_session(store, &place.sid)? else {
         return Ok(None);
     };
     let position = Position {

@@ -132,7 +132,7 @@ impl Approver {
             .collect();
         for kid in due {
             // The approver has no keys for the test world's first certificate.
-            let own = |one: &&VerifiedCertificate| one.period_of(&kid).is_some();
+            let own = |candidate: &&VerifiedCertificate| candidate.period_of(&kid).is_some();
             let Some(certificate) = self.certificates.iter().find(own).cloned() else {
                 continue;
             };

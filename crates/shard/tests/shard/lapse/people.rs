@@ -199,8 +199,8 @@ impl Lapse {
     fn replace_officer(&mut self, day: u32) {
         let officer = format!("officer-of-day-{day}");
         let change = enrolment(&self.world, &entry(AUTHORITY, &officer));
-        let [one, other] = [day, day + 1].map(|number| format!("operator-{number}"));
-        let proposed = propose(&mut self.world, &one, &change);
+        let [first, other] = [day, day + 1].map(|number| format!("operator-{number}"));
+        let proposed = propose(&mut self.world, &first, &change);
         assert!(
             matches!(proposed, Outcome::ChangeProposed { .. }),
             "{proposed:?}"
