@@ -204,7 +204,7 @@ fn dispatch(machine: &mut Machine<'_>, key: CommandKey, job: Job) -> Result<Outc
             role,
             slot,
             sealed,
-        } => objections::store_objection(machine, request, (role, slot), &sealed),
+        } => objections::store_objection(machine, request, role, slot, &sealed),
         Job::RecordRelease(intent) => releases::record(machine, intent),
         Job::RefuseRelease(refusal, signature) => {
             releases::refuse(machine, refusal, signature.as_ref())

@@ -26,14 +26,15 @@ pub(crate) fn spend(
     limit: u32,
 ) -> Result<bool, StoreError> {
     let by = machine.by.clone();
-    spend_budget(machine, (table, by.as_str().as_bytes()), times, limit)
+    spend_budget(machine, table, by.as_str().as_bytes(), times, limit)
 }
 
 /// Charges `times` to the daily budget that is stored under `key`. Returns false, and charges
 /// nothing, if that would exceed `limit`.
 pub(crate) fn spend_budget(
     machine: &mut Machine<'_>,
-    (table, key): (Table, &[u8]),
+    table: Table,
+    key: &[u8],
     times: u32,
     limit: u32,
 ) -> Result<bool, StoreError> {

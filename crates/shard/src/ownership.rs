@@ -106,7 +106,7 @@ pub fn foreign_session(
         .into_iter()
         .filter(|table| table.kind == kind)
     {
-        for row in rows_between(store, table, (Vec::new(), None), PAGE) {
+        for row in rows_between(store, table, Vec::new(), None, PAGE) {
             let header = SessionHeader::from_bytes(&row?.1)
                 .map_err(|error| StoreError(format!("a session's header: {error}")))?;
             if header.body.shard != expected {

@@ -143,7 +143,7 @@ impl Host {
                 }
                 Operation::RaftSnapshot => {
                     let (to, head, form) = snapshot_header(&header)?;
-                    self.receive_snapshot(from, to, (head, form), sender, receiver)
+                    self.receive_snapshot(from, to, head, form, sender, receiver)
                         .await
                 }
                 _ => Err(refuse(refusal::NOT_RAFT, operation.as_str())),

@@ -30,7 +30,8 @@ impl Host {
         &self,
         from: NodeId,
         to: Addressee,
-        (head, form): (SnapshotHead, SnapshotForm),
+        head: SnapshotHead,
+        form: SnapshotForm,
         mut sender: StreamSender,
         mut receiver: StreamReceiver,
     ) -> Result<(), Refusal> {

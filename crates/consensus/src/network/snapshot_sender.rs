@@ -101,7 +101,7 @@ async fn send_as_rows(
         encode_addressed(Addressee::new(network.target, to), head).map_err(LinkError::Malformed)?;
     let (sender, receiver) = open_transfer(network, to, header).await?;
     send_file(reader, sender).await?;
-    wait_until_loaded(network, to, (vote, last), length, receiver).await
+    wait_until_loaded(network, to, vote, last, length, receiver).await
 }
 
 /// Sends the store's files that the member lacks, and then the other rows as a snapshot file.
@@ -142,7 +142,7 @@ async fn send_with_files(
     send_chunk(&mut sender, encode(&length).map_err(LinkError::Malformed)?).await?;
     send_file(reader, sender).await?;
     drop(file);
-    wait_until_loaded(network, to, (vote, last), length, receiver).await
+    wait_until_loaded(network, to, vote, last, length, receiver).await
 }
 
 /// Waits until the member has loaded the snapshot that ends with the entry `last`, and whose rows
@@ -150,7 +150,8 @@ async fn send_with_files(
 async fn wait_until_loaded(
     network: &Network,
     to: MemberId,
-    (vote, last): (Vote, Option<LogId>),
+    vote: Vote,
+    last: Option<LogId>,
     length: u64,
     mut receiver: StreamReceiver,
 ) -> Result<SnapshotResponse<Types>, LinkError> {

@@ -338,8 +338,8 @@ pub(super) async fn go_wrong(cluster: Arc<Cluster>) {
         sleep(cluster.chance.time(&cluster.quiet)).await;
         match cluster.chance.within(0..19 + moves) {
             0..7 => faults.spawn(end_some(cluster.clone())),
-            7 | 8 => faults.spawn(part(cluster.clone())),
-            9 => faults.spawn(storm(cluster.clone())),
+            7 | 8 => faults.spawn(partition_network(cluster.clone())),
+            9 => faults.spawn(disturb_messages(cluster.clone())),
             10 => faults.spawn(slow_disks(cluster.clone())),
             11 => faults.spawn(fill_disk(cluster.clone())),
             12 | 13 => faults.spawn(shift_clocks(cluster.clone())),

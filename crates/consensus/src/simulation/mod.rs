@@ -388,7 +388,7 @@ impl Cluster {
             outages: ms(1, 2500),
             chance,
         });
-        tokio::spawn(faults::bury(cluster.clone(), failures));
+        tokio::spawn(faults::end_failed_processes(cluster.clone(), failures));
         cluster
     }
 

@@ -153,7 +153,8 @@ fn check_callback(
 pub(crate) fn enter(
     machine: &mut Machine<'_>,
     statement: AuthorityStatement,
-    (proposed_by, confirmed_by): (Name, Name),
+    proposed_by: Name,
+    confirmed_by: Name,
 ) -> Result<(), Stop> {
     let entry = decode_entry(&statement)?;
     let change = AuthorityChange {

@@ -202,7 +202,7 @@ pub(crate) fn confirm(machine: &mut Machine<'_>, id: Digest) -> Result<Outcome, 
     let proposed_by = row.proposed_by.clone();
     if at_once {
         machine.store.delete(CHANGES, &id.0)?;
-        take_effect(machine, row.change, (proposed_by, by))?;
+        take_effect(machine, row.change, proposed_by, by)?;
     } else {
         row.confirmed = Some(Confirmation {
             by,
@@ -269,10 +269,13 @@ fn log_policy(
 fn take_effect(
     machine: &mut Machine<'_>,
     change: Change,
-    persons: (Name, Name),
+    proposed_by: Name,
+    confirmed_by: Name,
 ) -> Result<(), Stop> {
     match change {
-        Change::Authority(statement) => authorities::enter(machine, statement, persons),
+        Change::Authority(statement) => {
+            authorities::enter(machine, statement, proposed_by, confirmed_by)
+        }
         Change::Policy(statement) => {
             machine.state.policy = Some((statement.digest, statement.version));
             write(machine.store, POLICY_TERMS, &[], &TermsRow { statement })?;
@@ -318,7 +321,7 @@ pub(crate) fn settle(machine: &mut Machine<'_>) -> Result<Outcome, Stop> {
             continue;
         };
         match check_follows(machine, &row.change) {
-            Ok(()) => take_effect(machine, row.change, (row.proposed_by, confirmation.by))?,
+            Ok(()) => take_effect(machine, row.change, row.proposed_by, confirmation.by)?,
             // Another change, such as a suspension, replaced the entry in the meantime, so this one
             // is void.
             Err(Stop::Rejected(_)) => {}

@@ -197,7 +197,7 @@ pub(crate) fn set_policy(
     }
     machine.check_not_frozen()?;
     machine.state.policy = Some((digest, version));
-    let digest = policy_digest((digest, version));
+    let digest = policy_digest(digest, version);
     machine.log(LeafContent::Enrolment { digest })?;
     Ok(Outcome::Accepted)
 }
@@ -216,7 +216,7 @@ pub(crate) fn log_all(machine: &mut Machine<'_>) -> Result<(), StoreError> {
     Ok(())
 }
 
-fn policy_digest((digest, version): (Digest, u32)) -> Digest {
+fn policy_digest(digest: Digest, version: u32) -> Digest {
     enrolment_digest("policy", |e| {
         e.digest(&digest).u32(version);
     })

@@ -52,15 +52,15 @@ impl Proof {
 
     /// Returns whether the signature is valid for this action in a group, which is given by its
     /// log's origin and its shard.
-    pub(crate) fn is_for(&self, group: (&str, ShardId), action: &Action) -> bool {
+    pub(crate) fn is_for(&self, origin: &str, shard: ShardId, action: &Action) -> bool {
         match self {
-            Self::Signature(it) => it.verify(group, action).is_ok(),
+            Self::Signature(it) => it.verify((origin, shard), action).is_ok(),
             Self::Consent(it) => {
                 let signed = match it.step {
                     ChangeStep::Propose => Action::Propose(it.change),
                     ChangeStep::Confirm => Action::Confirm(it.change),
                 };
-                signed == *action && it.jurisdiction == group.1.jurisdiction && it.verify().is_ok()
+                signed == *action && it.jurisdiction == shard.jurisdiction && it.verify().is_ok()
             }
         }
     }
@@ -213,7 +213,7 @@ fn describe_signers(rights: &[Right]) -> String {
 /// its key in the table of used signatures.
 fn verify(machine: &Machine<'_>, proof: &Proof, action: &Action) -> Result<Vec<u8>, Stop> {
     let state = &machine.state;
-    if !proof.is_for((&state.origin, state.shard), action) {
+    if !proof.is_for(&state.origin, state.shard, action) {
         return Err(SignerRejection::Invalid.into());
     }
     let (signature, lifetime) = match proof {

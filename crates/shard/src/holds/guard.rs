@@ -129,7 +129,7 @@ pub(crate) fn is_named(
 pub(crate) fn held_subjects(
     store: &dyn ReadStore,
 ) -> Result<BTreeSet<SubjectPseudonym>, StoreError> {
-    rows_between(store, HELD, (Vec::new(), None), PAGE)
+    rows_between(store, HELD, Vec::new(), None, PAGE)
         .map(|row| decode_subject(&row?.0))
         .collect()
 }

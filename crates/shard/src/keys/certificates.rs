@@ -466,7 +466,7 @@ pub(crate) fn member(
     at: Timestamp,
 ) -> Result<Option<MemberRow>, StoreError> {
     let first = first_member(store, certificate_number, role, slot)?;
-    rosters::occupant_at(store, certificate_number, (role, slot), first, at)
+    rosters::occupant_at(store, certificate_number, role, slot, first, at)
 }
 
 /// Returns the number of the newest certificate that was logged before the leaf `index`.

@@ -219,7 +219,8 @@ pub(crate) fn number_at(
 pub(crate) fn occupant_at(
     store: &dyn ReadStore,
     certificate: u32,
-    (role, slot): (Role, Slot),
+    role: Role,
+    slot: Slot,
     first: Option<MemberRow>,
     at: Timestamp,
 ) -> Result<Option<MemberRow>, StoreError> {

@@ -237,7 +237,7 @@ fn period_numbers(machine: &Machine<'_>, parts: &[PartClaim]) -> Result<Vec<u32>
                 .ok_or(PartitionRejection::Part { partition })?;
             // The partition may have selected its records long ago, when enough approvers could
             // still open this key period's records.
-            if period_end::is_spent(machine, (number, &period))? {
+            if period_end::is_spent(machine, number, &period)? {
                 return Err(PartitionRejection::Spent { partition }.into());
             }
             numbers.insert(number);

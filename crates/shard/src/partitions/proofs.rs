@@ -129,7 +129,10 @@ pub(crate) fn accept(machine: &mut Machine<'_>, proof: HomeProof) -> Result<Outc
     };
     match proof {
         HomeProof::Unfreeze(proofs) => accept_unfreeze(machine, &root, &proofs)?,
-        HomeProof::Policy(signed) => accept_policy(machine, &root, *signed)?,
+        HomeProof::Policy(signed) => {
+            let (policy, proofs) = *signed;
+            accept_policy(machine, &root, policy, proofs)?;
+        }
         HomeProof::Holds(holds) => signed_holds::accept(machine, holds)?,
     }
     Ok(Outcome::Accepted)
@@ -139,7 +142,8 @@ pub(crate) fn accept(machine: &mut Machine<'_>, proof: HomeProof) -> Result<Outc
 /// knows the origin of the home group's log only from the approvers' rosters.
 fn find_signer(
     machine: &Machine<'_>,
-    (root, rights): (&Root, &[Right]),
+    root: &Root,
+    rights: &[Right],
     action: &Action,
     proof: &Proof,
 ) -> Result<Option<Name>, StoreError> {
@@ -152,7 +156,7 @@ fn find_signer(
     let is_valid = proof.signed_at() <= machine.stamp.plus(VALID_FOR)
         && origins
             .iter()
-            .any(|origin| proof.is_for((origin, home), action));
+            .any(|origin| proof.is_for(origin, home, action));
     let owner = rights
         .iter()
         .find_map(|right| root.signers.owner(*right, &proof.key()));
@@ -165,12 +169,7 @@ fn accept_unfreeze(machine: &mut Machine<'_>, root: &Root, proofs: &[Proof]) -> 
     }
     for proof in proofs {
         // The home group also keeps the signatures of operators who have left.
-        let Some(name) = find_signer(
-            machine,
-            (root, &[Right::Operator]),
-            &Action::Unfreeze,
-            proof,
-        )?
+        let Some(name) = find_signer(machine, root, &[Right::Operator], &Action::Unfreeze, proof)?
         else {
             continue;
         };
@@ -191,12 +190,13 @@ fn accept_unfreeze(machine: &mut Machine<'_>, root: &Root, proofs: &[Proof]) -> 
 fn accept_policy(
     machine: &mut Machine<'_>,
     root: &Root,
-    (policy, [proposal, confirmation]): (PolicyStatement, [Proof; 2]),
+    policy: PolicyStatement,
+    [proposal, confirmation]: [Proof; 2],
 ) -> Result<(), Stop> {
     let id = Change::Policy(policy).id();
-    let people = (root, &[Right::Operator, Right::Panel][..]);
-    let proposer = find_signer(machine, people, &Action::Propose(id), &proposal)?;
-    let confirmer = find_signer(machine, people, &Action::Confirm(id), &confirmation)?;
+    let rights = &[Right::Operator, Right::Panel];
+    let proposer = find_signer(machine, root, rights, &Action::Propose(id), &proposal)?;
+    let confirmer = find_signer(machine, root, rights, &Action::Confirm(id), &confirmation)?;
     let has_waited = confirmation.signed_at().plus(COOL_DOWN) <= machine.stamp.plus(VALID_FOR);
     if !has_waited || proposer.zip(confirmer).is_none_or(|(a, b)| a == b) {
         return Err(SignerRejection::UnprovenPolicy.into());

@@ -88,7 +88,8 @@ impl CapsulesRow {
 /// were listed when the period was `closed`.
 pub(crate) fn record_capsules(
     machine: &mut Machine<'_>,
-    (period, closed): (u32, Option<&PeriodClosed>),
+    period: u32,
+    closed: Option<&PeriodClosed>,
     statement: CapsuleStatement,
     by: SeatedApprover,
 ) -> Result<Outcome, Stop> {

@@ -75,7 +75,8 @@ fn has_unseen(store: &dyn ReadStore, number: u32) -> Result<bool, StoreError> {
 /// due, for the first time or again.
 pub(crate) fn must_close(
     store: &dyn ReadStore,
-    (number, live): (u32, &LivePeriod),
+    number: u32,
+    live: &LivePeriod,
     now: Timestamp,
 ) -> Result<bool, StoreError> {
     let is_due = match live.stage {
@@ -254,7 +255,8 @@ fn holder_of_request(store: &dyn ReadStore, row: &RequestRow) -> Result<Holder, 
 /// last batch it logs the list of those that do, unless the log already has the same list.
 pub(super) fn close(
     machine: &mut Machine<'_>,
-    (number, period): (u32, &PeriodRow),
+    number: u32,
+    period: &PeriodRow,
     row: ErasureRow,
 ) -> Result<Outcome, Stop> {
     let now = machine.deletion_time();
@@ -263,7 +265,7 @@ pub(super) fn close(
     };
     // Requests that are older than the index must be indexed before a period can be closed.
     let is_whole = ended_cases::is_backlog_scheduled(machine.reader())?;
-    if !is_whole || !must_close(machine.reader(), (number, &live), now)? {
+    if !is_whole || !must_close(machine.reader(), number, &live, now)? {
         return Ok(step_outcome(0, false));
     }
     if live.stage == Stage::Open || live.again <= now {
@@ -286,10 +288,10 @@ pub(super) fn close(
                 machine.store.delete(table, &key)?;
             }
         }
-    } else if examine_unseen(machine, (number, period))? {
+    } else if examine_unseen(machine, number, period)? {
         return Ok(step_outcome(0, true));
     }
-    finish(machine, (number, period), (row, live))?;
+    finish(machine, number, period, row, live)?;
     Ok(step_outcome(0, false))
 }
 
@@ -312,7 +314,8 @@ fn note_ended_by_time(
 /// Examines the next batch of queued holds and requests, and returns whether there may be more.
 fn examine_unseen(
     machine: &mut Machine<'_>,
-    (number, period): (u32, &PeriodRow),
+    number: u32,
+    period: &PeriodRow,
 ) -> Result<bool, StoreError> {
     let unseen = machine
         .reader()
@@ -323,7 +326,7 @@ fn examine_unseen(
             return Ok(true);
         }
         let id = array(UNSEEN, &key[4..])?;
-        match find_holder(machine, (number, period), id)? {
+        match find_holder(machine, number, period, id)? {
             Some(holder) => {
                 records += holder.count.min(SELECTION_RECORDS);
                 write(machine.store, HOLDERS, key, &holder)?;
@@ -339,14 +342,15 @@ fn examine_unseen(
 /// or `None` if it has ended or needs none.
 fn find_holder(
     machine: &Machine<'_>,
-    (number, period): (u32, &PeriodRow),
+    number: u32,
+    period: &PeriodRow,
     id: [u8; 32],
 ) -> Result<Option<Holder>, StoreError> {
     let store = machine.reader();
     let now = machine.deletion_time();
     if let Some(hold) = holds::load(store, HoldId(id))? {
         return if hold.holds_at(now) {
-            holder_of_hold(machine, (number, period), &hold.order)
+            holder_of_hold(machine, number, period, &hold.order)
         } else {
             Ok(None)
         };
@@ -361,7 +365,8 @@ fn find_holder(
 
 fn holder_of_hold(
     machine: &Machine<'_>,
-    (number, period): (u32, &PeriodRow),
+    number: u32,
+    period: &PeriodRow,
     order: &HoldOrder,
 ) -> Result<Option<Holder>, StoreError> {
     let store = machine.reader();
@@ -380,8 +385,10 @@ fn holder_of_hold(
 /// updates the period's stage. This runs once all of them have been examined.
 fn finish(
     machine: &mut Machine<'_>,
-    (number, period): (u32, &PeriodRow),
-    (mut row, mut live): (ErasureRow, LivePeriod),
+    number: u32,
+    period: &PeriodRow,
+    mut row: ErasureRow,
+    mut live: LivePeriod,
 ) -> Result<(), StoreError> {
     let holders = machine
         .reader()

@@ -90,7 +90,8 @@ impl ErasureRow {
     fn needs_keys(
         &self,
         store: &dyn ReadStore,
-        (period, capsules): (&PeriodRow, Option<&CapsulesRow>),
+        period: &PeriodRow,
+        capsules: Option<&CapsulesRow>,
         now: Timestamp,
     ) -> Result<Option<HoldId>, StoreError> {
         let named = self.closed.iter().flat_map(|(_, closed)| &closed.holds);
@@ -232,7 +233,7 @@ pub(crate) fn close(machine: &mut Machine<'_>, kid: KeyId) -> Result<Outcome, St
     if !machine.has(Feature::LivePeriods)? {
         return period_scans::close(machine, kid, number, &period, row);
     }
-    holders::close(machine, (number, &period), row)
+    holders::close(machine, number, &period, row)
 }
 
 /// Returns whether a scope has a window that starts before a period's end. The home group cannot
@@ -279,8 +280,12 @@ pub(crate) fn record(machine: &mut Machine<'_>, said: ErasureStep) -> Result<Out
             // A leader may have delayed the approver's announcement that it will destroy its keys
             // until a new hold or request needs them.
             let capsules = capsules::load(machine.reader(), number)?;
-            let about = (&period, capsules.as_ref());
-            let needs = row.needs_keys(machine.reader(), about, machine.deletion_time())?;
+            let needs = row.needs_keys(
+                machine.reader(),
+                &period,
+                capsules.as_ref(),
+                machine.deletion_time(),
+            )?;
             let is_gone = capsules.is_some_and(|row| row.had_intent(&(role, slot, signer)));
             if let Some(hold) = needs.filter(|_| !is_gone) {
                 return Err(ErasureRejection::Held(hold).into());
@@ -300,8 +305,14 @@ pub(crate) fn record(machine: &mut Machine<'_>, said: ErasureStep) -> Result<Out
             }
         }
         ErasureStep::Kept(statement) => {
-            let closed = (number, row.last_closed(machine.reader(), number)?);
-            return capsules::record_capsules(machine, closed, statement, (role, slot, signer));
+            let closed = row.last_closed(machine.reader(), number)?;
+            return capsules::record_capsules(
+                machine,
+                number,
+                closed,
+                statement,
+                (role, slot, signer),
+            );
         }
     }
     save(machine, number, &row)?;
@@ -344,7 +355,7 @@ pub fn next_erasure(
         if !is_due(store, number, live.erase_by, now)? {
             continue;
         }
-        if is_home && is_whole && holders::must_close(store, (number, &live), now)? {
+        if is_home && is_whole && holders::must_close(store, number, &live, now)? {
             return Ok(Some(CommandBody::ClosePeriod { kid }));
         }
         let next = match live.stage {

@@ -42,7 +42,7 @@ pub(crate) fn find_spent_periods(
     let scope = with_carried(store, scope)?;
     for (number, _) in statistics(store)? {
         let period = period(store, number)?;
-        if let Some(left) = still_openable(store, (number, &period), &scope, machine.stamp)? {
+        if let Some(left) = still_openable(store, number, &period, &scope, machine.stamp)? {
             spent.insert(number, left);
         }
     }
@@ -76,7 +76,7 @@ pub(crate) fn spent_by_home(
 pub fn spent_in_groups(store: &dyn ReadStore, now: Timestamp) -> Result<Vec<KeyId>, StoreError> {
     let mut spent = Vec::new();
     for (number, period) in periods(store)? {
-        let is_spent = still_openable(store, (number, &period), &[], now)?.is_some();
+        let is_spent = still_openable(store, number, &period, &[], now)?.is_some();
         if is_spent && !has_ended(store, number)? {
             spent.push(period.kid);
         }
@@ -88,11 +88,12 @@ pub fn spent_in_groups(store: &dyn ReadStore, now: Timestamp) -> Result<Vec<KeyI
 /// then refuse the records that another partition selected from it.
 pub(crate) fn is_spent(
     machine: &Machine<'_>,
-    period: (u32, &PeriodRow),
+    number: u32,
+    period: &PeriodRow,
 ) -> Result<bool, StoreError> {
     let store = machine.reader();
     Ok(has_feature(store, Feature::SpentPeriods)?
-        && still_openable(store, period, &[], machine.stamp)?.is_some())
+        && still_openable(store, number, period, &[], machine.stamp)?.is_some())
 }
 
 /// Returns whether a new hold could no longer preserve a period's records. Making capsules needs
@@ -117,7 +118,8 @@ pub(crate) fn is_past_keeping(
 /// Returns `None` if enough approvers can still open the whole period.
 fn still_openable(
     store: &dyn ReadStore,
-    (number, period): (u32, &PeriodRow),
+    number: u32,
+    period: &PeriodRow,
     scope: &[ScopeLine],
     now: Timestamp,
 ) -> Result<Option<Vec<ScopeLine>>, StoreError> {

@@ -106,5 +106,5 @@ pub fn held_evidence(
         return Ok(None);
     }
     let scope = &hold.order.scope[..];
-    pages::held_evidence(store, info.shard, (period, scope), from, limit).map(Some)
+    pages::held_evidence(store, info.shard, period, scope, from, limit).map(Some)
 }

@@ -140,7 +140,8 @@ impl<'a> Search<'a> {
     fn rows(
         &self,
         period: u32,
-        (from, to): (Minute, Minute),
+        from: Minute,
+        to: Minute,
         limit: usize,
     ) -> Result<Vec<Row>, StoreError> {
         let [low, high] = [from, to].map(|minute| subject_bound(&self.subject, minute));
@@ -158,7 +159,7 @@ impl<'a> Search<'a> {
             if *last < from || until <= from.max(*first) {
                 continue;
             }
-            for (key, _) in self.rows(*period, (from, until), 1)? {
+            for (key, _) in self.rows(*period, from, until, 1)? {
                 let table = subjects(*period);
                 let (minute, _) = subject_key_parts(&key).ok_or_else(|| corrupt(table))?;
                 (earliest, until) = (Some(minute), minute);
@@ -177,7 +178,7 @@ impl<'a> Search<'a> {
         for period in periods_in_range(&self.periods, day, end) {
             let table = subjects(period);
             let left = MAX_DAY_RECORDS - found.len();
-            for (key, _) in self.rows(period, (day, end), left)? {
+            for (key, _) in self.rows(period, day, end, left)? {
                 let (_, category) = subject_key_parts(&key).ok_or_else(|| corrupt(table))?;
                 let position = Position::from_key_tail(&key).ok_or_else(|| corrupt(table))?;
                 let row = self

@@ -292,7 +292,7 @@ pub fn requests(
     let limit = limit.clamp(1, PAGE);
     let mut page = Vec::new();
     let after = after.to_be_bytes().to_vec();
-    for found in rows_between(store, table, (after, None), PAGE) {
+    for found in rows_between(store, table, after, None, PAGE) {
         let (_, rd) = found?;
         let id = RequestId(array(table, &rd)?);
         let row: RequestRow = read_required(store, REQUESTS, &rd)?;
@@ -369,7 +369,7 @@ pub(super) fn by_request<T: DeserializeOwned>(
     store: &dyn ReadStore,
     table: Table,
 ) -> impl Iterator<Item = Result<(RequestId, T), StoreError>> {
-    rows_between(store, table, (Vec::new(), None), PAGE).map(move |row| {
+    rows_between(store, table, Vec::new(), None, PAGE).map(move |row| {
         let (key, value) = row?;
         Ok((RequestId(array(table, &key)?), parse(table, &value)?))
     })
@@ -476,9 +476,7 @@ pub fn records_of_tokens(
     let stamp = state(store)?.map_or(Timestamp(0), |state| state.last_stamp);
     load_released(store, id)?
         .filter(|(_, row)| row.request.purpose == Purpose::Search)
-        .map(|(shard, row)| {
-            searches::records_of_tokens(store, (shard, stamp), &row.request, tokens)
-        })
+        .map(|(shard, row)| searches::records_of_tokens(store, shard, stamp, &row.request, tokens))
         .transpose()
 }
 

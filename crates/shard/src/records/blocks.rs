@@ -125,21 +125,23 @@ fn check_and_store(
     }
     let known = match incoming.contents.as_deref() {
         Some(tags) => {
-            KnownIds::with_content_tags(machine.reader(), (period, before), &block.records, tags)?
+            KnownIds::with_content_tags(machine.reader(), period, before, &block.records, tags)?
         }
         None => KnownIds::new(period, before),
     };
     let duplicates = store_records(machine, &known, number, &block)?;
     if incoming.may_have_tokens {
-        tokens::store(machine, (period, number), &session, (&block, &duplicates))?;
+        tokens::store(machine, period, number, &session, &block, &duplicates)?;
     }
     if is_lasting {
         numbers::checks::begin(machine)?;
     }
     numbers::store(
         machine,
-        (period, number),
-        (&block, &duplicates),
+        period,
+        number,
+        &block,
+        &duplicates,
         &incoming.numbers,
     )?;
     let manifest = ManifestRow {
@@ -287,7 +289,7 @@ fn store_records(
             duplicates.push(index | ERASED);
             continue;
         }
-        if let Some(stored) = known.find(machine.reader(), (index, record), lookup)? {
+        if let Some(stored) = known.find(machine.reader(), index, record, lookup)? {
             duplicates.push(match stored {
                 StoredId::Same => index,
                 StoredId::Other => index | CONFLICT,

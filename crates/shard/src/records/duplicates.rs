@@ -89,7 +89,8 @@ impl<'a> KnownIds<'a> {
     /// each record.
     pub(crate) fn with_content_tags(
         store: &dyn ReadStore,
-        (period, before): (u32, Option<u32>),
+        period: u32,
+        before: Option<u32>,
         block: &[BorrowedRecord<'_>],
         tags: &'a [u8],
     ) -> Result<Self, Stop> {
@@ -161,7 +162,8 @@ impl<'a> KnownIds<'a> {
     pub(crate) fn find(
         &self,
         store: &dyn ReadStore,
-        (index, record): (u16, &BorrowedRecord<'_>),
+        index: u16,
+        record: &BorrowedRecord<'_>,
         lookup: Lookup,
     ) -> Result<Option<StoredId>, StoreError> {
         let mut stored = lookup.stored;

@@ -66,9 +66,11 @@ fn count(store: &dyn ReadStore, period: u32, key: &[u8]) -> Result<u32, StoreErr
 /// which is sorted.
 pub(crate) fn store(
     machine: &mut Machine<'_>,
-    (period, number): (u32, u32),
+    period: u32,
+    number: u32,
     session: &SessionRow,
-    (block, dropped): (&BorrowedBlock<'_>, &[u16]),
+    block: &BorrowedBlock<'_>,
+    dropped: &[u16],
 ) -> Result<(), StoreError> {
     let is_stored = |index: &u16| {
         let known = dropped.binary_search_by_key(index, |known| known & INDEX_BITS);
@@ -185,7 +187,7 @@ pub(crate) fn count_between(
     [from, end]: [Vec<u8>; 2],
 ) -> Result<u64, StoreError> {
     let table = token_sessions(period);
-    rows_between(store, table, (from, Some(end)), 1024)
+    rows_between(store, table, from, Some(end), 1024)
         .map(|row| Ok(u64::from(u32::from_be_bytes(array(table, &row?.1)?))))
         .sum()
 }
@@ -193,7 +195,8 @@ pub(crate) fn count_between(
 /// Returns the positions of the first `limit` records in a session that have this search token.
 pub(crate) fn positions(
     store: &dyn ReadStore,
-    (period, session): (u32, u32),
+    period: u32,
+    session: u32,
     token: &SearchToken,
     limit: usize,
 ) -> Result<Vec<Position>, StoreError> {

@@ -301,7 +301,7 @@ pub(crate) fn has_record(
     let table = subjects(period);
     let [from, end] =
         [line.from, line.to].map(|minute| subject_bound(&line.subject, minute).to_vec());
-    for row in rows_between(store, table, (from, Some(end)), PAGE) {
+    for row in rows_between(store, table, from, Some(end), PAGE) {
         let (_, category) = subject_key_parts(&row?.0).ok_or_else(|| corrupt(table))?;
         if line.categories.contains(&category) {
             return Ok(true);

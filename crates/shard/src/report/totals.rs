@@ -130,6 +130,6 @@ fn totals(store: &dyn ReadStore) -> Result<Vec<QuarterTotal>, StoreError> {
 fn different_users(store: &dyn ReadStore, forum: Jurisdiction) -> Result<u32, StoreError> {
     let from = forum.as_bytes().to_vec();
     let end = [&from[..], &[u8::MAX; 17]].concat();
-    let mut rows = rows_between(store, REPORT_USERS, (from, Some(end)), PAGE);
+    let mut rows = rows_between(store, REPORT_USERS, from, Some(end), PAGE);
     rows.try_fold(0, |users, row| row.map(|_| users + 1))
 }

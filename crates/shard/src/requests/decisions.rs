@@ -51,7 +51,7 @@ pub(crate) fn decide(machine: &mut Machine<'_>, approval: Approval) -> Result<Ou
     check_statement(&row, statement)?;
     let certificates = involved_certificates(machine.reader(), &row)?;
     let key = &approval.reviewer;
-    check_reviewer(machine, &certificates, (role, slot), key, &row)?;
+    check_reviewer(machine, &certificates, role, slot, key, &row)?;
     approval
         .verify_in(&machine.state.origin)
         .map_err(|_| DecisionRejection::Signature)?;
@@ -164,7 +164,8 @@ pub(crate) fn involved_certificates(
 pub(super) fn check_reviewer(
     machine: &Machine<'_>,
     certificates: &[PeriodRow],
-    (role, slot): (Role, Slot),
+    role: Role,
+    slot: Slot,
     key: &IdentityKey,
     row: &RequestRow,
 ) -> Result<(), Stop> {

@@ -41,7 +41,7 @@ pub(crate) fn evidence(
 ) -> Result<Evidence, StoreError> {
     let entries = entries(store, rd, from, limit.min(PAGE))?;
     if searches::are_search_entries(&entries) {
-        return searches::evidence(store, shard, rd, (from, &entries));
+        return searches::evidence(store, shard, rd, from, &entries);
     }
     let places = entries
         .into_iter()
@@ -54,7 +54,8 @@ pub(crate) fn evidence(
 pub(crate) fn held_evidence(
     store: &dyn ReadStore,
     shard: ShardId,
-    (period, scope): (u32, &[ScopeLine]),
+    period: u32,
+    scope: &[ScopeLine],
     from: u32,
     limit: u32,
 ) -> Result<Evidence, StoreError> {
@@ -159,7 +160,7 @@ impl Prover {
                 ProvenChunk {
                     key,
                     tree: MerkleTree::from_leaves(leaves),
-                    above: self.prove_chunk(key, manifest)?,
+                    above: self.prove_chunk(key.0, key.1, manifest)?,
                 }
             }
         };
@@ -175,7 +176,8 @@ impl Prover {
     /// Builds the proof of a chunk's root.
     fn prove_chunk(
         &mut self,
-        (block, chunk): (BlockKey, u16),
+        block: BlockKey,
+        chunk: u16,
         manifest: &ManifestRow,
     ) -> Result<Vec<[u8; 32]>, StoreError> {
         let roots = match self.block.take() {
@@ -238,9 +240,9 @@ pub(crate) fn ciphertexts(
     let entries = entries(store, rd, from, limit.min(PAGE))?;
     let mut periods: BTreeMap<SessionId, u32> = BTreeMap::new();
     let page = if searches::are_search_entries(&entries) {
-        searches::ciphertexts(store, shard, rd, (from, &entries), &mut periods)?
+        searches::ciphertexts(store, shard, rd, from, &entries, &mut periods)?
     } else {
-        sealed_records(store, shard, (from, &entries), &mut periods)?
+        sealed_records(store, shard, from, &entries, &mut periods)?
     };
     let mut kids = Vec::with_capacity(periods.len());
     for (sid, number) in periods {
@@ -256,7 +258,8 @@ pub(crate) fn ciphertexts(
 fn sealed_records(
     store: &dyn ReadStore,
     shard: ShardId,
-    (from, entries): (u32, &[SelectionEntry]),
+    from: u32,
+    entries: &[SelectionEntry],
     periods: &mut BTreeMap<SessionId, u32>,
 ) -> Result<Vec<CiphertextRecord>, StoreError> {
     let mut reader = RecordReader::new(store, shard);

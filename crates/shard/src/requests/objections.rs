@@ -19,7 +19,7 @@ use crate::state::tables::FILES;
 /// The byte that follows the request's id in every key of this module.
 const OBJECTIONS_MARK: u8 = PARTS_MARK + 1;
 
-fn key(id: &RequestId, (role, slot): (Role, Slot)) -> Vec<u8> {
+fn key(id: &RequestId, role: Role, slot: Slot) -> Vec<u8> {
     [&id.0[..], &[OBJECTIONS_MARK, role.code(), slot.number()]].concat()
 }
 
@@ -30,9 +30,9 @@ fn key(id: &RequestId, (role, slot): (Role, Slot)) -> Vec<u8> {
 pub fn sealed_objection(
     store: &dyn ReadStore,
     id: RequestId,
-    seat: (Role, Slot),
+    (role, slot): (Role, Slot),
 ) -> Result<Option<Vec<u8>>, StoreError> {
-    store.get(FILES, &key(&id, seat))
+    store.get(FILES, &key(&id, role, slot))
 }
 
 /// Stores the sealed reason for a slot's refusal of an open request, if the caller made that
@@ -40,13 +40,14 @@ pub fn sealed_objection(
 pub(crate) fn store_objection(
     machine: &mut Machine<'_>,
     id: RequestId,
-    seat: (Role, Slot),
+    role: Role,
+    slot: Slot,
     sealed: &[u8],
 ) -> Result<Outcome, Stop> {
     let row = requests::load(machine.reader(), &id)?.ok_or(RequestRejection::Unknown(id))?;
     let has_objected = row.decisions.iter().any(|known| {
         let statement = &known.approval.statement;
-        (statement.role, statement.slot) == seat
+        (statement.role, statement.slot) == (role, slot)
             && statement.decision != Decision::Approve
             && known.by == machine.by
     });
@@ -60,6 +61,6 @@ pub(crate) fn store_objection(
     if !(1..=FILE_PART_BYTES).contains(&sealed.len()) {
         return Err(RequestRejection::Files.into());
     }
-    machine.store.put(FILES, &key(&id, seat), sealed)?;
+    machine.store.put(FILES, &key(&id, role, slot), sealed)?;
     Ok(Outcome::Accepted)
 }

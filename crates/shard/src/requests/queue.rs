@@ -295,7 +295,7 @@ pub(super) fn visit_entries(
     let newest = newest_request_number(store)?;
     let demands_ticket = demands_ticket(store)?;
     let after = after.map_or_else(Vec::new, |place| place.key().to_vec());
-    for row in rows_between(store, QUEUE, (after, None), ROWS_PER_STEP) {
+    for row in rows_between(store, QUEUE, after, None, ROWS_PER_STEP) {
         let entry = decode_current_entry(&row?.1, demands_ticket)?;
         let is_open = entry.place.number <= newest && now < entry.lapses;
         if is_open && note(entry).is_break() {

@@ -49,13 +49,9 @@ fn find_gaps(
     let mut gaps = Vec::new();
     for (period, stored) in statistics(store)? {
         for category in Category::ALL {
-            for window in windows(&request.scope, category) {
+            for (start, end) in windows(&request.scope, category) {
                 gaps.extend(find_gap(
-                    store,
-                    request,
-                    (period, &stored),
-                    category,
-                    window,
+                    store, request, period, &stored, category, start, end,
                 )?);
             }
         }
@@ -78,18 +74,20 @@ fn find_gaps(
 fn find_gap(
     store: &dyn ReadStore,
     request: &DisclosureRequest,
-    (period, stored): (u32, &PeriodStatistics),
+    period: u32,
+    stored: &PeriodStatistics,
     category: Category,
-    window: (Minute, Minute),
+    window_start: Minute,
+    window_end: Minute,
 ) -> Result<Option<SearchGap>, StoreError> {
     let first = stored.first_minute;
     let end = Minute(stored.last_minute.0.saturating_add(1));
     // A number may still be in use however long ago it was confirmed.
     let (records, from, to) = match category {
-        Category::Phone => (stored.phones, first, end.min(window.1)),
+        Category::Phone => (stored.phones, first, end.min(window_end)),
         Category::Ip => {
             let addresses = stored.records.saturating_sub(stored.phones);
-            (addresses, first.max(window.0), end.min(window.1))
+            (addresses, first.max(window_start), end.min(window_end))
         }
     };
     if records == 0 || from >= to {
@@ -98,8 +96,8 @@ fn find_gap(
     let with_tokens =
         |from, to| tokens::count_between(store, period, tokens::session_bounds(category, from, to));
     let is_out_of_reach = match category {
-        Category::Phone => with_tokens(window.0, Minute(u32::MAX))? < records,
-        Category::Ip => misses_late_addresses(store, period, window.0, to)?,
+        Category::Phone => with_tokens(window_start, Minute(u32::MAX))? < records,
+        Category::Ip => misses_late_addresses(store, period, window_start, to)?,
     };
     let cause = if certificates::period(store, period)?.erase_by < request.kept_until() {
         GapCause::KeysDue

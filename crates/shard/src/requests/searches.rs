@@ -111,7 +111,7 @@ impl Search<'_> {
         for category in Category::ALL {
             for (from, to) in windows(self.scope, category) {
                 let bounds = tokens::session_bounds(category, from, to);
-                self.search_window((period, TokenFilter::Stored(category)), bounds)?;
+                self.search_window(period, TokenFilter::Stored(category), bounds)?;
             }
         }
         let hours: BTreeSet<Minute> = self
@@ -121,30 +121,32 @@ impl Search<'_> {
             .flat_map(|line| late_hours(line.from, line.to))
             .collect();
         for hour in hours {
-            self.search_window((period, TokenFilter::Late(hour)), tokens::late_bounds(hour))?;
+            self.search_window(period, TokenFilter::Late(hour), tokens::late_bounds(hour))?;
         }
         Ok(())
     }
 
     fn search_window(
         &mut self,
-        (period, wanted): (u32, TokenFilter),
+        period: u32,
+        wanted: TokenFilter,
         [from, end]: [Vec<u8>; 2],
     ) -> Result<(), StoreError> {
         let table = token_sessions(period);
-        for row in rows_between(self.store, table, (from, Some(end)), PAGE) {
+        for row in rows_between(self.store, table, from, Some(end), PAGE) {
             let (key, _) = row?;
             if self.is_full() {
                 break;
             }
-            self.search_session((period, wanted), tail_u32(table, &key)?)?;
+            self.search_session(period, wanted, tail_u32(table, &key)?)?;
         }
         Ok(())
     }
 
     fn search_session(
         &mut self,
-        (period, wanted): (u32, TokenFilter),
+        period: u32,
+        wanted: TokenFilter,
         session: u32,
     ) -> Result<(), StoreError> {
         let row: SessionRow = read_required(self.store, sessions(period), &session.to_be_bytes())?;
@@ -275,7 +277,8 @@ fn page(
     store: &dyn ReadStore,
     shard: ShardId,
     rd: &RequestId,
-    (from, entries): (u32, &[SelectionEntry]),
+    from: u32,
+    entries: &[SelectionEntry],
 ) -> Result<Vec<ShownEntry>, StoreError> {
     let row = load(store, rd)?.ok_or_else(|| corrupt(REQUESTS))?;
     let entries: Vec<_> = (from..).zip(entries.iter().copied()).collect();
@@ -288,13 +291,14 @@ pub(super) fn evidence(
     store: &dyn ReadStore,
     shard: ShardId,
     rd: &RequestId,
-    entries: (u32, &[SelectionEntry]),
+    from: u32,
+    entries: &[SelectionEntry],
 ) -> Result<Evidence, StoreError> {
     let mut sessions = Vec::new();
     let mut records = Vec::new();
     let mut last = None;
     let mut bytes = 0;
-    for entry in page(store, shard, rd, entries)? {
+    for entry in page(store, shard, rd, from, entries)? {
         if last.replace(entry.session) != Some(entry.session) {
             let header = load_header(store, entry.period, entry.session)?;
             bytes += header.to_bytes().len();
@@ -325,11 +329,12 @@ pub(super) fn ciphertexts(
     store: &dyn ReadStore,
     shard: ShardId,
     rd: &RequestId,
-    entries: (u32, &[SelectionEntry]),
+    from: u32,
+    entries: &[SelectionEntry],
     periods: &mut BTreeMap<SessionId, u32>,
 ) -> Result<Vec<CiphertextRecord>, StoreError> {
     let mut records = Vec::new();
-    for entry in page(store, shard, rd, entries)? {
+    for entry in page(store, shard, rd, from, entries)? {
         periods.insert(entry.label.sid, entry.period);
         records.push(CiphertextRecord {
             index: entry.index,
@@ -350,7 +355,8 @@ type Match = (u32, u32, Position);
 /// for which it was made. Numbers that are past their retention at the log time `stamp` are left out.
 pub(crate) fn records_of_tokens(
     store: &dyn ReadStore,
-    (shard, stamp): (ShardId, Timestamp),
+    shard: ShardId,
+    stamp: Timestamp,
     request: &DisclosureRequest,
     wanted: &[(u32, SearchToken)],
 ) -> Result<FoundRecords, StoreError> {
@@ -366,8 +372,8 @@ pub(crate) fn records_of_tokens(
             continue;
         };
         let entry = SelectionEntry::from_row(&row)?;
-        let session = (entry.period, entry.position.session);
-        let positions = tokens::positions(store, session, token, room)?;
+        let positions =
+            tokens::positions(store, entry.period, entry.position.session, token, room)?;
         room -= positions.len();
         if positions.is_empty() {
             continue;

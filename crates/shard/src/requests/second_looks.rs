@@ -139,9 +139,9 @@ fn find_decision(
     if !look.is_allowed_for(&row.decisions[at].approval) {
         return Err(DecisionRejection::Confirmation.into());
     }
-    let seat = (look.statement.role, look.statement.slot);
+    let (role, slot) = (look.statement.role, look.statement.slot);
     let key = &look.reviewer;
-    check_reviewer(machine, certificates, seat, key, row)?;
+    check_reviewer(machine, certificates, role, slot, key, row)?;
     look.verify_in(&machine.state.origin)
         .map_err(|_| DecisionRejection::Signature)?;
     check_same_person(machine.reader(), &row.decisions[at].approval.reviewer, key)?;

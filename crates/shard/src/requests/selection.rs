@@ -247,7 +247,7 @@ impl<'a> Search<'a> {
         let table = subjects(period);
         let [from, end] =
             [line.from, line.to].map(|minute| subject_bound(&line.subject, minute).to_vec());
-        for row in rows_between(self.store, table, (from, Some(end)), PAGE) {
+        for row in rows_between(self.store, table, from, Some(end), PAGE) {
             self.select_record(period, line, &row?.0)?;
             if self.is_full() {
                 break;

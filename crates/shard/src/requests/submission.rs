@@ -90,7 +90,7 @@ pub(crate) fn take_order(
         }
     };
     supersede(machine, &request)?;
-    let row = store_request(machine, *request, found, (case, documents))?;
+    let row = store_request(machine, *request, found, case, documents)?;
     Ok(request_outcome(rd, &row))
 }
 
@@ -286,7 +286,8 @@ fn store_request(
     machine: &mut Machine<'_>,
     request: DisclosureRequest,
     found: SelectedRecords,
-    (case, copies): (CaseRow, Vec<SealedDocument>),
+    case: CaseRow,
+    copies: Vec<SealedDocument>,
 ) -> Result<RequestRow, StoreError> {
     let rd = request.id();
     stored_blocks::log(machine)?;

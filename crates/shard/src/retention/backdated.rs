@@ -37,7 +37,8 @@ pub(super) fn retention_start(
     store: &dyn ReadStore,
     terms: &RetentionTerms,
     history: &[NumberRecord],
-    (phone, end): (&NumberRecord, Minute),
+    phone: &NumberRecord,
+    end: Minute,
 ) -> Result<Minute, StoreError> {
     if !has_feature(store, Feature::DelayedNumberDeletion)? {
         return Ok(end);

@@ -177,7 +177,7 @@ fn examine(
             }
             let mut is_charged = false;
             if let Some(end) = end.filter(|_| has_ended) {
-                let start = backdated::retention_start(store, terms, &history, (phone, end))?;
+                let start = backdated::retention_start(store, terms, &history, phone, end)?;
                 if !is_due(start) {
                     findings.again.push((start, place));
                     continue;

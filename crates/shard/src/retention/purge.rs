@@ -107,7 +107,7 @@ pub(crate) fn step(machine: &mut Machine<'_>) -> Result<Outcome, Stop> {
             break;
         }
         let mut pass: PassRow = parse(PURGES, &value)?;
-        let (found, staying) = examine(machine, (terms, subject), &mut pass, &mut room)?;
+        let (found, staying) = examine(machine, terms, subject, &mut pass, &mut room)?;
         for (period, id) in staying {
             machine.store.delete(record_ids(period), &id.0)?;
         }
@@ -143,7 +143,8 @@ type KeptRecords = Vec<(u32, RecordId)>;
 /// now.
 fn examine(
     machine: &Machine<'_>,
-    (terms, subject): (Option<RetentionTerms>, SubjectPseudonym),
+    terms: Option<RetentionTerms>,
+    subject: SubjectPseudonym,
     pass: &mut PassRow,
     room: &mut usize,
 ) -> Result<(ErasurePlan, KeptRecords), StoreError> {
@@ -162,7 +163,7 @@ fn examine(
             pass.after = (period, Vec::new());
         }
         let mut gone = Vec::new();
-        for record in list_records(store, subject, pass.after.clone(), last) {
+        for record in list_records(store, subject, pass.after.0, pass.after.1.clone(), last) {
             let record = record?;
             if *room == 0 {
                 found.more = true;

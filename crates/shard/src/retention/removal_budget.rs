@@ -57,7 +57,8 @@ impl Removal {
         accounts: u32,
     ) -> Result<bool, StoreError> {
         let limit = self.limit(machine)?;
-        spend_budget(machine, self.row(), accounts, limit)
+        let (table, key) = self.row();
+        spend_budget(machine, table, key, accounts, limit)
     }
 
     /// Returns the number of accounts for which today's budget is still enough.

@@ -163,7 +163,7 @@ fn has_live_records(
         subject_bound(&subject, Minute(erased.0.saturating_add(1))).to_vec()
     });
     for (period, _) in statistics(store)? {
-        for record in list_records(store, subject, (period, after.clone()), last) {
+        for record in list_records(store, subject, period, after.clone(), last) {
             if lifetimes.keeps(store, &record?, machine.deletion_time())? {
                 return Ok(true);
             }
@@ -199,7 +199,7 @@ pub(super) fn carry_out(
     let mut erased = 0;
     let mut indexed = Vec::new();
     for (period, gone) in found.gone.iter().filter(|(_, gone)| !gone.is_empty()) {
-        let known = indexes::capture_entries(machine.reader(), &subject, (*period, gone))?;
+        let known = indexes::capture_entries(machine.reader(), &subject, *period, gone)?;
         indexed.extend(known);
         erase(machine, *period, gone)?;
         erased += gone.len() as u32;
@@ -247,7 +247,7 @@ fn plan_erasure(
             break;
         }
         let mut gone = Vec::new();
-        for record in list_records(store, subject, (period, Vec::new()), LAST_MINUTE) {
+        for record in list_records(store, subject, period, Vec::new(), LAST_MINUTE) {
             let record = record?;
             let covers = |line: &ScopeLine| line.covers(&subject, record.category, record.minute);
             if standing.iter().any(covers) {

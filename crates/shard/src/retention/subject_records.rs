@@ -48,13 +48,14 @@ impl ListedRecord {
 pub(super) fn list_records<'a>(
     store: &'a dyn ReadStore,
     subject: SubjectPseudonym,
-    (period, after): (u32, Vec<u8>),
+    period: u32,
+    after: Vec<u8>,
     last: Minute,
 ) -> impl Iterator<Item = Result<ListedRecord, StoreError>> + 'a {
     let table = subjects(period);
     let from = after.max(subject.0.to_vec());
     let end = subject_bound(&subject, Minute(last.0.saturating_add(1))).to_vec();
-    rows_between(store, table, (from, Some(end)), RECORDS_PER_STEP).map(move |row| {
+    rows_between(store, table, from, Some(end), RECORDS_PER_STEP).map(move |row| {
         let (key, _) = row?;
         let (minute, category) = subject_key_parts(&key).ok_or_else(|| corrupt(table))?;
         Ok(ListedRecord {

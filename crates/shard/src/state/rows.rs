@@ -119,7 +119,8 @@ pub(crate) fn page_after(
 pub(crate) fn rows_between(
     store: &dyn ReadStore,
     table: Table,
-    (mut last, end): (Vec<u8>, Option<Vec<u8>>),
+    mut last: Vec<u8>,
+    end: Option<Vec<u8>>,
     page: usize,
 ) -> impl Iterator<Item = Result<Row, StoreError>> {
     let mut rows = Vec::new().into_iter();

@@ -83,7 +83,7 @@ fn a_record_costs_three_puts_and_one_get() {
     let command = world.command("edge-1", append(&block));
     let mut store = CountingStore {
         inner: world.store.clone(),
-        ..Counting::default()
+        ..CountingStore::default()
     };
     let begin = Instant::now();
     let outcome = bailiwick_shard::apply(&mut store, world.now, &command).unwrap();
@@ -104,7 +104,7 @@ fn a_record_costs_three_puts_and_one_get() {
     world.adopt();
     let mut store = CountingStore {
         inner: world.store.clone(),
-        ..Counting::default()
+        ..CountingStore::default()
     };
     bailiwick_shard::apply(&mut store, world.now, &command).unwrap();
     assert_eq!(store.puts, 3 * 4096 + 4 + 4096 / 3 + 1);
@@ -123,7 +123,7 @@ fn a_further_partitions_block_costs_a_leaf() {
     let command = world.command("edge-1", append(&block));
     let mut store = CountingStore {
         inner: world.store.clone(),
-        ..Counting::default()
+        ..CountingStore::default()
     };
     let outcome = bailiwick_shard::apply(&mut store, world.now, &command).unwrap();
     let outcome = Outcome::from_bytes(&outcome).unwrap();
@@ -137,7 +137,7 @@ fn cost_of(world: &mut World, by: &str, body: CommandBody) -> (usize, Outcome) {
     let command = world.command(by, body);
     let mut store = CountingStore {
         inner: world.store.clone(),
-        ..Counting::default()
+        ..CountingStore::default()
     };
     bailiwick_shard::apply(&mut store, world.now, &command).unwrap();
     (store.cost(), world.apply(command))

@@ -724,7 +724,7 @@ fn rows_read(world: &mut World, body: CommandBody) -> usize {
     let command = world.command("vault-1", body);
     let mut store = CountingStore {
         inner: std::mem::take(&mut world.store),
-        ..Counting::default()
+        ..CountingStore::default()
     };
     bailiwick_shard::apply(&mut store, world.now, &command).unwrap();
     let read = store.rows.get() + store.gets.get();

@@ -461,7 +461,7 @@ impl Lapse {
     fn counted<T>(&mut self, run: impl FnOnce(&mut CountingStore) -> Result<T, StoreError>) -> T {
         let mut store = CountingStore {
             inner: std::mem::take(&mut self.world.store),
-            ..Counting::default()
+            ..CountingStore::default()
         };
         let result = run(&mut store).unwrap();
         self.dearest = self.dearest.max(store.cost());

@@ -224,7 +224,7 @@ fn build_buckets(machine: &mut Machine<'_>, mut building: BuildProgress) -> Resu
         for index in &mut building.indexes {
             let own = rows_covered_by(index, &rows);
             let told = if rows.len() < CROWDED_RECORDS {
-                bucket_entries(machine.reader(), (period, index), at, &own)?
+                bucket_entries(machine.reader(), period, index, at, &own)?
             } else {
                 None
             };
@@ -335,7 +335,8 @@ pub(crate) struct CapturedEntries {
 pub(crate) fn capture_entries(
     store: &dyn ReadStore,
     subject: &SubjectPseudonym,
-    (period, gone): (u32, &[PlacedRecord]),
+    period: u32,
+    gone: &[PlacedRecord],
 ) -> Result<Vec<CapturedEntries>, StoreError> {
     let mut known = Vec::new();
     let mut sids = Sids::new();
@@ -506,7 +507,8 @@ fn rows_covered_by<'a>(index: &PeriodIndex, rows: &'a [Row]) -> Vec<&'a Row> {
 /// subject had too many erased to list.
 fn bucket_entries(
     store: &dyn ReadStore,
-    (period, index): (u32, &PeriodIndex),
+    period: u32,
+    index: &PeriodIndex,
     at: u64,
     own: &[&Row],
 ) -> Result<Option<(Vec<BucketEntry>, u64)>, StoreError> {
@@ -585,7 +587,7 @@ mod tests {
         let mut bucket = |steps| {
             let row = erased(steps).to_bytes().expect("always fits");
             store.put(table, &key, &row).expect("in memory");
-            bucket_entries(&store, (0, &index), 0, &[]).expect("reads")
+            bucket_entries(&store, 0, &index, 0, &[]).expect("reads")
         };
         let (told, records) = bucket(2).expect("fits");
         assert_eq!((told.len(), records), (1, CROWDED_RECORDS as u64));

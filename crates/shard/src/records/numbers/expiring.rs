@@ -89,7 +89,7 @@ fn sample_subjects(
         subjects(period.number)
     };
     let mut sample = Vec::new();
-    for row in rows_between(store, table, (Vec::new(), None), PAGE).take(ROWS_PER_PERIOD) {
+    for row in rows_between(store, table, Vec::new(), None, PAGE).take(ROWS_PER_PERIOD) {
         let (key, _) = row?;
         let (_, category) = subject_key_parts(&key).ok_or_else(|| corrupt(table))?;
         if category == Category::Phone {

@@ -64,8 +64,8 @@ impl History {
             } else {
                 subjects(period.number)
             };
-            let bounds = (subject.0.to_vec(), Some(end.to_vec()));
-            for row in rows_between(store, table, bounds, PAGE) {
+            let (first, end) = (subject.0.to_vec(), Some(end.to_vec()));
+            for row in rows_between(store, table, first, end, PAGE) {
                 let (key, value) = row?;
                 let (minute, category) = subject_key_parts(&key).ok_or_else(|| corrupt(table))?;
                 if category != Category::Phone {

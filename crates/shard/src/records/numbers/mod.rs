@@ -97,8 +97,10 @@ fn change_row_count(machine: &mut Machine<'_>, period: u32, by: i64) -> Result<(
 /// which is sorted. `tags` has one tag for each record, or is empty.
 pub(crate) fn store(
     machine: &mut Machine<'_>,
-    (period, session): (u32, u32),
-    (block, dropped): (&BorrowedBlock<'_>, &[u16]),
+    period: u32,
+    session: u32,
+    block: &BorrowedBlock<'_>,
+    dropped: &[u16],
     tags: &[NumberTag],
 ) -> Result<(), StoreError> {
     let is_stored = |index: &u16| {
