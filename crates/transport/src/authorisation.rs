@@ -7,7 +7,7 @@
 
 use bailiwick_types::PeerRole;
 
-use crate::operation::Operation;
+use crate::operation::Procedure;
 
 use PeerRole::{
     ApproverLegalReview, ApproverWorkflow, Auditor, Edge, Intake, Operator, Recipient, Reviewer,
@@ -70,6 +70,6 @@ pub(crate) const LOG_READERS: &[PeerRole] = &[
 ];
 
 /// Returns whether a peer with this role may call this operation.
-pub fn allowed(role: PeerRole, operation: Operation) -> bool {
-    operation.callers().contains(&role)
+pub fn allowed(role: PeerRole, operation: impl Into<Procedure>) -> bool {
+    operation.into().callers().contains(&role)
 }

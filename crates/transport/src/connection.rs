@@ -28,7 +28,7 @@ use crate::limits::{
     CALLS_WAITING, CERTIFICATE_NOTICE, FRAME_BYTES, HEADER_BYTES, HELLO_BYTES,
     STREAMS_PER_CONNECTION,
 };
-use crate::operation::Operation;
+use crate::operation::{Operation, Procedure};
 use crate::peer::{ExpectedPeer, peer_identity};
 use crate::relay;
 use crate::stream::{StreamReceiver, StreamSender, StreamState};
@@ -209,7 +209,17 @@ impl Connection {
     /// Returns a [`CallError`]. Check [`CallError::outcome_unknown`] before retrying.
     pub fn call(
         &self,
-        operation: Operation,
+        operation: impl Into<Procedure>,
+        payload: Bytes,
+        deadline: Duration,
+    ) -> BoxFuture<'_, Reply> {
+        self.call_procedure(operation.into(), payload, deadline)
+    }
+
+    /// The body of [`Connection::call`]. It is not generic, so that it is compiled only once.
+    fn call_procedure(
+        &self,
+        procedure: Procedure,
         payload: Bytes,
         deadline: Duration,
     ) -> BoxFuture<'_, Reply> {
@@ -228,7 +238,7 @@ impl Connection {
             let milliseconds = deadline.as_millis().clamp(1, u128::from(u32::MAX));
             let frame = Frame {
                 kind: Kind::Call,
-                operation: operation.code(),
+                operation: procedure.code(),
                 stream: self.shared.next.fetch_add(1, Ordering::Relaxed),
                 deadline_ms: u32::try_from(milliseconds).unwrap_or(u32::MAX),
                 payload,

@@ -3,6 +3,9 @@
 //!
 //! Codes are never reused. Related operations share the code's high byte, which leaves room for
 //! more.
+//!
+//! [`Procedure`] lists every operation. [`Operation`] lists only those of release 1.0.0, because
+//! other programs may match on it exhaustively.
 
 use std::fmt;
 
@@ -18,10 +21,15 @@ use PeerRole::{
     Reviewer, Vault,
 };
 
-/// Declares the operations, each as `Name = code, "name", allowed callers => serving role`.
+/// Declares the operations, each as `Name = code, "name", allowed callers => serving role`. Those
+/// after `@later` get no variant in [`Operation`].
 macro_rules! operations {
-    ($($(#[$doc:meta])* $name:ident = $code:literal, $text:literal, $callers:expr => $served:ident;)*) => {
-        /// An operation that one process of the cluster can call on another.
+    (
+        $($(#[$doc:meta])* $name:ident = $code:literal, $text:literal, $callers:expr => $served:ident;)*
+        @later $($later:tt)*
+    ) => {
+        /// An operation that one process of the cluster can call on another. This list no longer
+        /// grows: new operations are only in [`Procedure`].
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
         #[repr(u16)]
         pub enum Operation {
@@ -39,22 +47,62 @@ macro_rules! operations {
                     _ => None,
                 }
             }
+        }
 
-            /// Returns the operation's name, as used in log messages and metrics.
+        impl From<Operation> for Procedure {
+            fn from(operation: Operation) -> Self {
+                match operation {
+                    $(Operation::$name => Self::$name,)*
+                }
+            }
+        }
+
+        procedures! {
+            $($(#[$doc])* $name = $code, $text, $callers => $served;)*
+            $($later)*
+        }
+    };
+}
+
+/// Declares [`Procedure`] from the lines of `operations!`.
+macro_rules! procedures {
+    ($($(#[$doc:meta])* $name:ident = $code:literal, $text:literal, $callers:expr => $served:ident;)*) => {
+        /// An operation that one process of the cluster can call on another. Unlike [`Operation`],
+        /// this list may grow.
+        #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+        #[repr(u16)]
+        #[non_exhaustive]
+        pub enum Procedure {
+            $($(#[$doc])* $name = $code,)*
+        }
+
+        impl Procedure {
+            /// All procedures.
+            pub const ALL: &[Self] = &[$(Self::$name,)*];
+
+            /// Returns the procedure with this wire code, or `None` if the code is unknown.
+            pub fn from_code(code: u16) -> Option<Self> {
+                match code {
+                    $($code => Some(Self::$name),)*
+                    _ => None,
+                }
+            }
+
+            /// Returns the procedure's name, as used in log messages and metrics.
             pub fn as_str(self) -> &'static str {
                 match self {
                     $(Self::$name => $text,)*
                 }
             }
 
-            /// Returns the only roles that may call this operation.
+            /// Returns the only roles that may call this procedure.
             pub(crate) fn callers(self) -> &'static [PeerRole] {
                 match self {
                     $(Self::$name => $callers,)*
                 }
             }
 
-            /// Returns the role of the processes that serve this operation.
+            /// Returns the role of the processes that serve this procedure.
             pub fn served_by(self) -> PeerRole {
                 match self {
                     $(Self::$name => PeerRole::$served,)*
@@ -348,9 +396,41 @@ operations! {
     EdgeStatus = 0x0801, "edge-status", &[Operator, Backend] => Edge;
     /// Use the intake desk's service.
     UseDesk = 0x0a00, "use-desk", &[Backend, Intake] => Intake;
+
+    // Add new operations below this marker.
+    @later
+}
+
+impl Procedure {
+    /// Returns the procedure's code on the wire.
+    pub fn code(self) -> u16 {
+        self as u16
+    }
+
+    /// Returns the same operation as an [`Operation`], or `None` if it was added after that list
+    /// was closed.
+    pub fn operation(self) -> Option<Operation> {
+        Operation::from_code(self.code())
+    }
+}
+
+impl fmt::Display for Procedure {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.write_str(self.as_str())
+    }
 }
 
 impl Operation {
+    /// Returns the operation's name, as used in log messages and metrics.
+    pub fn as_str(self) -> &'static str {
+        Procedure::from(self).as_str()
+    }
+
+    /// Returns the role of the processes that serve this operation.
+    pub fn served_by(self) -> PeerRole {
+        Procedure::from(self).served_by()
+    }
+
     /// Returns the operation's code on the wire.
     pub fn code(self) -> u16 {
         self as u16
@@ -371,9 +451,12 @@ mod tests {
     #[test]
     fn codes_and_names_are_unique_and_round_trip() {
         let mut names = BTreeSet::new();
+        for procedure in Procedure::ALL {
+            assert_eq!(Procedure::from_code(procedure.code()), Some(*procedure));
+            assert!(names.insert(procedure.as_str()), "{procedure} twice");
+        }
         for operation in Operation::ALL {
-            assert_eq!(Operation::from_code(operation.code()), Some(*operation));
-            assert!(names.insert(operation.as_str()), "{operation} twice");
+            assert_eq!(Procedure::from(*operation).operation(), Some(*operation));
         }
         assert_eq!(Operation::from_code(0), None);
         assert_eq!(Operation::from_code(0xffff), None);

@@ -26,11 +26,14 @@ use crate::limits::{
     CALL_BYTES_PER_CONNECTION, DEADLINE_CEILING, FRAME_BYTES, SNAPSHOT_AGE, SNAPSHOT_CHECK_PERIOD,
     STREAMS_PER_CONNECTION,
 };
-use crate::operation::Operation;
+use crate::operation::{Operation, Procedure};
 use crate::server::{Context, Place, Reader, Writer};
 use crate::stream::StreamState;
 use crate::validity::{NoLongerValid, Validity};
 use crate::wire::{ReadError, WriterEnd, WriterTiming, spawn_writer};
+
+/// The refusal of an operation that this process does not know or does not serve.
+const NOT_SERVED: (RefusalReason, ErrorClass) = (RefusalReason::NotServed, ErrorClass::NotServed);
 
 /// Serves a connection until it ends. Returns the reason if it was the server that closed it.
 pub(crate) async fn run(
@@ -168,14 +171,13 @@ impl Session {
 
     /// Checks that the operation exists, that the peer's role may call it, and that this process
     /// serves it. Every call and stream passes through here.
-    fn authorise(&self, code: u16) -> Result<Operation, (RefusalReason, ErrorClass)> {
-        let not_served = (RefusalReason::NotServed, ErrorClass::NotServed);
-        let operation = Operation::from_code(code).ok_or(not_served)?;
+    fn authorise(&self, code: u16) -> Result<Procedure, (RefusalReason, ErrorClass)> {
+        let operation = Procedure::from_code(code).ok_or(NOT_SERVED)?;
         if !allowed(self.peer.role, operation) {
             return Err((RefusalReason::NotAuthorised, ErrorClass::NotAuthorised));
         }
         if operation.served_by() != self.context.role {
-            return Err(not_served);
+            return Err(NOT_SERVED);
         }
         Ok(operation)
     }
@@ -223,7 +225,7 @@ impl Session {
             let run = async {
                 context
                     .handler
-                    .call(peer, operation, frame.payload, deadline)
+                    .call_procedure(peer, operation, frame.payload, deadline)
                     .await
             };
             let ended = timeout_at(deadline, AssertUnwindSafe(run).catch_unwind()).await;
@@ -249,7 +251,10 @@ impl Session {
 
     async fn open(&self, frame: Frame) -> Result<(), StreamFrameError> {
         let id = frame.stream;
-        let operation = match self.authorise(frame.operation) {
+        let authorised = self
+            .authorise(frame.operation)
+            .and_then(|procedure| procedure.operation().ok_or(NOT_SERVED));
+        let operation = match authorised {
             Ok(operation) => operation,
             Err(refused) => {
                 if let Some(permits) = self.permits(0).await {

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use bailiwick_transport::{CallError, Operation, RefusalReason, ServerOptions, allowed};
+use bailiwick_transport::{CallError, Operation, Procedure, RefusalReason, ServerOptions, allowed};
 use bailiwick_types::PeerRole;
 use bytes::Bytes;
 
@@ -30,7 +30,7 @@ fn documented() -> BTreeSet<(String, String)> {
 fn every_role_and_operation_is_as_the_manual_says() {
     let documented = documented();
     let mut seen = BTreeSet::new();
-    for operation in Operation::ALL {
+    for operation in Procedure::ALL {
         for role in PeerRole::ALL {
             let cell = (operation.as_str().to_owned(), role.as_str().to_owned());
             assert_eq!(
