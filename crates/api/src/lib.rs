@@ -1,8 +1,8 @@
 //! The message types of Bailiwick's external APIs: the JSON of the HTTP services, and the messages
 //! that clients, approvers and vaults exchange as bincode over `bailiwick-transport`.
 //!
-//! This crate only defines the types. `bailiwick-client` implements the calling side, and
-//! `bailiwick-node` the serving side. Signed objects are sent as their canonical bytes.
+//! This crate only defines the types. `bailiwick_client::calls` pairs each operation with its
+//! request and reply. Signed objects are sent as their canonical bytes.
 
 pub mod account;
 pub mod approver;

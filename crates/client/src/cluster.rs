@@ -4,29 +4,32 @@
 //! A call is retried until its deadline. This is safe because every command is idempotent.
 
 mod detours;
+mod typed;
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use bailiwick_api::Refusal;
-use bailiwick_api::cluster::{Accepted, ClusterDescription, GroupDescription};
+use bailiwick_api::cluster::{ClusterDescription, GroupDescription};
 use bailiwick_envelope::SigningKey;
 use bailiwick_transport::{
     CallError, ConnectError, ConnectOptions, Connection, ExpectedPeer, Operation, Pool,
-    PoolOptions, Purpose, TlsIdentity,
+    PoolOptions, Procedure, Purpose, TlsIdentity,
 };
 use bailiwick_types::{Name, NodeId, RejectionCode, ShardId, codec};
 use bytes::Bytes;
+use futures::StreamExt;
 use futures::future::BoxFuture;
 use futures::stream::FuturesUnordered;
-use futures::{StreamExt, TryFutureExt};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use tokio::time::Instant;
 
-use crate::lock;
+use crate::calls::Call;
+use crate::{calls, lock};
 use detours::Detours;
+pub use typed::SendError;
 
 /// The first pause between two attempts. It doubles up to [`BACKOFF_CEILING`], with jitter.
 const BACKOFF: Duration = Duration::from_millis(10);
@@ -82,6 +85,25 @@ pub enum CallFailure {
 }
 
 impl CallFailure {
+    /// Returns [`Self::NotAuthorised`], or a refusal if the procedure has no [`Operation`].
+    fn not_authorised(procedure: Procedure) -> Self {
+        match procedure.operation() {
+            Some(operation) => Self::NotAuthorised(operation),
+            None => Self::Refused(Refusal::Rejected {
+                code: RejectionCode::NotEnrolled,
+                message: format!("this identity's role is not allowed to call {procedure}"),
+            }),
+        }
+    }
+
+    /// Returns [`Self::Malformed`], or a refusal if the procedure has no [`Operation`].
+    fn malformed(procedure: Procedure) -> Self {
+        match procedure.operation() {
+            Some(operation) => Self::Malformed(operation),
+            None => Self::Refused(Refusal::Malformed(procedure.to_string())),
+        }
+    }
+
     /// Describes the failure of a read-only call to the node at `address`. Such a call changes
     /// nothing, so the text never says that the outcome is unknown.
     pub fn of_question(&self, address: &str) -> String {
@@ -236,7 +258,7 @@ impl Cluster {
         let mut why = "no seeds".to_owned();
         loop {
             if let Some(address) = waiting.next() {
-                let ask = self.ask(address, Operation::Directory, Bytes::new(), deadline);
+                let ask = self.ask(address, Procedure::Directory, Bytes::new(), deadline);
                 asked.push(async move { (address, ask.await) });
             }
             let answer = match tokio::time::timeout(STAGGER, asked.next()).await {
@@ -286,7 +308,8 @@ impl Cluster {
         *lock(&self.inner.description) = Some(description.clone());
     }
 
-    /// Calls the leader of a shard's group, or of the directory for `None`.
+    /// Calls the leader of a shard's group, or of the directory for `None`. Prefer
+    /// [`Cluster::send`], which checks the types of the request and the reply.
     ///
     /// # Errors
     /// [`CallFailure`].
@@ -312,53 +335,9 @@ impl Cluster {
         request: &Request,
         wait: Duration,
     ) -> Result<Reply, CallFailure> {
-        let (_, reply) = self.call_heard(shard, operation, request, wait).await?;
+        let call = Call::new(operation.into());
+        let (_, reply) = self.ask_with_name(shard, call, request, wait).await?;
         Ok(reply)
-    }
-
-    /// Calls a leader like [`Cluster::call`], but returns a boxed future. It suits functions that
-    /// consist of a single call to a shard or to the directory.
-    pub(crate) fn ask_shard<'a, Request: Serialize, Reply: DeserializeOwned + 'a>(
-        &'a self,
-        shard: impl Into<Option<ShardId>>,
-        operation: Operation,
-        request: &Request,
-    ) -> BoxFuture<'a, Result<Reply, CallFailure>> {
-        let shard = shard.into();
-        let payload = encoded(operation, request);
-        Box::pin(async move {
-            let asked = self
-                .call_bytes(shard, operation, payload?, Duration::ZERO)
-                .await?;
-            decoded(operation, &asked.1)
-        })
-    }
-
-    /// Calls a leader like [`Cluster::ask_shard`], for a command whose reply has no data.
-    pub(crate) fn change_shard<'a, Request: Serialize>(
-        &'a self,
-        shard: impl Into<Option<ShardId>>,
-        operation: Operation,
-        request: &Request,
-    ) -> BoxFuture<'a, Result<(), CallFailure>> {
-        Box::pin(
-            self.ask_shard::<_, Accepted>(shard, operation, request)
-                .map_ok(|Accepted| ()),
-        )
-    }
-
-    /// Calls a leader like [`Cluster::call_waiting`], and also returns the name in the answering
-    /// vault's certificate. Callers need the name to check the answer against a different vault.
-    pub(crate) async fn call_heard<Request: Serialize, Reply: DeserializeOwned>(
-        &self,
-        shard: Option<ShardId>,
-        operation: Operation,
-        request: &Request,
-        wait: Duration,
-    ) -> Result<(Name, Reply), CallFailure> {
-        let payload = encoded(operation, request)?;
-        let (vault, reply) = self.call_bytes(shard, operation, payload, wait).await?;
-        Ok((vault, decoded(operation, &reply)?))
     }
 
     /// Makes a call with an encoded payload, and retries it until the deadline. The function is not
@@ -366,7 +345,7 @@ impl Cluster {
     fn call_bytes(
         &self,
         shard: Option<ShardId>,
-        operation: Operation,
+        procedure: Procedure,
         payload: Bytes,
         wait: Duration,
     ) -> BoxFuture<'_, Result<(Name, Bytes), CallFailure>> {
@@ -375,7 +354,7 @@ impl Cluster {
             let mut backoff = BACKOFF;
             let mut outcome_unknown = false;
             loop {
-                let attempted = self.attempt(shard, operation, &payload, wait, until).await;
+                let attempted = self.attempt(shard, procedure, &payload, wait, until).await;
                 let (pause, last) = match attempted {
                     Ok(answered) => return Ok(answered),
                     Err(Attempt::Failed(failure)) => return Err(failure),
@@ -401,7 +380,8 @@ impl Cluster {
         })
     }
 
-    /// Calls one node by its address, once.
+    /// Calls one node by its address, once. Prefer [`Cluster::send_to_node`], which checks the types
+    /// of the request and the reply.
     ///
     /// # Errors
     /// [`CallFailure`]. The refusal is `NotFound` if the node does not know the operation.
@@ -426,27 +406,28 @@ impl Cluster {
         request: Option<&Request>,
         deadline: Duration,
     ) -> Result<Reply, CallFailure> {
+        let procedure = operation.into();
         let payload = match request {
-            Some(request) => encoded(operation, request)?,
+            Some(request) => encoded(procedure, request)?,
             None => Bytes::new(),
         };
         let asked = self
-            .call_node_bytes(address, operation, payload, deadline)
+            .call_node_bytes(address, procedure, payload, deadline)
             .await?;
-        decoded(operation, &asked)
+        decoded(procedure, &asked)
     }
 
     fn call_node_bytes<'a>(
         &'a self,
         address: &'a str,
-        operation: Operation,
+        procedure: Procedure,
         payload: Bytes,
         deadline: Duration,
     ) -> BoxFuture<'a, Result<Bytes, CallFailure>> {
         Box::pin(async move {
-            match self.ask(address, operation, payload, deadline).await {
+            match self.ask(address, procedure, payload, deadline).await {
                 Ok((_, reply)) => Ok(reply),
-                Err(error) => Err(error.into_failure(operation, address)),
+                Err(error) => Err(error.into_failure(procedure, address)),
             }
         })
     }
@@ -454,7 +435,7 @@ impl Cluster {
     async fn attempt(
         &self,
         shard: Option<ShardId>,
-        operation: Operation,
+        procedure: Procedure,
         payload: &Bytes,
         wait: Duration,
         until: Instant,
@@ -473,9 +454,9 @@ impl Cluster {
             .saturating_duration_since(Instant::now())
             .min(ATTEMPT_TIMEOUT + wait)
             .max(Duration::from_millis(1));
-        self.ask(&address, operation, payload.clone(), deadline)
+        self.ask(&address, procedure, payload.clone(), deadline)
             .await
-            .map_err(|error| self.judge(shard, operation, &address, error))
+            .map_err(|error| self.judge(shard, procedure, &address, error))
     }
 
     /// Decides whether a failed attempt should be retried, redirected or reported, and updates the
@@ -483,7 +464,7 @@ impl Cluster {
     fn judge(
         &self,
         shard: Option<ShardId>,
-        operation: Operation,
+        procedure: Procedure,
         address: &str,
         error: AskError,
     ) -> Attempt {
@@ -491,20 +472,20 @@ impl Cluster {
             AskError::Call(CallError::Refused { message, .. }) => {
                 match codec::decode::<Refusal>(&message) {
                     Ok(refusal) => refusal,
-                    Err(_) => return Attempt::Failed(CallFailure::Malformed(operation)),
+                    Err(_) => return Attempt::Failed(CallFailure::malformed(procedure)),
                 }
             }
             AskError::Call(CallError::NotAuthorised) => {
-                return Attempt::Failed(CallFailure::NotAuthorised(operation));
+                return Attempt::Failed(CallFailure::not_authorised(procedure));
             }
             AskError::Call(CallError::TooLarge { .. }) => {
-                return Attempt::Failed(CallFailure::Malformed(operation));
+                return Attempt::Failed(CallFailure::malformed(procedure));
             }
             // A vault of an earlier release does not know the operation. It answers this way even
             // if it is no longer the leader, so look up the leader again.
             AskError::Call(CallError::NotServed) => {
                 self.forget(shard);
-                unknown_operation(operation)
+                calls::unknown_code(procedure)
             }
             error => {
                 self.forget(shard);
@@ -713,7 +694,7 @@ impl Cluster {
     async fn ask(
         &self,
         address: &str,
-        operation: Operation,
+        procedure: Procedure,
         payload: Bytes,
         deadline: Duration,
     ) -> Result<(Name, Bytes), AskError> {
@@ -723,7 +704,7 @@ impl Cluster {
             .saturating_sub(begun.elapsed())
             .max(Duration::from_millis(1));
         let reply = connection
-            .call(operation, payload, left)
+            .call(procedure, payload, left)
             .await
             .inspect_err(|error| {
                 if *error == CallError::Deadline {
@@ -743,19 +724,19 @@ fn connect_options() -> ConnectOptions {
 }
 
 fn encoded<Request: Serialize>(
-    operation: Operation,
+    procedure: Procedure,
     request: &Request,
 ) -> Result<Bytes, CallFailure> {
     codec::encode(request)
         .map(Bytes::from)
-        .map_err(|_| CallFailure::Malformed(operation))
+        .map_err(|_| CallFailure::malformed(procedure))
 }
 
 fn decoded<Reply: DeserializeOwned>(
-    operation: Operation,
+    procedure: Procedure,
     reply: &Bytes,
 ) -> Result<Reply, CallFailure> {
-    codec::decode(reply).map_err(|_| CallFailure::Malformed(operation))
+    codec::decode(reply).map_err(|_| CallFailure::malformed(procedure))
 }
 
 /// Returns the addresses of a group's voters.
@@ -773,19 +754,16 @@ pub(crate) enum AskError {
     Call(CallError),
 }
 
-/// Returns the refusal that stands for a vault's answer that it does not know an operation.
-fn unknown_operation(operation: Operation) -> Refusal {
-    Refusal::NotFound(format!("operation {operation} there"))
-}
-
 impl AskError {
     /// Converts the error of a single call to the node at `address` into the caller's failure.
-    fn into_failure(self, operation: Operation, address: &str) -> CallFailure {
+    fn into_failure(self, procedure: Procedure, address: &str) -> CallFailure {
         match self {
-            Self::Call(CallError::NotAuthorised) => CallFailure::NotAuthorised(operation),
-            Self::Call(CallError::NotServed) => CallFailure::Refused(unknown_operation(operation)),
+            Self::Call(CallError::NotAuthorised) => CallFailure::not_authorised(procedure),
+            Self::Call(CallError::NotServed) => {
+                CallFailure::Refused(calls::unknown_code(procedure))
+            }
             Self::Call(CallError::Refused { message, .. }) => codec::decode(&message)
-                .map_or(CallFailure::Malformed(operation), CallFailure::Refused),
+                .map_or(CallFailure::malformed(procedure), CallFailure::Refused),
             error => CallFailure::Deadline {
                 outcome_unknown: error.unknown(),
                 last: error.at(address),
@@ -822,10 +800,10 @@ mod tests {
 
     #[test]
     fn a_node_that_does_not_know_an_operation_is_not_reported_as_silent() {
-        let failure = |error| AskError::Call(error).into_failure(Operation::ReadServices, "vault");
+        let failure = |error| AskError::Call(error).into_failure(Procedure::ReadServices, "vault");
         assert!(matches!(
-            failure(CallError::NotServed),
-            CallFailure::Refused(Refusal::NotFound(_))
+            SendError::new(calls::READ_SERVICES, failure(CallError::NotServed)),
+            SendError::TooOld(_)
         ));
         assert!(matches!(
             failure(CallError::Closed),

@@ -58,6 +58,8 @@
 //! | preserve or erase records | [`holds`], [`erasure`] |
 //! | administer a cluster | [`operator`] |
 //! | verify the audit log | [`auditor`], [`mirror`], [`receipt`] |
+//! | make any other call to a vault | [`Cluster::send`], [`calls`] |
+//! | work with vaults of earlier releases | [`compat`] |
 //!
 //! # Futures
 //! Functions that another crate awaits return a `BoxFuture`, as they do in the other crates
@@ -65,11 +67,13 @@
 //! of an `async fn` again in each crate that polls it. Futures for the messages of a stream are not
 //! boxed.
 //!
-//! The servers are in `bailiwick-node`, and the cryptographic construction is in
-//! `bailiwick-threshold`.
+//! The vault is in `bailiwick-vault`, the edge in `bailiwick-edge`, and the cryptographic
+//! construction in `bailiwick-threshold`.
 
 mod administration;
+pub mod calls;
 pub mod cluster;
+pub mod compat;
 pub mod partitions;
 mod records;
 mod requests;
@@ -77,7 +81,7 @@ mod transparency;
 pub mod trust;
 
 pub use administration::{erasure, holds, operator, register, rosters, signing, snapshot};
-pub use cluster::{CallFailure, Cluster, ClusterOptions};
+pub use cluster::{CallFailure, Cluster, ClusterOptions, SendError};
 pub use records::{edge_http, leaders, normalise, retention, sealing};
 pub use requests::{
     case, holdings, intake, large_files, named, numbers, office_queue, queue, recipient, related,

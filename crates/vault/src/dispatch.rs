@@ -4,7 +4,7 @@
 //! The transport has already checked that the peer's role may use the operation. The handler or the
 //! state machine checks that the peer may act in the jurisdiction.
 
-use std::future::Future;
+use std::future::{Future, ready};
 use std::sync::Arc;
 
 use bailiwick_api::Refusal;
@@ -12,10 +12,13 @@ use bailiwick_api::cluster::Accepted;
 use bailiwick_api::erasure::RecordErasure;
 use bailiwick_api::log::SignContinuation;
 use bailiwick_api::session::{AcknowledgeSession, OfferKeys, SignCertificate};
+use bailiwick_client::calls::{self, Call, SignedCall};
 use bailiwick_envelope::authorisation::Authorisation;
 use bailiwick_service::clock;
+use bailiwick_service::packed_evidence::READ_PACKED_EVIDENCE;
+use bailiwick_shard::query::{lasting_certificates, newest_certificates};
 use bailiwick_shard::{CommandBody, Proof};
-use bailiwick_transport::{Handler, Operation, StreamReceiver, StreamSender};
+use bailiwick_transport::{Handler, Operation, Procedure, StreamReceiver, StreamSender};
 use bailiwick_types::{Identity, NodeId, PeerRole, ShardId, codec};
 use bytes::Bytes;
 use futures::future::BoxFuture;
@@ -24,6 +27,10 @@ use serde::de::DeserializeOwned;
 use tokio::time::Instant;
 
 use super::Vault;
+use super::calls::{
+    CHANGE_DIRECTORY, COPY_SIGNERS, READ_DIRECTORY, READ_REPLICAS, REPORT_GROUPS, STEP_GROUP,
+};
+use super::cluster::services::check_report_size;
 use super::proposals::CallContext;
 
 /// The transport's error code for every `Refusal`. The payload carries the actual variant.
@@ -35,7 +42,19 @@ fn refuse(refusal: &Refusal) -> bailiwick_transport::Refusal {
     bailiwick_transport::Refusal::new(REFUSED, message)
 }
 
+/// Returns the reply of the handler whose call has this procedure, if there is one. Each line names
+/// its call only once, so the call's types are checked against the handler that really answers it.
+macro_rules! route {
+    ($procedure:ident, $payload:ident; $($answer:ident($call:expr, $handler:expr);)*) => {
+        $(if $procedure == const { $call.procedure() } {
+            return $answer($call, $payload, $handler).await;
+        })*
+    };
+}
+
+/// Decodes the request of a call, runs its handler, and encodes the reply.
 async fn answer<Request, Reply, Done>(
+    _call: Call<Request, Reply>,
     payload: &Bytes,
     act: impl FnOnce(Request) -> Done,
 ) -> Result<Bytes, Refusal>
@@ -49,6 +68,7 @@ where
 
 /// Works like [`answer`], for a message that may be followed by its sender's signature.
 async fn answer_signed<Request, Reply, Done>(
+    _call: SignedCall<Request, Reply>,
     payload: &Bytes,
     act: impl FnOnce(Request, Option<Proof>) -> Done,
 ) -> Result<Bytes, Refusal>
@@ -62,6 +82,19 @@ where
         Err(_) => (decoded(payload)?, None),
     };
     encoded(&act(message, proof).await?)
+}
+
+/// Works like [`answer`], for a call without arguments.
+async fn reply<Reply, Done>(
+    _call: Call<(), Reply>,
+    _payload: &Bytes,
+    act: impl FnOnce() -> Done,
+) -> Result<Bytes, Refusal>
+where
+    Reply: Serialize,
+    Done: Future<Output = Result<Reply, Refusal>>,
+{
+    encoded(&act().await?)
 }
 
 /// Decodes a message from a peer.
@@ -81,217 +114,200 @@ impl Vault {
     async fn dispatch(
         &self,
         peer: &Identity,
-        operation: Operation,
+        procedure: Procedure,
         payload: &Bytes,
     ) -> Result<Bytes, Refusal> {
         let call = &CallContext {
             peer,
-            operation,
+            procedure,
             payload,
         };
         let name = &peer.id;
-        match operation {
-            Operation::Directory => encoded(&self.directory()),
-            Operation::Status => encoded(&self.status().await?),
-            Operation::AdministerCluster => answer(payload, |m| self.initialise(call, m)).await,
-            Operation::CreateJurisdiction => {
-                answer(payload, |m| self.create_jurisdiction(call, m)).await
-            }
-            Operation::ChangePolicy => answer(payload, |m| self.change_policy(call, m)).await,
-            Operation::Enrol => answer_signed(payload, |m, p| self.enrol(call, m, p)).await,
-            Operation::Revoke => answer(payload, |m| self.revoke(call, m)).await,
-            Operation::PublishSigners if peer.role == bailiwick_types::PeerRole::Vault => {
-                answer(payload, |m| self.copy_signers(peer, m)).await
-            }
-            Operation::PublishSigners => answer(payload, |m| self.publish_signers(peer, m)).await,
-            Operation::ReadRoot => answer(payload, |m| self.read_root(peer, m)).await,
-            Operation::ConsentToDeletion => {
-                answer_signed(payload, |m, p| self.consent_to_deletion(call, m, p)).await
-            }
-            Operation::ReadDirectory => encoded(&self.linearizable_directory().await?),
-            Operation::ChangeDirectory => answer(payload, |m| self.change_directory(call, m)).await,
-            Operation::BeginNode => answer(payload, |m| self.begin_node(call, m)).await,
-            Operation::ReportCommands => answer(payload, |m| self.report_commands(peer, m)).await,
-            Operation::NameVoters => answer(payload, |m| self.name_voters(peer, m)).await,
-            Operation::ReadFollowers => encoded(&self.read_followers()),
-            Operation::ReadVersions => encoded(&self.read_versions().await?),
-            Operation::ReportService => encoded(&self.report_service(peer, payload)?),
-            Operation::ReadServices => encoded(&self.read_services()?),
-            Operation::ReadObstacles => answer(payload, |m| self.read_obstacles(peer, m)).await,
-            Operation::ReadClock => encoded(&clock::now()),
-            Operation::ReportGroups => encoded(&self.host.group_reports()),
-            Operation::StepGroup => answer(payload, |m| self.step_group(peer, m)).await,
-            Operation::TransferGroup => answer(payload, |m| self.transfer_group(m)).await,
-            Operation::CheckPlacement => encoded(&self.check_placement().await?),
-            Operation::ReadReplicas => encoded(&self.read_replicas()),
-            Operation::CompareReplicas => answer(payload, |m| self.compare_replicas(m)).await,
-            Operation::MendReplica => answer(payload, |m| self.mend_replica(m)).await,
-            Operation::OpenSession => answer(payload, |m| self.open_session(call, m)).await,
-            Operation::AppendBlock => answer(payload, |m| self.append_block(call, m)).await,
-            Operation::AppendRecords => answer(payload, |m| self.append_records(call, m)).await,
-            Operation::AppendSearchable => {
-                answer(payload, |m| self.append_searchable(call, m)).await
-            }
-            Operation::AppendNumbers => answer(payload, |m| self.append_numbers(call, m)).await,
-            Operation::EndNumbers => {
-                answer_signed(payload, |m, p| self.end_numbers(call, m, p)).await
-            }
-            Operation::DeleteAccount => {
-                answer_signed(payload, |m, p| self.delete_account(call, m, p)).await
-            }
-            Operation::ReadKeptByPolicy => {
-                answer(payload, |m| self.read_kept_by_policy(name, m)).await
-            }
-            Operation::ReadRetention => answer(payload, |m| self.read_retention(m)).await,
-            Operation::ReadLogTime => answer(payload, |m| self.read_log_time(m)).await,
-            Operation::SearchSupport => answer(payload, |m| self.read_search_support(m)).await,
-            Operation::SessionStatus => answer(payload, |m| self.read_session(m)).await,
-            Operation::AcknowledgeSession => {
-                let message: AcknowledgeSession = decoded(payload)?;
-                let acknowledgement = message.acknowledgement;
-                let body = CommandBody::AcknowledgeSession { acknowledgement };
-                self.accept(call, message.shard, body).await
-            }
-            Operation::ConfirmSession => answer(payload, |m| self.confirm_session(m)).await,
-            Operation::CallForKeys => answer(payload, |m| self.call_for_keys(call, m)).await,
-            Operation::OfferKeys => {
-                let OfferKeys { shard, offer } = decoded(payload)?;
-                let body = CommandBody::OfferKeys { offer };
-                self.accept(call, shard, body).await
-            }
-            Operation::SignCertificate => {
-                let message: SignCertificate = decoded(payload)?;
-                let body = CommandBody::SignCertificate {
-                    certificate: message.certificate,
-                    signature: message.signature,
-                };
-                self.accept(call, message.shard, body).await
-            }
-            Operation::SignContinuation => {
-                let message: SignContinuation = decoded(payload)?;
-                let body = CommandBody::SignContinuation {
-                    continuation: Box::new(message.continuation),
-                    signature: message.signature,
-                };
-                self.accept(call, message.shard, body).await
-            }
-            Operation::ReadCertificate => {
-                answer(payload, |m| {
-                    self.read_certificates(m, bailiwick_shard::query::newest_certificates)
-                })
-                .await
-            }
-            Operation::ReadLastingCertificates => {
-                answer(payload, |m| {
-                    self.read_certificates(m, bailiwick_shard::query::lasting_certificates)
-                })
-                .await
-            }
-            Operation::CountExpiringNumbers => {
-                answer(payload, |m| self.count_expiring_numbers(m)).await
-            }
-            Operation::ReadPublication => {
-                answer(payload, |m| self.answer_publication(peer, m)).await
-            }
-            Operation::ListCertificates => answer(payload, |m| self.list_certificates(m)).await,
-            Operation::RecordErasure => {
-                let RecordErasure { shard, step } = decoded(payload)?;
-                let body = CommandBody::RecordErasure { step };
-                self.accept(call, shard, body).await
-            }
-            Operation::ReadErasures => answer(payload, |m| self.read_erasures(peer, m)).await,
-            Operation::ReadHeld => answer(payload, |m| self.read_held(peer, m)).await,
-            Operation::ConfirmClosing => answer(payload, |m| self.confirm_closing(m)).await,
-            Operation::ChangeRoster => answer(payload, |m| self.change_roster(call, m)).await,
-            Operation::Resupply => answer(payload, |m| self.resupply(peer, m)).await,
-            Operation::ReadRosters => answer(payload, |m| self.read_rosters(peer, m)).await,
-            Operation::ReadLog => answer(payload, |m| self.read_log(peer, m)).await,
-            Operation::SubmitRequest => {
-                answer(payload, |m| self.submit_request(call, m, Vec::new())).await
-            }
-            Operation::SubmitWithFiles => {
-                answer(payload, |m| self.submit_with_files(call, m)).await
-            }
-            Operation::Decide => answer(payload, |m| self.decide(call, m)).await,
-            Operation::LookAgain => answer(payload, |m| self.look_again(call, m)).await,
-            Operation::ReadOrder => answer(payload, |m| self.read_order(peer, m)).await,
-            Operation::ReadFiles => answer(payload, |m| self.read_files(peer, m)).await,
-            Operation::SubmitFilePart => answer(payload, |m| self.submit_file_part(call, m)).await,
-            Operation::ReadFilePart => answer(payload, |m| self.read_file_part(peer, m)).await,
-            Operation::SubmitObjection => answer(payload, |m| self.submit_objection(peer, m)).await,
-            Operation::ReadObjection => answer(payload, |m| self.read_objection(peer, m)).await,
-            Operation::Assess => answer(payload, |m| self.assess(call, m)).await,
-            Operation::StateCase => answer(payload, |m| self.state_case(call, m)).await,
-            Operation::DecidePanel => answer(payload, |m| self.decide_panel(call, m)).await,
-            Operation::RecallRequest => {
-                answer_signed(payload, |m, p| self.recall(call, m, p)).await
-            }
-            Operation::Freeze => answer_signed(payload, |m, p| self.freeze(call, m, p)).await,
-            Operation::ReadRequest => answer(payload, |m| self.read_request(peer, m)).await,
-            Operation::ListRequests => answer(payload, |m| self.list_requests(peer, m)).await,
-            Operation::FindRequests => answer(payload, |m| self.find_requests(peer, m)).await,
-            Operation::FindNamed => answer(payload, |m| self.find_named(peer, m)).await,
-            Operation::HandInChange => answer(payload, |m| self.hand_in_change(call, m)).await,
-            Operation::ReviewQueue => answer(payload, |m| self.review_queue(peer, m)).await,
-            Operation::OfficeQueue => answer(payload, |m| self.office_queue(peer, m)).await,
-            Operation::SearchCases => answer(payload, |m| self.search_cases(peer, m)).await,
-            Operation::ReadHistory => answer(payload, |m| self.read_history(peer, m)).await,
-            Operation::ConfirmSelection => answer(payload, |m| self.confirm_selection(m)).await,
-            Operation::CompareReplica => answer(payload, |m| self.compare_replica(m)).await,
-            Operation::ReadFrozen => answer(payload, |m| self.read_frozen(peer, m)).await,
-            Operation::ReadPeriodIndex => {
-                answer(payload, |m| self.read_period_index(peer, m)).await
-            }
-            Operation::ReadEvidence => answer(payload, |m| self.read_evidence(peer, m)).await,
-            Operation::ProposeChange => {
-                answer_signed(payload, |m, p| self.propose_change(call, m, p)).await
-            }
-            Operation::ConfirmChange => {
-                answer_signed(payload, |m, p| self.confirm_change(call, m, p)).await
-            }
-            Operation::ReadRegister => answer(payload, |m| self.read_register(peer, m)).await,
-            Operation::Hold => answer(payload, |m| self.hold(call, m)).await,
-            Operation::DecideHold => answer(payload, |m| self.decide_hold(call, m)).await,
-            Operation::ReadHolds => answer(payload, |m| self.read_holds(peer, m)).await,
-            Operation::ReadOpenHolds => answer(payload, |m| self.read_open_holds(peer, m)).await,
-            Operation::DecideHoldByPasskey => {
-                answer(payload, |m| self.decide_hold_by_passkey(call, m)).await
-            }
-            Operation::ChangeByPasskey => {
-                answer(payload, |m| self.change_by_passkey(call, m)).await
-            }
-            Operation::EraseSubject => {
-                answer_signed(payload, |m, p| self.erase_subject(call, m, p)).await
-            }
-            Operation::ListLabels => answer(payload, |m| self.list_labels(peer, m)).await,
-            Operation::LookUp => answer(payload, |m| self.look_up(peer, m)).await,
-            Operation::LogLookup => answer(payload, |m| self.log_lookup(peer, m)).await,
-            Operation::LookUpAccounts => answer(payload, |m| self.look_up_accounts(peer, m)).await,
-            Operation::LogLookups => answer(payload, |m| self.log_lookups(peer, m)).await,
-            Operation::AppendRelease => answer(payload, |m| self.append_release(call, m)).await,
-            Operation::PutPartial => answer(payload, |m| self.put_partial(peer, m)).await,
-            Operation::ReadPartials => answer(payload, |m| self.read_partials(name, m)).await,
-            Operation::ReadCiphertext => answer(payload, |m| self.read_ciphertext(name, m)).await,
-            Operation::ReadSearchGaps => answer(payload, |m| self.read_search_gaps(m)).await,
-            Operation::ReadNumberSpans => {
-                answer(payload, |m| self.read_number_spans(name, m)).await
-            }
-            Operation::FindRecords => answer(payload, |m| self.find_records(name, m)).await,
-            Operation::FreezePart => answer(payload, |m| self.freeze_part(peer, m)).await,
-            Operation::ReadPartInputs => answer(payload, |m| self.read_part_inputs(peer, m)).await,
-            Operation::MirrorHome => answer(payload, |m| self.mirror_home(peer, m)).await,
-            Operation::CheckRelease => answer(payload, |m| self.check_release(peer, m)).await,
-            Operation::CheckNotified => answer(payload, |m| self.check_notified(peer, m)).await,
-            Operation::ReadPart => answer(payload, |m| self.read_part(peer, m)).await,
-            Operation::AcknowledgeDelivery => {
-                answer(payload, |m| self.acknowledge_delivery(call, m)).await
-            }
-            Operation::ReadFreeze => answer(payload, |m| self.read_freeze(peer, m)).await,
-            Operation::LogAnswer => answer(payload, |m| self.log_answer(call, m)).await,
-            _ => Err(Refusal::NotFound(format!(
-                "operation {operation} on this node"
-            ))),
+        if peer.role == PeerRole::Vault && procedure == COPY_SIGNERS.procedure() {
+            return answer(COPY_SIGNERS, payload, |m| self.copy_signers(peer, m)).await;
         }
+        if procedure == calls::REPORT_SERVICE.procedure() {
+            check_report_size(payload)?;
+        }
+        route! {
+            procedure, payload;
+            reply(calls::DIRECTORY, || ready(Ok(self.directory())));
+            reply(calls::STATUS, || self.status());
+            answer(calls::ADMINISTER_CLUSTER, |m| self.initialise(call, m));
+            answer(calls::CREATE_JURISDICTION, |m| self.create_jurisdiction(call, m));
+            answer(calls::CHANGE_POLICY, |m| self.change_policy(call, m));
+            answer_signed(calls::ENROL, |m, p| self.enrol(call, m, p));
+            answer(calls::REVOKE, |m| self.revoke(call, m));
+            answer(calls::PUBLISH_SIGNERS, |m| self.publish_signers(peer, m));
+            answer(calls::READ_ROOT, |m| self.read_root(peer, m));
+            answer_signed(calls::CONSENT_TO_DELETION, |m, p| self.consent_to_deletion(call, m, p));
+            reply(READ_DIRECTORY, || self.linearizable_directory());
+            answer(CHANGE_DIRECTORY, |m| self.change_directory(call, m));
+            answer(calls::BEGIN_NODE, |m| self.begin_node(call, m));
+            answer(calls::REPORT_COMMANDS, |m| self.report_commands(peer, m));
+            answer(calls::NAME_VOTERS, |m| self.name_voters(peer, m));
+            reply(calls::READ_FOLLOWERS, || ready(Ok(self.read_followers())));
+            reply(calls::READ_VERSIONS, || self.read_versions());
+            answer(calls::REPORT_SERVICE, |m| ready(self.report_service(peer, &m)));
+            reply(calls::READ_SERVICES, || ready(self.read_services()));
+            answer(calls::READ_OBSTACLES, |m| self.read_obstacles(peer, m));
+            reply(calls::READ_CLOCK, || ready(Ok(clock::now())));
+            reply(REPORT_GROUPS, || ready(Ok(self.host.group_reports())));
+            answer(STEP_GROUP, |m| self.step_group(peer, m));
+            answer(calls::TRANSFER_GROUP, |m| self.transfer_group(m));
+            reply(calls::CHECK_PLACEMENT, || self.check_placement());
+            reply(READ_REPLICAS, || ready(Ok(self.read_replicas())));
+            answer(calls::COMPARE_REPLICAS, |m| self.compare_replicas(m));
+            answer(calls::MEND_REPLICA, |m| self.mend_replica(m));
+            answer(calls::OPEN_SESSION, |m| self.open_session(call, m));
+            answer(calls::APPEND_BLOCK, |m| self.append_block(call, m));
+            answer(calls::APPEND_RECORDS, |m| self.append_records(call, m));
+            answer(calls::APPEND_SEARCHABLE, |m| self.append_searchable(call, m));
+            answer(calls::APPEND_NUMBERS, |m| self.append_numbers(call, m));
+            answer_signed(calls::END_NUMBERS, |m, p| self.end_numbers(call, m, p));
+            answer_signed(calls::DELETE_ACCOUNT, |m, p| self.delete_account(call, m, p));
+            answer(calls::READ_KEPT_BY_POLICY, |m| self.read_kept_by_policy(name, m));
+            answer(calls::READ_RETENTION, |m| self.read_retention(m));
+            answer(calls::READ_LOG_TIME, |m| self.read_log_time(m));
+            answer(calls::SEARCH_SUPPORT, |m| self.read_search_support(m));
+            answer(calls::SESSION_STATUS, |m| self.read_session(m));
+            answer(calls::ACKNOWLEDGE_SESSION, |m| self.acknowledge_session(call, m));
+            answer(calls::CONFIRM_SESSION, |m| self.confirm_session(m));
+            answer(calls::CALL_FOR_KEYS, |m| self.call_for_keys(call, m));
+            answer(calls::OFFER_KEYS, |m| self.offer_keys(call, m));
+            answer(calls::SIGN_CERTIFICATE, |m| self.sign_certificate(call, m));
+            answer(calls::SIGN_CONTINUATION, |m| self.sign_continuation(call, m));
+            answer(calls::READ_CERTIFICATE, |m| self.read_certificates(m, newest_certificates));
+            answer(calls::READ_LASTING_CERTIFICATES, |m| {
+                self.read_certificates(m, lasting_certificates)
+            });
+            answer(calls::COUNT_EXPIRING_NUMBERS, |m| self.count_expiring_numbers(m));
+            answer(calls::READ_PUBLICATION, |m| self.answer_publication(peer, m));
+            answer(calls::LIST_CERTIFICATES, |m| self.list_certificates(m));
+            answer(calls::RECORD_ERASURE, |m| self.record_erasure(call, m));
+            answer(calls::READ_ERASURES, |m| self.read_erasures(peer, m));
+            answer(calls::READ_HELD, |m| self.read_held(peer, m));
+            answer(calls::CONFIRM_CLOSING, |m| self.confirm_closing(m));
+            answer(calls::CHANGE_ROSTER, |m| self.change_roster(call, m));
+            answer(calls::RESUPPLY, |m| self.resupply(peer, m));
+            answer(calls::READ_ROSTERS, |m| self.read_rosters(peer, m));
+            answer(calls::READ_LOG, |m| self.read_log(peer, m));
+            answer(calls::SUBMIT_REQUEST, |m| self.submit_request(call, m, Vec::new()));
+            answer(calls::SUBMIT_WITH_FILES, |m| self.submit_with_files(call, m));
+            answer(calls::DECIDE, |m| self.decide(call, m));
+            answer(calls::LOOK_AGAIN, |m| self.look_again(call, m));
+            answer(calls::READ_ORDER, |m| self.read_order(peer, m));
+            answer(calls::READ_FILES, |m| self.read_files(peer, m));
+            answer(calls::SUBMIT_FILE_PART, |m| self.submit_file_part(call, m));
+            answer(calls::READ_FILE_PART, |m| self.read_file_part(peer, m));
+            answer(calls::SUBMIT_OBJECTION, |m| self.submit_objection(peer, m));
+            answer(calls::READ_OBJECTION, |m| self.read_objection(peer, m));
+            answer(calls::ASSESS, |m| self.assess(call, m));
+            answer(calls::STATE_CASE, |m| self.state_case(call, m));
+            answer(calls::DECIDE_PANEL, |m| self.decide_panel(call, m));
+            answer_signed(calls::RECALL_REQUEST, |m, p| self.recall(call, m, p));
+            answer_signed(calls::FREEZE, |m, p| self.freeze(call, m, p));
+            answer(calls::READ_REQUEST, |m| self.read_request(peer, m));
+            answer(calls::LIST_REQUESTS, |m| self.list_requests(peer, m));
+            answer(calls::FIND_REQUESTS, |m| self.find_requests(peer, m));
+            answer(calls::FIND_NAMED, |m| self.find_named(peer, m));
+            answer(calls::HAND_IN_CHANGE, |m| self.hand_in_change(call, m));
+            answer(calls::REVIEW_QUEUE, |m| self.review_queue(peer, m));
+            answer(calls::OFFICE_QUEUE, |m| self.office_queue(peer, m));
+            answer(calls::SEARCH_CASES, |m| self.search_cases(peer, m));
+            answer(calls::READ_HISTORY, |m| self.read_history(peer, m));
+            answer(calls::CONFIRM_SELECTION, |m| self.confirm_selection(m));
+            answer(calls::COMPARE_REPLICA, |m| self.compare_replica(m));
+            answer(calls::READ_FROZEN, |m| self.read_frozen(peer, m));
+            answer(calls::READ_PERIOD_INDEX, |m| self.read_period_index(peer, m));
+            answer(READ_PACKED_EVIDENCE, |m| self.read_evidence(peer, m));
+            answer_signed(calls::PROPOSE_CHANGE, |m, p| self.propose_change(call, m, p));
+            answer_signed(calls::CONFIRM_CHANGE, |m, p| self.confirm_change(call, m, p));
+            answer(calls::READ_REGISTER, |m| self.read_register(peer, m));
+            answer(calls::HOLD, |m| self.hold(call, m));
+            answer(calls::DECIDE_HOLD, |m| self.decide_hold(call, m));
+            answer(calls::READ_HOLDS, |m| self.read_holds(peer, m));
+            answer(calls::READ_OPEN_HOLDS, |m| self.read_open_holds(peer, m));
+            answer(calls::DECIDE_HOLD_BY_PASSKEY, |m| self.decide_hold_by_passkey(call, m));
+            answer(calls::CHANGE_BY_PASSKEY, |m| self.change_by_passkey(call, m));
+            answer_signed(calls::ERASE_SUBJECT, |m, p| self.erase_subject(call, m, p));
+            answer(calls::LIST_LABELS, |m| self.list_labels(peer, m));
+            answer(calls::LOOK_UP, |m| self.look_up(peer, m));
+            answer(calls::LOG_LOOKUP, |m| self.log_lookup(peer, m));
+            answer(calls::LOOK_UP_ACCOUNTS, |m| self.look_up_accounts(peer, m));
+            answer(calls::LOG_LOOKUPS, |m| self.log_lookups(peer, m));
+            answer(calls::APPEND_RELEASE, |m| self.append_release(call, m));
+            answer(calls::PUT_PARTIAL, |m| self.put_partial(peer, m));
+            answer(calls::READ_PARTIALS, |m| self.read_partials(name, m));
+            answer(calls::READ_CIPHERTEXT, |m| self.read_ciphertext(name, m));
+            answer(calls::READ_SEARCH_GAPS, |m| self.read_search_gaps(m));
+            answer(calls::READ_NUMBER_SPANS, |m| self.read_number_spans(name, m));
+            answer(calls::FIND_RECORDS, |m| self.find_records(name, m));
+            answer(calls::FREEZE_PART, |m| self.freeze_part(peer, m));
+            answer(calls::READ_PART_INPUTS, |m| self.read_part_inputs(peer, m));
+            answer(calls::MIRROR_HOME, |m| self.mirror_home(peer, m));
+            answer(calls::CHECK_RELEASE, |m| self.check_release(peer, m));
+            answer(calls::CHECK_NOTIFIED, |m| self.check_notified(peer, m));
+            answer(calls::READ_PART, |m| self.read_part(peer, m));
+            answer(calls::ACKNOWLEDGE_DELIVERY, |m| self.acknowledge_delivery(call, m));
+            answer(calls::READ_FREEZE, |m| self.read_freeze(peer, m));
+            answer(calls::LOG_ANSWER, |m| self.log_answer(call, m));
+        }
+        Err(calls::unknown_operation(procedure))
+    }
+
+    async fn acknowledge_session(
+        &self,
+        call: &CallContext<'_>,
+        message: AcknowledgeSession,
+    ) -> Result<Accepted, Refusal> {
+        let acknowledgement = message.acknowledgement;
+        let body = CommandBody::AcknowledgeSession { acknowledgement };
+        self.accept(call, message.shard, body).await
+    }
+
+    async fn offer_keys(
+        &self,
+        call: &CallContext<'_>,
+        message: OfferKeys,
+    ) -> Result<Accepted, Refusal> {
+        let OfferKeys { shard, offer } = message;
+        self.accept(call, shard, CommandBody::OfferKeys { offer })
+            .await
+    }
+
+    async fn sign_certificate(
+        &self,
+        call: &CallContext<'_>,
+        message: SignCertificate,
+    ) -> Result<Accepted, Refusal> {
+        let body = CommandBody::SignCertificate {
+            certificate: message.certificate,
+            signature: message.signature,
+        };
+        self.accept(call, message.shard, body).await
+    }
+
+    async fn sign_continuation(
+        &self,
+        call: &CallContext<'_>,
+        message: SignContinuation,
+    ) -> Result<Accepted, Refusal> {
+        let body = CommandBody::SignContinuation {
+            continuation: Box::new(message.continuation),
+            signature: message.signature,
+        };
+        self.accept(call, message.shard, body).await
+    }
+
+    async fn record_erasure(
+        &self,
+        call: &CallContext<'_>,
+        message: RecordErasure,
+    ) -> Result<Accepted, Refusal> {
+        let RecordErasure { shard, step } = message;
+        self.accept(call, shard, CommandBody::RecordErasure { step })
+            .await
     }
 
     /// Handles a call that only carries a command: proposes it, and replies `Accepted`.
@@ -300,9 +316,9 @@ impl Vault {
         call: &CallContext<'_>,
         shard: ShardId,
         body: CommandBody,
-    ) -> Result<Bytes, Refusal> {
+    ) -> Result<Accepted, Refusal> {
         self.propose(call, shard, body).await?;
-        encoded(&Accepted)
+        Ok(Accepted)
     }
 
     fn is_raft(operation: Operation) -> bool {
@@ -337,17 +353,29 @@ impl Handler for Vault {
         peer: Arc<Identity>,
         operation: Operation,
         payload: Bytes,
+        deadline: Instant,
+    ) -> BoxFuture<'_, Result<Bytes, bailiwick_transport::Refusal>> {
+        self.call_procedure(peer, operation.into(), payload, deadline)
+    }
+
+    fn call_procedure(
+        &self,
+        peer: Arc<Identity>,
+        procedure: Procedure,
+        payload: Bytes,
         _deadline: Instant,
     ) -> BoxFuture<'_, Result<Bytes, bailiwick_transport::Refusal>> {
         Box::pin(async move {
-            if Self::is_raft(operation) {
+            if let Some(operation) = procedure.operation()
+                && Self::is_raft(operation)
+            {
                 let node = self.raft_node(&peer)?;
                 return self.host.handle_call(node, operation, payload).await;
             }
-            let answered = self.dispatch(&peer, operation, &payload).await;
-            self.metrics.answered(operation, answered.is_ok());
+            let answered = self.dispatch(&peer, procedure, &payload).await;
+            self.metrics.answered(procedure, answered.is_ok());
             answered.map_err(|refusal| {
-                tracing::debug!(%operation, peer = %peer, %refusal, "refused");
+                tracing::debug!(operation = %procedure, peer = %peer, %refusal, "refused");
                 refuse(&refusal)
             })
         })

@@ -4,6 +4,7 @@
 //!
 //! ```text
 //! dispatch      routes each call to its handler
+//! calls         declares the few calls whose messages are not in `bailiwick-api`
 //! queries       reads from the leader, with or without a quorum, or from this vault's own replica
 //! proposals     turns calls into commands, and shows the whole path of a leaf
 //! cross_checks  answers from this vault's own replica, for callers that check the leader
@@ -25,6 +26,7 @@
 
 mod access;
 pub mod backup;
+pub mod calls;
 mod cluster;
 mod cosigning;
 mod cross_checks;

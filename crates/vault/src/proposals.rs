@@ -20,10 +20,11 @@
 //! included in the hash.
 
 use bailiwick_api::Refusal;
+use bailiwick_client::calls;
 use bailiwick_consensus::{Leader, ProposeError};
 use bailiwick_envelope::{Encoder, HashTag, hash};
 use bailiwick_shard::{Command, CommandBody, CommandVersion, Entry, Outcome, Rejection};
-use bailiwick_transport::Operation;
+use bailiwick_transport::Procedure;
 use bailiwick_types::{CommandKey, GroupId, Identity, Name, RejectionCode, ShardId};
 use bytes::Bytes;
 
@@ -42,25 +43,25 @@ pub(super) struct CallContext<'a> {
     /// The authenticated peer.
     pub(super) peer: &'a Identity,
     /// The operation that the peer called.
-    pub(super) operation: Operation,
+    pub(super) procedure: Procedure,
     /// The peer's encoded message.
     pub(super) payload: &'a Bytes,
 }
 
 impl CallContext<'_> {
     pub(super) fn key(&self) -> CommandKey {
-        let payload = match self.operation {
+        let payload = match self.procedure {
             // Hash only the start of a block. The shard recognises a repeated block by its session
             // and manifest, so hashing every record again would be wasted.
-            Operation::AppendBlock
-            | Operation::AppendRecords
-            | Operation::AppendSearchable
-            | Operation::AppendNumbers => &self.payload[..self.payload.len().min(BLOCK_KEY_BYTES)],
+            Procedure::AppendBlock
+            | Procedure::AppendRecords
+            | Procedure::AppendSearchable
+            | Procedure::AppendNumbers => &self.payload[..self.payload.len().min(BLOCK_KEY_BYTES)],
             _ => self.payload,
         };
         command_key(|e| {
             e.text(&self.peer.to_string())
-                .u16(self.operation.code())
+                .u16(self.procedure.code())
                 .bytes(payload);
         })
     }
@@ -218,9 +219,7 @@ pub(super) fn propose_refusal(error: ProposeError) -> Refusal {
         // This vault has not joined the cluster yet.
         ProposeError::NoSuchGroup(GroupId::DIRECTORY) => Refusal::Unavailable,
         ProposeError::Unknown => Refusal::Unknown,
-        ProposeError::NoSuchGroup(group) => {
-            Refusal::NotFound(format!("group {group} on this node"))
-        }
+        ProposeError::NoSuchGroup(group) => calls::missing_group(group),
         ProposeError::Overloaded => Refusal::Overloaded,
         ProposeError::TooLarge { length } => {
             Refusal::Malformed(format!("the command is too long ({length} bytes)"))

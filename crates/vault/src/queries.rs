@@ -8,6 +8,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::time::Duration;
 
 use bailiwick_api::Refusal;
+use bailiwick_client::calls;
 use bailiwick_consensus::ReadError;
 use bailiwick_storage::StoreView;
 use bailiwick_types::store::StoreError;
@@ -145,6 +146,6 @@ pub(super) fn read_refusal(error: ReadError) -> Refusal {
         }
         // This vault has not joined the cluster yet.
         ReadError::NoSuchGroup(GroupId::DIRECTORY) => Refusal::Unavailable,
-        ReadError::NoSuchGroup(group) => Refusal::NotFound(format!("group {group} on this node")),
+        ReadError::NoSuchGroup(group) => calls::missing_group(group),
     }
 }

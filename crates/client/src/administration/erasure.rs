@@ -5,11 +5,11 @@ use bailiwick_api::erasure::{ErasurePage, PeriodEnd, ReadErasures};
 use bailiwick_api::hold::{EraseSubject, Erased};
 use bailiwick_envelope::authorisation::Action;
 use bailiwick_envelope::preservation::ErasureReceipt;
-use bailiwick_transport::Operation;
 use bailiwick_types::{Jurisdiction, ShardId, SubjectPseudonym};
 use futures::future::BoxFuture;
 
 use super::fresh_key;
+use crate::calls;
 use crate::cluster::{CallFailure, Cluster};
 use crate::partitions::shard_of;
 
@@ -34,12 +34,7 @@ pub fn erase_subject(
                 subject,
             };
             let erased: Erased = cluster
-                .call_signed(
-                    shard,
-                    Operation::EraseSubject,
-                    message,
-                    Action::Erase(subject),
-                )
+                .ask_signed(shard, calls::ERASE_SUBJECT, message, Action::Erase(subject))
                 .await?;
             receipts.push(erased.receipt);
             if !erased.more {
@@ -64,7 +59,7 @@ pub fn read_erasures(
         loop {
             let read = ReadErasures { shard, after };
             let mut page: ErasurePage = cluster
-                .call(Some(shard), Operation::ReadErasures, &read)
+                .ask_shard(shard, calls::READ_ERASURES, &read)
                 .await?;
             all.append(&mut page.periods);
             match page.next.filter(|next| *next > after) {

@@ -2,11 +2,11 @@
 
 use bailiwick_api::hold::{DecideHold, Hold, HoldPage, HoldStep, HoldView, ReadHolds, WhichHolds};
 use bailiwick_envelope::hold::HoldDecision;
-use bailiwick_transport::Operation;
 use bailiwick_types::{HoldId, Jurisdiction, ShardId};
 use futures::future::BoxFuture;
 
 use super::fresh_key;
+use crate::calls;
 use crate::cluster::{CallFailure, Cluster};
 
 /// Submits a hold, links it to a request, or cancels it.
@@ -21,7 +21,7 @@ pub fn hold(
     let shard = ShardId::home(jurisdiction);
     let key = fresh_key();
     let message = Hold { key, shard, step };
-    cluster.ask_shard(shard, Operation::Hold, &message)
+    cluster.ask_shard(shard, calls::HOLD, &message)
 }
 
 /// Submits a reviewer's signed decision about a hold.
@@ -35,7 +35,7 @@ pub fn decide_hold(
 ) -> BoxFuture<'_, Result<HoldView, CallFailure>> {
     let shard = ShardId::home(jurisdiction);
     let message = DecideHold { shard, decision };
-    cluster.ask_shard(shard, Operation::DecideHold, &message)
+    cluster.ask_shard(shard, calls::DECIDE_HOLD, &message)
 }
 
 /// Reads one hold. Returns `None` if it does not exist.
@@ -94,5 +94,5 @@ fn read_page(
 ) -> BoxFuture<'_, Result<HoldPage, CallFailure>> {
     let shard = ShardId::home(jurisdiction);
     let message = ReadHolds { shard, which };
-    cluster.ask_shard(shard, Operation::ReadHolds, &message)
+    cluster.ask_shard(shard, calls::READ_HOLDS, &message)
 }

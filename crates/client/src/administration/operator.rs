@@ -12,15 +12,15 @@ use bailiwick_api::services::Services;
 use bailiwick_api::session::{CallForKeys, CallForKeysReply, Certificates, ReadCertificates};
 use bailiwick_envelope::authorisation::Action;
 use bailiwick_envelope::proposal::PolicyStatement;
-use bailiwick_transport::Operation;
 use bailiwick_transport::limits::DEADLINE_CEILING;
 use bailiwick_types::{ClusterId, Digest, Jurisdiction, Name, Region, ShardId, VaultNode};
 use futures::TryFutureExt;
 use futures::future::BoxFuture;
 
 use super::fresh_key;
-use crate::certificates::list_certificates;
+use crate::calls;
 use crate::cluster::{CallFailure, Cluster};
+use crate::compat::list_certificates;
 
 /// A list of nodes, each with its status or the reason that it did not answer.
 pub type NodeStatuses = Vec<(VaultNode, Result<NodeStatus, CallFailure>)>;
@@ -49,7 +49,7 @@ impl Operator {
         let message = Initialise { cluster, nodes };
         let done = self
             .cluster
-            .change_shard(None, Operation::AdministerCluster, &message);
+            .change_shard(None, calls::ADMINISTER_CLUSTER, &message);
         Box::pin(done.map_ok(move |()| cluster))
     }
 
@@ -89,7 +89,7 @@ impl Operator {
             policy,
         };
         self.cluster
-            .change_shard(None, Operation::CreateJurisdiction, &message)
+            .change_shard(None, calls::CREATE_JURISDICTION, &message)
     }
 
     /// Enrols an identity in a jurisdiction.
@@ -109,7 +109,7 @@ impl Operator {
             who,
         };
         self.cluster
-            .change_signed(shard, Operation::Enrol, message, action)
+            .change_signed(shard, calls::ENROL, message, action)
     }
 
     /// Ends an enrolment.
@@ -129,8 +129,7 @@ impl Operator {
             kind,
             name,
         };
-        self.cluster
-            .change_shard(shard, Operation::Revoke, &message)
+        self.cluster.change_shard(shard, calls::REVOKE, &message)
     }
 
     /// Sets a jurisdiction's first policy, which requests must then refer to. Once the jurisdiction
@@ -151,7 +150,7 @@ impl Operator {
             policy,
         };
         self.cluster
-            .change_shard(shard, Operation::ChangePolicy, &message)
+            .change_shard(shard, calls::CHANGE_POLICY, &message)
     }
 
     /// Asks the approvers to make keys for the coming key periods. Returns the id of the draft
@@ -162,7 +161,7 @@ impl Operator {
     pub fn call_for_keys(&self, call: CallForKeys) -> BoxFuture<'_, Result<Digest, CallFailure>> {
         let called = self
             .cluster
-            .ask_shard(call.shard, Operation::CallForKeys, &call);
+            .ask_shard(call.shard, calls::CALL_FOR_KEYS, &call);
         Box::pin(called.map_ok(|reply: CallForKeysReply| reply.draft))
     }
 
@@ -177,7 +176,7 @@ impl Operator {
         let shard = ShardId::home(jurisdiction);
         let message = ReadCertificates { shard };
         self.cluster
-            .ask_shard(shard, Operation::ReadCertificate, &message)
+            .ask_shard(shard, calls::READ_CERTIFICATE, &message)
     }
 
     /// Reads a jurisdiction's lasting key certificates that have not ended, and all its drafts,
@@ -192,7 +191,7 @@ impl Operator {
         let shard = ShardId::home(jurisdiction);
         let message = ReadCertificates { shard };
         self.cluster
-            .ask_shard(shard, Operation::ReadLastingCertificates, &message)
+            .ask_shard(shard, calls::READ_LASTING_CERTIFICATES, &message)
     }
 
     /// Counts the phone numbers that are still in use but will become unreadable when their
@@ -214,7 +213,7 @@ impl Operator {
                 let message = CountExpiringNumbers { shard };
                 let counts: Vec<ExpiringNumbers> = self
                     .cluster
-                    .ask_shard(shard, Operation::CountExpiringNumbers, &message)
+                    .ask_shard(shard, calls::COUNT_EXPIRING_NUMBERS, &message)
                     .await?;
                 all.extend(counts);
             }
@@ -268,10 +267,10 @@ impl Operator {
         };
         if frozen {
             self.cluster
-                .change_shard(shard, Operation::Freeze, &message)
+                .change_shard(shard, calls::FREEZE.unsigned(), &message)
         } else {
             self.cluster
-                .change_signed(shard, Operation::Freeze, message, Action::Unfreeze)
+                .change_signed(shard, calls::FREEZE, message, Action::Unfreeze)
         }
     }
 
@@ -285,9 +284,9 @@ impl Operator {
             let asked = description.nodes.into_iter().map(|node| async move {
                 let answered = self
                     .cluster
-                    .call_node::<(), NodeStatus>(&node.address, Operation::Status, None)
+                    .send_to_node(&node.address, calls::STATUS, &())
                     .await;
-                (node, answered)
+                (node, answered.map_err(CallFailure::from))
             });
             Ok(futures::future::join_all(asked).await)
         })
@@ -303,7 +302,7 @@ impl Operator {
                 .into_iter()
                 .map(|address| async move {
                     self.cluster
-                        .call_node::<(), Services>(&address, Operation::ReadServices, None)
+                        .send_to_node(&address, calls::READ_SERVICES, &())
                         .await
                 });
             let answers = futures::future::join_all(asked).await;
@@ -331,11 +330,12 @@ impl Operator {
         &'a self,
         address: &'a str,
     ) -> BoxFuture<'a, Result<FolderReport, CallFailure>> {
-        Box::pin(async move {
-            let operation = Operation::CheckPlacement;
-            self.cluster
-                .call_node_within::<(), _>(address, operation, None, DEADLINE_CEILING)
-                .await
-        })
+        let report = self.cluster.send_to_node_within(
+            address,
+            calls::CHECK_PLACEMENT,
+            &(),
+            DEADLINE_CEILING,
+        );
+        Box::pin(report.err_into())
     }
 }

@@ -6,11 +6,11 @@ use bailiwick_api::register::{
 };
 use bailiwick_envelope::authorisation::Action;
 use bailiwick_envelope::proposal::Change;
-use bailiwick_transport::Operation;
 use bailiwick_types::{Digest, Jurisdiction, Name, ShardId};
 use futures::future::BoxFuture;
 
 use super::fresh_key;
+use crate::calls;
 use crate::cluster::{CallFailure, Cluster};
 
 /// Proposes a change of policy or register, which another person must confirm.
@@ -26,7 +26,7 @@ pub fn propose_change(
     let key = fresh_key();
     let action = Action::Propose(change.id());
     let message = ProposeChange { key, shard, change };
-    cluster.call_signed(shard, Operation::ProposeChange, message, action)
+    cluster.ask_signed(shard, calls::PROPOSE_CHANGE, message, action)
 }
 
 /// Confirms a change of policy or register that another person proposed.
@@ -41,9 +41,9 @@ pub fn confirm_change(
     let shard = ShardId::home(jurisdiction);
     let key = fresh_key();
     let message = ConfirmChange { key, shard, change };
-    cluster.call_signed(
+    cluster.ask_signed(
         shard,
-        Operation::ConfirmChange,
+        calls::CONFIRM_CHANGE,
         message,
         Action::Confirm(change),
     )
@@ -84,7 +84,7 @@ pub fn read_register_page(
 ) -> BoxFuture<'_, Result<RegisterPage, CallFailure>> {
     let shard = ShardId::home(jurisdiction);
     let read = ReadRegister { shard, after };
-    cluster.ask_shard(shard, Operation::ReadRegister, &read)
+    cluster.ask_shard(shard, calls::READ_REGISTER, &read)
 }
 
 /// Reads the authority's name, which is the first field of its entry.

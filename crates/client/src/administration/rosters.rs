@@ -4,11 +4,11 @@
 use bailiwick_api::roster::{ChangeRoster, LoggedUpdate, ReadRosters, RosterChanged, RosterPage};
 use bailiwick_envelope::certificate::VerifiedCertificate;
 use bailiwick_envelope::roster::{Roster, SignedRosterUpdate};
-use bailiwick_transport::Operation;
 use bailiwick_types::{Jurisdiction, ShardId, Timestamp};
 use futures::TryFutureExt;
 use futures::future::BoxFuture;
 
+use crate::calls;
 use crate::cluster::{CallFailure, Cluster};
 
 /// Submits an update that a quorum has signed, and returns the time at which it comes into force.
@@ -23,7 +23,7 @@ pub fn change_roster(
     let shard = ShardId::home(jurisdiction);
     let signed = Box::new(signed);
     let message = ChangeRoster { shard, signed };
-    let changed = cluster.ask_shard(shard, Operation::ChangeRoster, &message);
+    let changed = cluster.ask_shard(shard, calls::CHANGE_ROSTER, &message);
     Box::pin(changed.map_ok(|changed: RosterChanged| changed.takes_effect_at))
 }
 
@@ -41,9 +41,7 @@ pub fn read_updates(
         let mut after = None;
         loop {
             let read = ReadRosters { shard, after };
-            let mut page: RosterPage = cluster
-                .call(Some(shard), Operation::ReadRosters, &read)
-                .await?;
+            let mut page: RosterPage = cluster.ask_shard(shard, calls::READ_ROSTERS, &read).await?;
             all.append(&mut page.updates);
             match page.next.filter(|next| Some(*next) > after) {
                 Some(next) => after = Some(next),

@@ -17,7 +17,8 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use super::fresh_key;
-use crate::cluster::{CallFailure, Cluster};
+use crate::calls::{self, SignedCall};
+use crate::cluster::{CallFailure, Cluster, SendError};
 
 /// How far this machine's clock may differ from the group's log time. Beyond this, a signed command
 /// is dated with the log time instead of the local time.
@@ -31,7 +32,7 @@ pub fn read_root(
     cluster: &Cluster,
     shard: ShardId,
 ) -> BoxFuture<'_, Result<RootStatus, CallFailure>> {
-    cluster.ask_shard(shard, Operation::ReadRoot, &shard)
+    cluster.ask_shard(shard, calls::READ_ROOT, &shard)
 }
 
 /// Records the caller's consent to the deletion of a group, and succeeds if it may now be deleted.
@@ -46,7 +47,7 @@ pub fn consent_to_deletion(
     let message = (fresh_key(), shard);
     cluster.change_signed(
         shard,
-        Operation::ConsentToDeletion,
+        calls::CONSENT_TO_DELETION,
         message,
         Action::DeleteGroup,
     )
@@ -69,28 +70,63 @@ impl Cluster {
         Request: Serialize + Send + 'a,
         Reply: DeserializeOwned + Send + 'a,
     {
+        self.ask_signed(shard, SignedCall::new(operation.into()), request, action)
+    }
+
+    /// Works like [`Cluster::call_signed`], but checks the types of the request and the reply.
+    ///
+    /// # Errors
+    /// [`SendError`]. Without a key, the rejection has the code `signature-needed`.
+    pub fn send_signed<'a, Request, Reply>(
+        &'a self,
+        shard: ShardId,
+        call: SignedCall<Request, Reply>,
+        request: Request,
+        action: Action,
+    ) -> BoxFuture<'a, Result<Reply, SendError>>
+    where
+        Request: Serialize + Send + 'a,
+        Reply: DeserializeOwned + Send + 'a,
+    {
+        let unsigned = call.unsigned();
+        let reply = self.ask_signed(shard, call, request, action);
+        Box::pin(reply.map_err(move |failure| SendError::new(unsigned, failure)))
+    }
+
+    /// Works like [`Cluster::send_signed`], but returns a [`CallFailure`].
+    pub(crate) fn ask_signed<'a, Request, Reply>(
+        &'a self,
+        shard: ShardId,
+        call: SignedCall<Request, Reply>,
+        request: Request,
+        action: Action,
+    ) -> BoxFuture<'a, Result<Reply, CallFailure>>
+    where
+        Request: Serialize + Send + 'a,
+        Reply: DeserializeOwned + Send + 'a,
+    {
         Box::pin(async move {
-            let unsigned = self.ask_shard::<_, Reply>(shard, operation, &request);
+            let unsigned = self.ask_shard(shard, call.unsigned(), &request);
             let refused = match unsigned.await {
                 Ok(reply) => return Ok(reply),
                 Err(refused) => refused,
             };
             let authorisation = self.authorise(shard, action, refused).await?;
-            let signed = self.ask_shard(shard, operation, &(request, authorisation));
+            let signed = self.ask_shard(shard, call.signed(), &(request, authorisation));
             signed.await
         })
     }
 
-    /// Works like [`Cluster::call_signed`], for a command whose reply has no data.
+    /// Works like [`Cluster::ask_signed`], for a command whose reply has no data.
     pub(crate) fn change_signed<'a, Request: Serialize + Send + 'a>(
         &'a self,
         shard: ShardId,
-        operation: Operation,
+        call: SignedCall<Request, Accepted>,
         request: Request,
         action: Action,
     ) -> BoxFuture<'a, Result<(), CallFailure>> {
         Box::pin(
-            self.call_signed::<_, Accepted>(shard, operation, request, action)
+            self.ask_signed(shard, call, request, action)
                 .map_ok(|Accepted| ()),
         )
     }

@@ -18,6 +18,7 @@ use futures::TryFutureExt;
 use futures::future::BoxFuture;
 use tokio::time::Instant;
 
+use crate::calls;
 use crate::cluster::{CallFailure, Cluster};
 
 /// How long to keep trying voters until one starts to send.
@@ -63,7 +64,7 @@ pub fn cosigned(
     let from = 0;
     let limit = 0;
     let read = ReadLog { shard, from, limit };
-    let asked = cluster.ask_shard(shard, Operation::ReadLog, &read);
+    let asked = cluster.ask_shard(shard, calls::READ_LOG, &read);
     Box::pin(asked.map_ok(|page: LogPage| page.checkpoint))
 }
 

@@ -1,100 +1,10 @@
-//! Sends a sealed block to its shard, and classifies a refusal by its effect on the block's records
-//! and session.
-
-use std::time::Duration;
+//! Classifies the refusal of a sealed block by its effect on the block's records and session.
 
 use bailiwick_api::Refusal;
-use bailiwick_api::numbers::{AppendNumbers, NumberTag};
-use bailiwick_api::search::AppendSearchable;
-use bailiwick_api::session::{AppendBlock, AppendRecords, BlockStored, RecordsStored};
-use bailiwick_transport::Operation;
-use bailiwick_types::{Name, RejectionCode, ShardId};
-use bytes::Bytes;
 
-use crate::cluster::{CallFailure, Cluster};
+use bailiwick_types::RejectionCode;
 
-/// A block as it is sent. A retry sends the same bytes.
-#[derive(Clone)]
-pub(crate) struct BlockBytes {
-    /// The encoded block.
-    pub(crate) wire: Bytes,
-    /// The content tags of the block's records.
-    pub(crate) contents: Bytes,
-    /// The tags by which vaults tell whether an account's phone number has changed. Empty if the
-    /// block has no phone numbers.
-    pub(crate) numbers: Vec<NumberTag>,
-    /// Whether any record has a search token, the keyed hash by which a search finds it. Older
-    /// append operations do not accept such records.
-    pub(crate) has_tokens: bool,
-}
-
-/// Sends a block to its shard's leader. The content and phone number tags are included if the
-/// leader's release supports them.
-pub(crate) async fn append(
-    cluster: &Cluster,
-    shard: ShardId,
-    block: &BlockBytes,
-) -> Result<(Name, RecordsStored), CallFailure> {
-    let wire = block.wire.clone();
-    let contents = block.contents.clone();
-    if !block.numbers.is_empty() {
-        let message = AppendNumbers {
-            shard,
-            block: wire.clone(),
-            contents: contents.clone(),
-            numbers: block.numbers.clone(),
-        };
-        let sent = cluster
-            .call_heard(
-                Some(shard),
-                Operation::AppendNumbers,
-                &message,
-                Duration::ZERO,
-            )
-            .await;
-        if !matches!(&sent, Err(CallFailure::Refused(Refusal::NotFound(_)))) {
-            return sent;
-        }
-    }
-    if block.has_tokens {
-        let message = AppendSearchable {
-            shard,
-            block: wire,
-            contents,
-        };
-        let operation = Operation::AppendSearchable;
-        return cluster
-            .call_heard(Some(shard), operation, &message, Duration::ZERO)
-            .await;
-    }
-    let message = AppendRecords {
-        shard,
-        block: wire,
-        contents,
-    };
-    let operation = Operation::AppendRecords;
-    let sent = cluster
-        .call_heard(Some(shard), operation, &message, Duration::ZERO)
-        .await;
-    // `NotFound` means that the vault is of an earlier release and did nothing. Fall back to the
-    // older operation.
-    if !matches!(&sent, Err(CallFailure::Refused(Refusal::NotFound(_)))) {
-        return sent;
-    }
-    let message = AppendBlock {
-        shard,
-        block: block.wire.clone(),
-    };
-    let operation = Operation::AppendBlock;
-    let (by, stored): (Name, BlockStored) = cluster
-        .call_heard(Some(shard), operation, &message, Duration::ZERO)
-        .await?;
-    let stored = RecordsStored {
-        duplicates: stored.duplicates,
-        conflicts: Vec::new(),
-    };
-    Ok((by, stored))
-}
+use crate::cluster::CallFailure;
 
 /// The reason that a block was not acknowledged. The session is abandoned in every case, because
 /// its next block would not follow the last stored block.
@@ -156,6 +66,7 @@ impl Refused {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use bailiwick_transport::Operation;
 
     /// A backend drops a record that is refused permanently, so only a problem with the records may
     /// cause that.

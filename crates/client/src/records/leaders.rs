@@ -10,10 +10,10 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use bailiwick_api::cluster::{ClusterDescription, GroupDescription};
-use bailiwick_transport::Operation;
 use bailiwick_types::{GroupId, Jurisdiction, NodeId};
 use futures::future::join_all;
 
+use crate::calls;
 use crate::cluster::Cluster;
 use crate::lock;
 
@@ -107,12 +107,7 @@ impl Leaders {
                 .filter_map(|node| description.node(*node))
                 .map(|node| {
                     let address = &node.address;
-                    cluster.call_node_within::<(), _>(
-                        address,
-                        Operation::Directory,
-                        None,
-                        ANSWER_TIMEOUT,
-                    )
+                    cluster.send_to_node_within(address, calls::DIRECTORY, &(), ANSWER_TIMEOUT)
                 });
             let answers = join_all(asked).await;
             look.asked.extend(next);

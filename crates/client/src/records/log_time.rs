@@ -8,9 +8,9 @@
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
-use bailiwick_transport::Operation;
 use bailiwick_types::{RejectionCode, ShardId, Timestamp};
 
+use crate::calls;
 use crate::cluster::{CallFailure, Cluster};
 
 /// How far the log time may be ahead of the edge's clock and still be adopted. The time decides a
@@ -34,10 +34,7 @@ impl LogTime {
             return;
         }
         // If this call fails, the next session is refused too, and the edge asks again.
-        if let Ok(time) = cluster
-            .call(Some(shard), Operation::ReadLogTime, &shard)
-            .await
-        {
+        if let Ok(time) = cluster.ask_shard(shard, calls::READ_LOG_TIME, &shard).await {
             self.adopt(time);
         }
     }

@@ -4,19 +4,17 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use bailiwick_api::Refusal;
 use bailiwick_api::edge::{FieldError, FieldErrorCode};
-use bailiwick_api::session::ReadRetention;
 use bailiwick_envelope::proposal::RetentionTerms;
 use bailiwick_envelope::record::Plaintext;
 use bailiwick_envelope::schedule::DAY;
-use bailiwick_transport::Operation;
 use bailiwick_types::{Category, Jurisdiction, ShardId, Timestamp};
 use futures::future::BoxFuture;
 use tokio::sync::Mutex;
 use tokio::time::{Instant, timeout};
 
-use crate::cluster::{CallFailure, Cluster};
+use crate::cluster::Cluster;
+use crate::compat::read_retention;
 use crate::normalise::NormalisedRecord;
 
 /// How long the retention terms are cached before the vaults are asked again.
@@ -63,16 +61,9 @@ impl RetentionCache {
             let mut known = self.known.lock().await;
             if known.1.is_none_or(|asked| asked.elapsed() >= CACHED_FOR) {
                 let shard = ShardId::home(self.jurisdiction);
-                let message = ReadRetention { shard };
-                let asked = self
-                    .cluster
-                    .call(Some(shard), Operation::ReadRetention, &message);
-                match timeout(TERMS_TIMEOUT, asked).await {
-                    Ok(Ok(terms)) => known.0 = Some(terms),
-                    Ok(Err(CallFailure::Refused(Refusal::NotFound(_)))) => {
-                        known.0.get_or_insert(None);
-                    }
-                    _ => {}
+                let terms = read_retention(&self.cluster, shard, known.0.flatten());
+                if let Ok(Ok(terms)) = timeout(TERMS_TIMEOUT, terms).await {
+                    known.0 = Some(terms);
                 }
                 known.1 = Some(Instant::now());
             }

@@ -4,14 +4,14 @@
 
 use std::time::Duration;
 
-use bailiwick_api::Refusal;
-use bailiwick_api::search::{ReadSearchSupport, SearchSupport};
-use bailiwick_transport::Operation;
-use bailiwick_types::{RejectionCode, ShardId};
+use bailiwick_api::search::ReadSearchSupport;
+use bailiwick_types::ShardId;
 use tokio::sync::Mutex;
 use tokio::time::{Instant, timeout};
 
-use crate::cluster::{CallFailure, Cluster};
+use crate::calls;
+use crate::cluster::{Cluster, SendError};
+use crate::compat;
 use crate::partitions::partitions;
 use crate::trust::TrustFile;
 
@@ -64,12 +64,10 @@ impl TokenSupport {
             _ => {}
         }
         let shard = self.shard;
-        let operation = Operation::SearchSupport;
+
         let message = ReadSearchSupport { shard };
-        let asked = self
-            .cluster
-            .call::<_, SearchSupport>(Some(shard), operation, &message);
-        // Vaults of earlier releases do not support this call, which counts as a no.
+        let asked = self.cluster.send(shard, calls::SEARCH_SUPPORT, &message);
+        // Any failure counts as a no.
         let are_taken = match timeout(ANSWER_TIMEOUT, asked).await {
             Ok(Ok(support)) => support.is_supported,
             _ => false,
@@ -81,12 +79,11 @@ impl TokenSupport {
     /// Returns whether a block failed because this vault does not support search tokens, although
     /// another vault did. If so, tokens are switched off, and the caller seals the same records
     /// again without them.
-    pub(crate) async fn are_refused(&self, failure: &CallFailure) -> bool {
-        let is_unknown = matches!(failure, CallFailure::Refused(Refusal::NotFound(_)))
-            || failure.rejection_code() == Some(&RejectionCode::UpgradeFirst);
-        if is_unknown {
+    pub(crate) async fn are_refused(&self, error: &SendError) -> bool {
+        let is_unsupported = compat::is_unsupported(error);
+        if is_unsupported {
             *self.said.lock().await = Some((false, Instant::now()));
         }
-        is_unknown
+        is_unsupported
     }
 }

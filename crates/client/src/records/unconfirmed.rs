@@ -23,16 +23,18 @@ use std::time::Duration;
 use bailiwick_api::session::{ConfirmSession, HeldSession};
 use bailiwick_envelope::block::{SealedBlock, SealedRecord};
 use bailiwick_envelope::numbers::NumberTag;
-use bailiwick_transport::{CallError, Operation};
+use bailiwick_transport::CallError;
 use bailiwick_types::limits::SESSION_GRACE;
-use bailiwick_types::{Digest, Name, RejectionCode, SessionId, ShardId, Timestamp, codec};
+use bailiwick_types::{Digest, Name, RejectionCode, SessionId, ShardId, Timestamp};
 use bytes::Bytes;
 use futures::StreamExt;
 use futures::stream::FuturesUnordered;
 use tokio::time::Instant;
 
+use crate::calls;
 use crate::cluster::Cluster;
-use crate::records::append::{BlockBytes, Refused, append};
+use crate::compat::{BlockBytes, append_block};
+use crate::records::append::Refused;
 use crate::trust::TrustFile;
 
 /// The maximum total size of the blocks that an edge keeps for one shard until a second voter
@@ -345,7 +347,8 @@ impl UnconfirmedBlocks {
     }
 
     async fn ask_voter(&self, address: String, question: &VoterQuery) -> VoterAnswer {
-        let Ok(payload) = codec::encode(&question.message) else {
+        let call = calls::CONFIRM_SESSION;
+        let Ok(payload) = call.encode_request(&question.message) else {
             return VoterAnswer::Nothing;
         };
         let Ok(connection) = self.cluster.connect(&address, VOTER_TIMEOUT).await else {
@@ -356,12 +359,11 @@ impl UnconfirmedBlocks {
         if !counts || *vault == question.besides {
             return VoterAnswer::Nothing;
         }
-        let operation = Operation::ConfirmSession;
         match connection
-            .call(operation, payload.into(), VOTER_TIMEOUT)
+            .call(call.procedure(), payload, VOTER_TIMEOUT)
             .await
         {
-            Ok(reply) => match codec::decode::<HeldSession>(&reply) {
+            Ok(reply) => match call.decode_reply(&reply) {
                 Ok(held) if held == question.expected => VoterAnswer::Has,
                 Ok(_) => VoterAnswer::Lacks,
                 Err(_) => VoterAnswer::Nothing,
@@ -392,13 +394,13 @@ impl UnconfirmedBlocks {
         let (records, blocks) = self.kept().contradicted(sid);
         self.contradict(by, records);
         for (number, block) in blocks {
-            let sent = append(&self.cluster, self.shard, &block).await;
+            let sent = append_block(&self.cluster, self.shard, &block).await;
             match sent {
                 Ok((by, _)) => self.kept().acknowledged(sid, number, by),
                 Err(failure)
                     if failure.rejection_code() == Some(&RejectionCode::BlockOutOfOrder) => {}
                 Err(failure) => {
-                    match Refused::of(failure) {
+                    match Refused::of(failure.into()) {
                         Refused::Session(reason) | Refused::Final(reason) => {
                             self.lose(sid, &reason);
                         }

@@ -7,10 +7,10 @@ use bailiwick_envelope::approval::{Decision, DecisionSignature};
 use bailiwick_envelope::panel::PanelDecision;
 use bailiwick_envelope::statement::{CaseStatement, Stated};
 use bailiwick_envelope::{IdentityKey, SigningKey};
-use bailiwick_transport::Operation;
 use bailiwick_types::{Jurisdiction, Name, RequestId, ShardId, Slot, Timestamp};
 use futures::future::BoxFuture;
 
+use crate::calls;
 use crate::cluster::{CallFailure, Cluster};
 use crate::reviewer::{ReviewError, checklist_digest};
 
@@ -45,8 +45,7 @@ impl Speaker {
         let at = crate::now();
         let statement = CaseStatement::sign(request, what, by, at, &self.key);
         let message = StateCase { shard, statement };
-        self.cluster
-            .ask_shard(shard, Operation::StateCase, &message)
+        self.cluster.ask_shard(shard, calls::STATE_CASE, &message)
     }
 }
 
@@ -106,7 +105,7 @@ impl PanelPerson {
             let message = DecidePanel { shard, decision };
             Ok(self
                 .cluster
-                .call(Some(shard), Operation::DecidePanel, &message)
+                .ask_shard(shard, calls::DECIDE_PANEL, &message)
                 .await?)
         })
     }

@@ -10,23 +10,14 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use bailiwick_api::Refusal;
-use bailiwick_api::request::{FoundAccounts, LookUpAccounts};
 use bailiwick_envelope::request::ScopeLine;
 use bailiwick_threshold::{PseudonymKey, named_pseudonym};
-use bailiwick_transport::Operation;
-use bailiwick_types::{Category, Jurisdiction, ShardId};
-use futures::future::{BoxFuture, join_all, try_join_all};
+use bailiwick_types::Jurisdiction;
+use futures::future::{BoxFuture, join_all};
 
 use crate::cluster::{CallFailure, Cluster};
+use crate::compat;
 use crate::intake::Intake;
-use crate::partitions::shard_of;
-
-/// The number of accounts to look up concurrently on vaults of earlier releases.
-const CONCURRENT_LOOKUPS: usize = 16;
-/// The number of an account's records to list on vaults of earlier releases, if the order asks for
-/// only one kind.
-const LABELS: u32 = 1000;
 
 /// How long to wait for each jurisdiction's answer.
 const LOOKUP_TIMEOUT: Duration = Duration::from_secs(10);
@@ -158,79 +149,12 @@ impl Intake {
         lines: &'a [ScopeLine],
         case: &'a str,
     ) -> BoxFuture<'a, Result<BTreeSet<usize>, CallFailure>> {
-        Box::pin(async move {
-            match self.look_up_accounts(jurisdiction, lines, case).await {
-                Err(CallFailure::Refused(Refusal::NotFound(_))) => {
-                    self.look_up_each(jurisdiction, lines, case).await
-                }
-                found => found,
-            }
-        })
-    }
-
-    async fn look_up_accounts(
-        &self,
-        jurisdiction: Jurisdiction,
-        lines: &[ScopeLine],
-        case: &str,
-    ) -> Result<BTreeSet<usize>, CallFailure> {
-        let groups = lines
-            .iter()
-            .map(|line| shard_of(&self.cluster, jurisdiction, &line.subject));
-        let shards: BTreeSet<ShardId> = try_join_all(groups).await?.into_iter().collect();
-        let asked = shards.into_iter().map(|shard| async move {
-            let message = LookUpAccounts {
-                shard,
-                lines: lines.to_vec(),
-                case: case.to_owned(),
-            };
-            self.cluster
-                .call(Some(shard), Operation::LookUpAccounts, &message)
-                .await
-                .map(|found: FoundAccounts| found.lines)
-        });
-        Ok(try_join_all(asked)
-            .await?
-            .into_iter()
-            .flatten()
-            .map(|place| place as usize)
-            .filter(|place| *place < lines.len())
-            .collect())
-    }
-
-    /// Looks up each account separately, for vaults of earlier releases. They log one leaf for each
-    /// account.
-    async fn look_up_each(
-        &self,
-        jurisdiction: Jurisdiction,
-        lines: &[ScopeLine],
-        case: &str,
-    ) -> Result<BTreeSet<usize>, CallFailure> {
-        let mut found = BTreeSet::new();
-        for (begin, chunk) in (0..)
-            .step_by(CONCURRENT_LOOKUPS)
-            .zip(lines.chunks(CONCURRENT_LOOKUPS))
-        {
-            let looks = chunk.iter().map(|line| {
-                let limit = if line.categories.len() == Category::ALL.len() {
-                    1
-                } else {
-                    LABELS
-                };
-                let window = (line.from, line.to);
-                self.look_up(jurisdiction, line.subject, window, limit, Some(case))
-            });
-            for (place, list) in (begin..).zip(join_all(looks).await) {
-                let list = list?;
-                let kinds = &lines[place].categories;
-                // If the list is truncated, the remaining records may be of the requested kind.
-                let has_kind = list.labels.iter().any(|(kind, _, _)| kinds.contains(kind));
-                if has_kind || list.more {
-                    found.insert(place);
-                }
-            }
-        }
-        Ok(found)
+        Box::pin(compat::accounts_with_records(
+            self,
+            jurisdiction,
+            lines,
+            case,
+        ))
     }
 }
 

@@ -3,7 +3,6 @@
 
 use std::time::Duration;
 
-use bailiwick_api::Refusal;
 use bailiwick_api::request::{
     FindRequests, LabelList, ListLabels, ListRequests, LookUp, ReadRequest, RecallRequest,
     RequestList, RequestState, RequestSummary, RequestView, SubmitRequest, SubmitWithFiles,
@@ -18,7 +17,6 @@ use bailiwick_envelope::order::{
 use bailiwick_envelope::request::{DisclosureRequest, ScopeLine};
 use bailiwick_envelope::ticket::OrderTicket;
 use bailiwick_threshold::{hpke, seal_file};
-use bailiwick_transport::Operation;
 use bailiwick_types::{
     Category, CommandKey, Digest, Jurisdiction, Minute, RequestId, Role, ShardId, Slot,
     SubjectPseudonym, Timestamp,
@@ -26,8 +24,10 @@ use bailiwick_types::{
 use futures::TryFutureExt;
 use futures::future::BoxFuture;
 
+use crate::calls;
 use crate::certificates::{CertificatesError, live_certificate};
 use crate::cluster::{CallFailure, Cluster};
+use crate::compat;
 use crate::partitions::shard_of;
 use crate::trust::TrustFile;
 
@@ -180,7 +180,7 @@ fn seal_within<'a>(
 /// A client for the calls of an intake service.
 #[derive(Clone)]
 pub struct Intake {
-    pub(super) cluster: Cluster,
+    pub(crate) cluster: Cluster,
 }
 
 impl Intake {
@@ -238,34 +238,16 @@ impl Intake {
         documents: Vec<SealedDocument>,
         files: Vec<SealedFile>,
     ) -> BoxFuture<'_, Result<(RequestView, usize), CallFailure>> {
-        Box::pin(async move {
-            let shard = ShardId::home(request.jurisdiction);
-            let submit = SubmitRequest {
-                shard,
-                request,
-                ticket,
-                documents,
-            };
-            let cluster = &self.cluster;
-            let kept = files.len();
-            let needs_files = submit
-                .ticket
-                .as_ref()
-                .is_some_and(|ticket| ticket.signature.is_none())
-                || files.iter().any(|file| file.number == FOUND_FILE);
-            let message = SubmitWithFiles { submit, files };
-            if kept > 0 {
-                let submitted = cluster.call(Some(shard), Operation::SubmitWithFiles, &message);
-                match submitted.await {
-                    Err(CallFailure::Refused(Refusal::NotFound(_))) if !needs_files => {}
-                    submitted => return submitted.map(|view| (view, kept)),
-                }
-            }
-            cluster
-                .call(Some(shard), Operation::SubmitRequest, &message.submit)
-                .await
-                .map(|view| (view, 0))
-        })
+        let submit = SubmitRequest {
+            shard: ShardId::home(request.jurisdiction),
+            request,
+            ticket,
+            documents,
+        };
+        Box::pin(compat::submit_with_files(
+            &self.cluster,
+            SubmitWithFiles { submit, files },
+        ))
     }
 
     /// Recalls or withdraws a request: nothing more is released for it.
@@ -289,7 +271,7 @@ impl Intake {
         let reason = reason.to_owned();
         let action = Action::Recall { request, reason };
         self.cluster
-            .call_signed(shard, Operation::RecallRequest, message, action)
+            .ask_signed(shard, calls::RECALL_REQUEST, message, action)
     }
 
     /// Recalls earlier generations of an order that approvers were already releasing when `later`
@@ -369,13 +351,13 @@ impl Intake {
             let Some(case) = case else {
                 return self
                     .cluster
-                    .call(Some(shard), Operation::ListLabels, &list)
+                    .ask_shard(shard, calls::LIST_LABELS, &list)
                     .await;
             };
             let case = case.to_owned();
             let message = LookUp { list, case };
             self.cluster
-                .call(Some(shard), Operation::LookUp, &message)
+                .ask_shard(shard, calls::LOOK_UP, &message)
                 .await
         })
     }
@@ -407,7 +389,26 @@ pub fn read_request(
         unless: None,
         wait_ms: 0,
     };
-    cluster.ask_shard(shard, Operation::ReadRequest, &message)
+    cluster.ask_shard(shard, calls::READ_REQUEST, &message)
+}
+
+/// Reads one request like [`read_request`], but returns `None` if the request does not exist.
+///
+/// # Errors
+/// [`CallFailure`].
+pub fn find_request(
+    cluster: &Cluster,
+    jurisdiction: Jurisdiction,
+    request: RequestId,
+) -> BoxFuture<'_, Result<Option<RequestView>, CallFailure>> {
+    Box::pin(async move {
+        match read_request(cluster, jurisdiction, request).await {
+            Err(CallFailure::Refused(refusal)) if calls::READ_REQUEST.is_missing_item(&refusal) => {
+                Ok(None)
+            }
+            view => view.map(Some),
+        }
+    })
 }
 
 /// Waits until a request has left `state`, or for at most 20 s.
@@ -429,9 +430,10 @@ pub fn watch_request(
             unless: Some(state),
             wait_ms,
         };
-        cluster
-            .call_waiting(Some(shard), Operation::ReadRequest, &message, WAIT)
-            .await
+        let (_, view) = cluster
+            .ask_with_name(shard, calls::READ_REQUEST, &message, WAIT)
+            .await?;
+        Ok(view)
     })
 }
 
@@ -452,7 +454,7 @@ pub fn find_requests(
         subjects,
         order,
     };
-    cluster.ask_shard(shard, Operation::FindRequests, &message)
+    cluster.ask_shard(shard, calls::FIND_REQUESTS, &message)
 }
 
 /// Lists requests.
@@ -473,5 +475,5 @@ pub fn list_requests(
         limit,
         open_only,
     };
-    cluster.ask_shard(shard, Operation::ListRequests, &message)
+    cluster.ask_shard(shard, calls::LIST_REQUESTS, &message)
 }

@@ -1,15 +1,14 @@
 //! Transfers an order's files that are too large to be submitted with its request. The intake
 //! service uploads them afterwards in parts, and approvers reassemble them.
 
-use bailiwick_api::Refusal;
 use bailiwick_api::order::{ReadFilePart, ReadOrder, SubmitFilePart};
 use bailiwick_envelope::order::{FILE_PART_BYTES, FILE_PARTS_BYTES, FilePart, SealedFile};
-use bailiwick_transport::Operation;
 use bailiwick_types::{Jurisdiction, RequestId, ShardId};
-use bytes::Bytes;
 use futures::future::BoxFuture;
 
+use crate::calls;
 use crate::cluster::{CallFailure, Cluster};
+use crate::compat::read_file_part;
 
 /// Uploads an encrypted file in parts, for an open request that this service entered.
 ///
@@ -27,7 +26,7 @@ pub fn submit_large_file<'a>(
         for part in parts {
             let message = SubmitFilePart::new(shard, request, part);
             let () = cluster
-                .call(Some(shard), Operation::SubmitFilePart, &message)
+                .ask_shard(shard, calls::SUBMIT_FILE_PART, &message)
                 .await?;
         }
         Ok(())
@@ -50,14 +49,8 @@ pub fn read_large_file(
         let mut sealed = Vec::new();
         for part in 0..=u8::MAX {
             let read = ReadFilePart::new(ReadOrder { shard, request }, number, part);
-            let bytes: Bytes = match cluster
-                .call(Some(shard), Operation::ReadFilePart, &read)
-                .await
-            {
-                Ok(Some(bytes)) => bytes,
-                // Vaults of earlier releases keep no parts.
-                Ok(None) | Err(CallFailure::Refused(Refusal::NotFound(_))) => break,
-                Err(failure) => return Err(failure),
+            let Some(bytes) = read_file_part(cluster, &read).await? else {
+                break;
             };
             sealed.extend_from_slice(&bytes);
             if bytes.len() < FILE_PART_BYTES || sealed.len() >= FILE_PARTS_BYTES {

@@ -6,13 +6,13 @@ use std::fmt;
 use std::str::FromStr;
 use std::time::Duration;
 
-use bailiwick_api::request::{FindNamed, RequestList, RequestState, RequestSummary};
+use bailiwick_api::request::{FindNamed, RequestState, RequestSummary};
 use bailiwick_envelope::request::Purpose;
-use bailiwick_transport::Operation;
 use bailiwick_types::limits::TEXT_BYTES;
 use bailiwick_types::{Jurisdiction, RequestId, ShardId};
 use futures::future::{BoxFuture, join_all};
 
+use crate::calls;
 use crate::cluster::{CallFailure, Cluster};
 use crate::intake::read_request;
 
@@ -194,7 +194,7 @@ async fn find_named(
         let name = name.to_owned();
         let find = FindNamed { shard, name };
         // Every jurisdiction must answer, so each gets the caller's whole deadline.
-        let found = cluster.call::<_, RequestList>(Some(shard), Operation::FindNamed, &find);
+        let found = cluster.ask_shard(shard, calls::FIND_NAMED, &find);
         (code, found.await)
     });
     let mut requests = Vec::new();

@@ -6,16 +6,15 @@
 
 use std::collections::BTreeMap;
 
-use bailiwick_api::Refusal;
 use bailiwick_api::numbers::ReadNumberSpans;
 use bailiwick_envelope::label::Label;
 use bailiwick_envelope::partition::partition_of;
 use bailiwick_envelope::request::DisclosureRequest;
-use bailiwick_transport::Operation;
 use bailiwick_types::{Category, Minute, RecordId, ShardId, SubjectPseudonym};
 use futures::future::BoxFuture;
 
 use crate::cluster::CallFailure;
+use crate::compat::read_number_spans;
 use crate::partitions::count;
 use crate::recipient::Recipient;
 
@@ -102,11 +101,6 @@ impl Recipient {
                 .map(|label| (label.position(partition), label.record))
                 .collect(),
         };
-        let operation = Operation::ReadNumberSpans;
-        match self.cluster.call(Some(shard), operation, &message).await {
-            // Vaults of earlier releases do not support this call.
-            Err(CallFailure::Refused(Refusal::NotFound(_))) => Ok(Vec::new()),
-            answer => answer,
-        }
+        read_number_spans(&self.cluster, &message).await
     }
 }

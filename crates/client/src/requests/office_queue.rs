@@ -4,15 +4,12 @@
 
 use std::collections::BTreeSet;
 
-use bailiwick_api::Refusal;
-use bailiwick_api::queue::{
-    OfficePage, OfficeQueue, QUEUE_PAGE, QueueEntry, QueuePage, ReviewQueue,
-};
-use bailiwick_transport::Operation;
+use bailiwick_api::queue::{OfficePage, OfficeQueue, QueueEntry};
 use bailiwick_types::{Jurisdiction, RequestId, ShardId};
 use futures::future::{BoxFuture, join_all};
 
 use crate::cluster::{CallFailure, Cluster};
+use crate::compat::read_office_queue;
 
 /// A desk's view of the review queues, merged over all jurisdictions.
 #[derive(Clone, Debug, Default)]
@@ -51,7 +48,7 @@ pub fn office_queue<'a>(
                     .map(|(_, request)| *request)
                     .collect(),
             };
-            (code, page(cluster, &message).await)
+            (code, read_office_queue(cluster, &message).await)
         });
         Ok(merge(join_all(pages).await))
     })
@@ -74,40 +71,10 @@ fn merge(pages: Vec<(Jurisdiction, Result<OfficePage, CallFailure>)>) -> Office 
     office
 }
 
-async fn page(cluster: &Cluster, message: &OfficeQueue) -> Result<OfficePage, CallFailure> {
-    let shard = message.shard;
-    let asked = cluster
-        .ask_shard(shard, Operation::OfficeQueue, message)
-        .await;
-    match asked {
-        // Vaults of earlier releases do not support this call, so fall back to the general queue.
-        Err(CallFailure::Refused(Refusal::NotFound(_))) => first_page(cluster, shard).await,
-        answered => answered,
-    }
-}
-
-/// Builds the desk's view from the first page of the general review queue.
-async fn first_page(cluster: &Cluster, shard: ShardId) -> Result<OfficePage, CallFailure> {
-    let message = ReviewQueue {
-        shard,
-        after: None,
-        limit: QUEUE_PAGE,
-        seat: None,
-    };
-    let page: QueuePage = cluster
-        .ask_shard(shard, Operation::ReviewQueue, &message)
-        .await?;
-    Ok(OfficePage {
-        waiting: page.entries.iter().map(|entry| entry.id).collect(),
-        entries: page.entries,
-        more: page.more,
-        more_panel: page.more,
-    })
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
+    use bailiwick_transport::Operation;
 
     #[test]
     fn a_jurisdiction_that_does_not_answer_hides_no_other() {

@@ -14,6 +14,7 @@ use bailiwick_transport::Operation;
 use bailiwick_types::ShardId;
 use futures::future::BoxFuture;
 
+use crate::calls;
 use crate::cluster::CallFailure;
 use crate::partitions::count;
 use crate::recipient::Recipient;
@@ -54,7 +55,7 @@ impl Recipient {
                     let message = ReadKeptByPolicy::new(shard, request.clone(), places);
                     let answers: Vec<bool> = self
                         .cluster
-                        .call(Some(shard), Operation::ReadKeptByPolicy, &message)
+                        .ask_shard(shard, calls::READ_KEPT_BY_POLICY, &message)
                         .await?;
                     if answers.len() != page.len() {
                         return Err(CallFailure::Malformed(Operation::ReadKeptByPolicy));

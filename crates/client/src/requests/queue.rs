@@ -6,10 +6,10 @@ use std::str::FromStr;
 
 use bailiwick_api::moment::Moment;
 use bailiwick_api::queue::{QueueEntry, QueuePage, ReviewQueue, Seat};
-use bailiwick_transport::Operation;
 use bailiwick_types::{Jurisdiction, ShardId, Timestamp};
 use futures::future::{BoxFuture, join_all};
 
+use crate::calls;
 use crate::cluster::{CallFailure, Cluster};
 
 /// A position in the merged queue, from which the next page starts.
@@ -131,7 +131,7 @@ pub fn review_queue<'a>(
                 seat: ask.seat,
             };
             let page = cluster
-                .call(Some(shard), Operation::ReviewQueue, &message)
+                .ask_shard(shard, calls::REVIEW_QUEUE, &message)
                 .await;
             (jurisdiction, page)
         });

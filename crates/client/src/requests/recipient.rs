@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
-use bailiwick_api::evidence::{Ciphertexts, PAGE_RECORDS, Partials, ReadCiphertext, ReadPartials};
+use bailiwick_api::evidence::{Ciphertexts, PAGE_RECORDS, ReadCiphertext, ReadPartials};
 use bailiwick_api::request::{AcknowledgeDelivery, LogAnswer, RequestState, RequestView};
 use bailiwick_envelope::certificate::VerifiedCertificate;
 use bailiwick_envelope::leaf::LeafContent;
@@ -15,13 +15,13 @@ use bailiwick_envelope::release::{PartialPlace, ReleaseIntent};
 use bailiwick_threshold::{
     DecapsulationKey, Opening, OpeningError, SelectedRecord, VerifiedPartial, open_records,
 };
-use bailiwick_transport::Operation;
 use bailiwick_types::{CommandKey, Digest, Jurisdiction, KeyId, RequestId, Role, ShardId, Slot};
 use futures::future::{BoxFuture, OptionFuture};
 use tokio::sync::Mutex;
 use tokio::time::Instant;
 
 use crate::auditor::{AuditError, read_leaf};
+use crate::calls;
 use crate::certificates::{CertificatesError, read_certificates};
 use crate::cluster::{CallFailure, Cluster};
 use crate::intake::read_request;
@@ -328,9 +328,9 @@ impl Recipient {
             known: collected.known,
             wait_ms,
         };
-        let read: Partials = self
+        let (_, read) = self
             .cluster
-            .call_waiting(Some(shard), Operation::ReadPartials, &message, WAIT)
+            .ask_with_name(shard, calls::READ_PARTIALS, &message, WAIT)
             .await?;
         if read.held < collected.known {
             // The leader has changed, and the new leader's list of partials starts from the
@@ -403,7 +403,7 @@ impl Recipient {
             };
             let page: Ciphertexts = self
                 .cluster
-                .call(Some(shard), Operation::ReadCiphertext, &message)
+                .ask_shard(shard, calls::READ_CIPHERTEXT, &message)
                 .await?;
             if page.records.is_empty() {
                 return Ok(());
@@ -511,7 +511,7 @@ pub(super) fn acknowledge(
         request,
         count,
     };
-    cluster.change_shard(shard, Operation::AcknowledgeDelivery, &message)
+    cluster.change_shard(shard, calls::ACKNOWLEDGE_DELIVERY, &message)
 }
 
 /// Tells the shard that all records of a request were received, unless that is already recorded or
@@ -538,7 +538,7 @@ pub fn acknowledge_later(
 ///
 /// # Errors
 /// Returns [`CallFailure`]. The refusal is `NotFound` while any vault runs an earlier release that
-/// does not know this kind of leaf.
+/// does not know this kind of leaf. [`crate::compat::try_log_answer`] tells that from other causes.
 pub fn log_answer(
     cluster: &Cluster,
     jurisdiction: Jurisdiction,
@@ -552,7 +552,7 @@ pub fn log_answer(
         request,
         manifest,
     };
-    cluster.change_shard(shard, Operation::LogAnswer, &message)
+    cluster.change_shard(shard, calls::LOG_ANSWER, &message)
 }
 
 /// Opens the records of a selection.

@@ -5,11 +5,11 @@ use bailiwick_envelope::SigningKey;
 pub use bailiwick_envelope::approval::checklist_digest;
 use bailiwick_envelope::approval::{Approval, ApprovalStatement, Decision};
 use bailiwick_envelope::second_look::{LookAction, SecondLook, SecondLookStatement};
-use bailiwick_transport::Operation;
 use bailiwick_types::{Digest, Jurisdiction, RequestId, Role, ShardId, Slot, Timestamp};
 use futures::TryFutureExt;
 use futures::future::BoxFuture;
 
+use crate::calls;
 use crate::cluster::{CallFailure, Cluster};
 
 /// The reason that a decision could not be signed or submitted.
@@ -80,7 +80,7 @@ impl Reviewer {
             let message = Decide { shard, approval };
             Ok(self
                 .cluster
-                .call(Some(shard), Operation::Decide, &message)
+                .ask_shard(shard, calls::DECIDE, &message)
                 .await?)
         })
     }
@@ -99,9 +99,7 @@ impl Reviewer {
         let shard = ShardId::home(jurisdiction);
         let look = SecondLook::sign(statement, &self.key);
         let message = LookAgain { shard, look };
-        let looked = self
-            .cluster
-            .ask_shard(shard, Operation::LookAgain, &message);
+        let looked = self.cluster.ask_shard(shard, calls::LOOK_AGAIN, &message);
         Box::pin(looked.map_err(ReviewError::from))
     }
 }

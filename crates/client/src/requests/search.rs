@@ -7,18 +7,18 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use bailiwick_api::Refusal;
 use bailiwick_api::order::ReadOrder;
 use bailiwick_api::request::RequestView;
 use bailiwick_api::search::{FindRecords, FoundRecords, RecordOfToken};
 use bailiwick_envelope::request::Purpose;
 use bailiwick_envelope::search::{FoundRecord, SearchEntry, SearchGap, SearchToken};
 use bailiwick_threshold::{FoundToken, OpeningError, SearchedSession, SelectedRecord, find_tokens};
-use bailiwick_transport::Operation;
 use bailiwick_types::{Category, Jurisdiction, RequestId, ShardId, SubjectPseudonym};
 use futures::future::BoxFuture;
 
+use crate::calls;
 use crate::cluster::{CallFailure, Cluster};
+use crate::compat::read_search_gaps;
 use crate::recipient::{ByPeriod, Collected, DiscloseError, Recipient, acknowledge};
 
 /// The maximum number of search tokens sent to a vault in one call. A token finds the records of
@@ -114,7 +114,7 @@ impl Recipient {
             };
             let found: FoundRecords = self
                 .cluster
-                .call(Some(shard), Operation::FindRecords, &message)
+                .ask_shard(shard, calls::FIND_RECORDS, &message)
                 .await?;
             if found.more && part.len() > 1 {
                 let (first, second) = part.split_at(part.len() / 2);
@@ -146,13 +146,7 @@ pub fn search_gaps<'a>(
             shard,
             request: view.id,
         };
-        match cluster
-            .call(Some(shard), Operation::ReadSearchGaps, &message)
-            .await
-        {
-            Err(CallFailure::Refused(Refusal::NotFound(_))) => Ok(Vec::new()),
-            gaps => gaps,
-        }
+        read_search_gaps(cluster, &message).await
     })
 }
 

@@ -9,11 +9,11 @@ use std::time::Duration;
 use bailiwick_api::log::{LogPage, ReadLog};
 use bailiwick_envelope::continuation::{Continuation, ContinuationError, LogBefore};
 use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
-use bailiwick_transport::Operation;
 use bailiwick_types::{Jurisdiction, ShardId};
 use futures::future::BoxFuture;
 use tokio::time::Instant;
 
+use crate::calls;
 use crate::checkpoint::{CheckpointError, LOOK, PATIENCE, VerifiedCheckpoint};
 use crate::cluster::{CallFailure, Cluster};
 use crate::transparency::history::{Forked, History};
@@ -219,7 +219,7 @@ impl Source<'_> {
         let (checkpoint, page) = loop {
             let page: LogPage = self
                 .cluster
-                .call(Some(shard), Operation::ReadLog, &message)
+                .ask_shard(shard, calls::READ_LOG, &message)
                 .await?;
             let note = page.checkpoint.as_deref();
             match VerifiedCheckpoint::verify(note, self.trust, crate::now(), MAX_CHECKPOINT_AGE) {

@@ -4,20 +4,18 @@
 
 use std::collections::BTreeMap;
 
-use bailiwick_api::Refusal;
-use bailiwick_api::session::{
-    CertificateList, Certificates, ListCertificates, LoggedCertificate, ReadCertificates,
-};
+use bailiwick_api::session::LoggedCertificate;
 use bailiwick_envelope::certificate::{CertificateError, VerifiedCertificate};
 use bailiwick_envelope::leaf::LeafContent;
-use bailiwick_transport::Operation;
 use bailiwick_types::limits::CERTIFICATE_CHECKPOINT_AGE;
 use bailiwick_types::{CertificateId, Jurisdiction, Role, ShardId, Timestamp};
 use futures::future::BoxFuture;
 use tokio::time::Instant;
 
+use crate::calls;
 use crate::checkpoint::{CheckpointError, LOOK, PATIENCE, VerifiedCheckpoint};
 use crate::cluster::{CallFailure, Cluster};
+use crate::compat::{list_certificates, newest_certificates};
 use crate::trust::{JurisdictionTrust, TrustFile};
 
 /// The reason that no usable certificate was found.
@@ -128,11 +126,9 @@ async fn read_page(
     let until = Instant::now() + PATIENCE;
     loop {
         let read = match wanted {
-            Wanted::Newest => {
-                newest_certificates(cluster, shard, Operation::ReadCertificate).await?
-            }
+            Wanted::Newest => newest_certificates(cluster, shard, calls::READ_CERTIFICATE).await?,
             Wanted::Lasting => {
-                newest_certificates(cluster, shard, Operation::ReadLastingCertificates).await?
+                newest_certificates(cluster, shard, calls::READ_LASTING_CERTIFICATES).await?
             }
             Wanted::After(after) => list_certificates(cluster, shard, after).await?,
         };
@@ -160,41 +156,6 @@ async fn read_page(
             }
             Err(error) => return Err(error.into()),
         }
-    }
-}
-
-/// Reads the newest certificates, unverified, and returns them as a single page.
-async fn newest_certificates(
-    cluster: &Cluster,
-    shard: ShardId,
-    operation: Operation,
-) -> Result<CertificateList, CallFailure> {
-    let message = ReadCertificates { shard };
-    let read: Certificates = cluster.call(Some(shard), operation, &message).await?;
-    Ok(CertificateList {
-        valid: read.valid,
-        checkpoint: read.checkpoint,
-        last: 0,
-        more: false,
-    })
-}
-
-/// Reads a page of all certificates, unverified. A vault of an earlier build has no paging, and
-/// returns all of them at once.
-pub(crate) async fn list_certificates(
-    cluster: &Cluster,
-    shard: ShardId,
-    after: u32,
-) -> Result<CertificateList, CallFailure> {
-    let message = ListCertificates { shard, after };
-    let listed = cluster
-        .call(Some(shard), Operation::ListCertificates, &message)
-        .await;
-    match listed {
-        Err(CallFailure::Refused(Refusal::NotFound(_))) => {
-            newest_certificates(cluster, shard, Operation::ReadCertificate).await
-        }
-        listed => listed,
     }
 }
 

@@ -3,8 +3,8 @@
 
 use std::time::Duration;
 
-use bailiwick_api::Refusal;
 use bailiwick_api::session::{CertificateList, ListCertificates};
+use bailiwick_client::calls::unknown_operation;
 use bailiwick_client::certificates::{CertificatesError, live_certificate, read_certificates};
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_transport::Operation;
@@ -33,7 +33,7 @@ async fn all_certificates_are_read_page_by_page() {
                     more: true,
                 })
             }
-            Operation::ListCertificates => Err(Refusal::NotFound("this operation".to_owned())),
+            Operation::ListCertificates => Err(unknown_operation(operation.into())),
             Operation::ReadCertificate => answer(&shown),
             other => panic!("{other} shows no certificates"),
         });
@@ -65,7 +65,7 @@ async fn a_certificate_of_unknown_people_stops_no_sealing() {
     let own = listener.local_addr().expect("bound").to_string();
     let vault = Vault::on(listener, move |operation, _| match operation {
         Operation::Directory => answer(&directory(std::slice::from_ref(&own))),
-        Operation::ListCertificates => Err(Refusal::NotFound("this operation".to_owned())),
+        Operation::ListCertificates => Err(unknown_operation(operation.into())),
         Operation::ReadCertificate => answer(&shown),
         other => panic!("{other} shows no certificates"),
     });

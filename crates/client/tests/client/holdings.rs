@@ -4,8 +4,8 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use bailiwick_api::Refusal;
 use bailiwick_api::request::{FoundAccounts, LabelList, LookUp};
+use bailiwick_client::calls::unknown_operation;
 use bailiwick_client::intake::Intake;
 use bailiwick_envelope::request::ScopeLine;
 use bailiwick_transport::Operation;
@@ -27,7 +27,7 @@ async fn an_orders_accounts_are_looked_up_at_once() {
         let own = listener.local_addr().expect("bound").to_string();
         let vault = Vault::on(listener, move |operation, payload| match operation {
             Operation::Directory => answer(&directory(std::slice::from_ref(&own))),
-            Operation::LookUpAccounts if is_earlier => Err(Refusal::NotFound("that".to_owned())),
+            Operation::LookUpAccounts if is_earlier => Err(unknown_operation(operation.into())),
             // Index 2 was not asked about, so the client must ignore it.
             Operation::LookUpAccounts => answer(&FoundAccounts { lines: vec![1, 2] }),
             _ => {

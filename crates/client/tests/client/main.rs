@@ -4,6 +4,7 @@
 
 mod calls;
 mod certificates;
+mod compat;
 mod holdings;
 mod log;
 mod opened;

@@ -36,7 +36,7 @@ fn recipient_key(number: u8) -> DecapsulationKey {
     DecapsulationKey::from_bytes(&[number; 32])
 }
 
-fn view() -> RequestView {
+pub(crate) fn view() -> RequestView {
     let from = Timestamp::from_seconds(0);
     let to = Timestamp::from_seconds(60);
     let request = DisclosureRequest {

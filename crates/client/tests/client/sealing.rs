@@ -11,6 +11,7 @@ use bailiwick_api::cluster::Accepted;
 use bailiwick_api::session::{
     AppendRecords, BlockStored, Certificates, OpenSession, ReadSession, RecordsStored, SessionState,
 };
+use bailiwick_client::calls::unknown_operation;
 use bailiwick_client::certificates::live_certificate;
 use bailiwick_client::sealing::{
     HighWater, MemoryHighWater, QUEUED_RECORDS, Sealed, Sealing, SealingError, SealingIdentity,
@@ -366,7 +367,7 @@ async fn a_vault_of_an_earlier_build_takes_the_same_block() {
         Operation::ReadCertificate => answer(&certificates),
         Operation::OpenSession => answer(&Accepted),
         Operation::SessionStatus => answer(&SessionState::Confirmed),
-        Operation::AppendRecords => Err(Refusal::NotFound("operation".to_owned())),
+        Operation::AppendRecords => Err(unknown_operation(operation.into())),
         Operation::AppendBlock => answer(&BlockStored {
             duplicates: vec![1],
         }),

@@ -6,10 +6,10 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-use bailiwick_api::Refusal;
 use bailiwick_api::cluster::Accepted;
 use bailiwick_api::search::{AppendSearchable, SearchSupport};
 use bailiwick_api::session::{AppendRecords, RecordsStored, SessionState};
+use bailiwick_client::calls::unknown_operation;
 use bailiwick_client::normalise::ContentTag;
 use bailiwick_client::sealing::{MemoryHighWater, Sealed, Sealing};
 use bailiwick_envelope::block::{SealedBlock, SealedRecord};
@@ -50,7 +50,7 @@ async fn records_have_tokens_as_long_as_the_leader_takes_them() {
         Operation::SearchSupport | Operation::AppendSearchable
             if !takes_tokens.load(Ordering::SeqCst) =>
         {
-            Err(Refusal::NotFound("operation".to_owned()))
+            Err(unknown_operation(operation.into()))
         }
         Operation::SearchSupport => answer(&SearchSupport { is_supported: true }),
         Operation::AppendSearchable => answer(&RecordsStored::default()),

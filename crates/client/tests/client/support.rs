@@ -10,6 +10,7 @@ use bailiwick_api::Refusal;
 use bailiwick_api::cluster::{ClusterDescription, GroupDescription};
 use bailiwick_api::log::{LogPage, ProvenLeaf, ReadLog};
 use bailiwick_api::session::{Certificates, LoggedCertificate};
+use bailiwick_client::calls::unknown_operation;
 use bailiwick_client::{Cluster, ClusterOptions, TrustFile};
 use bailiwick_envelope::certificate::{
     CertificateBody, Committee, KeyCertificate, Member, MemberSignature, Period,
@@ -165,7 +166,7 @@ impl Vault {
             certificate,
             listener,
             move |operation, payload| match operation {
-                Operation::ReadRetention => Err(Refusal::NotFound("this operation".to_owned())),
+                Operation::ReadRetention => Err(unknown_operation(operation.into())),
                 _ => script(operation, payload),
             },
         )

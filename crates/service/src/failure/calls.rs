@@ -1,7 +1,6 @@
 //! Converts the client library's errors into command failures, each with a reason and a remedy for
 //! the user.
 
-use bailiwick_client::CallFailure;
 use bailiwick_client::auditor::AuditError;
 use bailiwick_client::certificates::CertificatesError;
 use bailiwick_client::checkpoint::CheckpointError;
@@ -9,6 +8,7 @@ use bailiwick_client::edge_http::EdgeFailure;
 use bailiwick_client::named::FindError;
 use bailiwick_client::recipient::DiscloseError;
 use bailiwick_client::reviewer::ReviewError;
+use bailiwick_client::{CallFailure, SendError};
 
 use crate::failure::{Failure, FailureKind, ToFailure, chain};
 
@@ -39,6 +39,19 @@ pub fn edge_failure(error: &EdgeFailure) -> Failure {
             chain(error),
             "run it again with the same record ids; a record sent twice is stored once",
         ),
+    }
+}
+
+impl ToFailure for SendError {
+    fn to_failure(&self, what: &str) -> Failure {
+        match self {
+            SendError::TooOld(_) => Failure::refused(
+                what,
+                self.to_string(),
+                "upgrade all vaults first; `bailiwick status` shows their versions",
+            ),
+            other => CallFailure::from(other.clone()).to_failure(what),
+        }
     }
 }
 

@@ -9,10 +9,11 @@ use std::time::Duration;
 
 use bailiwick_api::cluster::ClusterDescription;
 use bailiwick_api::services::{JurisdictionReport, ReportAnswer, ServiceReport};
+use bailiwick_client::calls;
 use bailiwick_client::{Cluster, TrustFile};
 use bailiwick_envelope::certificate::TrustRoster;
 use bailiwick_envelope::sha256;
-use bailiwick_transport::{Operation, TlsIdentity};
+use bailiwick_transport::TlsIdentity;
 use bailiwick_types::{Digest, Jurisdiction, Role, ShardId};
 use futures::future::join_all;
 use tokio::time::{Instant, sleep};
@@ -154,12 +155,7 @@ async fn run(service: Arc<dyn Reporting>, cluster: Cluster) {
             .map(|(address, hosted)| (address, about(&report, hosted)))
             .collect();
         let calls = reports.iter().map(|(address, report)| {
-            cluster.call_node_within::<_, ReportAnswer>(
-                address,
-                Operation::ReportService,
-                Some(report),
-                REPORT_PERIOD,
-            )
+            cluster.send_to_node_within(address, calls::REPORT_SERVICE, report, REPORT_PERIOD)
         });
         // Vaults that are down, or of an earlier release, are left out.
         let answers: Vec<ReportAnswer> = join_all(calls).await.into_iter().flatten().collect();

@@ -4,12 +4,12 @@
 use bailiwick_api::Refusal;
 use bailiwick_api::cluster::Accepted;
 use bailiwick_api::root::{ConsentToDeletion, PublishSigners, RootStatus};
+use bailiwick_client::calls;
 use bailiwick_envelope::offer::LoggedUpdate;
 use bailiwick_envelope::signers::SignerRoster;
 use bailiwick_service::clock;
 use bailiwick_shard::version::SIGNED_COMMANDS;
 use bailiwick_shard::{CommandBody, HomeProof, Proof, query, rosters};
-use bailiwick_transport::Operation;
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{
     CertificateId, GroupId, Identity, Jurisdiction, PeerRole, RejectionCode, ShardId,
@@ -17,6 +17,7 @@ use bailiwick_types::{
 use serde::{Deserialize, Serialize};
 
 use crate::Vault;
+use crate::calls::COPY_SIGNERS;
 use crate::proposals::{CallContext, shard_rejection};
 use crate::queries::read_blocking;
 
@@ -93,9 +94,7 @@ impl Vault {
         // Send them one by one, because together they could exceed the size of a message.
         for roster in rosters {
             let message = (shard, Copied::Signers(Box::new(roster)));
-            let Accepted = self
-                .call_group(shard, Operation::PublishSigners, &message)
-                .await?;
+            let Accepted = self.call_group(shard, COPY_SIGNERS, &message).await?;
         }
         Ok(())
     }
@@ -116,9 +115,7 @@ impl Vault {
         for (_, update) in updates {
             if certificates.last() == Some(&update.signed.update.certificate) {
                 let message = (shard, Copied::Update(Box::new(update)));
-                let Accepted = self
-                    .call_group(shard, Operation::PublishSigners, &message)
-                    .await?;
+                let Accepted = self.call_group(shard, COPY_SIGNERS, &message).await?;
             }
         }
         Ok(())
@@ -175,7 +172,7 @@ impl Vault {
             if shard.jurisdiction != code {
                 continue;
             }
-            let status: RootStatus = self.call_group(shard, Operation::ReadRoot, &shard).await?;
+            let status: RootStatus = self.call_group(shard, calls::READ_ROOT, &shard).await?;
             if let Some(message) = status.kept_because {
                 let code = RejectionCode::DeletionRefused;
                 return Err(Refusal::Rejected { code, message });

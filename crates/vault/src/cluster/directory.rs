@@ -7,16 +7,14 @@ use bailiwick_api::Refusal;
 use bailiwick_api::cluster::{
     Accepted, ClusterDescription, CreateJurisdiction, GroupDescription, Initialise,
 };
-use bailiwick_consensus::AskError;
 use bailiwick_shard::directory::{
     self, ClusterView, DirectoryCommand, DirectoryCommandBody, DirectoryOutcome,
     DirectoryRejection, GroupEntry,
 };
-use bailiwick_transport::Operation;
-use bailiwick_types::{CommandKey, GroupId, Name, NodeId, codec};
-use bytes::Bytes;
+use bailiwick_types::{CommandKey, GroupId, Name, NodeId};
 
 use crate::Vault;
+use crate::calls::READ_DIRECTORY;
 use crate::proposals::CallContext;
 use crate::queries::{read_blocking, read_inline, read_refusal};
 
@@ -167,20 +165,15 @@ impl Vault {
             if leader == self.config.node {
                 return self.linearizable_directory().await.ok();
             }
-            let operation = Operation::ReadDirectory;
-            let asked = self
-                .host
-                .ask(leader, operation, Bytes::new(), READ_DEADLINE)
-                .await;
-            let refusal = match asked {
-                Ok(answer) => return codec::decode(&answer).ok(),
-                Err(AskError::Refused(refusal)) => codec::decode(&refusal),
-                Err(AskError::NoAnswer(_)) => return None,
-            };
-            let Ok(Refusal::NotLeader { leader: Some(next) }) = refusal else {
-                return None;
-            };
-            leader = next.0;
+            match self
+                .ask_node_within(leader, READ_DIRECTORY, &(), READ_DEADLINE)
+                .await?
+            {
+                Err(Refusal::NotLeader {
+                    leader: Some((next, _)),
+                }) => leader = next,
+                view => return view.ok(),
+            }
         }
         None
     }

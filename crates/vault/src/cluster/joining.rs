@@ -13,10 +13,10 @@ use anyhow::bail;
 use bailiwick_api::Refusal;
 use bailiwick_api::cluster::{Accepted, VersionsInForce};
 use bailiwick_api::placement::BeginNode;
+use bailiwick_client::calls;
 use bailiwick_service::files;
 use bailiwick_shard::CommandVersion;
 use bailiwick_shard::directory::{DirectoryCommandBody, DiskId};
-use bailiwick_transport::Operation;
 use bailiwick_types::{Digest, GroupId, Identity, NodeId, RejectionCode};
 
 use crate::Vault;
@@ -89,7 +89,7 @@ impl Vault {
             disk: self.disk,
         };
         let mut asked = other;
-        let mut answer = self.ask_node(asked, Operation::BeginNode, &message).await;
+        let mut answer = self.ask_node(asked, calls::BEGIN_NODE, &message).await;
         if let Err(Refusal::NotLeader { leader }) = &answer
             && let Some((id, _)) = leader
             && *id != other
@@ -98,7 +98,7 @@ impl Vault {
             // first.
             asked = *id;
             self.learn_peers_from(other).await;
-            answer = self.ask_node(asked, Operation::BeginNode, &message).await;
+            answer = self.ask_node(asked, calls::BEGIN_NODE, &message).await;
         }
         match answer {
             Ok(Accepted) => self.report_build(asked).await,
@@ -120,7 +120,7 @@ impl Vault {
     async fn report_build(&self, leader: NodeId) -> JoinAnswer {
         let message = self.own_commands();
         match self
-            .ask_node::<Accepted>(leader, Operation::ReportCommands, &message)
+            .ask_node(leader, calls::REPORT_COMMANDS, &message)
             .await
         {
             Err(Refusal::Rejected {
@@ -133,7 +133,7 @@ impl Vault {
                 // The version in force determines the member number under which this vault joins
                 // the directory's group.
                 if let Ok(VersionsInForce { commands, .. }) =
-                    self.ask_node(leader, Operation::ReadVersions, &()).await
+                    self.ask_node(leader, calls::READ_VERSIONS, &()).await
                 {
                     self.versions.raise_in_force(CommandVersion(commands));
                 }
@@ -161,8 +161,7 @@ impl Vault {
             self.propose_own_to_directory(body).await
         } else {
             let message = BeginNode { node, disk };
-            self.ask_node(leader.id, Operation::BeginNode, &message)
-                .await
+            self.ask_node(leader.id, calls::BEGIN_NODE, &message).await
         };
         if let Err(refusal) = noted {
             tracing::debug!(%refusal, "this node's disk is not registered in the directory yet");

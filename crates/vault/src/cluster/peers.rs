@@ -5,10 +5,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bailiwick_api::Refusal;
-use bailiwick_api::cluster::ClusterDescription;
+use bailiwick_client::calls::{self, Call};
 use bailiwick_consensus::AskError;
 use bailiwick_shard::directory::{ClusterView, GroupEntry, JurisdictionEntry, JurisdictionState};
-use bailiwick_transport::Operation;
 use bailiwick_types::{GroupId, NodeId, VaultNode, codec};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -21,20 +20,39 @@ const ASK_DEADLINE: Duration = Duration::from_secs(2);
 
 impl Vault {
     /// Calls another vault. If it does not answer, returns `Refusal::Unavailable`.
-    pub(crate) async fn ask_node<Answer: DeserializeOwned>(
+    pub(crate) async fn ask_node<Request: Serialize, Reply: DeserializeOwned>(
         &self,
         to: NodeId,
-        operation: Operation,
-        question: &impl Serialize,
-    ) -> Result<Answer, Refusal> {
-        let question = encoded(question)?;
-        let asked = self.host.ask(to, operation, question, ASK_DEADLINE);
-        match asked.await {
-            Ok(answer) => decoded(&answer),
+        call: Call<Request, Reply>,
+        request: &Request,
+    ) -> Result<Reply, Refusal> {
+        self.ask_node_within(to, call, request, ASK_DEADLINE)
+            .await
+            .unwrap_or(Err(Refusal::Unavailable))
+    }
+
+    /// Calls another vault over the connections of Raft, which carry only calls that have an
+    /// `Operation`. Returns `None` if the vault does not answer within `deadline`.
+    pub(crate) async fn ask_node_within<Request: Serialize, Reply: DeserializeOwned>(
+        &self,
+        to: NodeId,
+        call: Call<Request, Reply>,
+        request: &Request,
+        deadline: Duration,
+    ) -> Option<Result<Reply, Refusal>> {
+        let Some(operation) = call.procedure().operation() else {
+            return Some(Err(calls::unknown_operation(call.procedure())));
+        };
+        let payload = match encoded(request) {
+            Ok(payload) => payload,
+            Err(refusal) => return Some(Err(refusal)),
+        };
+        match self.host.ask(to, operation, payload, deadline).await {
+            Ok(reply) => Some(decoded(&reply)),
             Err(AskError::Refused(refusal)) => {
-                Err(codec::decode(&refusal).unwrap_or(Refusal::Unavailable))
+                Some(Err(codec::decode(&refusal).unwrap_or(Refusal::Unavailable)))
             }
-            Err(AskError::NoAnswer(_)) => Err(Refusal::Unavailable),
+            Err(AskError::NoAnswer(_)) => None,
         }
     }
 
@@ -62,10 +80,7 @@ impl Vault {
 
     /// Adds the vaults that `other` knows to those in the configuration, which may be out of date.
     pub(super) async fn learn_peers_from(&self, other: NodeId) {
-        let Ok(description) = self
-            .ask_node::<ClusterDescription>(other, Operation::Directory, &())
-            .await
-        else {
+        let Ok(description) = self.ask_node(other, calls::DIRECTORY, &()).await else {
             return;
         };
         *lock(&self.learned_peers) = description.nodes.clone();

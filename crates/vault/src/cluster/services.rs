@@ -15,10 +15,8 @@ use bailiwick_shard::query;
 use bailiwick_transport::{Operation, ServerHandle, allowed};
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Digest, Identity, Jurisdiction, Name, PeerRole, ShardId};
-use bytes::Bytes;
 use tokio::time::Instant;
 
-use crate::dispatch::decoded;
 use crate::queries::{read_in_place, read_inline};
 use crate::{Vault, lock};
 
@@ -93,18 +91,22 @@ impl ServiceBoard {
     }
 }
 
+/// Refuses a service's report that is too long. Call it before decoding the report.
+pub(crate) fn check_report_size(payload: &[u8]) -> Result<(), Refusal> {
+    if payload.len() > REPORT_BYTES {
+        return Err(Refusal::Malformed(format!(
+            "a report has at most {REPORT_BYTES} bytes"
+        )));
+    }
+    Ok(())
+}
+
 impl Vault {
     pub(crate) fn report_service(
         &self,
         peer: &Identity,
-        payload: &Bytes,
+        report: &ServiceReport,
     ) -> Result<ReportAnswer, Refusal> {
-        if payload.len() > REPORT_BYTES {
-            return Err(Refusal::Malformed(format!(
-                "a report has at most {REPORT_BYTES} bytes"
-            )));
-        }
-        let report: ServiceReport = decoded(payload)?;
         // This bounds the work for one report by the number of jurisdictions that exist.
         let mut seen = BTreeSet::new();
         if !report
@@ -117,7 +119,7 @@ impl Vault {
             ));
         }
         let mut answer = ReportAnswer::default();
-        answer.other_trust = self.services.note((peer.role, peer.id.clone()), &report);
+        answer.other_trust = self.services.note((peer.role, peer.id.clone()), report);
         if peer.role == PeerRole::Edge {
             let newest = |code| {
                 let store = self

@@ -11,11 +11,11 @@ use anyhow::bail;
 use arc_swap::ArcSwap;
 use bailiwick_api::Refusal;
 use bailiwick_api::cluster::{Accepted, NodeCommands, VersionsInForce};
+use bailiwick_client::calls::{self, Call};
 use bailiwick_shard::directory::{
     self, ClusterView, CommandVersions, DirectoryCommand, DirectoryCommandBody,
 };
 use bailiwick_shard::{Command, CommandVersion};
-use bailiwick_transport::Operation;
 use bailiwick_types::{GroupId, Identity, Name, NodeId, RejectionCode};
 use bytes::Bytes;
 
@@ -97,12 +97,16 @@ impl Versions {
         self.check(version).is_ok()
     }
 
-    /// Checks that a call which needs this version can be served. If a vault is too old, returns
-    /// `NotFound` as an earlier release would, so that the caller does without the feature. While
+    /// Checks that `call`, which needs this version, can be served. If a vault is too old, refuses
+    /// the call as an earlier release would, so that the caller does without the feature. While
     /// some vault's version is unknown, returns `Unavailable`, so that the caller retries.
-    pub(crate) fn serve(&self, version: CommandVersion, missing: &str) -> Result<(), Refusal> {
+    pub(crate) fn serve<Request, Reply>(
+        &self,
+        version: CommandVersion,
+        call: Call<Request, Reply>,
+    ) -> Result<(), Refusal> {
         match self.check(version) {
-            Err(Refusal::Rejected { .. }) => Err(Refusal::NotFound(missing.to_owned())),
+            Err(Refusal::Rejected { .. }) => Err(call.too_old()),
             known => known,
         }
     }
@@ -234,7 +238,7 @@ impl Vault {
         let noted = if leader.id == self.config.node {
             self.record_commands(message).await
         } else {
-            self.ask_node(leader.id, Operation::ReportCommands, &message)
+            self.ask_node(leader.id, calls::REPORT_COMMANDS, &message)
                 .await
         };
         match noted {
@@ -344,8 +348,10 @@ mod tests {
         };
         assert_eq!(code, RejectionCode::UpgradeFirst);
         assert!(message.ends_with("upgrade vault-2 first"), "{message}");
-        let unknown = Refusal::NotFound("that".to_owned());
-        assert_eq!(versions.serve(newer, "that"), Err(unknown));
+        let refusal = versions
+            .serve(newer, calls::LOG_ANSWER)
+            .expect_err("a vault is too old");
+        assert!(calls::LOG_ANSWER.is_too_old(&refusal));
         know(newer, Some(newer));
         assert_eq!(versions.check(newer), Ok(()));
         know(CommandVersion::NEWEST, None);
@@ -354,6 +360,9 @@ mod tests {
             Err(Refusal::Unavailable),
             "a node that has just begun may be asked again"
         );
-        assert_eq!(versions.serve(newer, "that"), Err(Refusal::Unavailable));
+        assert_eq!(
+            versions.serve(newer, calls::LOG_ANSWER),
+            Err(Refusal::Unavailable)
+        );
     }
 }

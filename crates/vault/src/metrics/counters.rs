@@ -2,7 +2,7 @@
 //! streams. The metrics of its groups, write-ahead log and stores are read at each scrape instead.
 
 use bailiwick_service::exposition::{OfJurisdiction, WordLabel, measured, registered};
-use bailiwick_transport::Operation;
+use bailiwick_transport::Procedure;
 use bailiwick_types::{Jurisdiction, Role};
 use prometheus_client::encoding::EncodeLabelSet;
 use prometheus_client::metrics::counter::Counter;
@@ -62,9 +62,9 @@ impl VaultMetrics {
     }
 
     /// Counts a call as successful or refused.
-    pub(crate) fn answered(&self, operation: Operation, is_done: bool) {
+    pub(crate) fn answered(&self, procedure: Procedure, is_done: bool) {
         let labels = CallLabels {
-            operation: operation.as_str(),
+            operation: procedure.as_str(),
             answered: if is_done { "ok" } else { "refused" },
         };
         self.calls.get_or_create(&labels).inc();

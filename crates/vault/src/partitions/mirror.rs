@@ -8,11 +8,11 @@ use std::time::Duration;
 use bailiwick_api::Refusal;
 use bailiwick_api::cluster::Accepted;
 use bailiwick_api::partition::{Mirror, MirrorHome, Mirrored};
+use bailiwick_client::calls;
 use bailiwick_envelope::certificate::KeyCertificate;
 use bailiwick_envelope::partition::PartitionRoot;
 use bailiwick_envelope::signers::Root;
 use bailiwick_shard::{CommandBody, HomeState, query};
-use bailiwick_transport::Operation;
 use bailiwick_types::{CertificateId, GroupId, Identity, RejectionCode, ShardId};
 use tokio::time::Instant;
 
@@ -184,7 +184,7 @@ impl Vault {
         let state = state.ok_or(Refusal::Unavailable)?;
         let what = Mirror::Settings(state);
         let message = MirrorHome { shard, what, known };
-        let send = || self.call_group(shard, Operation::MirrorHome, &message);
+        let send = || self.call_group(shard, calls::MIRROR_HOME, &message);
         let mut mirrored: Mirrored = match send().await {
             // The partition wants the signatures that end its freeze. The operators may have changed
             // during the freeze, so it gets their list first.
@@ -210,9 +210,7 @@ impl Vault {
                 .await?;
             let what = Mirror::Certificate(Box::new(certificate));
             let message = MirrorHome { shard, what, known };
-            mirrored = self
-                .call_group(shard, Operation::MirrorHome, &message)
-                .await?;
+            mirrored = self.call_group(shard, calls::MIRROR_HOME, &message).await?;
         }
         self.mirror_roster_updates(shard, &mirrored.certificates)
             .await?;

@@ -13,9 +13,9 @@ mod retention;
 mod selection;
 
 use bailiwick_api::Refusal;
+use bailiwick_client::calls::Call;
 use bailiwick_client::cluster::CallFailure;
 use bailiwick_shard::query;
-use bailiwick_transport::Operation;
 use bailiwick_types::{Identity, Jurisdiction, PeerRole, RejectionCode, ShardId};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -43,13 +43,13 @@ impl Vault {
     pub(crate) async fn call_group<Request: Serialize, Reply: DeserializeOwned>(
         &self,
         shard: ShardId,
-        operation: Operation,
+        call: Call<Request, Reply>,
         request: &Request,
     ) -> Result<Reply, Refusal> {
         self.peers
-            .call(Some(shard), operation, request)
+            .send(shard, call, request)
             .await
-            .map_err(call_refusal)
+            .map_err(|error| call_refusal(error.into()))
     }
 
     /// Refuses a caller unless it is a vault in a region that may hold the jurisdiction's records.

@@ -6,11 +6,11 @@ use bailiwick_api::cluster::Accepted;
 use bailiwick_service::clock;
 use bailiwick_shard::version::HOME_PROOFS_SINCE;
 use bailiwick_shard::{HomeProof, SignedHold, query};
-use bailiwick_transport::Operation;
 use bailiwick_types::{HoldId, ShardId};
 
 use crate::Vault;
 use crate::access::root::Copied;
+use crate::calls::COPY_SIGNERS;
 
 impl Vault {
     /// Sends a proof to a further partition, if every vault can verify it.
@@ -24,9 +24,7 @@ impl Vault {
             return Ok(());
         };
         let message = (shard, Copied::Proof(proof));
-        let Accepted = self
-            .call_group(shard, Operation::PublishSigners, &message)
-            .await?;
+        let Accepted = self.call_group(shard, COPY_SIGNERS, &message).await?;
         Ok(())
     }
 

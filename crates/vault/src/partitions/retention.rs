@@ -9,11 +9,11 @@ use bailiwick_api::Refusal;
 use bailiwick_api::cluster::Accepted;
 use bailiwick_api::hold::HoldView;
 use bailiwick_api::partition::{CheckNotified, Mirror, MirrorHome, Mirrored};
+use bailiwick_client::calls;
 use bailiwick_envelope::partition::{KeptScope, partition_of};
 use bailiwick_service::clock;
 use bailiwick_shard::query;
 use bailiwick_storage::StoreView;
-use bailiwick_transport::Operation;
 use bailiwick_types::store::StoreError;
 use bailiwick_types::{Digest, Identity, KeyId, ShardId, Timestamp};
 
@@ -120,15 +120,12 @@ impl Vault {
     pub(crate) async fn confirm_notified(&self, shard: ShardId) -> Result<bool, Refusal> {
         let home = ShardId::home(shard.jurisdiction);
         let message = CheckNotified { shard };
-        // Try twice. A vault of an earlier release answers `NotFound` even if it is no longer the
+        // Try twice. A vault of an earlier release refuses the call even if it is no longer the
         // leader, and the second call looks up the leader again.
         for _ in 0..2 {
-            match self
-                .call_group(home, Operation::CheckNotified, &message)
-                .await
-            {
+            match self.call_group(home, calls::CHECK_NOTIFIED, &message).await {
                 Ok(Accepted) => return Ok(true),
-                Err(Refusal::NotFound(_)) => {}
+                Err(refusal) if calls::CHECK_NOTIFIED.is_too_old(&refusal) => {}
                 Err(_) => return Err(Refusal::Unavailable),
             }
         }
@@ -236,9 +233,8 @@ impl Vault {
         }
         let known = 0;
         let message = MirrorHome { shard, what, known };
-        let sent: Result<Mirrored, Refusal> = self
-            .call_group(shard, Operation::MirrorHome, &message)
-            .await;
+        let sent: Result<Mirrored, Refusal> =
+            self.call_group(shard, calls::MIRROR_HOME, &message).await;
         sent.map(drop)
     }
 

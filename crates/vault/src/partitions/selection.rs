@@ -10,13 +10,13 @@ use bailiwick_api::partition::{
     CheckRelease, FreezePart, FrozenPart, Mirror, PartInputs, PartPage, ReadPart, ReadPartInputs,
 };
 use bailiwick_api::request::{RequestView, SubmitRequest};
+use bailiwick_client::calls;
 use bailiwick_envelope::order::SealedFile;
 use bailiwick_envelope::partition::{KeptScope, partition_of};
 use bailiwick_envelope::request::DisclosureRequest;
 use bailiwick_envelope::selection::Selection;
 use bailiwick_service::clock;
 use bailiwick_shard::{CommandBody, CommandVersion, FrozenParts, PartClaim, query};
-use bailiwick_transport::Operation;
 use bailiwick_types::{
     Category, Digest, Identity, KeyId, Name, RejectionCode, RequestId, RequestState, ShardId,
 };
@@ -134,10 +134,7 @@ impl Vault {
         };
         match shard.partition {
             0 => self.freeze_own_part(message).await,
-            _ => {
-                self.call_group(shard, Operation::FreezePart, &message)
-                    .await
-            }
+            _ => self.call_group(shard, calls::FREEZE_PART, &message).await,
         }
     }
 
@@ -163,7 +160,7 @@ impl Vault {
                         from,
                     };
                     let page: PartInputs = self
-                        .call_group(shard, Operation::ReadPartInputs, &message)
+                        .call_group(shard, calls::READ_PART_INPUTS, &message)
                         .await?;
                     page.inputs
                 }
@@ -282,9 +279,7 @@ impl Vault {
             request: read.request,
             recipient: recipient.clone(),
         };
-        let _: Accepted = self
-            .call_group(home, Operation::CheckRelease, &check)
-            .await?;
+        let _: Accepted = self.call_group(home, calls::CHECK_RELEASE, &check).await?;
         self.query(read.shard, move |store| {
             query::part_ciphertexts(store, read.request, read.from, read.limit)
         })

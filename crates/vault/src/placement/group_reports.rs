@@ -7,11 +7,10 @@
 
 use std::collections::BTreeMap;
 
-use bailiwick_api::cluster::NodeStatus;
+use bailiwick_client::calls;
 use bailiwick_consensus::GroupReport;
 use bailiwick_shard::directory::{ClusterView, GroupEntry};
 use bailiwick_shard::query;
-use bailiwick_transport::Operation;
 use bailiwick_types::{GroupId, NodeId};
 use futures::future::join_all;
 
@@ -57,7 +56,7 @@ impl Vault {
         let id = group.id;
         let asked = others.into_iter().map(|node| async move {
             let known = self
-                .ask_node::<NodeStatus>(node, Operation::Status, &())
+                .ask_node(node, calls::STATUS, &())
                 .await
                 .ok()?
                 .groups

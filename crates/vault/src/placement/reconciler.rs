@@ -13,19 +13,20 @@ use std::time::Duration;
 
 use bailiwick_api::Refusal;
 use bailiwick_api::cluster::Accepted;
+use bailiwick_client::calls;
 use bailiwick_consensus::{
-    AdministerError, AskError, GroupReport, Judge, MemberReport, Step, Wanted, next_step,
+    AdministerError, GroupReport, Judge, MemberReport, Step, Wanted, next_step,
 };
 use bailiwick_service::clock;
 use bailiwick_shard::directory::{Autopilot, ClusterView, DirectoryCommandBody, GroupEntry};
-use bailiwick_transport::Operation;
-use bailiwick_types::{GroupId, Identity, NodeId, RejectionCode, codec};
+use bailiwick_types::{GroupId, Identity, NodeId, RejectionCode};
 use futures::StreamExt;
 use serde::{Deserialize, Serialize};
 use tokio::time::Instant;
 
 use super::group_reports::credible_reports;
 use crate::Vault;
+use crate::calls::{REPORT_GROUPS, STEP_GROUP};
 use crate::proposals::{not_leader, refuse_unless};
 
 /// The delay between two checks of all groups' membership while some group is gaining or losing
@@ -224,7 +225,7 @@ impl Vault {
             .map(|node| node.id)
             .filter(|node| *node != self.config.node)
             .map(|node| async move {
-                let reports = self.ask_node(node, Operation::ReportGroups, &()).await;
+                let reports = self.ask_node(node, REPORT_GROUPS, &()).await;
                 Some(credible_reports(view, node, reports.ok()?))
             });
         let answers = futures::future::join_all(asked).await;
@@ -297,18 +298,10 @@ impl Vault {
     }
 
     async fn ask_for_step(&self, leader: NodeId, step: &StepGroup) -> Result<(), Refusal> {
-        let payload = codec::encode(step).map_err(|_| Refusal::Store)?;
-        match self
-            .host
-            .ask(leader, Operation::StepGroup, payload.into(), STEP_DEADLINE)
-            .await
-        {
-            Ok(_) => Ok(()),
-            Err(AskError::Refused(refusal)) => {
-                Err(codec::decode(&refusal).unwrap_or(Refusal::Unavailable))
-            }
-            Err(AskError::NoAnswer(_)) => Err(Refusal::Unknown),
-        }
+        let reply = self
+            .ask_node_within(leader, STEP_GROUP, step, STEP_DEADLINE)
+            .await;
+        reply.ok_or(Refusal::Unknown)?.map(|Accepted| ())
     }
 
     /// Handles a call from the directory's leader to take one membership step in a group that this
@@ -433,9 +426,7 @@ pub(crate) fn administer_refusal(error: AdministerError) -> Refusal {
     let rejected = |code, message| Refusal::Rejected { code, message };
     match error {
         AdministerError::NotLeader { leader } => not_leader(leader),
-        AdministerError::NoSuchGroup(group) => {
-            Refusal::NotFound(format!("group {group} on this node"))
-        }
+        AdministerError::NoSuchGroup(group) => calls::missing_group(group),
         AdministerError::UnknownNode(node) => rejected(
             RejectionCode::NoVoter,
             format!("node {node} is not a voter of the group"),

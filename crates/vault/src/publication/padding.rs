@@ -7,10 +7,10 @@
 
 use bailiwick_api::Refusal;
 use bailiwick_api::log::{Publication, ReadPublication};
+use bailiwick_client::calls;
 use bailiwick_service::config::vault::MAX_SIZE_STEP;
 use bailiwick_shard::{CommandBody, PADDING_STEP, PaddedLog, query};
 use bailiwick_tlog::SignedCheckpoint;
-use bailiwick_transport::Operation;
 use bailiwick_types::{GroupId, Identity, ShardId};
 
 use crate::Vault;
@@ -63,7 +63,7 @@ impl Vault {
         let read = if self.host.is_leader(group) {
             self.read_publication(period).await
         } else {
-            self.call_group(period.shard, Operation::ReadPublication, &period)
+            self.call_group(period.shard, calls::READ_PUBLICATION, &period)
                 .await
         };
         SignedCheckpoint::parse(&read.ok()?.note?).ok()

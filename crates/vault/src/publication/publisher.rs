@@ -8,11 +8,11 @@ use std::time::Duration;
 use bailiwick_api::Refusal;
 use bailiwick_api::log::ReadPublication;
 use bailiwick_api::session::{Certificates, ReadCertificates};
+use bailiwick_client::calls;
 use bailiwick_service::clock;
 use bailiwick_service::config::PublicSection;
 use bailiwick_shard::{CommandVersion, query};
 use bailiwick_tlog::{SignedCheckpoint, sign_checkpoint};
-use bailiwick_transport::Operation;
 use bailiwick_types::limits::STAMP_LEAD;
 use bailiwick_types::{GroupId, ShardId};
 use futures::StreamExt;
@@ -148,7 +148,7 @@ impl Vault {
             let message = ReadCertificates { shard };
             let answer: Certificates = self
                 .peers
-                .call(Some(shard), Operation::ReadCertificate, &message)
+                .send(shard, calls::READ_CERTIFICATE, &message)
                 .await
                 .ok()?;
             answer.checkpoint

@@ -6,6 +6,7 @@ use bailiwick_api::session::{
     AppendBlock, AppendRecords, AppendSearchable, BlockStored, ReadRetention, ReadSearchSupport,
     RecordsStored, SearchSupport,
 };
+use bailiwick_client::calls;
 use bailiwick_envelope::block::SealedBlock;
 use bailiwick_envelope::proposal::RetentionTerms;
 use bailiwick_shard::{CommandBody, CommandVersion, Outcome, query};
@@ -72,8 +73,8 @@ impl Vault {
     ) -> Result<RecordsStored, Refusal> {
         let shard = message.shard;
         let block = message.block;
-        let missing = "room for search tokens, before all nodes are upgraded,";
-        self.versions.serve(SEARCH_TOKENS, missing)?;
+        self.versions
+            .serve(SEARCH_TOKENS, calls::APPEND_SEARCHABLE)?;
         let body = CommandBody::AppendSearchable {
             block: block.clone(),
             contents: message.contents,

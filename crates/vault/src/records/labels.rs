@@ -9,6 +9,7 @@ use bailiwick_api::cluster::Accepted;
 use bailiwick_api::request::{
     FoundAccounts, LabelList, ListLabels, LogLookup, LogLookups, LookUp, LookUpAccounts,
 };
+use bailiwick_client::calls;
 use bailiwick_envelope::Encoder;
 use bailiwick_service::clock;
 use bailiwick_shard::{CommandBody, CommandVersion, query};
@@ -76,7 +77,7 @@ impl Vault {
             match self.check_leads(lookup.shard) {
                 Ok(_) => self.enter_lookup(lookup, None).await?,
                 Err(_) => {
-                    self.call_group(lookup.shard, Operation::LogLookup, &lookup)
+                    self.call_group(lookup.shard, calls::LOG_LOOKUP, &lookup)
                         .await?
                 }
             };
@@ -96,8 +97,8 @@ impl Vault {
         peer: &Identity,
         message: LookUpAccounts,
     ) -> Result<FoundAccounts, Refusal> {
-        let missing = "look-ups of several accounts, before all nodes are upgraded,";
-        self.versions.serve(LOOKUPS_AT_ONCE, missing)?;
+        self.versions
+            .serve(LOOKUPS_AT_ONCE, calls::LOOK_UP_ACCOUNTS)?;
         let LookUpAccounts { shard, lines, case } = message;
         self.check_enrolled(peer, shard).await?;
         let key = key(&peer.id, Operation::LogLookups, |e| {
@@ -119,10 +120,7 @@ impl Vault {
                 self.enter_lookup(lookups.look, Some(lookups.accounts))
                     .await?
             }
-            Err(_) => {
-                self.call_group(home, Operation::LogLookups, &lookups)
-                    .await?
-            }
+            Err(_) => self.call_group(home, calls::LOG_LOOKUPS, &lookups).await?,
         };
         let lines = self
             .query(shard, move |store| query::lines_with_records(store, &lines))

@@ -9,9 +9,9 @@ use bailiwick_api::numbers::{
 };
 use bailiwick_api::partition::CheckRelease;
 use bailiwick_api::session::RecordsStored;
+use bailiwick_client::calls;
 use bailiwick_envelope::request::DisclosureRequest;
 use bailiwick_shard::{CommandBody, CommandVersion, Outcome, Proof, query};
-use bailiwick_transport::Operation;
 use bailiwick_types::{Name, ShardId};
 
 use crate::Vault;
@@ -30,8 +30,7 @@ impl Vault {
         call: &CallContext<'_>,
         message: AppendNumbers,
     ) -> Result<RecordsStored, Refusal> {
-        self.versions
-            .serve(NUMBER_STATES, "support for number tags")?;
+        self.versions.serve(NUMBER_STATES, calls::APPEND_NUMBERS)?;
         let body = CommandBody::AppendNumbers {
             block: message.block.clone(),
             contents: message.contents,
@@ -49,7 +48,7 @@ impl Vault {
         proof: Option<Proof>,
     ) -> Result<Vec<EndingOutcome>, Refusal> {
         self.versions
-            .serve(NUMBER_STATES, "support for ending numbers")?;
+            .serve(NUMBER_STATES, calls::END_NUMBERS.unsigned())?;
         let body = CommandBody::EndNumbers { shard, endings };
         match self.propose_repeatable(call, shard, body, proof).await? {
             Outcome::NumbersEnded(outcomes) => Ok(outcomes),
@@ -97,7 +96,7 @@ impl Vault {
         if shard == check.shard {
             self.check_recipient_may_read(check).await
         } else {
-            self.call_group(check.shard, Operation::CheckRelease, &check)
+            self.call_group(check.shard, calls::CHECK_RELEASE, &check)
                 .await
         }
     }

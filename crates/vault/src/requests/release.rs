@@ -13,6 +13,7 @@ use bailiwick_api::evidence::{
 use bailiwick_api::order::ReadOrder;
 use bailiwick_api::request::{AcknowledgeDelivery, Freeze, LogAnswer, RequestView};
 use bailiwick_api::search::{FindRecords, FoundRecords};
+use bailiwick_client::calls;
 use bailiwick_envelope::search::{SearchGap, SearchToken};
 use bailiwick_service::clock;
 use bailiwick_shard::{
@@ -296,8 +297,7 @@ impl Vault {
         let request = message.request;
         let manifest = message.manifest;
         let body = CommandBody::LogAnswer { request, manifest };
-        let missing = "a leaf for answers, before all nodes are upgraded,";
-        self.versions.serve(body.version(), missing)?;
+        self.versions.serve(body.version(), calls::LOG_ANSWER)?;
         self.propose(call, message.shard, body).await?;
         Ok(Accepted)
     }

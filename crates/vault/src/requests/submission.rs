@@ -4,6 +4,7 @@
 use bailiwick_api::Refusal;
 use bailiwick_api::order::SubmitFilePart;
 use bailiwick_api::request::{RequestView, SubmitRequest, SubmitWithFiles};
+use bailiwick_client::calls;
 use bailiwick_envelope::found::FOUND_FILE;
 use bailiwick_envelope::order::SealedFile;
 use bailiwick_envelope::request::Purpose;
@@ -29,8 +30,7 @@ impl Vault {
         call: &CallContext<'_>,
         message: SubmitWithFiles,
     ) -> Result<RequestView, Refusal> {
-        let missing = "room for an order's files, before all nodes are upgraded,";
-        self.versions.serve(KEPT_FILES, missing)?;
+        self.versions.serve(KEPT_FILES, calls::SUBMIT_WITH_FILES)?;
         self.submit_request(call, message.submit, message.files)
             .await
     }
@@ -41,8 +41,7 @@ impl Vault {
         call: &CallContext<'_>,
         message: SubmitFilePart,
     ) -> Result<(), Refusal> {
-        let missing = "room for an order's large files, before all nodes are upgraded,";
-        self.versions.serve(KEPT_PARTS, missing)?;
+        self.versions.serve(KEPT_PARTS, calls::SUBMIT_FILE_PART)?;
         let body = CommandBody::KeepFilePart {
             request: message.request,
             part: message.part,

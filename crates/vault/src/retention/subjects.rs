@@ -4,6 +4,7 @@
 use bailiwick_api::Refusal;
 use bailiwick_api::account::{DeleteAccount, ReadKeptByPolicy};
 use bailiwick_api::hold::{EraseSubject, Erased};
+use bailiwick_client::calls;
 use bailiwick_envelope::preservation::ErasureReceipt;
 use bailiwick_service::clock;
 use bailiwick_shard::{CommandBody, Outcome, Proof, TOMBSTONES_SINCE, query};
@@ -64,7 +65,7 @@ impl Vault {
         proof: Option<Proof>,
     ) -> Result<Option<Timestamp>, Refusal> {
         self.versions
-            .serve(TOMBSTONES_SINCE, "support for deleting accounts")?;
+            .serve(TOMBSTONES_SINCE, calls::DELETE_ACCOUNT.unsigned())?;
         let DeleteAccount {
             shard,
             subject,

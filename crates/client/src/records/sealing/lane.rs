@@ -16,9 +16,10 @@ use tokio::task::{JoinError, JoinHandle};
 
 use super::opening::{FailedOpening, OpenError, Session};
 use super::{Appended, Job, Queue, Sealed, SealingError, Shared};
+use crate::compat::append_block;
 use crate::lock;
 use crate::normalise::ContentTag;
-use crate::records::append::{Refused, append};
+use crate::records::append::Refused;
 use crate::records::unconfirmed::SentBlock;
 
 /// How long an idle lane waits before it tries again to open a session.
@@ -252,22 +253,22 @@ impl Lane {
         loop {
             let cluster = &self.shared.cluster;
             let shard = self.shared.shard;
-            let failure = match append(cluster, shard, &block.bytes).await {
+            let error = match append_block(cluster, shard, &block.bytes).await {
                 Ok(stored) => {
                     self.shared.frozen.store(false, Ordering::Relaxed);
                     return Ok(stored);
                 }
-                Err(failure) => failure,
+                Err(error) => error,
             };
-            let frozen = failure.rejection_code() == Some(&RejectionCode::Frozen);
+            let frozen = error.rejection_code() == Some(&RejectionCode::Frozen);
             if frozen {
                 self.shared.frozen.store(true, Ordering::Relaxed);
             }
-            if block.bytes.has_tokens && self.shared.tokens.are_refused(&failure).await {
-                return Err(Refused::Session(failure.to_string()));
+            if block.bytes.has_tokens && self.shared.tokens.are_refused(&error).await {
+                return Err(Refused::Session(error.to_string()));
             }
             if !frozen || tokio::time::Instant::now() >= until {
-                return Err(Refused::of(failure));
+                return Err(Refused::of(error.into()));
             }
             tokio::time::sleep(FROZEN_PAUSE).await;
         }

@@ -8,11 +8,11 @@ use bailiwick_api::session::{OpenSession, ReadSession, SessionState};
 use bailiwick_threshold::{
     Sealer, SessionError, SessionParameters, open_searchable_session, open_session,
 };
-use bailiwick_transport::Operation;
 use bailiwick_types::limits::SESSION_BLOCKS;
 use bailiwick_types::{CertificateId, Jurisdiction, Name, RejectionCode, Timestamp};
 
 use super::Shared;
+use crate::calls;
 use crate::certificates::{CertificatesError, LiveCertificate, current_certificate};
 use crate::cluster::CallFailure;
 use crate::lock;
@@ -156,7 +156,7 @@ impl Shared {
         let message = OpenSession { shard, header };
         let opened: Result<Accepted, CallFailure> = self
             .cluster
-            .call(Some(shard), Operation::OpenSession, &message)
+            .ask_shard(shard, calls::OPEN_SESSION, &message)
             .await;
         if let Err(refused) = opened {
             self.log_time.learn(&refused, &self.cluster, shard).await;
@@ -176,7 +176,7 @@ impl Shared {
             };
             let (by, state): (Name, SessionState) = self
                 .cluster
-                .call_heard(Some(shard), Operation::SessionStatus, &message, wait)
+                .ask_with_name(shard, calls::SESSION_STATUS, &message, wait)
                 .await?;
             match state {
                 SessionState::Confirmed | SessionState::Degraded => {

@@ -1,0 +1,28 @@
+//! The calls whose messages are types of the vault's own crates. All other calls are in
+//! [`bailiwick_client::calls`].
+
+use bailiwick_api::cluster::Accepted;
+use bailiwick_client::calls::Call;
+use bailiwick_consensus::{GroupReport, ReplicaComparison};
+use bailiwick_shard::directory::{ClusterView, DirectoryCommandBody};
+use bailiwick_transport::Procedure;
+use bailiwick_types::{CommandKey, ShardId};
+
+use crate::access::root::Copied;
+use crate::placement::reconciler::StepGroup;
+
+/// The call of [`Procedure::ReadDirectory`].
+pub const READ_DIRECTORY: Call<(), ClusterView> = Call::new(Procedure::ReadDirectory);
+/// The call of [`Procedure::ChangeDirectory`].
+pub const CHANGE_DIRECTORY: Call<(CommandKey, DirectoryCommandBody), Accepted> =
+    Call::new(Procedure::ChangeDirectory);
+/// The call of [`Procedure::ReportGroups`].
+pub const REPORT_GROUPS: Call<(), Vec<GroupReport>> = Call::new(Procedure::ReportGroups);
+/// The call of [`Procedure::ReadReplicas`].
+pub const READ_REPLICAS: Call<(), Vec<ReplicaComparison>> = Call::new(Procedure::ReadReplicas);
+/// The call of [`Procedure::StepGroup`].
+pub(crate) const STEP_GROUP: Call<StepGroup, Accepted> = Call::new(Procedure::StepGroup);
+/// The call of [`Procedure::PublishSigners`] by a vault, which sends another message than an
+/// approver.
+pub(crate) const COPY_SIGNERS: Call<(ShardId, Copied), Accepted> =
+    Call::new(Procedure::PublishSigners);
