@@ -291,7 +291,7 @@ macro_rules! texts {
 
         /// Returns the error if `text` does not have the named format. The error never repeats the
         /// text.
-        fn misformatted(format: &str, text: &str) -> Option<String> {
+        fn format_error(format: &str, text: &str) -> Option<String> {
             match format {
                 "date-time" => Timestamp::parse_rfc3339(text).err().map(|e| e.to_string()),
                 $($format => text.parse::<$kind>().err().map(|error| error.to_string()),)+
@@ -408,9 +408,9 @@ pub fn fault(schema: &Value, components: &Value, value: &Value, at: &str) -> Opt
     match (expected, value) {
         ("string", Value::String(text)) => {
             let format = schema["format"].as_str().unwrap_or_default();
-            outside(schema, ["minLength", "maxLength"], text.chars().count())
+            violated_bounds(schema, ["minLength", "maxLength"], text.chars().count())
                 .map(|bounds| format!("expected {bounds} characters"))
-                .or_else(|| misformatted(format, text))
+                .or_else(|| format_error(format, text))
                 .and_then(wrong)
         }
         ("integer", Value::Number(number)) => {
@@ -430,7 +430,7 @@ pub fn fault(schema: &Value, components: &Value, value: &Value, at: &str) -> Opt
             }
         }
         ("array", Value::Array(items)) => {
-            let count = outside(schema, ["minItems", "maxItems"], items.len());
+            let count = violated_bounds(schema, ["minItems", "maxItems"], items.len());
             let fault_of = |(index, item)| {
                 let at = format!("{at}[{index}]");
                 fault(&schema["items"], components, item, &at)
@@ -446,7 +446,7 @@ pub fn fault(schema: &Value, components: &Value, value: &Value, at: &str) -> Opt
 }
 
 /// Returns the schema's bounds as text if `count` is outside them.
-fn outside(schema: &Value, [least, most]: [&str; 2], count: usize) -> Option<String> {
+fn violated_bounds(schema: &Value, [least, most]: [&str; 2], count: usize) -> Option<String> {
     let least = schema[least].as_u64();
     let most = schema[most].as_u64();
     let low = least.unwrap_or(0);
@@ -554,8 +554,8 @@ mod tests {
             ("request-id", &*"0a".repeat(32), "0a"),
             ("date-time", "2026-01-02T03:04:05Z", "2026-01-02T03:04:05"),
         ] {
-            assert_eq!(misformatted(format, good), None, "{format}");
-            let said = misformatted(format, bad).expect(format);
+            assert_eq!(format_error(format, good), None, "{format}");
+            let said = format_error(format, bad).expect(format);
             assert!(format != "name" || !said.contains("Edge"), "{said}");
         }
     }

@@ -139,9 +139,11 @@ impl ConnectedService {
     }
 
     /// Returns the service's report about one jurisdiction.
-    pub fn in_jurisdiction(&self, code: Jurisdiction) -> Option<&JurisdictionReport> {
+    pub fn in_jurisdiction(&self, jurisdiction: Jurisdiction) -> Option<&JurisdictionReport> {
         let reports = &self.report.as_ref()?.jurisdictions;
-        reports.iter().find(|report| report.jurisdiction == code)
+        reports
+            .iter()
+            .find(|report| report.jurisdiction == jurisdiction)
     }
 }
 

@@ -216,14 +216,17 @@ impl Cluster {
 
     /// Returns the cached description of the cluster, unless a failure has invalidated it. Use it
     /// only for facts that never change, or to choose which node to ask first.
-    pub(crate) fn described(&self) -> Option<ClusterDescription> {
+    pub(crate) fn cached_description(&self) -> Option<ClusterDescription> {
         lock(&self.inner.description).clone()
     }
 
     async fn describe_until(&self, until: Instant) -> Result<ClusterDescription, CallFailure> {
         let mut backoff = BACKOFF;
         loop {
-            let last = match self.described_by(self.addresses(), until, |_| true).await {
+            let last = match self
+                .first_description(self.addresses(), until, |_| true)
+                .await
+            {
                 Ok(description) => return Ok(description),
                 Err(Attempt::Failed(failure)) => return Err(failure),
                 Err(Attempt::Again { why, .. }) => why,
@@ -242,14 +245,14 @@ impl Cluster {
     /// Asks the vaults one after another for a description of the cluster, until one satisfies
     /// `wanted`. It does not wait long before asking the next vault, because a suspended or
     /// disconnected vault never answers.
-    async fn described_by(
+    async fn first_description(
         &self,
         mut addresses: Vec<String>,
         until: Instant,
         wanted: impl Fn(&ClusterDescription) -> bool,
     ) -> Result<ClusterDescription, Attempt> {
         bailiwick_random::shuffle(&mut addresses);
-        addresses.sort_by_key(|address| self.is_shunned(address));
+        addresses.sort_by_key(|address| self.was_unreachable(address));
         let deadline = until
             .saturating_duration_since(Instant::now())
             .min(ATTEMPT_TIMEOUT);
@@ -258,7 +261,7 @@ impl Cluster {
         let mut why = "no seeds".to_owned();
         loop {
             if let Some(address) = waiting.next() {
-                let ask = self.ask(address, Procedure::Directory, Bytes::new(), deadline);
+                let ask = self.call_once(address, Procedure::Directory, Bytes::new(), deadline);
                 asked.push(async move { (address, ask.await) });
             }
             let answer = match tokio::time::timeout(STAGGER, asked.next()).await {
@@ -276,7 +279,7 @@ impl Cluster {
                     let description: ClusterDescription = codec::decode(&reply).map_err(|_| {
                         Attempt::Failed(CallFailure::Malformed(Operation::Directory))
                     })?;
-                    self.learn(&description);
+                    self.cache_description(&description);
                     if wanted(&description) {
                         return Ok(description);
                     }
@@ -286,7 +289,7 @@ impl Cluster {
                     let failure = CallFailure::NotAuthorised(Operation::Directory);
                     return Err(Attempt::Failed(failure));
                 }
-                (address, Err(error)) => why = error.at(address),
+                (address, Err(error)) => why = error.with_address(address),
             }
         }
     }
@@ -303,7 +306,7 @@ impl Cluster {
         addresses
     }
 
-    fn learn(&self, description: &ClusterDescription) {
+    fn cache_description(&self, description: &ClusterDescription) {
         *lock(&self.inner.known) = Some(description.clone());
         *lock(&self.inner.description) = Some(description.clone());
     }
@@ -408,13 +411,13 @@ impl Cluster {
     ) -> Result<Reply, CallFailure> {
         let procedure = operation.into();
         let payload = match request {
-            Some(request) => encoded(procedure, request)?,
+            Some(request) => encode_request(procedure, request)?,
             None => Bytes::new(),
         };
         let asked = self
             .call_node_bytes(address, procedure, payload, deadline)
             .await?;
-        decoded(procedure, &asked)
+        decode_reply(procedure, &asked)
     }
 
     fn call_node_bytes<'a>(
@@ -425,7 +428,7 @@ impl Cluster {
         deadline: Duration,
     ) -> BoxFuture<'a, Result<Bytes, CallFailure>> {
         Box::pin(async move {
-            match self.ask(address, procedure, payload, deadline).await {
+            match self.call_once(address, procedure, payload, deadline).await {
                 Ok((_, reply)) => Ok(reply),
                 Err(error) => Err(error.into_failure(procedure, address)),
             }
@@ -454,14 +457,14 @@ impl Cluster {
             .saturating_duration_since(Instant::now())
             .min(ATTEMPT_TIMEOUT + wait)
             .max(Duration::from_millis(1));
-        self.ask(&address, procedure, payload.clone(), deadline)
+        self.call_once(&address, procedure, payload.clone(), deadline)
             .await
-            .map_err(|error| self.judge(shard, procedure, &address, error))
+            .map_err(|error| self.handle_failure(shard, procedure, &address, error))
     }
 
     /// Decides whether a failed attempt should be retried, redirected or reported, and updates the
     /// cached leader.
-    fn judge(
+    fn handle_failure(
         &self,
         shard: Option<ShardId>,
         procedure: Procedure,
@@ -484,13 +487,13 @@ impl Cluster {
             // A vault of an earlier release does not know the operation. It answers this way even
             // if it is no longer the leader, so look up the leader again.
             AskError::Call(CallError::NotServed) => {
-                self.forget(shard);
+                self.forget_leader(shard);
                 calls::unknown_code(procedure)
             }
             error => {
-                self.forget(shard);
-                let unknown = error.unknown();
-                let why = error.at(address);
+                self.forget_leader(shard);
+                let unknown = error.is_outcome_unknown();
+                let why = error.with_address(address);
                 return Attempt::Again { unknown, why };
             }
         };
@@ -502,7 +505,7 @@ impl Cluster {
                 Attempt::Redirected
             }
             Refusal::NotLeader { .. } | Refusal::NoSuchShard(_) => {
-                self.forget(shard);
+                self.forget_leader(shard);
                 Attempt::Again {
                     unknown: false,
                     why: format!("{address}: {refusal}"),
@@ -513,7 +516,7 @@ impl Cluster {
                 // node may have been replaced without knowing it, for example because its replica
                 // has stopped.
                 if refusal != Refusal::Overloaded {
-                    self.forget(shard);
+                    self.forget_leader(shard);
                 }
                 Attempt::Again {
                     unknown: refusal == Refusal::Unknown,
@@ -526,7 +529,7 @@ impl Cluster {
 
     /// Clears the cached leader of a group and the cached description, so that the next attempt
     /// asks the directory again.
-    fn forget(&self, shard: Option<ShardId>) {
+    fn forget_leader(&self, shard: Option<ShardId>) {
         lock(&self.inner.leaders).remove(&shard);
         *lock(&self.inner.description) = None;
     }
@@ -536,7 +539,7 @@ impl Cluster {
         if let Some(address) = lock(&self.inner.leaders).get(&shard) {
             return Ok(address.clone());
         }
-        let known = self.described();
+        let known = self.cached_description();
         let description = match known {
             Some(known) if known.group(shard).is_some() => known,
             _ => self.describe_until(until).await?,
@@ -556,27 +559,28 @@ impl Cluster {
                 _ => Err(missing()),
             };
         };
-        if let Some(leader) = self.leader_in(&description, shard) {
+        if let Some(leader) = self.reachable_leader(&description, shard) {
             return Ok(leader);
         }
         // Ask the group's voters, because only they know its leader.
-        let voters = voters_in(&description, group);
+        let voters = voter_addresses(&description, group);
         let soon = until.min(Instant::now() + LEADER_LOOKUP_TIMEOUT);
-        let knows = |described: &ClusterDescription| self.leader_in(described, shard).is_some();
-        let asked = self.described_by(voters, soon, knows);
+        let knows =
+            |described: &ClusterDescription| self.reachable_leader(described, shard).is_some();
+        let asked = self.first_description(voters, soon, knows);
         if let Ok(Ok(described)) = tokio::time::timeout_at(soon, asked).await
-            && let Some(leader) = self.leader_in(&described, shard)
+            && let Some(leader) = self.reachable_leader(&described, shard)
         {
             return Ok(leader);
         }
         // The answers may have named different voters, so use the latest description.
-        let latest = self.described().unwrap_or(description);
+        let latest = self.cached_description().unwrap_or(description);
         let group = latest.group(shard).ok_or_else(missing)?;
-        let mut voters = voters_in(&latest, group);
+        let mut voters = voter_addresses(&latest, group);
         bailiwick_random::shuffle(&mut voters);
         voters
             .iter()
-            .find(|voter| !self.is_shunned(voter))
+            .find(|voter| !self.was_unreachable(voter))
             .or(voters.first())
             .cloned()
             .ok_or_else(missing)
@@ -584,24 +588,24 @@ impl Cluster {
 
     /// Returns the address of a group's leader according to `description`, unless that node was
     /// recently unreachable.
-    fn leader_in(
+    fn reachable_leader(
         &self,
         description: &ClusterDescription,
         shard: Option<ShardId>,
     ) -> Option<String> {
         let leader = description.group(shard)?.leader?;
         let address = &description.node(leader)?.address;
-        (!self.is_shunned(address)).then(|| address.clone())
+        (!self.was_unreachable(address)).then(|| address.clone())
     }
 
     /// Returns whether the node was recently unreachable.
-    fn is_shunned(&self, address: &str) -> bool {
+    fn was_unreachable(&self, address: &str) -> bool {
         let mut unreachable = lock(&self.inner.unreachable);
         unreachable.retain(|_, failed| failed.elapsed() < UNREACHABLE_FOR);
         unreachable.contains_key(address)
     }
 
-    fn shun(&self, address: &str) {
+    fn mark_unreachable(&self, address: &str) {
         // The map stays small: it has at most one entry for each node, and entries expire after a
         // second.
         lock(&self.inner.unreachable).insert(address.to_owned(), Instant::now());
@@ -615,11 +619,11 @@ impl Cluster {
     /// Returns the addresses of the vaults that may have a replica of `shard`: its last known
     /// voters, and the vaults in the client's configuration. Including the latter stops a lying
     /// vault from hiding the other voters. Recently unreachable addresses come last.
-    pub(crate) fn places(&self, shard: ShardId) -> Vec<String> {
-        let described = self.described();
+    pub(crate) fn replica_addresses(&self, shard: ShardId) -> Vec<String> {
+        let described = self.cached_description();
         let mut places = described
             .as_ref()
-            .and_then(|described| Some(voters_in(described, described.group(shard)?)))
+            .and_then(|described| Some(voter_addresses(described, described.group(shard)?)))
             .unwrap_or_default();
         bailiwick_random::shuffle(&mut places);
         for seed in &self.inner.options.seeds {
@@ -627,20 +631,20 @@ impl Cluster {
                 places.push(seed.clone());
             }
         }
-        places.sort_by_key(|address| self.is_shunned(address));
+        places.sort_by_key(|address| self.was_unreachable(address));
         places
     }
 
     /// Marks a vault that acknowledged data that no other voter has. It is treated as unreachable
     /// for [`DISTRUSTED_FOR`]. The cached leaders are cleared too, because that vault may have
     /// named itself as the leader.
-    pub(crate) fn doubt(&self, vault: &Name) {
+    pub(crate) fn distrust(&self, vault: &Name) {
         lock(&self.inner.doubted).insert(vault.clone(), Instant::now());
         lock(&self.inner.leaders).clear();
         *lock(&self.inner.description) = None;
     }
 
-    fn is_doubted(&self, vault: &Name) -> bool {
+    fn is_distrusted(&self, vault: &Name) -> bool {
         let mut doubted = lock(&self.inner.doubted);
         doubted.retain(|_, found| found.elapsed() < DISTRUSTED_FOR);
         doubted.contains_key(vault)
@@ -679,19 +683,19 @@ impl Cluster {
             .map_err(|_| format!("timed out connecting to {address}"))
             .and_then(|connected| connected.map_err(|error| error.to_string()))
             .and_then(|connection| {
-                if self.is_doubted(&connection.peer().id) {
+                if self.is_distrusted(&connection.peer().id) {
                     Err("it acknowledged data that no other voter has".to_owned())
                 } else {
                     Ok(connection)
                 }
             })
             .map_err(|why| {
-                self.shun(address);
+                self.mark_unreachable(address);
                 AskError::Connect(why)
             })
     }
 
-    async fn ask(
+    async fn call_once(
         &self,
         address: &str,
         procedure: Procedure,
@@ -723,7 +727,7 @@ fn connect_options() -> ConnectOptions {
     }
 }
 
-fn encoded<Request: Serialize>(
+fn encode_request<Request: Serialize>(
     procedure: Procedure,
     request: &Request,
 ) -> Result<Bytes, CallFailure> {
@@ -732,7 +736,7 @@ fn encoded<Request: Serialize>(
         .map_err(|_| CallFailure::malformed(procedure))
 }
 
-fn decoded<Reply: DeserializeOwned>(
+fn decode_reply<Reply: DeserializeOwned>(
     procedure: Procedure,
     reply: &Bytes,
 ) -> Result<Reply, CallFailure> {
@@ -740,7 +744,7 @@ fn decoded<Reply: DeserializeOwned>(
 }
 
 /// Returns the addresses of a group's voters.
-fn voters_in(description: &ClusterDescription, group: &GroupDescription) -> Vec<String> {
+fn voter_addresses(description: &ClusterDescription, group: &GroupDescription) -> Vec<String> {
     let address = |id: &NodeId| description.node(*id).map(|node| node.address.clone());
     group.voters.iter().filter_map(address).collect()
 }
@@ -765,18 +769,18 @@ impl AskError {
             Self::Call(CallError::Refused { message, .. }) => codec::decode(&message)
                 .map_or(CallFailure::malformed(procedure), CallFailure::Refused),
             error => CallFailure::Deadline {
-                outcome_unknown: error.unknown(),
-                last: error.at(address),
+                outcome_unknown: error.is_outcome_unknown(),
+                last: error.with_address(address),
             },
         }
     }
 
-    fn unknown(&self) -> bool {
+    fn is_outcome_unknown(&self) -> bool {
         matches!(self, Self::Call(error) if error.outcome_unknown())
     }
 
     /// Formats the error with the node's address, unless the message already contains it.
-    fn at(&self, address: &str) -> String {
+    fn with_address(&self, address: &str) -> String {
         let error = self.to_string();
         if error.contains(address) {
             error

@@ -48,7 +48,7 @@ pub fn count(
 ) -> BoxFuture<'_, Result<u16, CallFailure>> {
     Box::pin(async move {
         let known = cluster
-            .described()
+            .cached_description()
             .map_or(0, |described| partitions(&described, jurisdiction));
         if known > 0 {
             return Ok(known);

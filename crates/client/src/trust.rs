@@ -150,8 +150,8 @@ impl JurisdictionTrust {
         let former = self
             .former
             .iter()
-            .filter(move |one| (one.role, one.slot) == (role, slot))
-            .map(|one| (&one.identity, !one.departure.lowers_the_threshold()));
+            .filter(move |entry| (entry.role, entry.slot) == (role, slot))
+            .map(|entry| (&entry.identity, !entry.departure.lowers_the_threshold()));
         present.map(|member| (&member.identity, true)).chain(former)
     }
 
@@ -164,10 +164,13 @@ impl JurisdictionTrust {
         }
         self.former
             .iter()
-            .filter(|one| (one.role, one.slot) == (role, slot))
-            .flat_map(|one| {
-                let counts = !one.departure.lowers_the_threshold();
-                one.reviewers.iter().map(move |reviewer| (reviewer, counts))
+            .filter(|entry| (entry.role, entry.slot) == (role, slot))
+            .flat_map(|entry| {
+                let counts = !entry.departure.lowers_the_threshold();
+                entry
+                    .reviewers
+                    .iter()
+                    .map(move |reviewer| (reviewer, counts))
             })
             .find(|(reviewer, _)| reviewer.key == *key)
             .map(|(reviewer, counts)| (&reviewer.person, counts))
@@ -179,8 +182,8 @@ impl JurisdictionTrust {
     pub fn may_receive_searches(&self, recipient: &Name) -> bool {
         self.recipients
             .iter()
-            .find(|one| one.name == *recipient)
-            .is_none_or(|one| one.searches)
+            .find(|entry| entry.name == *recipient)
+            .is_none_or(|entry| entry.searches)
     }
 
     /// Returns whether a recipient may receive records on behalf of an authority. This is false
@@ -189,8 +192,8 @@ impl JurisdictionTrust {
     pub fn may_receive_for(&self, recipient: &Name, authority: &Name) -> bool {
         self.recipients
             .iter()
-            .find(|one| one.name == *recipient)
-            .and_then(|one| one.authorities.as_ref())
+            .find(|entry| entry.name == *recipient)
+            .and_then(|entry| entry.authorities.as_ref())
             .is_none_or(|authorities| authorities.contains(authority))
     }
 

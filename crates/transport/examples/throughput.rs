@@ -136,8 +136,8 @@ async fn main() -> Outcome<()> {
     let options = ConnectOptions::default();
     let connection =
         Connection::connect(&address, &client_tls, ExpectedPeer::vault(), options).await?;
-    let one = calls(&connection, 1, 100).await?;
-    println!("1 caller, 100 B: {one:.0} calls/s");
+    let single_caller = calls(&connection, 1, 100).await?;
+    println!("1 caller, 100 B: {single_caller:.0} calls/s");
     let small = calls(&connection, 64, 100).await?;
     println!("64 callers, 100 B: {small:.0} calls/s");
     let large = calls(&connection, 8, 1 << 20).await?;

@@ -66,7 +66,7 @@ impl Default for ConnectOptions {
 /// receivers of all its streams, have been dropped.
 #[derive(Clone)]
 pub struct Connection {
-    shared: Arc<Shared>,
+    shared: Arc<ConnectionState>,
     owner: Arc<DropGuard>,
 }
 
@@ -74,7 +74,7 @@ bailiwick_types::debug_as!(Connection as connection: "Connection({})", connectio
 
 type Reply = Result<Bytes, CallError>;
 
-struct Shared {
+struct ConnectionState {
     peer: Identity,
     hello: Hello,
     link: Arc<Link>,
@@ -102,7 +102,7 @@ impl Connection {
         expect: ExpectedPeer,
         options: ConnectOptions,
     ) -> BoxFuture<'a, Result<Self, ConnectError>> {
-        Self::connect_by(None, address, tls, expect, options)
+        Self::connect_via(None, address, tls, expect, options)
     }
 
     /// Connects to `address` through the vault at the other end of this connection; see [`relay`].
@@ -117,10 +117,10 @@ impl Connection {
         expect: ExpectedPeer,
         options: ConnectOptions,
     ) -> BoxFuture<'a, Result<Self, ConnectError>> {
-        Self::connect_by(Some(self), address, tls, expect, options)
+        Self::connect_via(Some(self), address, tls, expect, options)
     }
 
-    fn connect_by<'a>(
+    fn connect_via<'a>(
         via: Option<&'a Self>,
         address: &'a str,
         tls: &'a Arc<TlsIdentity>,
@@ -143,7 +143,7 @@ impl Connection {
         })
     }
 
-    fn start(established: Established, options: &ConnectOptions) -> Self {
+    fn start(established: Handshake, options: &ConnectOptions) -> Self {
         let closed = CancellationToken::new();
         let stop = closed.child_token();
         let timing = WriterTiming {
@@ -151,7 +151,7 @@ impl Connection {
             stall: options.idle_timeout,
         };
         let (outbound, _writer) = spawn_writer(established.writer, timing, stop.clone());
-        let shared = Arc::new(Shared {
+        let shared = Arc::new(ConnectionState {
             peer: established.peer,
             hello: established.hello,
             link: Link::new(outbound),
@@ -293,26 +293,26 @@ impl Connection {
 
 /// A call that is waiting for its reply. Dropping it removes the call from the table of pending
 /// calls.
-struct Waiting<'a> {
-    shared: &'a Shared,
+struct PendingCall<'a> {
+    shared: &'a ConnectionState,
     id: u64,
     reply: oneshot::Receiver<Reply>,
 }
 
-impl Waiting<'_> {
+impl PendingCall<'_> {
     async fn reply(mut self) -> Reply {
         (&mut self.reply).await.unwrap_or(Err(CallError::Closed))
     }
 }
 
-impl Drop for Waiting<'_> {
+impl Drop for PendingCall<'_> {
     fn drop(&mut self) {
         lock(&self.shared.calls).waiting.remove(&self.id);
     }
 }
 
-impl Shared {
-    fn register(&self, id: u64) -> Result<Waiting<'_>, CallError> {
+impl ConnectionState {
+    fn register(&self, id: u64) -> Result<PendingCall<'_>, CallError> {
         let (sender, reply) = oneshot::channel();
         let mut calls = lock(&self.calls);
         if !calls.open {
@@ -322,7 +322,7 @@ impl Shared {
             return Err(CallError::Busy);
         }
         calls.waiting.insert(id, sender);
-        Ok(Waiting {
+        Ok(PendingCall {
             shared: self,
             id,
             reply,
@@ -406,16 +406,16 @@ trait Socket: AsyncRead + AsyncWrite + Send + Unpin {}
 
 impl<T: AsyncRead + AsyncWrite + Send + Unpin> Socket for T {}
 
-type Secured = TlsStream<Box<dyn Socket>>;
-type Reader = FrameReader<ReadHalf<Secured>>;
+type TlsSocket = TlsStream<Box<dyn Socket>>;
+type Reader = FrameReader<ReadHalf<TlsSocket>>;
 
 /// The result of a successful TLS handshake and hello exchange.
-struct Established {
+struct Handshake {
     peer: Identity,
     validity: Validity,
     hello: Hello,
     reader: Reader,
-    writer: WriteHalf<Secured>,
+    writer: WriteHalf<TlsSocket>,
 }
 
 async fn establish(
@@ -424,7 +424,7 @@ async fn establish(
     tls: &Arc<TlsIdentity>,
     expect: &ExpectedPeer,
     options: &ConnectOptions,
-) -> Result<Established, ConnectError> {
+) -> Result<Handshake, ConnectError> {
     let timed_out = |_| ConnectError::Timeout {
         address: address.to_owned(),
     };
@@ -454,7 +454,7 @@ async fn shake_hands(
     tls: &Arc<TlsIdentity>,
     expect: &ExpectedPeer,
     options: &ConnectOptions,
-) -> Result<Established, ConnectError> {
+) -> Result<Handshake, ConnectError> {
     let handshake_failed = |source| ConnectError::Handshake {
         address: address.to_owned(),
         source,
@@ -477,7 +477,7 @@ async fn shake_hands(
     let (read, mut writer) = split(stream);
     let mut reader = FrameReader::new(read);
     let hello = exchange_hello(&mut reader, &mut writer, options, handshake_failed).await?;
-    Ok(Established {
+    Ok(Handshake {
         peer,
         validity,
         hello,
@@ -486,7 +486,7 @@ async fn shake_hands(
     })
 }
 
-fn established_peer(stream: &Secured) -> Result<Identity, std::io::Error> {
+fn established_peer(stream: &TlsSocket) -> Result<Identity, std::io::Error> {
     let (_, session) = stream.get_ref();
     if session.alpn_protocol() != Some(ALPN_FRAMES) {
         return Err(std::io::Error::other(
@@ -501,7 +501,7 @@ fn established_peer(stream: &Secured) -> Result<Identity, std::io::Error> {
 /// read.
 async fn exchange_hello(
     reader: &mut Reader,
-    writer: &mut WriteHalf<Secured>,
+    writer: &mut WriteHalf<TlsSocket>,
     options: &ConnectOptions,
     failed: impl Fn(std::io::Error) -> ConnectError,
 ) -> Result<Hello, ConnectError> {

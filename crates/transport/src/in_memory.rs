@@ -17,7 +17,7 @@ use crate::duplex::Link;
 use crate::error::Refusal;
 use crate::frame::{Frame, refusal_frame};
 use crate::stream::{StreamReceiver, StreamSender, StreamState};
-use crate::wire::{Outbound, Queued};
+use crate::wire::{Outbound, QueuedFrame};
 
 /// The id of the only stream on an in-memory link.
 const STREAM: u64 = 1;
@@ -80,7 +80,7 @@ where
 
 /// Delivers frames from the first of `ends` to the second, with delays, until the stream breaks or
 /// all senders are dropped.
-async fn carry(mut frames: mpsc::Receiver<Queued>, mut delay: Delay, ends: [Weak<Link>; 2]) {
+async fn carry(mut frames: mpsc::Receiver<QueuedFrame>, mut delay: Delay, ends: [Weak<Link>; 2]) {
     let mut under_way: VecDeque<(Instant, Frame)> = VecDeque::new();
     let mut is_open = true;
     while is_open || !under_way.is_empty() {

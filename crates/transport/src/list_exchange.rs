@@ -107,7 +107,7 @@ async fn ask(
     send(&mut stream, &tls.editions()).await?;
     let (theirs, lists): (Editions, Lists) = receive(&mut stream).await?;
     adopt(tls, lists, &peer).await?;
-    send(&mut stream, &newer(tls, &theirs)).await?;
+    send(&mut stream, &newer_lists(tls, &theirs)).await?;
     let theirs: Editions = receive(&mut stream).await?;
     let refused = tls
         .kept_lists()
@@ -148,7 +148,7 @@ async fn answer(stream: &mut TlsStream<TcpStream>, tls: &Arc<TlsIdentity>) -> io
     let certificates = stream.get_ref().1.peer_certificates().unwrap_or_default();
     let peer = peer_identity(certificates).map_err(io::Error::other)?;
     let theirs: Editions = receive(stream).await?;
-    send(stream, &(tls.editions(), newer(tls, &theirs))).await?;
+    send(stream, &(tls.editions(), newer_lists(tls, &theirs))).await?;
     let lists = receive(stream).await?;
     adopt(tls, lists, &peer).await?;
     send(stream, &tls.editions()).await?;
@@ -158,7 +158,7 @@ async fn answer(stream: &mut TlsStream<TcpStream>, tls: &Arc<TlsIdentity>) -> io
 }
 
 /// Returns the kept lists that are newer than the peer's, for the authorities that it trusts.
-fn newer(tls: &TlsIdentity, theirs: &Editions) -> Lists {
+fn newer_lists(tls: &TlsIdentity, theirs: &Editions) -> Lists {
     let lists = tls
         .kept_lists()
         .into_iter()
@@ -168,12 +168,12 @@ fn newer(tls: &TlsIdentity, theirs: &Editions) -> Lists {
                 .is_some_and(|edition| *edition < list.edition)
         })
         .map(|list| list.encoded.to_vec());
-    fitting(lists.collect())
+    lists_that_fit(lists.collect())
 }
 
 /// Returns as many lists as fit into a message, the smallest first. One authority's oversized list
 /// therefore cannot hold up the lists of the others.
-fn fitting(mut lists: Lists) -> Lists {
+fn lists_that_fit(mut lists: Lists) -> Lists {
     lists.sort_by_key(Vec::len);
     let mut bytes = 0;
     lists.retain(|list| {
@@ -231,9 +231,9 @@ mod tests {
     fn an_oversized_list_does_not_hold_up_the_others() {
         let small = vec![1; 500];
         for size in [LISTS_BYTES, MESSAGE_BYTES] {
-            let sent = fitting(vec![vec![0; size], small.clone()]);
+            let sent = lists_that_fit(vec![vec![0; size], small.clone()]);
             assert_eq!(sent, std::slice::from_ref(&small));
         }
-        assert_eq!(fitting(vec![vec![0; LISTS_BYTES]]).len(), 1);
+        assert_eq!(lists_that_fit(vec![vec![0; LISTS_BYTES]]).len(), 1);
     }
 }

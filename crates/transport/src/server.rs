@@ -290,7 +290,10 @@ impl Context {
 
     /// Runs the TLS handshake, checks the connection limits, and exchanges hellos. Returns `None`
     /// if the peer came only to exchange revocation lists.
-    async fn greet(self: &Arc<Self>, socket: TcpStream) -> Result<Option<Greeted>, RefusalReason> {
+    async fn greet(
+        self: &Arc<Self>,
+        socket: TcpStream,
+    ) -> Result<Option<ReadyConnection>, RefusalReason> {
         // Failing to set `TCP_NODELAY` only affects latency, so it is no reason to refuse.
         let _ = socket.set_nodelay(true);
         let pending = PendingHandshake::new(&self.tls);
@@ -303,7 +306,7 @@ impl Context {
         let Some(stream) = stream else {
             return Ok(None);
         };
-        let peer = Self::peer_of(&stream, pending)?;
+        let peer = Self::authenticate_peer(&stream, pending)?;
         let (read, mut write) = split(stream);
         let mut reader = FrameReader::new(read);
         match self.exchange_hellos(&mut reader, &mut write, peer).await {
@@ -311,7 +314,7 @@ impl Context {
             Err((reason, answer)) => {
                 if let Some(frame) = answer {
                     // The peer may be gone; the refusal is counted anyway.
-                    let _ = say(&mut write, frame).await;
+                    let _ = write_frame(&mut write, frame).await;
                 }
                 let _ = write.shutdown().await;
                 Err(reason)
@@ -347,13 +350,13 @@ impl Context {
         let place = self
             .take_place(peer)
             .map_err(|reason| (reason, refusal(ErrorClass::Busy)))?;
-        say(write, Hello { protocol, ..ours }.frame())
+        write_frame(write, Hello { protocol, ..ours }.frame())
             .await
             .map_err(|_| (RefusalReason::Hello, None))?;
         Ok(place)
     }
 
-    fn peer_of(
+    fn authenticate_peer(
         stream: &TlsStream<TcpStream>,
         pending: PendingHandshake,
     ) -> Result<Peer, RefusalReason> {
@@ -392,7 +395,7 @@ impl Context {
 
 pub(crate) type Writer = tokio::io::WriteHalf<TlsStream<TcpStream>>;
 pub(crate) type Reader = FrameReader<tokio::io::ReadHalf<TlsStream<TcpStream>>>;
-type Greeted = (Writer, Reader, Place);
+type ReadyConnection = (Writer, Reader, Place);
 
 struct Peer {
     identity: Arc<Identity>,
@@ -421,7 +424,7 @@ impl Drop for Place {
     }
 }
 
-async fn say(write: &mut Writer, frame: Frame) -> std::io::Result<()> {
+async fn write_frame(write: &mut Writer, frame: Frame) -> std::io::Result<()> {
     let mut buffer = BytesMut::new();
     frame.encode_whole(&mut buffer);
     write.write_all(&buffer).await?;

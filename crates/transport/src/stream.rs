@@ -153,7 +153,7 @@ impl StreamState {
         }
     }
 
-    fn over(&self) -> bool {
+    fn is_over(&self) -> bool {
         self.failed.get().is_some()
             || (self.local_ended.load(Ordering::Acquire)
                 && self.remote_ended.load(Ordering::Acquire))
@@ -162,13 +162,13 @@ impl StreamState {
     /// Removes the stream from a client's table once both directions have ended. On a server, the
     /// stream's task removes it.
     fn forget_if_over(&self) {
-        if self.over() {
+        if self.is_over() {
             self.link.forget_stream(self.id);
         }
     }
 
     fn give_up(&self) {
-        if !self.over() {
+        if !self.is_over() {
             self.link
                 .outbound
                 .try_send(Frame::new(Kind::Reset, self.id, Bytes::new()));

@@ -153,7 +153,7 @@ enum ExpiredLists {
 }
 
 /// The immutable configurations built from one load of the TLS files, and from the kept lists.
-struct Loaded {
+struct TlsConfigs {
     material: Arc<Material>,
     /// The newest authentic list of each authority, which this process passes on to its peers.
     kept: Vec<List>,
@@ -175,7 +175,7 @@ pub struct TlsIdentity {
     trust_domain: Name,
     /// The file in which the kept revocation lists survive a restart.
     kept_file: Option<PathBuf>,
-    current: ArcSwap<Loaded>,
+    current: ArcSwap<TlsConfigs>,
     /// Locked while `current` is replaced, so that a reload cannot undo the adoption of a list.
     changing: Mutex<()>,
     generation: watch::Sender<u64>,
@@ -212,7 +212,7 @@ impl TlsIdentity {
         kept_file: Option<PathBuf>,
     ) -> Result<Arc<Self>, TlsError> {
         let kept = kept_file.as_deref().map(lists::read).unwrap_or_default();
-        let loaded = Loaded::from_files(&files, &trust_domain, kept)?;
+        let loaded = TlsConfigs::from_files(&files, &trust_domain, kept)?;
         Ok(Arc::new(Self {
             files,
             trust_domain,
@@ -231,7 +231,7 @@ impl TlsIdentity {
     pub fn reload(&self) -> Result<(), TlsError> {
         let _changing = lock(&self.changing);
         let kept = self.kept_lists();
-        let loaded = Loaded::from_files(&self.files, &self.trust_domain, kept.clone())?;
+        let loaded = TlsConfigs::from_files(&self.files, &self.trust_domain, kept.clone())?;
         let expected = self.identity();
         if loaded.material.identity != expected {
             return Err(TlsError::IdentityChanged {
@@ -246,7 +246,7 @@ impl TlsIdentity {
         Ok(())
     }
 
-    fn install(&self, loaded: Arc<Loaded>) {
+    fn install(&self, loaded: Arc<TlsConfigs>) {
         self.current.store(loaded);
         self.generation.send_modify(|generation| *generation += 1);
     }
@@ -303,14 +303,14 @@ impl TlsIdentity {
         let loaded = self.current.load();
         let mut base = loaded.client.clone();
         base.alpn_protocols.insert(0, ALPN_LISTS.to_vec());
-        expecting(&base, &loaded.server_verifier_lists, expected)
+        config_for_peer(&base, &loaded.server_verifier_lists, expected)
     }
 
     /// Returns a client configuration for the framed protocol that accepts only the `expected`
     /// server.
     pub fn client_config_for(&self, expected: &ExpectedPeer) -> Arc<ClientConfig> {
         let loaded = self.current.load();
-        expecting(&loaded.client, &loaded.server_verifier, expected)
+        config_for_peer(&loaded.client, &loaded.server_verifier, expected)
     }
 
     /// Returns a client configuration for the framed protocol that accepts any vault, edge or
@@ -331,7 +331,7 @@ impl TlsIdentity {
     /// Returns a client configuration for HTTP that accepts only the `expected` server.
     pub fn client_config_http_for(&self, expected: &ExpectedPeer) -> Arc<ClientConfig> {
         let loaded = self.current.load();
-        expecting(&loaded.client_http, &loaded.server_verifier, expected)
+        config_for_peer(&loaded.client_http, &loaded.server_verifier, expected)
     }
 
     /// Verifies a server's certificate chain (end entity first) against the current time and
@@ -429,7 +429,10 @@ impl TlsFiles {
     /// Resolves all relative paths against the folder `base`.
     pub fn rebase(&mut self, base: &Path) {
         let own = [&mut self.certificate, &mut self.key, &mut self.authorities];
-        let families = self.families.iter_mut().map(|one| &mut one.authorities);
+        let families = self
+            .families
+            .iter_mut()
+            .map(|family| &mut family.authorities);
         for path in own.into_iter().chain(families).chain(&mut self.revocations) {
             *path = base.join(&*path);
         }
@@ -453,7 +456,7 @@ impl TlsFiles {
 impl Material {
     fn read(files: &TlsFiles, trust_domain: &Name) -> Result<Self, TlsError> {
         let chain: Vec<CertificateDer<'static>> = read_pem(&files.certificate)?;
-        let key = key_of(&chain, &files.key)?;
+        let key = read_matching_key(&chain, &files.key)?;
         let (identity, not_after) =
             own_identity(&chain, trust_domain).map_err(|source| TlsError::Identity {
                 path: files.certificate.clone(),
@@ -478,7 +481,7 @@ impl Material {
     }
 }
 
-impl Loaded {
+impl TlsConfigs {
     fn from_files(
         files: &TlsFiles,
         trust_domain: &Name,
@@ -554,7 +557,7 @@ impl Loaded {
 }
 
 /// Returns a copy of a client configuration that accepts only the `expected` server.
-fn expecting(
+fn config_for_peer(
     base: &ClientConfig,
     verifier: &ServerVerifier,
     expected: &ExpectedPeer,
@@ -582,7 +585,7 @@ fn provider() -> CryptoProvider {
 
 /// Reads the private key that fits a certificate. A file has two keys while the certificate for the
 /// newer one is awaited. If none fits, the first is returned, and rustls then reports the mismatch.
-fn key_of(
+fn read_matching_key(
     chain: &[CertificateDer<'static>],
     path: &Path,
 ) -> Result<PrivateKeyDer<'static>, TlsError> {

@@ -89,7 +89,10 @@ impl PendingHandshake {
             tls: self.tls,
             changes: self.changes,
             side,
-            peer: peer.iter().map(|one| one.clone().into_owned()).collect(),
+            peer: peer
+                .iter()
+                .map(|certificate| certificate.clone().into_owned())
+                .collect(),
             ends: self.own_end.min(peer_end),
         }
     }
@@ -98,7 +101,7 @@ impl PendingHandshake {
 impl Validity {
     /// Returns whether both certificates stay valid for longer than `time` from now.
     pub fn lasts(&self, time: Duration) -> bool {
-        self.left() > time
+        self.time_left() > time
     }
 
     /// Waits until a certificate expires within `notice`, which is the time to send new calls
@@ -108,7 +111,7 @@ impl Validity {
             return pending().await;
         }
         while self.lasts(notice) {
-            sleep((self.left() - notice).min(VALIDITY_CHECK_PERIOD)).await;
+            sleep((self.time_left() - notice).min(VALIDITY_CHECK_PERIOD)).await;
         }
     }
 
@@ -118,10 +121,10 @@ impl Validity {
         loop {
             let reloaded = tokio::select! {
                 // Check the clock periodically, because it may be corrected and machines may sleep.
-                () = sleep(self.left().min(VALIDITY_CHECK_PERIOD)) => false,
+                () = sleep(self.time_left().min(VALIDITY_CHECK_PERIOD)) => false,
                 changed = changes.changed() => changed.is_ok(),
             };
-            if self.left().is_zero() {
+            if self.time_left().is_zero() {
                 return NoLongerValid::Ended(self.ends);
             }
             if (reloaded || self.tls.has_list_ended_for(REVOCATIONS_OVERDUE))
@@ -148,7 +151,7 @@ impl Validity {
         }
     }
 
-    fn left(&self) -> Duration {
+    fn time_left(&self) -> Duration {
         let now = UnixTime::now().as_secs();
         Duration::from_secs(self.ends.seconds().saturating_sub(now))
     }

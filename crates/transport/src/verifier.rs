@@ -25,14 +25,14 @@ use rustls::{
 
 use crate::peer::{ExpectedPeer, IdentityError, peer_identity};
 
-fn refused(error: IdentityError) -> Error {
+fn certificate_error(error: IdentityError) -> Error {
     Error::InvalidCertificate(CertificateError::Other(OtherError(Arc::new(error))))
 }
 
 fn check_identity(end_entity: &CertificateDer<'_>, trust_domain: &Name) -> Result<Identity, Error> {
-    let identity = peer_identity(std::slice::from_ref(end_entity)).map_err(refused)?;
+    let identity = peer_identity(std::slice::from_ref(end_entity)).map_err(certificate_error)?;
     if identity.trust_domain != *trust_domain {
-        return Err(refused(IdentityError::TrustDomain {
+        return Err(certificate_error(IdentityError::TrustDomain {
             found: identity.trust_domain,
         }));
     }
@@ -48,7 +48,7 @@ pub(crate) struct ByRole<T> {
 }
 
 impl<T> ByRole<T> {
-    fn of(&self, role: PeerRole) -> &T {
+    fn for_role(&self, role: PeerRole) -> &T {
         self.families.get(&role).unwrap_or(&self.general)
     }
 
@@ -59,7 +59,7 @@ impl<T> ByRole<T> {
             families: self
                 .families
                 .iter()
-                .map(|(role, one)| Ok((*role, make(one)?)))
+                .map(|(role, authorities)| Ok((*role, make(authorities)?)))
                 .collect::<Result<_, E>>()?,
         })
     }
@@ -90,7 +90,7 @@ impl ClientCertVerifier for PeerVerifier {
         // chain against.
         let identity = check_identity(end_entity, &self.trust_domain)?;
         self.chains
-            .of(identity.role)
+            .for_role(identity.role)
             .verify_client_cert(end_entity, intermediates, now)
     }
 
@@ -150,7 +150,7 @@ impl ServerVerifier {
         server_name: &ServerName<'_>,
         now: UnixTime,
     ) -> Result<(), Error> {
-        let ServerChain { chain, roots } = self.chains.of(role);
+        let ServerChain { chain, roots } = self.chains.for_role(role);
         let parsed = ParsedCertificate::try_from(end_entity)?;
         verify_server_cert_signed_by_trust_anchor(
             &parsed,
@@ -196,7 +196,7 @@ impl ServerCertVerifier for ServerVerifier {
         now: UnixTime,
     ) -> Result<ServerCertVerified, Error> {
         let identity = self.verify(end_entity, intermediates, server_name, now)?;
-        self.expected.check(&identity).map_err(refused)?;
+        self.expected.check(&identity).map_err(certificate_error)?;
         Ok(ServerCertVerified::assertion())
     }
 

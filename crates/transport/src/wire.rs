@@ -71,13 +71,13 @@ impl<R: AsyncRead + Unpin> FrameReader<R> {
     }
 }
 
-pub(crate) struct Queued {
+pub(crate) struct QueuedFrame {
     frame: Frame,
     /// The frame's share of [`WRITE_QUEUE_BYTES`], which is released once the frame is written.
     _room: OwnedSemaphorePermit,
 }
 
-impl Queued {
+impl QueuedFrame {
     /// Takes the frame, and releases its room in the queue.
     pub(crate) fn into_frame(self) -> Frame {
         self.frame
@@ -87,7 +87,7 @@ impl Queued {
 /// The queue of frames to a connection's writer task, limited in both frames and bytes.
 #[derive(Clone)]
 pub(crate) struct Outbound {
-    queue: mpsc::Sender<Queued>,
+    queue: mpsc::Sender<QueuedFrame>,
     room: Arc<Semaphore>,
 }
 
@@ -97,7 +97,7 @@ pub(crate) struct LinkClosed;
 
 impl Outbound {
     /// Creates an outgoing queue, and the receiver from which its frames are taken.
-    pub(crate) fn channel() -> (Self, mpsc::Receiver<Queued>) {
+    pub(crate) fn channel() -> (Self, mpsc::Receiver<QueuedFrame>) {
         let (queue, frames) = mpsc::channel(WRITE_QUEUE_FRAMES);
         let room = Arc::new(Semaphore::new(WRITE_QUEUE_BYTES));
         (Self { queue, room }, frames)
@@ -116,7 +116,7 @@ impl Outbound {
             .await
             .map_err(|_| LinkClosed)?;
         let slot = self.queue.reserve().await.map_err(|_| LinkClosed)?;
-        slot.send(Queued { frame, _room: room });
+        slot.send(QueuedFrame { frame, _room: room });
         Ok(())
     }
 
@@ -126,7 +126,9 @@ impl Outbound {
         let Ok(room) = self.room.clone().try_acquire_many_owned(Self::cost(&frame)) else {
             return false;
         };
-        self.queue.try_send(Queued { frame, _room: room }).is_ok()
+        self.queue
+            .try_send(QueuedFrame { frame, _room: room })
+            .is_ok()
     }
 }
 
@@ -174,7 +176,7 @@ where
 /// Yields once so that ready tasks can queue their frames, and adds those to the batch. The frames
 /// then share one TLS record and one system call. A lone caller loses only one turn of the
 /// scheduler.
-async fn gather(frames: &mut mpsc::Receiver<Queued>, batch: &mut Vec<Queued>) {
+async fn gather(frames: &mut mpsc::Receiver<QueuedFrame>, batch: &mut Vec<QueuedFrame>) {
     tokio::task::yield_now().await;
     while batch.len() < BATCH_FRAMES {
         match frames.try_recv() {
@@ -195,7 +197,7 @@ struct Writer<W> {
 impl<W: AsyncWrite + Unpin> Writer<W> {
     async fn run(
         mut self,
-        mut frames: mpsc::Receiver<Queued>,
+        mut frames: mpsc::Receiver<QueuedFrame>,
         stop: &CancellationToken,
     ) -> WriterEnd {
         let mut batch = Vec::with_capacity(BATCH_FRAMES);
@@ -232,8 +234,8 @@ impl<W: AsyncWrite + Unpin> Writer<W> {
     /// Writes the queued frames and shuts the connection down, taking at most a second.
     async fn finish(
         mut self,
-        mut frames: mpsc::Receiver<Queued>,
-        mut batch: Vec<Queued>,
+        mut frames: mpsc::Receiver<QueuedFrame>,
+        mut batch: Vec<QueuedFrame>,
         mut buffer: BytesMut,
     ) -> WriterEnd {
         frames.close();
@@ -250,7 +252,7 @@ impl<W: AsyncWrite + Unpin> Writer<W> {
 
     async fn write(
         &mut self,
-        batch: &mut Vec<Queued>,
+        batch: &mut Vec<QueuedFrame>,
         buffer: &mut BytesMut,
     ) -> Result<(), WriterEnd> {
         match timeout(self.timing.stall, self.write_batch(batch, buffer)).await {
@@ -262,10 +264,10 @@ impl<W: AsyncWrite + Unpin> Writer<W> {
 
     async fn write_batch(
         &mut self,
-        batch: &mut Vec<Queued>,
+        batch: &mut Vec<QueuedFrame>,
         buffer: &mut BytesMut,
     ) -> io::Result<()> {
-        for Queued { frame, _room } in batch.drain(..) {
+        for QueuedFrame { frame, _room } in batch.drain(..) {
             if frame.payload.len() <= COALESCE_BYTES {
                 frame.encode_whole(buffer);
             } else {

@@ -8,7 +8,7 @@ use bailiwick_shard::directory::{ClusterView, DirectoryCommandBody};
 use bailiwick_transport::Procedure;
 use bailiwick_types::{CommandKey, ShardId};
 
-use crate::access::root::Copied;
+use crate::access::root::SignerUpdate;
 use crate::placement::reconciler::StepGroup;
 
 /// The call of [`Procedure::ReadDirectory`].
@@ -24,5 +24,5 @@ pub const READ_REPLICAS: Call<(), Vec<ReplicaComparison>> = Call::new(Procedure:
 pub(crate) const STEP_GROUP: Call<StepGroup, Accepted> = Call::new(Procedure::StepGroup);
 /// The call of [`Procedure::PublishSigners`] by a vault, which sends another message than an
 /// approver.
-pub(crate) const COPY_SIGNERS: Call<(ShardId, Copied), Accepted> =
+pub(crate) const COPY_SIGNERS: Call<(ShardId, SignerUpdate), Accepted> =
     Call::new(Procedure::PublishSigners);

@@ -63,7 +63,7 @@ where
     Reply: Serialize,
     Done: Future<Output = Result<Reply, Refusal>>,
 {
-    encoded(&act(decoded(payload)?).await?)
+    encode_message(&act(decode_message(payload)?).await?)
 }
 
 /// Works like [`answer`], for a message that may be followed by its sender's signature.
@@ -79,9 +79,9 @@ where
 {
     let (message, proof) = match codec::decode::<(Request, Authorisation)>(payload) {
         Ok((message, signed)) => (message, Some(Proof::Signature(signed))),
-        Err(_) => (decoded(payload)?, None),
+        Err(_) => (decode_message(payload)?, None),
     };
-    encoded(&act(message, proof).await?)
+    encode_message(&act(message, proof).await?)
 }
 
 /// Works like [`answer`], for a call without arguments.
@@ -94,16 +94,16 @@ where
     Reply: Serialize,
     Done: Future<Output = Result<Reply, Refusal>>,
 {
-    encoded(&act().await?)
+    encode_message(&act().await?)
 }
 
 /// Decodes a message from a peer.
-pub(super) fn decoded<T: DeserializeOwned>(message: &[u8]) -> Result<T, Refusal> {
+pub(super) fn decode_message<T: DeserializeOwned>(message: &[u8]) -> Result<T, Refusal> {
     codec::decode(message).map_err(|error| Refusal::Malformed(error.to_string()))
 }
 
 /// Encodes a message for a peer.
-pub(super) fn encoded<T: Serialize>(message: &T) -> Result<Bytes, Refusal> {
+pub(super) fn encode_message<T: Serialize>(message: &T) -> Result<Bytes, Refusal> {
     codec::encode(message).map(Bytes::from).map_err(|error| {
         tracing::error!(%error, "cannot encode a message");
         Refusal::Store

@@ -312,11 +312,11 @@ impl Operator {
                 all
             })?;
             all.connected
-                .sort_by_key(|one| (one.role, one.name.clone(), one.report.is_none()));
+                .sort_by_key(|entry| (entry.role, entry.name.clone(), entry.report.is_none()));
             all.connected
-                .dedup_by_key(|one| (one.role, one.name.clone()));
-            all.jurisdictions.sort_by_key(|one| one.jurisdiction);
-            all.jurisdictions.dedup_by_key(|one| one.jurisdiction);
+                .dedup_by_key(|entry| (entry.role, entry.name.clone()));
+            all.jurisdictions.sort_by_key(|entry| entry.jurisdiction);
+            all.jurisdictions.dedup_by_key(|entry| entry.jurisdiction);
             Some(all)
         })
     }

@@ -62,7 +62,7 @@ pub fn read_register(
         let mut after = None;
         loop {
             let mut page = read_register_page(cluster, jurisdiction, after).await?;
-            after = page.authorities.last().and_then(name_of);
+            after = page.authorities.last().and_then(authority_name);
             all.append(&mut page.authorities);
             if !page.more || after.is_none() {
                 page.authorities = all;
@@ -88,7 +88,7 @@ pub fn read_register_page(
 }
 
 /// Reads the authority's name, which is the first field of its entry.
-fn name_of(registered: &bailiwick_api::register::RegisteredAuthority) -> Option<Name> {
+fn authority_name(registered: &bailiwick_api::register::RegisteredAuthority) -> Option<Name> {
     bailiwick_envelope::Decoder::new(&registered.entry)
         .parse("authority.name")
         .ok()

@@ -59,7 +59,7 @@ pub fn roster(certificate: &VerifiedCertificate, updates: &[LoggedUpdate]) -> Ro
     let id = certificate.id();
     for logged in updates
         .iter()
-        .filter(|one| one.signed.update.certificate == id)
+        .filter(|logged| logged.signed.update.certificate == id)
     {
         if let Err(error) = roster.admit(logged.signed.clone(), logged.logged_at) {
             tracing::warn!(certificate = %id, %error, "ignoring a roster update that does not verify");

@@ -79,7 +79,7 @@ pub async fn receive(
     node: Option<NodeId>,
     mut keep: impl FnMut(&[u8]) -> std::io::Result<()>,
 ) -> Result<u64, SnapshotFailure> {
-    let (address, _sender, mut receiver, first) = begin(cluster, asked, node).await?;
+    let (address, _sender, mut receiver, first) = open_stream(cluster, asked, node).await?;
     let mut next = Some(first);
     let mut bytes = 0;
     while let Some(message) = next {
@@ -98,13 +98,13 @@ pub async fn receive(
     Ok(bytes)
 }
 
-type Begun = (String, StreamSender, StreamReceiver, Bytes);
+type OpenStream = (String, StreamSender, StreamReceiver, Bytes);
 
-fn begin<'a>(
+fn open_stream<'a>(
     cluster: &'a Cluster,
     asked: &'a SaveSnapshot,
     node: Option<NodeId>,
-) -> BoxFuture<'a, Result<Begun, SnapshotFailure>> {
+) -> BoxFuture<'a, Result<OpenStream, SnapshotFailure>> {
     Box::pin(async move {
         let operation = Operation::SaveSnapshot;
         let header: Bytes = codec::encode(asked)
@@ -121,21 +121,21 @@ fn begin<'a>(
             attempt += 1;
             let last = match open(cluster, &address, header.clone()).await {
                 Ok((sender, receiver, first)) => return Ok((address, sender, receiver, first)),
-                Err(Failed::Refused(Refusal::NotLeader { leader })) => {
+                Err(AttemptFailure::Refused(Refusal::NotLeader { leader })) => {
                     // Follow a redirect to the leader only if the caller did not choose a node.
                     named = leader
                         .map(|(_, address)| address)
                         .filter(|_| node.is_none());
                     format!("{address} is not the leader")
                 }
-                Err(Failed::Refused(refusal)) if !refusal.is_transient() => {
+                Err(AttemptFailure::Refused(refusal)) if !refusal.is_transient() => {
                     return Err(CallFailure::Refused(refusal).into());
                 }
-                Err(Failed::Refused(refusal)) => format!("{address}: {refusal}"),
-                Err(Failed::NotAuthorised) => {
+                Err(AttemptFailure::Refused(refusal)) => format!("{address}: {refusal}"),
+                Err(AttemptFailure::NotAuthorised) => {
                     return Err(CallFailure::NotAuthorised(operation).into());
                 }
-                Err(Failed::Unreachable(reason)) => format!("{address}: {reason}"),
+                Err(AttemptFailure::Unreachable(reason)) => format!("{address}: {reason}"),
             };
             if Instant::now() + PAUSE >= until {
                 let outcome_unknown = false;
@@ -180,7 +180,7 @@ fn candidates(
     Ok(all)
 }
 
-enum Failed {
+enum AttemptFailure {
     Refused(Refusal),
     NotAuthorised,
     Unreachable(String),
@@ -190,8 +190,9 @@ async fn open(
     cluster: &Cluster,
     address: &str,
     header: Bytes,
-) -> Result<(StreamSender, StreamReceiver, Bytes), Failed> {
-    let unreachable = |error: &dyn std::fmt::Display| Failed::Unreachable(error.to_string());
+) -> Result<(StreamSender, StreamReceiver, Bytes), AttemptFailure> {
+    let unreachable =
+        |error: &dyn std::fmt::Display| AttemptFailure::Unreachable(error.to_string());
     let tls = cluster.tls();
     let options = ConnectOptions::default();
     let connection = Connection::connect(address, tls, ExpectedPeer::vault(), options)
@@ -207,10 +208,10 @@ async fn open(
     match first {
         Ok(Some(first)) => Ok((sender, receiver, first)),
         Ok(None) => Err(unreachable(&"the answer was empty")),
-        Err(StreamError::Refused(CallError::NotAuthorised)) => Err(Failed::NotAuthorised),
+        Err(StreamError::Refused(CallError::NotAuthorised)) => Err(AttemptFailure::NotAuthorised),
         Err(StreamError::Refused(CallError::Refused { message, .. })) => {
             match codec::decode(&message) {
-                Ok(refusal) => Err(Failed::Refused(refusal)),
+                Ok(refusal) => Err(AttemptFailure::Refused(refusal)),
                 Err(_) => Err(unreachable(&"malformed refusal")),
             }
         }

@@ -48,7 +48,7 @@ impl Cluster {
     }
 
     /// Connects directly and checks that the vault answers: a connection stays open for a while after its route is cut.
-    async fn answering(&self, address: &str) -> Option<Connection> {
+    async fn connect_and_probe(&self, address: &str) -> Option<Connection> {
         let expect = ExpectedPeer::vault();
         let pool = &self.inner.pool;
         let connection = pool
@@ -68,7 +68,7 @@ impl Cluster {
         let mut relays = relays(lock(&self.inner.known).as_ref()?, address);
         bailiwick_random::shuffle(&mut relays);
         for via in relays.into_iter().take(RELAYS_TRIED) {
-            let Some(relay) = self.answering(&via).await else {
+            let Some(relay) = self.connect_and_probe(&via).await else {
                 continue;
             };
             let relayed = relay.relay_to(
@@ -99,7 +99,7 @@ async fn keep_detour(inner: Weak<Inner>, address: String) {
             signing_key: None,
         };
         let kept = cluster.detour(&address);
-        let detour = if cluster.answering(&address).await.is_some() {
+        let detour = if cluster.connect_and_probe(&address).await.is_some() {
             if kept.is_some() {
                 tracing::info!(address, "the vault can be reached directly again");
             }
@@ -163,9 +163,10 @@ mod tests {
             region: region.parse().expect("a region"),
             address: format!("vault-{id}:9311"),
         };
-        let group = |id, code: Option<&str>, voters: [u64; 3]| GroupDescription {
+        let group = |id, jurisdiction: Option<&str>, voters: [u64; 3]| GroupDescription {
             id: GroupId(id),
-            shard: code.map(|code| ShardId::home(code.parse().expect("a code"))),
+            shard: jurisdiction
+                .map(|jurisdiction| ShardId::home(jurisdiction.parse().expect("a code"))),
             voters: voters.map(NodeId).into(),
             leader: None,
         };

@@ -13,7 +13,7 @@ use futures::future::BoxFuture;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use super::{ATTEMPT_TIMEOUT, CallFailure, Cluster, decoded, encoded};
+use super::{ATTEMPT_TIMEOUT, CallFailure, Cluster, decode_reply, encode_request};
 use crate::calls::Call;
 
 /// Why a typed call failed.
@@ -109,12 +109,12 @@ impl Cluster {
         deadline: Duration,
     ) -> BoxFuture<'a, Result<Reply, SendError>> {
         let procedure = call.procedure();
-        let payload = encoded(procedure, request);
+        let payload = encode_request(procedure, request);
         let reply = async move {
             let reply = self
                 .call_node_bytes(address, procedure, payload?, deadline)
                 .await?;
-            decoded(procedure, &reply)
+            decode_reply(procedure, &reply)
         };
         Box::pin(reply.map_err(move |failure| SendError::new(call, failure)))
     }
@@ -128,12 +128,12 @@ impl Cluster {
     ) -> BoxFuture<'a, Result<Reply, CallFailure>> {
         let shard = shard.into();
         let procedure = call.procedure();
-        let payload = encoded(procedure, request);
+        let payload = encode_request(procedure, request);
         Box::pin(async move {
             let (_, reply) = self
                 .call_bytes(shard, procedure, payload?, Duration::ZERO)
                 .await?;
-            decoded(procedure, &reply)
+            decode_reply(procedure, &reply)
         })
     }
 
@@ -158,10 +158,10 @@ impl Cluster {
         wait: Duration,
     ) -> Result<(Name, Reply), CallFailure> {
         let procedure = call.procedure();
-        let payload = encoded(procedure, request)?;
+        let payload = encode_request(procedure, request)?;
         let (vault, reply) = self
             .call_bytes(shard.into(), procedure, payload, wait)
             .await?;
-        Ok((vault, decoded(procedure, &reply)?))
+        Ok((vault, decode_reply(procedure, &reply)?))
     }
 }

@@ -8,7 +8,7 @@ use crate::cluster::CallFailure;
 
 /// The reason that a block was not acknowledged. The session is abandoned in every case, because
 /// its next block would not follow the last stored block.
-pub(crate) enum Refused {
+pub(crate) enum AppendFailure {
     /// The outcome is unknown, so the block may have been stored.
     Unknown,
     /// The block was not stored, because the jurisdiction is frozen.
@@ -22,8 +22,8 @@ pub(crate) enum Refused {
     Final(String),
 }
 
-impl Refused {
-    pub(crate) fn of(failure: CallFailure) -> Self {
+impl AppendFailure {
+    pub(crate) fn from_failure(failure: CallFailure) -> Self {
         let reason = failure.to_string();
         match &failure {
             // A reply that does not decode may have been an acknowledgement.
@@ -73,9 +73,9 @@ mod tests {
     #[test]
     fn failures_unrelated_to_the_records_are_not_final() {
         let operation = Operation::AppendRecords;
-        let unread = Refused::of(CallFailure::Malformed(operation));
-        assert!(matches!(unread, Refused::Unknown));
-        let not_allowed = Refused::of(CallFailure::NotAuthorised(operation));
-        assert!(matches!(not_allowed, Refused::Passing(_)));
+        let unread = AppendFailure::from_failure(CallFailure::Malformed(operation));
+        assert!(matches!(unread, AppendFailure::Unknown));
+        let not_allowed = AppendFailure::from_failure(CallFailure::NotAuthorised(operation));
+        assert!(matches!(not_allowed, AppendFailure::Passing(_)));
     }
 }

@@ -76,11 +76,11 @@ pub struct EdgeClient {
     address: String,
     tls: Arc<TlsIdentity>,
     deadline: Duration,
-    kept: Mutex<Option<Kept>>,
+    kept: Mutex<Option<IdleConnection>>,
 }
 
 /// An idle connection that is kept for the next call.
-struct Kept {
+struct IdleConnection {
     connection: HttpConnection,
     validity: Arc<Validity>,
 }
@@ -260,7 +260,7 @@ impl EdgeClient {
 
     /// Returns the kept connection if it is alive and its certificates stay valid until the call's
     /// deadline. Otherwise opens a new connection.
-    async fn ready(&self, kept: Option<Kept>) -> Result<Kept, EdgeFailure> {
+    async fn ready(&self, kept: Option<IdleConnection>) -> Result<IdleConnection, EdgeFailure> {
         if let Some(mut kept) = kept
             && kept.validity.lasts(self.deadline)
             && kept.connection.ready().await.is_ok()
@@ -272,7 +272,7 @@ impl EdgeClient {
             .unwrap_or_else(|_| Err(self.unreachable(&"timed out connecting")))
     }
 
-    async fn connect(&self) -> Result<Kept, EdgeFailure> {
+    async fn connect(&self) -> Result<IdleConnection, EdgeFailure> {
         let failed = |error: std::io::Error| self.unreachable(&error);
         let pending = PendingHandshake::new(&self.tls);
         let mut config = (*self.tls.client_config_http_for(&ExpectedPeer::edge())).clone();
@@ -294,7 +294,7 @@ impl EdgeClient {
         let connection = HttpConnection::until(stream, invalidated)
             .await
             .map_err(failed)?;
-        Ok(Kept {
+        Ok(IdleConnection {
             connection,
             validity,
         })

@@ -38,7 +38,7 @@ impl LeaderWatch {
             let mut before = BTreeSet::new();
             loop {
                 tokio::time::sleep(CHECK_INTERVAL).await;
-                let found = leaders.look(&cluster, &jurisdictions).await;
+                let found = leaders.probe_leaders(&cluster, &jurisdictions).await;
                 let Some(without) = watched.upgrade() else {
                     return;
                 };
@@ -66,7 +66,7 @@ struct Leaders {
 
 /// The progress of one round of asking the vaults whether every group has a leader.
 #[derive(Default)]
-struct Look {
+struct ProbeRound {
     asked: BTreeSet<NodeId>,
     /// Groups whose leader has answered.
     led: BTreeSet<GroupId>,
@@ -75,12 +75,12 @@ struct Look {
 impl Leaders {
     /// Asks nodes until every group's leader has answered or no node is left to ask. Returns the
     /// jurisdictions that have a group whose leader did not answer.
-    async fn look(
+    async fn probe_leaders(
         &mut self,
         cluster: &Cluster,
         jurisdictions: &BTreeSet<Jurisdiction>,
     ) -> BTreeSet<Jurisdiction> {
-        let described = match cluster.described() {
+        let described = match cluster.cached_description() {
             Some(described) => Some(described),
             None => tokio::time::timeout(ANSWER_TIMEOUT, cluster.describe())
                 .await
@@ -91,7 +91,7 @@ impl Leaders {
             // No vault is reachable, so no jurisdiction can store records.
             return jurisdictions.clone();
         };
-        let mut look = Look::default();
+        let mut look = ProbeRound::default();
         loop {
             let open = look.open(&description, jurisdictions);
             let next = self.next(&look, &open);
@@ -112,7 +112,7 @@ impl Leaders {
             let answers = join_all(asked).await;
             look.asked.extend(next);
             for answer in answers.into_iter().flatten() {
-                self.learn(&mut look, &answer);
+                self.record_description(&mut look, &answer);
                 description = answer;
             }
         }
@@ -121,7 +121,7 @@ impl Leaders {
     /// Returns the vaults to ask next about the groups whose leader has not answered yet (`open`).
     /// For each group, this is its reported leader if that has not been asked yet, and otherwise
     /// all of its remaining voters.
-    fn next(&self, look: &Look, open: &[&GroupDescription]) -> BTreeSet<NodeId> {
+    fn next(&self, look: &ProbeRound, open: &[&GroupDescription]) -> BTreeSet<NodeId> {
         let is_new = |node: &&NodeId| !look.asked.contains(node);
         let of_group = |group: &&GroupDescription| -> Vec<NodeId> {
             match self.named.get(&group.id).filter(is_new) {
@@ -132,7 +132,7 @@ impl Leaders {
         open.iter().flat_map(of_group).collect()
     }
 
-    fn learn(&mut self, look: &mut Look, answer: &ClusterDescription) {
+    fn record_description(&mut self, look: &mut ProbeRound, answer: &ClusterDescription) {
         for group in &answer.groups {
             let Some(leader) = group.leader else { continue };
             self.named.insert(group.id, leader);
@@ -143,7 +143,7 @@ impl Leaders {
     }
 }
 
-impl Look {
+impl ProbeRound {
     /// Returns the groups whose leader has not answered yet.
     fn open<'a>(
         &self,
@@ -189,10 +189,10 @@ mod tests {
     fn a_leader_counts_once_it_has_answered_itself() {
         let jurisdictions = BTreeSet::from(["FR".parse().expect("a code")]);
         let mut leaders = Leaders::default();
-        let mut look = Look::default();
+        let mut look = ProbeRound::default();
         let mut tell = |answer: &ClusterDescription| {
             look.asked.insert(answer.answered_by);
-            leaders.learn(&mut look, answer);
+            leaders.record_description(&mut look, answer);
             let open = look.open(answer, &jurisdictions);
             (open.len(), leaders.next(&look, &open))
         };
@@ -203,7 +203,7 @@ mod tests {
         assert_eq!(tell(&described(3, None)), (1, [].into()), "nobody is left");
         assert_eq!(tell(&described(3, Some(3))), (0, [].into()));
         // The next check starts with the last known leader.
-        let look = Look::default();
+        let look = ProbeRound::default();
         let answer = described(1, None);
         let open = look.open(&answer, &jurisdictions);
         assert_eq!(leaders.next(&look, &open), [NodeId(3)].into());

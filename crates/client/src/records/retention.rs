@@ -98,7 +98,7 @@ pub fn check_retention(
         Category::Phone => "confirmed",
         Category::Ip => "seen",
     };
-    Err(past_retention((custody, terms), category, event))
+    Err(past_retention(custody, terms, category, event))
 }
 
 /// Finds the phone numbers that a later one of `records` replaced so long ago that the vaults would
@@ -134,7 +134,11 @@ pub fn replaced_numbers<'a>(
                     kept.insert(digits);
                 } else {
                     let terms = (custody, &terms[&custody]);
-                    refused.push((index, past_retention(terms, Category::Phone, "replaced")));
+                    let (custody, terms) = terms;
+                    refused.push((
+                        index,
+                        past_retention(custody, terms, Category::Phone, "replaced"),
+                    ));
                 }
             }
             unbroken = Some(kept);
@@ -144,7 +148,8 @@ pub fn replaced_numbers<'a>(
 }
 
 fn past_retention(
-    (custody, terms): (Jurisdiction, &RetentionTerms),
+    custody: Jurisdiction,
+    terms: &RetentionTerms,
     category: Category,
     event: &str,
 ) -> FieldError {

@@ -36,16 +36,16 @@ impl TokenSupport {
     /// record. It does not if the jurisdiction has several partitions, because searches are refused
     /// there.
     pub(crate) fn new(cluster: &Cluster, shard: ShardId, trust: &TrustFile) -> Self {
-        let code = shard.jurisdiction;
+        let jurisdiction = shard.jurisdiction;
         let groups = cluster
-            .described()
-            .map_or(1, |described| partitions(&described, code));
+            .cached_description()
+            .map_or(1, |described| partitions(&described, jurisdiction));
         Self {
             cluster: cluster.clone(),
             shard,
             is_wanted: groups <= 1
                 && trust
-                    .jurisdiction(code)
+                    .jurisdiction(jurisdiction)
                     .is_some_and(|trusted| !trusted.search.is_empty()),
             said: Mutex::default(),
         }
@@ -53,7 +53,7 @@ impl TokenSupport {
 
     /// Returns whether records should get search tokens now. Once a cluster accepts them, it always
     /// does.
-    pub(crate) async fn are_taken(&self) -> bool {
+    pub(crate) async fn should_add_tokens(&self) -> bool {
         if !self.is_wanted {
             return false;
         }
@@ -79,7 +79,7 @@ impl TokenSupport {
     /// Returns whether a block failed because this vault does not support search tokens, although
     /// another vault did. If so, tokens are switched off, and the caller seals the same records
     /// again without them.
-    pub(crate) async fn are_refused(&self, error: &SendError) -> bool {
+    pub(crate) async fn disable_if_unsupported(&self, error: &SendError) -> bool {
         let is_unsupported = compat::is_unsupported(error);
         if is_unsupported {
             *self.said.lock().await = Some((false, Instant::now()));

@@ -34,7 +34,7 @@ use tokio::time::Instant;
 use crate::calls;
 use crate::cluster::Cluster;
 use crate::compat::{BlockBytes, append_block};
-use crate::records::append::Refused;
+use crate::records::append::AppendFailure;
 use crate::trust::TrustFile;
 
 /// The maximum total size of the blocks that an edge keeps for one shard until a second voter
@@ -91,13 +91,13 @@ pub(crate) struct UnconfirmedBlocks {
     shard: ShardId,
     /// The vaults whose confirmation counts. If the list is empty, any vault counts.
     voters: Vec<Name>,
-    kept: Mutex<Kept>,
+    kept: Mutex<PendingBlocks>,
     contradictions: AtomicU64,
     has_warned: AtomicBool,
 }
 
 #[derive(Default)]
-struct Kept {
+struct PendingBlocks {
     sessions: BTreeMap<SessionId, Session>,
     /// The total size of the blocks whose bytes are still kept.
     bytes: usize,
@@ -176,7 +176,7 @@ impl UnconfirmedBlocks {
                 let Some(unconfirmed) = weak.upgrade() else {
                     return;
                 };
-                unconfirmed.look().await;
+                unconfirmed.check_sessions().await;
             }
         });
         unconfirmed
@@ -190,7 +190,7 @@ impl UnconfirmedBlocks {
     /// Returns how long the oldest acknowledged block has been waiting for a second voter to
     /// confirm it.
     pub(crate) fn waiting(&self) -> Duration {
-        self.kept()
+        self.lock_pending()
             .sessions
             .values()
             .filter_map(|session| session.blocks.first())
@@ -202,14 +202,14 @@ impl UnconfirmedBlocks {
     /// Returns whether the edge may send another block. It may not if a vault is suspected of a
     /// false acknowledgement and there is no memory left to keep the block for resending.
     pub(crate) fn has_room(&self) -> bool {
-        let kept = self.kept();
+        let kept = self.lock_pending();
         kept.bytes < KEPT_BYTES || !kept.is_contradicted()
     }
 
     /// Keeps a block that the vault `by` has acknowledged, until a second voter confirms it. The
     /// block's session ends at `expires_at`.
     pub(crate) fn keep(&self, block: SentBlock, expires_at: Timestamp, by: Name) {
-        let mut kept = self.kept();
+        let mut kept = self.lock_pending();
         kept.bytes += block.bytes.wire.len();
         let session = kept.sessions.entry(block.sid).or_insert_with(|| Session {
             until: expires_at.plus(SESSION_GRACE),
@@ -248,7 +248,7 @@ impl UnconfirmedBlocks {
         true
     }
 
-    fn kept(&self) -> MutexGuard<'_, Kept> {
+    fn lock_pending(&self) -> MutexGuard<'_, PendingBlocks> {
         crate::lock(&self.kept)
     }
 
@@ -261,8 +261,8 @@ impl UnconfirmedBlocks {
     }
 
     /// Checks every session's unconfirmed blocks once.
-    async fn look(&self) {
-        self.give_up(crate::now());
+    async fn check_sessions(&self) {
+        self.drop_expired_sessions(crate::now());
         let mut asked = FuturesUnordered::new();
         for question in self.questions() {
             asked.push(self.settle(question));
@@ -282,7 +282,7 @@ impl UnconfirmedBlocks {
     /// lacked, or else the newest. Asking about the same block again lets a lagging voter catch up,
     /// whereas it might never have the newest one.
     fn questions(&self) -> Vec<VoterQuery> {
-        let kept = self.kept();
+        let kept = self.lock_pending();
         let mut questions = Vec::new();
         for (sid, session) in &kept.sessions {
             let lacking = session.lacking.map(|(number, _)| number);
@@ -305,7 +305,7 @@ impl UnconfirmedBlocks {
         let number = number.unwrap_or_default();
         let answer = self.ask(&question).await;
         match answer {
-            VoterAnswer::Has => self.kept().let_go(sid, number),
+            VoterAnswer::Has => self.lock_pending().drop_confirmed(sid, number),
             VoterAnswer::TooOld => {
                 if !self.has_warned.swap(true, Ordering::Relaxed) {
                     tracing::warn!(
@@ -314,15 +314,15 @@ impl UnconfirmedBlocks {
                          are upgraded, an acknowledgement comes from one vault only"
                     );
                 }
-                self.kept().let_go(sid, number);
+                self.lock_pending().drop_confirmed(sid, number);
             }
             VoterAnswer::Lacks => {
-                let since = self.kept().lacks(sid, number);
+                let since = self.lock_pending().record_missing(sid, number);
                 if since.elapsed() >= self.cluster.deadline() {
                     self.send_again(sid, &question.besides).await;
                 }
             }
-            VoterAnswer::Nothing => self.kept().unsure(sid),
+            VoterAnswer::Nothing => self.lock_pending().clear_missing(sid),
         }
         answer
     }
@@ -330,7 +330,7 @@ impl UnconfirmedBlocks {
     /// Asks the other voters in turn until one has the data. It does not wait long for one voter
     /// before also asking the next.
     async fn ask(&self, question: &VoterQuery) -> VoterAnswer {
-        let mut places = self.cluster.places(self.shard).into_iter();
+        let mut places = self.cluster.replica_addresses(self.shard).into_iter();
         let mut asked = FuturesUnordered::new();
         let mut answer = VoterAnswer::Nothing;
         while answer != VoterAnswer::Has {
@@ -383,7 +383,7 @@ impl UnconfirmedBlocks {
             records,
             "alarm: this vault has acknowledged records that no other voter has"
         );
-        self.cluster.doubt(by);
+        self.cluster.distrust(by);
     }
 
     /// Reports that the vault `by` acknowledged blocks that no other voter has, and sends the
@@ -391,22 +391,24 @@ impl UnconfirmedBlocks {
     /// out of order or, for the last block, repeats its answer. The next check shows whether the
     /// blocks are stored.
     async fn send_again(&self, sid: SessionId, by: &Name) {
-        let (records, blocks) = self.kept().contradicted(sid);
+        let (records, blocks) = self.lock_pending().record_contradiction(sid);
         self.contradict(by, records);
         for (number, block) in blocks {
             let sent = append_block(&self.cluster, self.shard, &block).await;
             match sent {
-                Ok((by, _)) => self.kept().acknowledged(sid, number, by),
+                Ok((by, _)) => self.lock_pending().record_acknowledgement(sid, number, by),
                 Err(failure)
                     if failure.rejection_code() == Some(&RejectionCode::BlockOutOfOrder) => {}
                 Err(failure) => {
-                    match Refused::of(failure.into()) {
-                        Refused::Session(reason) | Refused::Final(reason) => {
-                            self.lose(sid, &reason);
+                    match AppendFailure::from_failure(failure.into()) {
+                        AppendFailure::Session(reason) | AppendFailure::Final(reason) => {
+                            self.drop_session(sid, &reason);
                         }
                         // The blocks are sent again the next time that other voters are found to
                         // lack them, until the session ends.
-                        Refused::Unknown | Refused::Frozen | Refused::Passing(_) => {}
+                        AppendFailure::Unknown
+                        | AppendFailure::Frozen
+                        | AppendFailure::Passing(_) => {}
                     }
                     return;
                 }
@@ -415,18 +417,23 @@ impl UnconfirmedBlocks {
     }
 
     /// Drops the sessions whose blocks the shard no longer accepts.
-    fn give_up(&self, now: Timestamp) {
+    fn drop_expired_sessions(&self, now: Timestamp) {
         let over = |(sid, session): (&SessionId, &Session)| (session.until < now).then_some(*sid);
-        let over: Vec<SessionId> = self.kept().sessions.iter().filter_map(over).collect();
+        let over: Vec<SessionId> = self
+            .lock_pending()
+            .sessions
+            .iter()
+            .filter_map(over)
+            .collect();
         for sid in over {
-            self.lose(sid, "the session has ended");
+            self.drop_session(sid, "the session has ended");
         }
     }
 
     /// Drops a session, and logs its unconfirmed records. Records that other voters lacked are
     /// lost, unless the backends send them again.
-    fn lose(&self, sid: SessionId, reason: &str) {
-        let Some(session) = self.kept().remove(sid) else {
+    fn drop_session(&self, sid: SessionId, reason: &str) {
+        let Some(session) = self.lock_pending().remove(sid) else {
             return;
         };
         let records = session.records();
@@ -452,7 +459,7 @@ impl UnconfirmedBlocks {
     }
 }
 
-impl Kept {
+impl PendingBlocks {
     fn is_contradicted(&self) -> bool {
         self.sessions
             .values()
@@ -482,7 +489,7 @@ impl Kept {
     }
 
     /// Drops a session's blocks up to and including `number`, which another voter has confirmed.
-    fn let_go(&mut self, sid: SessionId, number: u16) {
+    fn drop_confirmed(&mut self, sid: SessionId, number: u16) {
         let Some(mut session) = self.remove(sid) else {
             return;
         };
@@ -496,7 +503,7 @@ impl Kept {
     }
 
     /// Records that other voters lack this block, and returns the time when they first lacked it.
-    fn lacks(&mut self, sid: SessionId, number: u16) -> Instant {
+    fn record_missing(&mut self, sid: SessionId, number: u16) -> Instant {
         let now = Instant::now();
         self.sessions.get_mut(&sid).map_or(now, |session| {
             session.lacking.get_or_insert((number, now)).1
@@ -505,7 +512,7 @@ impl Kept {
 
     /// Forgets since when other voters have lacked a session's block. This is called when no voter
     /// answered, because a lagging voter may have caught up in the meantime.
-    fn unsure(&mut self, sid: SessionId) {
+    fn clear_missing(&mut self, sid: SessionId) {
         if let Some(session) = self.sessions.get_mut(&sid) {
             session.lacking = None;
         }
@@ -514,7 +521,7 @@ impl Kept {
     /// Records that a vault acknowledged blocks of this session that no other voter has, and
     /// restarts the wait for confirmation. Returns the number of affected records, and the blocks
     /// that can still be sent again, with their numbers.
-    fn contradicted(&mut self, sid: SessionId) -> (u64, Vec<(u16, BlockBytes)>) {
+    fn record_contradiction(&mut self, sid: SessionId) -> (u64, Vec<(u16, BlockBytes)>) {
         let Some(session) = self.sessions.get_mut(&sid) else {
             return (0, Vec::new());
         };
@@ -528,7 +535,7 @@ impl Kept {
     }
 
     /// Records which vault acknowledged a block that was sent again.
-    fn acknowledged(&mut self, sid: SessionId, number: u16, by: Name) {
+    fn record_acknowledgement(&mut self, sid: SessionId, number: u16, by: Name) {
         let block = self.sessions.get_mut(&sid).and_then(|session| {
             session
                 .blocks

@@ -47,12 +47,12 @@ pub struct Holdings {
 impl Holdings {
     /// Returns the jurisdictions that have records of at least one account.
     pub fn found(&self) -> Vec<Jurisdiction> {
-        self.with(|accounts| !accounts.is_empty())
+        self.jurisdictions_where(|accounts| !accounts.is_empty())
     }
 
     /// Returns the jurisdictions that were checked and have no records.
     pub fn empty(&self) -> Vec<Jurisdiction> {
-        self.with(BTreeSet::is_empty)
+        self.jurisdictions_where(BTreeSet::is_empty)
     }
 
     /// Marks a jurisdiction as having no records. Use it after a request found none there, because
@@ -65,11 +65,11 @@ impl Holdings {
         self
     }
 
-    fn with(&self, wanted: impl Fn(&BTreeSet<usize>) -> bool) -> Vec<Jurisdiction> {
+    fn jurisdictions_where(&self, wanted: impl Fn(&BTreeSet<usize>) -> bool) -> Vec<Jurisdiction> {
         self.looked
             .iter()
             .filter(|(_, accounts)| wanted(accounts))
-            .map(|(code, _)| *code)
+            .map(|(jurisdiction, _)| *jurisdiction)
             .collect()
     }
 
@@ -93,22 +93,22 @@ pub fn look_for_records<'a>(
 ) -> BoxFuture<'a, Result<Holdings, CallFailure>> {
     Box::pin(async move {
         let intake = &Intake::new(cluster.clone());
-        let codes = cluster.describe().await?.jurisdictions();
-        let looks = codes.into_iter().map(|code| async move {
-            let found = match keys.get(&code) {
-                Some(key) => look_into(intake, code, key, asked).await,
+        let jurisdictions = cluster.describe().await?.jurisdictions();
+        let looks = jurisdictions.into_iter().map(|jurisdiction| async move {
+            let found = match keys.get(&jurisdiction) {
+                Some(key) => look_up_in_jurisdiction(intake, jurisdiction, key, asked).await,
                 None => Err("this profile does not have its pseudonym key".to_owned()),
             };
-            (code, found)
+            (jurisdiction, found)
         });
         let mut holdings = Holdings::default();
-        for (code, found) in join_all(looks).await {
+        for (jurisdiction, found) in join_all(looks).await {
             match found {
                 Ok(accounts) => {
-                    holdings.looked.insert(code, accounts);
+                    holdings.looked.insert(jurisdiction, accounts);
                 }
                 Err(why) => {
-                    holdings.unknown.insert(code, why);
+                    holdings.unknown.insert(jurisdiction, why);
                 }
             }
         }
@@ -116,9 +116,9 @@ pub fn look_for_records<'a>(
     })
 }
 
-async fn look_into(
+async fn look_up_in_jurisdiction(
     intake: &Intake,
-    code: Jurisdiction,
+    jurisdiction: Jurisdiction,
     key: &PseudonymKey,
     asked: AskedAccounts<'_>,
 ) -> Result<BTreeSet<usize>, String> {
@@ -127,7 +127,7 @@ async fn look_into(
         ..asked.line.clone()
     };
     let lines: Vec<ScopeLine> = asked.accounts.iter().map(line).collect();
-    let looked = intake.accounts_with_records(code, &lines, asked.case);
+    let looked = intake.accounts_with_records(jurisdiction, &lines, asked.case);
     match tokio::time::timeout(LOOKUP_TIMEOUT, looked).await {
         Ok(Ok(accounts)) => Ok(accounts),
         Ok(Err(CallFailure::Refused(refusal))) => Err(refusal.to_string()),
@@ -165,7 +165,7 @@ mod tests {
     #[test]
     fn a_jurisdiction_without_records_is_told_from_one_that_is_unknown() {
         let [de, fr, us]: [Jurisdiction; 3] =
-            ["DE", "FR", "US"].map(|code| code.parse().expect("a state"));
+            ["DE", "FR", "US"].map(|jurisdiction| jurisdiction.parse().expect("a state"));
         let holdings = Holdings {
             looked: [(de, [1].into()), (fr, BTreeSet::new())].into(),
             unknown: [(us, "no answer".to_owned())].into(),

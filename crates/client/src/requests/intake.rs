@@ -289,16 +289,16 @@ impl Intake {
             if later.generation < 2 {
                 return Ok(());
             }
-            let code = later.jurisdiction;
+            let jurisdiction = later.jurisdiction;
             let scope = later.scope.iter();
             let subjects = scope.map(|line| line.subject).collect();
-            let found = find_requests(&self.cluster, code, subjects, None).await?;
-            let releasing = |one: &&RequestSummary| one.state == RequestState::Releasing;
-            for one in found.requests.iter().filter(releasing) {
-                let earlier = read_request(&self.cluster, code, one.id).await?;
+            let found = find_requests(&self.cluster, jurisdiction, subjects, None).await?;
+            let releasing = |summary: &&RequestSummary| summary.state == RequestState::Releasing;
+            for summary in found.requests.iter().filter(releasing) {
+                let earlier = read_request(&self.cluster, jurisdiction, summary.id).await?;
                 if is_replaced(&earlier, later) {
                     let reason = format!("superseded by generation {}", later.generation);
-                    self.recall(code, one.id, &reason).await?;
+                    self.recall(jurisdiction, summary.id, &reason).await?;
                 }
             }
             Ok(())

@@ -65,7 +65,7 @@ impl FromStr for RequestName {
 #[derive(Debug, thiserror::Error)]
 pub enum FindError {
     /// No request matches.
-    #[error("request {name} does not exist in {}", codes(looked))]
+    #[error("request {name} does not exist in {}", join_jurisdictions(looked))]
     Unknown {
         /// The id, id prefix or case reference that was given.
         name: String,
@@ -73,7 +73,10 @@ pub enum FindError {
         looked: Vec<Jurisdiction>,
     },
     /// Several requests match.
-    #[error("{name} matches several requests: {}", described(requests, name))]
+    #[error(
+        "{name} matches several requests: {}",
+        describe_requests(requests, name)
+    )]
     Ambiguous {
         /// The id prefix or case reference that was given.
         name: String,
@@ -81,7 +84,10 @@ pub enum FindError {
         requests: Vec<RequestSummary>,
     },
     /// A jurisdiction that might have the request did not answer.
-    #[error("{} did not answer, and may have request {name}", codes(silent))]
+    #[error(
+        "{} did not answer, and may have request {name}",
+        join_jurisdictions(silent)
+    )]
     Silent {
         /// The id, id prefix or case reference that was given.
         name: String,
@@ -93,8 +99,8 @@ pub enum FindError {
     Call(#[from] CallFailure),
 }
 
-fn codes(codes: &[Jurisdiction]) -> String {
-    codes
+fn join_jurisdictions(jurisdictions: &[Jurisdiction]) -> String {
+    jurisdictions
         .iter()
         .map(ToString::to_string)
         .collect::<Vec<String>>()
@@ -102,18 +108,18 @@ fn codes(codes: &[Jurisdiction]) -> String {
 }
 
 /// Lists the requests for an error message, with a longer prefix of each id than `name`.
-fn described(requests: &[RequestSummary], name: &str) -> String {
+fn describe_requests(requests: &[RequestSummary], name: &str) -> String {
     let digits = (name.len() + 4).clamp(12, 2 * RequestId::LENGTH);
     requests
         .iter()
-        .map(|one| {
-            let id = one.id.to_string();
-            let authority = &one.authority;
-            let reference = &one.reference;
-            let code = one.jurisdiction;
-            let state = one.state;
+        .map(|summary| {
+            let id = summary.id.to_string();
+            let authority = &summary.authority;
+            let reference = &summary.reference;
+            let jurisdiction = summary.jurisdiction;
+            let state = summary.state;
             format!(
-                "{} in {code} ({authority}, {reference}, {state})",
+                "{} in {jurisdiction} ({authority}, {reference}, {state})",
                 &id[..digits]
             )
         })
@@ -135,7 +141,7 @@ pub fn find_request<'a>(
 ) -> BoxFuture<'a, Result<(Jurisdiction, RequestId), FindError>> {
     Box::pin(async move {
         match (name, of) {
-            (RequestName::Id(id), Some(code)) => Ok((code, *id)),
+            (RequestName::Id(id), Some(jurisdiction)) => Ok((jurisdiction, *id)),
             (RequestName::Id(id), None) => find_id(cluster, *id, home).await,
             (RequestName::Short(text), _) => find_named(cluster, text, of).await,
         }
@@ -148,28 +154,31 @@ async fn find_id(
     home: Option<Jurisdiction>,
 ) -> Result<(Jurisdiction, RequestId), FindError> {
     let mut silent = Vec::new();
-    if let Some(code) = home {
-        match read_request(cluster, code, id).await {
-            Ok(_) => return Ok((code, id)),
+    if let Some(jurisdiction) = home {
+        match read_request(cluster, jurisdiction, id).await {
+            Ok(_) => return Ok((jurisdiction, id)),
             Err(CallFailure::Refused(_)) => {}
-            Err(_) => silent.push(code),
+            Err(_) => silent.push(jurisdiction),
         }
     }
     let looked = cluster.describe().await?.jurisdictions();
     let looks = looked
         .iter()
         .copied()
-        .filter(|code| home != Some(*code))
-        .map(|code| async move {
-            let read = read_request(cluster, code, id);
-            (code, tokio::time::timeout(LOOKUP_TIMEOUT, read).await)
+        .filter(|jurisdiction| home != Some(*jurisdiction))
+        .map(|jurisdiction| async move {
+            let read = read_request(cluster, jurisdiction, id);
+            (
+                jurisdiction,
+                tokio::time::timeout(LOOKUP_TIMEOUT, read).await,
+            )
         });
-    for (code, read) in join_all(looks).await {
+    for (jurisdiction, read) in join_all(looks).await {
         match read {
-            Ok(Ok(_)) => return Ok((code, id)),
+            Ok(Ok(_)) => return Ok((jurisdiction, id)),
             // A caller that has no role in a jurisdiction has no request there.
             Ok(Err(CallFailure::Refused(_))) => {}
-            _ => silent.push(code),
+            _ => silent.push(jurisdiction),
         }
     }
     let name = id.to_string();
@@ -186,26 +195,26 @@ async fn find_named(
     of: Option<Jurisdiction>,
 ) -> Result<(Jurisdiction, RequestId), FindError> {
     let looked = match of {
-        Some(code) => vec![code],
+        Some(jurisdiction) => vec![jurisdiction],
         None => cluster.describe().await?.jurisdictions(),
     };
-    let looks = looked.iter().copied().map(|code| async move {
-        let shard = ShardId::home(code);
+    let looks = looked.iter().copied().map(|jurisdiction| async move {
+        let shard = ShardId::home(jurisdiction);
         let name = name.to_owned();
         let find = FindNamed { shard, name };
         // Every jurisdiction must answer, so each gets the caller's whole deadline.
         let found = cluster.ask_shard(shard, calls::FIND_NAMED, &find);
-        (code, found.await)
+        (jurisdiction, found.await)
     });
     let mut requests = Vec::new();
     let mut silent = Vec::new();
-    for (code, found) in join_all(looks).await {
+    for (jurisdiction, found) in join_all(looks).await {
         match found {
             Ok(list) => requests.extend(list.requests),
-            Err(CallFailure::Deadline { .. }) => silent.push(code),
+            Err(CallFailure::Deadline { .. }) => silent.push(jurisdiction),
             Err(failure) if of.is_some() => return Err(failure.into()),
             Err(CallFailure::Refused(_)) => {}
-            Err(_) => silent.push(code),
+            Err(_) => silent.push(jurisdiction),
         }
     }
     let name = name.to_owned();
@@ -216,7 +225,7 @@ async fn find_named(
         requests = without_searches(cluster, requests).await;
     }
     match pick_unique(&name, requests) {
-        Ok(one) => Ok((one.jurisdiction, one.id)),
+        Ok(summary) => Ok((summary.jurisdiction, summary.id)),
         Err(requests) if requests.is_empty() => Err(FindError::Unknown { name, looked }),
         Err(requests) => Err(FindError::Ambiguous { name, requests }),
     }
@@ -226,19 +235,22 @@ async fn find_named(
 /// search, the order continues as a request about the people who were found.
 async fn without_searches(cluster: &Cluster, requests: Vec<RequestSummary>) -> Vec<RequestSummary> {
     let mut others = Vec::new();
-    for one in &requests {
-        if !is_received_search(cluster, one).await {
-            others.push(one.clone());
+    for summary in &requests {
+        if !is_received_search(cluster, summary).await {
+            others.push(summary.clone());
         }
     }
     if others.is_empty() { requests } else { others }
 }
 
-async fn is_received_search(cluster: &Cluster, one: &RequestSummary) -> bool {
-    if !matches!(one.state, RequestState::Delivered | RequestState::Closed) {
+async fn is_received_search(cluster: &Cluster, summary: &RequestSummary) -> bool {
+    if !matches!(
+        summary.state,
+        RequestState::Delivered | RequestState::Closed
+    ) {
         return false;
     }
-    read_request(cluster, one.jurisdiction, one.id)
+    read_request(cluster, summary.jurisdiction, summary.id)
         .await
         .is_ok_and(|view| view.request.purpose == Purpose::Search)
 }
@@ -247,7 +259,7 @@ fn begins_an_id(name: &str, requests: &[RequestSummary]) -> bool {
     let beginning = name.to_ascii_lowercase();
     requests
         .iter()
-        .any(|one| one.id.to_string().starts_with(&beginning))
+        .any(|summary| summary.id.to_string().starts_with(&beginning))
 }
 
 /// Picks the only matching request, or returns the candidates.
@@ -260,8 +272,8 @@ fn pick_unique(
     mut requests: Vec<RequestSummary>,
 ) -> Result<RequestSummary, Vec<RequestSummary>> {
     let by_id = begins_an_id(name, &requests);
-    if !by_id && requests.iter().any(|one| !one.state.is_end()) {
-        requests.retain(|one| !one.state.is_end());
+    if !by_id && requests.iter().any(|summary| !summary.state.is_end()) {
+        requests.retain(|summary| !summary.state.is_end());
     }
     match requests.len() {
         1 => Ok(requests.remove(0)),
@@ -276,11 +288,11 @@ mod tests {
     use super::*;
 
     fn request(first: u8, state: RequestState) -> RequestSummary {
-        let code = "DE".parse().expect("a state");
+        let jurisdiction = "DE".parse().expect("a state");
         RequestSummary {
             id: RequestId([first; 32]),
-            jurisdiction: code,
-            forum: code,
+            jurisdiction,
+            forum: jurisdiction,
             authority: "court-1".parse().expect("a name"),
             reference: "2026/4711".to_owned(),
             state,
@@ -309,8 +321,8 @@ mod tests {
         let open = RequestState::InReview;
         let ended = RequestState::Recalled;
         let found = vec![request(1, ended), request(2, open)];
-        let one = pick_unique("2026/4711", found.clone()).expect("the open one");
-        assert_eq!(one.id, RequestId([2; 32]));
+        let summary = pick_unique("2026/4711", found.clone()).expect("the open one");
+        assert_eq!(summary.id, RequestId([2; 32]));
         let both = vec![request(1, open), request(2, open)];
         assert_eq!(pick_unique("2026/4711", both.clone()), Err(both.clone()));
         let ended = vec![request(1, ended)];

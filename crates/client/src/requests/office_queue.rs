@@ -37,18 +37,18 @@ pub fn office_queue<'a>(
     entered: &'a BTreeSet<(Jurisdiction, RequestId)>,
 ) -> BoxFuture<'a, Result<Office, CallFailure>> {
     Box::pin(async move {
-        let codes = cluster.describe().await?.jurisdictions();
-        let pages = codes.into_iter().map(|code| async move {
+        let jurisdictions = cluster.describe().await?.jurisdictions();
+        let pages = jurisdictions.into_iter().map(|jurisdiction| async move {
             let message = OfficeQueue {
-                shard: ShardId::home(code),
+                shard: ShardId::home(jurisdiction),
                 limit,
                 entered: entered
                     .iter()
-                    .filter(|(of, _)| *of == code)
+                    .filter(|(of, _)| *of == jurisdiction)
                     .map(|(_, request)| *request)
                     .collect(),
             };
-            (code, read_office_queue(cluster, &message).await)
+            (jurisdiction, read_office_queue(cluster, &message).await)
         });
         Ok(merge(join_all(pages).await))
     })
@@ -56,17 +56,19 @@ pub fn office_queue<'a>(
 
 fn merge(pages: Vec<(Jurisdiction, Result<OfficePage, CallFailure>)>) -> Office {
     let mut office = Office::default();
-    for (code, page) in pages {
+    for (jurisdiction, page) in pages {
         let Ok(page) = page else {
-            office.missing.push(code);
+            office.missing.push(jurisdiction);
             continue;
         };
         office.entries.extend(page.entries);
         office.more |= page.more;
         office.more_panel |= page.more_panel;
-        office
-            .waiting
-            .extend(page.waiting.into_iter().map(|request| (code, request)));
+        office.waiting.extend(
+            page.waiting
+                .into_iter()
+                .map(|request| (jurisdiction, request)),
+        );
     }
     office
 }
@@ -79,7 +81,7 @@ mod tests {
     #[test]
     fn a_jurisdiction_that_does_not_answer_hides_no_other() {
         let [france, germany] =
-            ["FR", "DE"].map(|code| code.parse::<Jurisdiction>().expect("a state"));
+            ["FR", "DE"].map(|jurisdiction| jurisdiction.parse::<Jurisdiction>().expect("a state"));
         let request = RequestId([1; 32]);
         let page = OfficePage {
             entries: Vec::new(),

@@ -50,7 +50,7 @@ impl Recipient {
                 for page in records.chunks(PAGE) {
                     let places = page
                         .iter()
-                        .map(|one| one.label.position(partition))
+                        .map(|record| record.label.position(partition))
                         .collect();
                     let message = ReadKeptByPolicy::new(shard, request.clone(), places);
                     let answers: Vec<bool> = self

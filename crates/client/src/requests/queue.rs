@@ -34,7 +34,7 @@ impl Bookmark {
 
     /// Converts this position in the merged review queue of all jurisdictions to a cursor for one
     /// jurisdiction's own queue.
-    fn within(self, jurisdiction: Jurisdiction) -> (Moment, u32) {
+    fn cursor_for_jurisdiction(self, jurisdiction: Jurisdiction) -> (Moment, u32) {
         let last = u32::MAX;
         match jurisdiction.cmp(&self.jurisdiction) {
             std::cmp::Ordering::Less => (self.due.into(), last),
@@ -126,7 +126,9 @@ pub fn review_queue<'a>(
             let shard = ShardId::home(jurisdiction);
             let message = ReviewQueue {
                 shard,
-                after: ask.after.map(|after| after.within(jurisdiction)),
+                after: ask
+                    .after
+                    .map(|after| after.cursor_for_jurisdiction(jurisdiction)),
                 limit: ask.limit,
                 seat: ask.seat,
             };
@@ -171,8 +173,9 @@ mod tests {
         let text = "1800-FR-7";
         let mark: Bookmark = text.parse().expect("a place");
         assert_eq!(mark.to_string(), text);
-        let within = |code: &str| {
-            let (due, number) = mark.within(code.parse().expect("a state"));
+        let within = |jurisdiction: &str| {
+            let (due, number) =
+                mark.cursor_for_jurisdiction(jurisdiction.parse().expect("a state"));
             (due.0.0, number)
         };
         assert_eq!(within("DE"), (1800, u32::MAX));

@@ -63,10 +63,10 @@ pub(crate) async fn open_all(
     let rest = if is_few {
         opener(rest)()
     } else {
-        opened(tokio::task::spawn_blocking(opener(rest))).await
+        join_partials(tokio::task::spawn_blocking(opener(rest))).await
     };
     let mut all = match first {
-        Some(first) => opened(first).await,
+        Some(first) => join_partials(first).await,
         None => Vec::new(),
     };
     all.extend(rest);
@@ -75,7 +75,7 @@ pub(crate) async fn open_all(
 
 /// Waits for a thread's partials. A thread that panicked yields none, and has already reported the
 /// panic.
-async fn opened(thread: JoinHandle<Vec<VerifiedPartial>>) -> Vec<VerifiedPartial> {
+async fn join_partials(thread: JoinHandle<Vec<VerifiedPartial>>) -> Vec<VerifiedPartial> {
     thread.await.unwrap_or_default()
 }
 
@@ -123,7 +123,7 @@ mod tests {
         let chunks: Vec<u32> = open_all(&key, arrived)
             .await
             .iter()
-            .map(|one| one.place().chunk)
+            .map(|partial| partial.place().chunk)
             .collect();
         assert_eq!(chunks, [0, 1, 3, 4, 6, 7, 8]);
         assert!(open_all(&key, Vec::new()).await.is_empty());

@@ -138,11 +138,11 @@ pub(super) type ByPeriod<'a> = BTreeMap<KeyId, &'a VerifiedCertificate>;
 /// A function that computes a result from a request's selection and the approvers' partials. It
 /// also returns whether the result is complete. If it is not, more approvers may still answer.
 pub(super) type Maker<T> =
-    fn(RequestId, &ByPeriod<'_>, &RequestView, &Collected) -> Result<(T, bool), OpeningError>;
+    fn(RequestId, &ByPeriod<'_>, &RequestView, &ReleaseMaterial) -> Result<(T, bool), OpeningError>;
 
 /// The outcome of a disclosure or a search (`T`), with the request's latest state and the partials
 /// and sealed records that it was computed from.
-pub(super) type Made<T> = (T, RequestView, Collected);
+pub(super) type Made<T> = (T, RequestView, ReleaseMaterial);
 
 impl Recipient {
     /// Creates a recipient that verifies against `trust` and decrypts with `key`.
@@ -185,7 +185,7 @@ impl Recipient {
     ) -> BoxFuture<'_, Result<(Disclosure, OpeningInputs), DiscloseError>> {
         Box::pin(async move {
             let (opening, view, collected) = self
-                .make(open_selected, (jurisdiction, request), patience, everybody)
+                .collect_and_combine(open_selected, jurisdiction, request, patience, everybody)
                 .await?;
             let disclosure = collected.disclosure(view, opening);
             let inputs = OpeningInputs {
@@ -198,10 +198,11 @@ impl Recipient {
 
     /// Collects partials until enough approvers have released and `maker` returns a complete
     /// result, or until `patience` runs out.
-    pub(super) fn make<T: Send + 'static>(
+    pub(super) fn collect_and_combine<T: Send + 'static>(
         &self,
         maker: Maker<T>,
-        (jurisdiction, request): (Jurisdiction, RequestId),
+        jurisdiction: Jurisdiction,
+        request: RequestId,
         patience: Duration,
         everybody: bool,
     ) -> BoxFuture<'_, Result<Made<T>, DiscloseError>> {
@@ -215,12 +216,12 @@ impl Recipient {
             }
             let certificates = self.certificates(jurisdiction, &view).await?;
             let by_period = by_period(&certificates);
-            let mut collected = Collected::default();
+            let mut collected = ReleaseMaterial::default();
             loop {
                 // If the partials that have arrived may be enough, open them before waiting for
                 // more.
                 let may_do = Instant::now() >= until
-                    || enough(&collected.heard(), &view, &certificates, everybody);
+                    || has_quorum(&collected.heard(), &view, &certificates, everybody);
                 let asked = collected.arrived.is_empty() || !may_do;
                 self.advance(asked.then_some(request), &view, &by_period, &mut collected)
                     .await?;
@@ -239,7 +240,8 @@ impl Recipient {
                 // Each attempt opens all records again, so none is made while it cannot succeed.
                 let is_worth_trying =
                     is_late || may_cover(&collected.partials, &view, &certificates);
-                if is_worth_trying && enough(&collected.members(), &view, &certificates, everybody)
+                if is_worth_trying
+                    && has_quorum(&collected.members(), &view, &certificates, everybody)
                 {
                     if collected.records.is_none() {
                         collected.records = Some(self.ciphertexts(jurisdiction, &view).await?);
@@ -294,7 +296,7 @@ impl Recipient {
         asked: Option<RequestId>,
         view: &RequestView,
         by_period: &ByPeriod<'_>,
-        collected: &mut Collected,
+        collected: &mut ReleaseMaterial,
     ) -> Result<(), DiscloseError> {
         let opening = open_all(&self.key, std::mem::take(&mut collected.arrived));
         // Vaults hand out the sealed records once at least one approver has logged its release.
@@ -318,7 +320,7 @@ impl Recipient {
         jurisdiction: Jurisdiction,
         request: RequestId,
         by_period: &ByPeriod<'_>,
-        collected: &mut Collected,
+        collected: &mut ReleaseMaterial,
     ) -> Result<(), DiscloseError> {
         let shard = ShardId::home(jurisdiction);
         let wait_ms = WAIT.as_millis() as u32;
@@ -340,7 +342,7 @@ impl Recipient {
         }
         for sealed in read.partials {
             let place = sealed.place;
-            if !collected.goes_on(place) {
+            if !collected.count_if_new(place) {
                 return Ok(());
             }
             let is_known = collected
@@ -373,7 +375,7 @@ impl Recipient {
                 jurisdiction,
                 partition,
             };
-            self.part(shard, view, &mut records).await?;
+            self.fetch_partition(shard, view, &mut records).await?;
         }
         // Only the count is checked here. The selection's root later proves that these are the
         // right records, in order.
@@ -386,7 +388,7 @@ impl Recipient {
 
     /// Fetches the sealed records that one partition contributes to a selection, and appends them
     /// to `records`. It stops once the selection's total count is reached.
-    async fn part(
+    async fn fetch_partition(
         &self,
         shard: ShardId,
         view: &RequestView,
@@ -560,7 +562,7 @@ fn open_selected(
     request: RequestId,
     by_period: &ByPeriod<'_>,
     view: &RequestView,
-    collected: &Collected,
+    collected: &ReleaseMaterial,
 ) -> Result<(Opening, bool), OpeningError> {
     let selected = collected.selected();
     let partials = collected.partials();
@@ -611,7 +613,7 @@ fn by_period(certificates: &[VerifiedCertificate]) -> ByPeriod<'_> {
 /// Returns whether the partials of `members` are enough to try opening the records. That needs a
 /// quorum of each committee under every certificate that the request involves. If `everybody` is
 /// true, it also needs every approver that has logged a release.
-fn enough(
+fn has_quorum(
     members: &BTreeSet<(Role, Slot)>,
     view: &RequestView,
     certificates: &[VerifiedCertificate],
@@ -627,7 +629,7 @@ fn enough(
         any = true;
         for role in Role::ALL {
             let needed = certificate.body().committee(role).threshold.needed();
-            if of_role(members, role) < usize::from(needed) {
+            if count_in_role(members, role) < usize::from(needed) {
                 return false;
             }
         }
@@ -661,13 +663,13 @@ fn may_cover(
     })
 }
 
-fn of_role(members: &BTreeSet<(Role, Slot)>, role: Role) -> usize {
+fn count_in_role(members: &BTreeSet<(Role, Slot)>, role: Role) -> usize {
     members.iter().filter(|(of, _)| *of == role).count()
 }
 
 /// The partials and ciphertext that a recipient has collected for one request.
 #[derive(Default)]
-pub(super) struct Collected {
+pub(super) struct ReleaseMaterial {
     known: u32,
     /// The partials that the recipient has already read from the current leader.
     read: BTreeSet<PartialPlace>,
@@ -678,7 +680,7 @@ pub(super) struct Collected {
     records: Option<Vec<SelectedRecord>>,
 }
 
-impl Collected {
+impl ReleaseMaterial {
     /// Returns the selected records' ciphertext, as the shard sent it.
     pub(super) fn selected(&self) -> &[SelectedRecord] {
         self.records.as_deref().unwrap_or_default()
@@ -692,7 +694,7 @@ impl Collected {
     /// Counts one more partial as read from the leader, and returns false if it was already read. A
     /// repeat means that a new leader lists the partials in a different order. Some may have been
     /// skipped, so reading starts again from the first.
-    fn goes_on(&mut self, place: PartialPlace) -> bool {
+    fn count_if_new(&mut self, place: PartialPlace) -> bool {
         let is_new = self.read.insert(place);
         if is_new {
             self.known += 1
@@ -742,8 +744,8 @@ impl Collected {
     fn not_released(&self, view: &RequestView) -> DiscloseError {
         let members = self.members();
         DiscloseError::NotReleased {
-            workflow: of_role(&members, Role::Workflow),
-            legal_review: of_role(&members, Role::LegalReview),
+            workflow: count_in_role(&members, Role::Workflow),
+            legal_review: count_in_role(&members, Role::LegalReview),
             state: view.state.as_str(),
         }
     }
@@ -771,20 +773,20 @@ mod tests {
             slot: Slot::new(slot).expect("a slot"),
             chunk: 0,
         };
-        let mut collected = Collected::default();
+        let mut collected = ReleaseMaterial::default();
         assert!(
             [1, 2]
                 .into_iter()
-                .all(|slot| collected.goes_on(place(slot)))
+                .all(|slot| collected.count_if_new(place(slot)))
         );
         // The new leader received the partials in the order 3, 1, 2. After skipping the two known
         // ones, the recipient reads 2 again.
-        assert!(!collected.goes_on(place(2)));
+        assert!(!collected.count_if_new(place(2)));
         assert_eq!(collected.known, 0);
         assert!(
             [3, 1, 2]
                 .into_iter()
-                .all(|slot| collected.goes_on(place(slot)))
+                .all(|slot| collected.count_if_new(place(slot)))
         );
     }
 }

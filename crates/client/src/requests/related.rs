@@ -35,23 +35,26 @@ pub fn related_requests<'a>(
     Box::pin(async move {
         let here = view.request.jurisdiction;
         let order = view.case.as_ref().map(|case| case.ticket.order);
-        let codes = cluster.describe().await?.jurisdictions();
-        let looks = codes
+        let jurisdictions = cluster.describe().await?.jurisdictions();
+        let looks = jurisdictions
             .into_iter()
-            .filter(|code| *code == here || order.is_some())
-            .map(|code| async move {
+            .filter(|jurisdiction| *jurisdiction == here || order.is_some())
+            .map(|jurisdiction| async move {
                 let subjects = view
                     .request
                     .scope
                     .iter()
-                    .filter(|_| code == here)
+                    .filter(|_| jurisdiction == here)
                     .map(|line| line.subject)
                     .collect();
-                let found = find_requests(cluster, code, subjects, order);
-                (code, tokio::time::timeout(LOOKUP_TIMEOUT, found).await)
+                let found = find_requests(cluster, jurisdiction, subjects, order);
+                (
+                    jurisdiction,
+                    tokio::time::timeout(LOOKUP_TIMEOUT, found).await,
+                )
             });
         let mut related = RelatedRequests::default();
-        for (code, found) in join_all(looks).await {
+        for (jurisdiction, found) in join_all(looks).await {
             match found {
                 Ok(Ok(list)) => {
                     let others = list
@@ -60,7 +63,7 @@ pub fn related_requests<'a>(
                         .filter(|other| other.id != view.id);
                     related.requests.extend(others);
                 }
-                _ => related.missing.push(code),
+                _ => related.missing.push(jurisdiction),
             }
         }
         Ok(related)
@@ -97,12 +100,12 @@ pub fn is_for_part<'a>(
             return Ok(false);
         };
         let order = Some(case.ticket.order);
-        let codes = cluster.describe().await?.jurisdictions();
-        for code in codes {
-            if !places.contains(&code) {
+        let jurisdictions = cluster.describe().await?.jurisdictions();
+        for jurisdiction in jurisdictions {
+            if !places.contains(&jurisdiction) {
                 continue;
             }
-            let found = match find_requests(cluster, code, Vec::new(), order).await {
+            let found = match find_requests(cluster, jurisdiction, Vec::new(), order).await {
                 Ok(found) => found,
                 Err(failure) if is_stranger(&failure) => continue,
                 Err(failure) => return Err(failure),
@@ -115,7 +118,7 @@ pub fn is_for_part<'a>(
                 // or whether anything was released.
                 let is_answered = match other.state {
                     state if state.is_disclosed() || state == RequestState::Recalled => {
-                        was_answered(&read_request(cluster, code, other.id).await?)
+                        was_answered(&read_request(cluster, jurisdiction, other.id).await?)
                     }
                     _ => false,
                 };

@@ -19,7 +19,7 @@ use futures::future::BoxFuture;
 use crate::calls;
 use crate::cluster::{CallFailure, Cluster};
 use crate::compat::read_search_gaps;
-use crate::recipient::{ByPeriod, Collected, DiscloseError, Recipient, acknowledge};
+use crate::recipient::{ByPeriod, DiscloseError, Recipient, ReleaseMaterial, acknowledge};
 
 /// The maximum number of search tokens sent to a vault in one call. A token finds the records of
 /// one phone number or address in one session. A reply has at most 256 records, and few tokens
@@ -63,9 +63,9 @@ impl Recipient {
     ) -> BoxFuture<'_, Result<SearchResult, DiscloseError>> {
         Box::pin(async move {
             let (tokens, view, collected) = self
-                .make(make_tokens, (jurisdiction, request), patience, false)
+                .collect_and_combine(make_tokens, jurisdiction, request, patience, false)
                 .await?;
-            let (records, has_more) = self.records_of(&view, &tokens).await?;
+            let (records, has_more) = self.find_matching_records(&view, &tokens).await?;
             let selected = collected.selected();
             let found = |record| finding(&view, selected, &tokens, record);
             let looked: BTreeSet<u32> = tokens.iter().map(|token| token.index).collect();
@@ -94,7 +94,7 @@ impl Recipient {
     /// Reads the records that match these search tokens (keyed hashes of a phone number or
     /// address). Also returns whether a single token matches more records than fit in a reply. If
     /// the reply for several tokens is truncated, they are split into two smaller calls.
-    async fn records_of(
+    async fn find_matching_records(
         &self,
         view: &RequestView,
         tokens: &[FoundToken],
@@ -156,7 +156,7 @@ fn make_tokens(
     request: RequestId,
     by_period: &ByPeriod<'_>,
     view: &RequestView,
-    collected: &Collected,
+    collected: &ReleaseMaterial,
 ) -> Result<(Vec<FoundToken>, bool), OpeningError> {
     let session = |entry: &SelectedRecord| SearchedSession {
         sid: entry.label.sid,

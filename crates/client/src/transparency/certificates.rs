@@ -59,7 +59,7 @@ pub struct LiveCertificate {
 /// Which key certificates to ask a vault for: the newest ones for ordinary periods, the newest ones
 /// for lasting periods, or a page of all certificates after a given number.
 #[derive(Clone, Copy)]
-enum Wanted {
+enum CertificateQuery {
     Newest,
     Lasting,
     After(u32),
@@ -81,7 +81,7 @@ pub fn read_certificates<'a>(
     Box::pin(async move {
         let trusted = trust.trusted(jurisdiction, CertificatesError::NotTrusted)?;
         let mut all = ByLeaf::new();
-        let mut wanted = Wanted::After(0);
+        let mut wanted = CertificateQuery::After(0);
         loop {
             let (page, next) = read_page(cluster, trusted, wanted, now).await?;
             if let Some(error) = page.strange {
@@ -93,7 +93,7 @@ pub fn read_certificates<'a>(
             match next {
                 // Continue only if the page added a certificate, so that a vault cannot make the
                 // client page forever.
-                Some(next) if all.len() > known => wanted = Wanted::After(next),
+                Some(next) if all.len() > known => wanted = CertificateQuery::After(next),
                 _ => return Ok(all.into_values().collect()),
             }
         }
@@ -119,18 +119,20 @@ struct Page {
 async fn read_page(
     cluster: &Cluster,
     trusted: &JurisdictionTrust,
-    wanted: Wanted,
+    wanted: CertificateQuery,
     now: Timestamp,
 ) -> Result<(Page, Option<u32>), CertificatesError> {
     let shard = ShardId::home(trusted.jurisdiction);
     let until = Instant::now() + PATIENCE;
     loop {
         let read = match wanted {
-            Wanted::Newest => newest_certificates(cluster, shard, calls::READ_CERTIFICATE).await?,
-            Wanted::Lasting => {
+            CertificateQuery::Newest => {
+                newest_certificates(cluster, shard, calls::READ_CERTIFICATE).await?
+            }
+            CertificateQuery::Lasting => {
                 newest_certificates(cluster, shard, calls::READ_LASTING_CERTIFICATES).await?
             }
-            Wanted::After(after) => list_certificates(cluster, shard, after).await?,
+            CertificateQuery::After(after) => list_certificates(cluster, shard, after).await?,
         };
         if read.valid.is_empty() {
             return Ok((Page::default(), None));
@@ -214,15 +216,17 @@ pub(crate) fn current_certificate<'a>(
     Box::pin(async move {
         let trusted = trust.trusted(jurisdiction, CertificatesError::NotTrusted)?;
         let wanted = if is_lasting {
-            Wanted::Lasting
+            CertificateQuery::Lasting
         } else {
-            Wanted::Newest
+            CertificateQuery::Newest
         };
         let (newest, _) = read_page(cluster, trusted, wanted, now).await?;
         let live = newest
             .believed
             .into_values()
-            .filter(|one| one.is_current() && one.body().is_lasting() == is_lasting)
+            .filter(|certificate| {
+                certificate.is_current() && certificate.body().is_lasting() == is_lasting
+            })
             .rev()
             .find_map(|certificate| {
                 let period = certificate.period_at(now)?;

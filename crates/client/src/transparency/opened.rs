@@ -30,7 +30,7 @@ use crate::certificates::{needed, read_certificates};
 use crate::checkpoint::{LOOK, PATIENCE};
 use crate::cluster::Cluster;
 use crate::receipt::{
-    ReceiptError, ReceiptLeaf, WrongReceipt, believed, proven_leaves, settles_notice,
+    ReceiptError, ReceiptLeaf, WrongReceipt, proven_leaves, settles_notice, verify_file_checkpoint,
 };
 use crate::trust::TrustFile;
 
@@ -67,7 +67,8 @@ pub fn open_request<'a>(
     Box::pin(async move {
         let until = Instant::now() + PATIENCE;
         loop {
-            let opened = read(cluster, trust, which).await?;
+            let (jurisdiction, request) = which;
+            let opened = read(cluster, trust, jurisdiction, request).await?;
             match opened.verify(trust) {
                 Ok(_) => return Ok(opened),
                 Err(WrongReceipt::Missing(_)) if Instant::now() < until => sleep(LOOK).await,
@@ -80,12 +81,13 @@ pub fn open_request<'a>(
 async fn read(
     cluster: &Cluster,
     trust: &TrustFile,
-    (jurisdiction, request): (Jurisdiction, RequestId),
+    jurisdiction: Jurisdiction,
+    request: RequestId,
 ) -> Result<OpenedRequest, ReceiptError> {
     let log = read_log(cluster, trust, jurisdiction, 0).await?;
     let known = trust.trusted(jurisdiction, WrongReceipt::NotTrusted)?;
     let leaves: Vec<&OpenedLeaf> = log.leaves.iter().map(|(_, leaf)| leaf).collect();
-    let is_answered = was_answered(cluster, trust, (jurisdiction, request), &leaves).await?;
+    let is_answered = was_answered(cluster, trust, jurisdiction, request, &leaves).await?;
     let approvals = approvals(request, &leaves);
     let is_public = |content: &LeafContent| {
         !may_reveal_other_requests(content, &approvals) && (is_answered || tells_of_order(content))
@@ -116,7 +118,8 @@ async fn read(
 pub(crate) async fn was_answered(
     cluster: &Cluster,
     trust: &TrustFile,
-    (jurisdiction, request): (Jurisdiction, RequestId),
+    jurisdiction: Jurisdiction,
+    request: RequestId,
     log: &[&OpenedLeaf],
 ) -> Result<bool, ReceiptError> {
     let known = trust.trusted(jurisdiction, WrongReceipt::NotTrusted)?;
@@ -131,13 +134,13 @@ pub(crate) async fn was_answered(
     {
         return Ok(true);
     }
-    let released = released(&about);
+    let released = releasing_approvers(&about);
     let of_role = |role: Role| released.iter().filter(|(by, _)| *by == role).count();
     if Role::ALL.into_iter().any(|role| of_role(role) == 0) {
         return Ok(false);
     }
     let certificates = read_certificates(cluster, trust, jurisdiction, crate::now()).await?;
-    let involved = involved(&about);
+    let involved = referenced_certificates(&about);
     for role in Role::ALL {
         let enough = involved
             .needed(|id| needed(&certificates, id, role))
@@ -152,7 +155,7 @@ pub(crate) async fn was_answered(
 
 /// Returns the approvers that have released a request since the last time that a decision about it
 /// was taken back.
-fn released(about: &[&LeafContent]) -> BTreeSet<(Role, Slot)> {
+fn releasing_approvers(about: &[&LeafContent]) -> BTreeSet<(Role, Slot)> {
     let since = about
         .iter()
         .rposition(|content| matches!(content, LeafContent::SecondLook(look) if look.takes_back()))
@@ -167,7 +170,7 @@ fn released(about: &[&LeafContent]) -> BTreeSet<(Role, Slot)> {
 }
 
 /// Collects the key certificates that a request's decisions refer to.
-fn involved(about: &[&LeafContent]) -> InvolvedCertificates {
+fn referenced_certificates(about: &[&LeafContent]) -> InvolvedCertificates {
     let mut involved = InvolvedCertificates::default();
     for content in about {
         if let LeafContent::Decision(approval) = content {
@@ -253,7 +256,7 @@ impl OpenedRequest {
     /// Returns [`WrongReceipt`] for the first check that fails.
     pub fn verify(&self, trust: &TrustFile) -> Result<Vec<(u64, OpenedLeaf)>, WrongReceipt> {
         let known = trust.trusted(self.jurisdiction, WrongReceipt::NotTrusted)?;
-        let checkpoint = believed(&self.checkpoint, known)?;
+        let checkpoint = verify_file_checkpoint(&self.checkpoint, known)?;
         let mut opened: Vec<(u64, OpenedLeaf)> = Vec::new();
         for proven in &self.leaves {
             let index = proven.index;

@@ -255,7 +255,7 @@ pub fn make_receipt<'a>(
         // Check here that a recalled request was really answered, because a subject's receipt
         // contains no releases that would prove it.
         if view.state == RequestState::Recalled
-            && !was_answered(cluster, trust, (jurisdiction, id), &leaves).await?
+            && !was_answered(cluster, trust, jurisdiction, id, &leaves).await?
         {
             return Err(ReceiptError::NotDisclosed(state));
         }
@@ -273,7 +273,7 @@ pub fn make_receipt<'a>(
             jurisdiction,
             form,
             request,
-            leaves: leaves_of(id, form, &leaves),
+            leaves: select_leaves(id, form, &leaves),
             checkpoint: log
                 .checkpoint
                 .bare_note(known)
@@ -297,15 +297,14 @@ pub(crate) fn settles_notice(id: RequestId, leaf: &OpenedLeaf, known: &Jurisdict
         return false;
     };
     let is_allowed = known.caseworkers.is_empty()
-        || known
-            .caseworkers
-            .iter()
-            .any(|one| (&one.person, one.key) == (&said.by, said.key) && one.may_state(&said.what));
+        || known.caseworkers.iter().any(|signer| {
+            (&signer.person, signer.key) == (&said.by, said.key) && signer.may_state(&said.what)
+        });
     said.request == id && said.what == Stated::NoticeSettled && is_allowed
 }
 
 /// Selects the leaves about a request that belong in a receipt of this form, each with its proof.
-fn leaves_of(id: RequestId, form: ReceiptForm, log: &[&OpenedLeaf]) -> Vec<ReceiptLeaf> {
+fn select_leaves(id: RequestId, form: ReceiptForm, log: &[&OpenedLeaf]) -> Vec<ReceiptLeaf> {
     let of_request = || log.iter().filter(|leaf| leaf.content.request() == Some(id));
     let certificates: BTreeSet<CertificateId> = of_request()
         .filter_map(|leaf| match &leaf.content {
@@ -378,7 +377,7 @@ pub(crate) fn proven_leaves(
 }
 
 /// Verifies a file's checkpoint, which must have only the cosignatures of trusted members.
-pub(crate) fn believed(
+pub(crate) fn verify_file_checkpoint(
     note: &str,
     trust: &JurisdictionTrust,
 ) -> Result<VerifiedCheckpoint, WrongReceipt> {
@@ -436,7 +435,7 @@ impl Receipt {
     /// Returns [`WrongReceipt`] for the first check that fails.
     pub fn verify(&self, trust: &TrustFile) -> Result<Proven, WrongReceipt> {
         let known = trust.trusted(self.jurisdiction, WrongReceipt::NotTrusted)?;
-        let checkpoint = believed(&self.checkpoint, known)?;
+        let checkpoint = verify_file_checkpoint(&self.checkpoint, known)?;
         let missing = WrongReceipt::Missing("request");
         let (id, shown) = match &self.request {
             ReceiptRequest::Excerpt(excerpt) => {
@@ -446,7 +445,7 @@ impl Receipt {
             ReceiptRequest::Id(id) if self.form == ReceiptForm::Subject => (*id, None),
             ReceiptRequest::Id(_) => return Err(missing),
         };
-        let mut found = Found::new(self.form, id, shown.is_some());
+        let mut found = ReceiptFacts::new(self.form, id, shown.is_some());
         for proven in &self.leaves {
             found.take(proven.index, proven.open(&checkpoint)?, known)?;
         }
@@ -455,7 +454,7 @@ impl Receipt {
 }
 
 /// The facts collected from a receipt's leaves so far.
-struct Found {
+struct ReceiptFacts {
     form: ReceiptForm,
     id: RequestId,
     /// Whether the receipt has the releases, which can reveal the recipient. If not, it has the
@@ -475,7 +474,7 @@ struct Found {
     delivered: Option<(Timestamp, u32)>,
 }
 
-impl Found {
+impl ReceiptFacts {
     fn new(form: ReceiptForm, id: RequestId, has_releases: bool) -> Self {
         Self {
             form,
@@ -536,10 +535,10 @@ impl Found {
                 self.selection = Some(selection);
             }
             LeafContent::Decision(approval) if is_whole => {
-                self.approval((index, at), &approval, trust)?;
+                self.add_approval(index, at, &approval, trust)?;
             }
             LeafContent::Release(intent) if self.has_releases => {
-                self.release((index, at), &intent, trust)?;
+                self.add_release(index, at, &intent, trust)?;
             }
             LeafContent::Delivery { request, count }
                 if request == self.id
@@ -554,9 +553,10 @@ impl Found {
         Ok(())
     }
 
-    fn approval(
+    fn add_approval(
         &mut self,
-        (leaf_index, logged_at): (u64, Timestamp),
+        leaf_index: u64,
+        logged_at: Timestamp,
         approval: &Approval,
         trust: &JurisdictionTrust,
     ) -> Result<(), WrongReceipt> {
@@ -590,9 +590,10 @@ impl Found {
         Ok(())
     }
 
-    fn release(
+    fn add_release(
         &mut self,
-        (leaf_index, logged_at): (u64, Timestamp),
+        leaf_index: u64,
+        logged_at: Timestamp,
         intent: &ReleaseIntent,
         trust: &JurisdictionTrust,
     ) -> Result<(), WrongReceipt> {

@@ -148,8 +148,8 @@ impl Web {
                 HttpConnection::open(&self.address, self.tls.as_ref()),
             )
             .await
-            .map_err(|_| self.failed(&"timed out connecting"))?
-            .map_err(|error| self.failed(&error))?;
+            .map_err(|_| self.request_error(&"timed out connecting"))?
+            .map_err(|error| self.request_error(&error))?;
             self.send(sender, &method, path, body, most).await
         })
     }
@@ -168,28 +168,31 @@ impl Web {
             .header(HOST, &self.address)
             .header(ACCEPT_ENCODING, "gzip, identity")
             .body(body)
-            .map_err(|error| self.failed(&error))?;
+            .map_err(|error| self.request_error(&error))?;
         let answered = async {
-            sender.ready().await.map_err(|error| self.failed(&error))?;
+            sender
+                .ready()
+                .await
+                .map_err(|error| self.request_error(&error))?;
             let answer = sender
                 .send(request)
                 .await
-                .map_err(|error| self.failed(&error))?;
+                .map_err(|error| self.request_error(&error))?;
             let status = answer.status().as_u16();
             let encoding = answer.headers().get(CONTENT_ENCODING).cloned();
             let body = read_body(answer.into_body(), most)
                 .await
-                .map_err(|error| self.failed(&error))?;
+                .map_err(|error| self.request_error(&error))?;
             let body = match encoding.as_ref().map(HeaderValue::as_bytes) {
                 None | Some(b"identity") => body,
-                Some(b"gzip") => expand(&body, most).map_err(|error| self.failed(&error))?,
-                Some(_) => return Err(self.failed(&"unexpected content encoding")),
+                Some(b"gzip") => expand(&body, most).map_err(|error| self.request_error(&error))?,
+                Some(_) => return Err(self.request_error(&"unexpected content encoding")),
             };
             Ok((status, body))
         };
         let answer = timeout(ANSWER_TIMEOUT, answered)
             .await
-            .unwrap_or_else(|_| Err(self.failed(&"timed out waiting for the answer")))?;
+            .unwrap_or_else(|_| Err(self.request_error(&"timed out waiting for the answer")))?;
         self.idle
             .lock()
             .unwrap_or_else(PoisonError::into_inner)
@@ -197,7 +200,7 @@ impl Web {
         Ok(answer)
     }
 
-    fn failed(&self, reason: &dyn std::fmt::Display) -> WebError {
+    fn request_error(&self, reason: &dyn std::fmt::Display) -> WebError {
         WebError::Unreachable {
             address: self.address.clone(),
             reason: reason.to_string(),

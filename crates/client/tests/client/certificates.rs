@@ -44,7 +44,10 @@ async fn all_certificates_are_read_page_by_page() {
             .expect("verified");
         assert_eq!(read.len(), 1);
         let asked = [Operation::ListCertificates, Operation::ReadCertificate];
-        assert_eq!(asked.map(|one| vault.asked(one).len()), questions);
+        assert_eq!(
+            asked.map(|operation| vault.asked(operation).len()),
+            questions
+        );
     }
 }
 

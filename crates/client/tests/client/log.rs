@@ -54,14 +54,14 @@ async fn a_log_that_grows_while_it_is_read_is_read_to_its_end() {
 /// another, and each leaf verifies under the cosigned checkpoint that came with it.
 #[tokio::test]
 async fn forked_log_refused_between_pages() {
-    let mut one = World::new();
+    let mut first = World::new();
     let mut other = World::new();
-    one.fill(800, 1);
-    other.leaves = one.leaves[..2].to_vec();
+    first.fill(800, 1);
+    other.leaves = first.leaves[..2].to_vec();
     other.fill(1000, 2);
-    let trust = one.trust();
+    let trust = first.trust();
     let vault = log(move |number, read| match number {
-        0 => one.page(read, 802),
+        0 => first.page(read, 802),
         _ => other.page(read, 1002),
     })
     .await;

@@ -221,12 +221,12 @@ async fn a_refused_session_seals_the_same_ids_anew() {
     let first = read(&blocks[0]);
     let second = read(&blocks[1]);
     assert_ne!(first.manifest.sid, second.manifest.sid);
-    for (one, other) in first.records.iter().zip(&second.records) {
+    for (record, other) in first.records.iter().zip(&second.records) {
         assert_eq!(
-            one.record, other.record,
+            record.record, other.record,
             "an id that changes is stored twice"
         );
-        assert_ne!(one.ciphertext, other.ciphertext);
+        assert_ne!(record.ciphertext, other.ciphertext);
     }
 }
 

@@ -130,7 +130,7 @@ impl Vault {
         let key = CommandKey([0; 16]);
         let proof = self
             .versions
-            .are_applied(SIGNED_COMMANDS)
+            .all_vaults_support(SIGNED_COMMANDS)
             .then_some(Proof::Consent(consent));
         match (consent.step, change) {
             (ChangeStep::Propose, Some(change)) if change.id() == consent.change => {
@@ -191,7 +191,7 @@ impl Vault {
                 terms,
                 changes: query::changes(store)?
                     .into_iter()
-                    .map(waiting_change)
+                    .map(|(id, row)| waiting_change(id, row))
                     .collect(),
                 authorities: authorities.into_iter().map(registered_authority).collect(),
                 more,
@@ -201,7 +201,7 @@ impl Vault {
     }
 }
 
-fn waiting_change((id, row): (Digest, ChangeRow)) -> WaitingChange {
+fn waiting_change(id: Digest, row: ChangeRow) -> WaitingChange {
     WaitingChange {
         id,
         due_at: row.due_at(),

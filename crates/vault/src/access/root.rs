@@ -24,7 +24,7 @@ use crate::queries::read_blocking;
 /// The item that a vault of the home group sends to another partition with
 /// `Operation::PublishSigners`.
 #[derive(Serialize, Deserialize)]
-pub(crate) enum Copied {
+pub(crate) enum SignerUpdate {
     /// An approver's roster of signers.
     Signers(Box<SignerRoster>),
     /// An update that replaces an approver.
@@ -57,21 +57,21 @@ impl Vault {
     pub(crate) async fn copy_signers(
         &self,
         peer: &Identity,
-        (shard, copied): (ShardId, Copied),
+        (shard, copied): (ShardId, SignerUpdate),
     ) -> Result<Accepted, Refusal> {
         self.check_home(peer, shard.jurisdiction)?;
         let body = self
             .query(shard, move |store| {
                 Ok(match copied {
-                    Copied::Signers(roster) => {
+                    SignerUpdate::Signers(roster) => {
                         let is_new = !query::signer_rosters(store)?.contains(&*roster);
                         is_new.then_some(CommandBody::PublishSigners(roster))
                     }
-                    Copied::Update(update) => {
+                    SignerUpdate::Update(update) => {
                         let is_new = !rosters::is_copied(store, &update)?;
                         is_new.then_some(CommandBody::CopyRosterUpdate(update))
                     }
-                    Copied::Proof(proof) => Some(CommandBody::ProveHome(proof)),
+                    SignerUpdate::Proof(proof) => Some(CommandBody::ProveHome(proof)),
                 })
             })
             .await?;
@@ -93,7 +93,7 @@ impl Vault {
             .await?;
         // Send them one by one, because together they could exceed the size of a message.
         for roster in rosters {
-            let message = (shard, Copied::Signers(Box::new(roster)));
+            let message = (shard, SignerUpdate::Signers(Box::new(roster)));
             let Accepted = self.call_group(shard, COPY_SIGNERS, &message).await?;
         }
         Ok(())
@@ -105,7 +105,7 @@ impl Vault {
         shard: ShardId,
         certificates: &[CertificateId],
     ) -> Result<(), Refusal> {
-        if !self.versions.are_applied(SIGNED_COMMANDS) {
+        if !self.versions.all_vaults_support(SIGNED_COMMANDS) {
             return Ok(());
         }
         let home = ShardId::home(shard.jurisdiction);
@@ -114,7 +114,7 @@ impl Vault {
             .await?;
         for (_, update) in updates {
             if certificates.last() == Some(&update.signed.update.certificate) {
-                let message = (shard, Copied::Update(Box::new(update)));
+                let message = (shard, SignerUpdate::Update(Box::new(update)));
                 let Accepted = self.call_group(shard, COPY_SIGNERS, &message).await?;
             }
         }
@@ -165,11 +165,11 @@ impl Vault {
     }
 
     /// Refuses to take a jurisdiction out of the directory unless each of its groups may be deleted.
-    pub(crate) async fn check_deletable(&self, code: Jurisdiction) -> Result<(), Refusal> {
+    pub(crate) async fn check_deletable(&self, jurisdiction: Jurisdiction) -> Result<(), Refusal> {
         let view = self.local_directory().ok_or(Refusal::Unavailable)?;
         for group in view.groups {
             let shard = group.shard;
-            if shard.jurisdiction != code {
+            if shard.jurisdiction != jurisdiction {
                 continue;
             }
             let status: RootStatus = self.call_group(shard, calls::READ_ROOT, &shard).await?;
@@ -190,7 +190,7 @@ impl Vault {
         let Ok(store) = self.host.read_local(group) else {
             return false;
         };
-        let is_in_force = self.versions.are_applied(SIGNED_COMMANDS);
+        let is_in_force = self.versions.all_vaults_support(SIGNED_COMMANDS);
         let allowed = read_blocking(move || -> Result<bool, StoreError> {
             Ok(!needs_consent(&store, is_in_force)?
                 || query::deletion_obstacle(&store, clock::now())?.is_none())

@@ -41,7 +41,7 @@ impl SeatCache {
         };
         let drafts = query::drafts(store)?;
         let ids: Vec<Digest> = drafts.iter().map(|draft| draft.draft).collect();
-        let known = self.known().clone();
+        let known = self.lock_cache().clone();
         let (seats, until) = match known {
             Some(known)
                 if known.origin == info.origin
@@ -55,7 +55,7 @@ impl SeatCache {
             // This reads all certificates, which is slow if there are many.
             _ => tokio::task::block_in_place(|| read_seats(store, &drafts, now))?,
         };
-        *self.known() = Some(CachedSeats {
+        *self.lock_cache() = Some(CachedSeats {
             seats: seats.clone(),
             origin: info.origin,
             size: info.leaves,
@@ -65,7 +65,7 @@ impl SeatCache {
         Ok(seats)
     }
 
-    fn known(&self) -> MutexGuard<'_, Option<CachedSeats>> {
+    fn lock_cache(&self) -> MutexGuard<'_, Option<CachedSeats>> {
         lock(&self.0)
     }
 }

@@ -45,7 +45,7 @@ impl Vault {
         }
         self.check_enrolled(peer, shard).await?;
         let enrolled = self.query(shard, |store| query::enrolments(store)).await?;
-        let service = |one: &view::Enrolled| matches!(one, view::Enrolled::Intake { name } if *name == statement.by);
+        let service = |enrolment: &view::Enrolled| matches!(enrolment, view::Enrolled::Intake { name } if *name == statement.by);
         let is_person = !enrolled.iter().any(service);
         refuse_unless(is_person, RejectionCode::StatementPerson, || {
             format!("statement.by: {} is a service, not a person", statement.by)
@@ -63,7 +63,7 @@ impl Vault {
             .query(shard, |store| query::enrolments(store))
             .await?
             .into_iter()
-            .find_map(|one| match one {
+            .find_map(|enrolment| match enrolment {
                 view::Enrolled::Panel { name, key: own, .. } if own == key => Some(name),
                 _ => None,
             }))

@@ -27,19 +27,19 @@ pub fn differences(
     [first, second]: [&Path; 2],
     mut found: impl FnMut(bool, RowId),
 ) -> Result<(), VerifyError> {
-    let [one, other] = [BackupFile::open(first)?, BackupFile::open(second)?];
+    let [first_file, other] = [BackupFile::open(first)?, BackupFile::open(second)?];
     std::thread::scope(|scope| {
         let keys = |file| {
             let (sender, keys) = sync_channel(AHEAD);
             scope.spawn(move || send_keys(&file, &sender));
             keys
         };
-        merge([keys(one), keys(other)], &mut found)
+        merge([keys(first_file), keys(other)], &mut found)
     })
 }
 
 fn merge(
-    [one, other]: [Receiver<Next>; 2],
+    [first_file, other]: [Receiver<Next>; 2],
     found: &mut impl FnMut(bool, RowId),
 ) -> Result<(), VerifyError> {
     let next = |keys: &Receiver<Next>| keys.recv().ok().transpose();
@@ -49,7 +49,7 @@ fn merge(
             found(is_first, kept);
         }
     };
-    let mut left = next(&one)?;
+    let mut left = next(&first_file)?;
     let mut right = next(&other)?;
     loop {
         let order = match (&left, &right) {
@@ -65,7 +65,7 @@ fn merge(
             tell(false, key);
         }
         if order.is_le() {
-            left = next(&one)?;
+            left = next(&first_file)?;
         }
         if order.is_ge() {
             right = next(&other)?;

@@ -202,7 +202,14 @@ pub fn plan_recovery(
         directory::description(rows)
     })?;
     let view = view.ok_or_else(|| RecoverError::Blank(config.data.clone()))?;
-    let mut groups = vec![judge(config.node, options, None, &survey, Ok(()), 0)];
+    let mut groups = vec![plan_from_surveys(
+        config.node,
+        options,
+        None,
+        &survey,
+        Ok(()),
+        0,
+    )];
     let mut kinds = BTreeMap::from([(GroupId::DIRECTORY, kind)]);
     let mut continuations = Vec::new();
     for entry in &view.groups {
@@ -245,7 +252,7 @@ fn examine_group(
         // a cosigned log.
         _ => Ok(()),
     };
-    let mut report = judge(id, options, shard, &survey, log.clone(), leaves);
+    let mut report = plan_from_surveys(id, options, shard, &survey, log.clone(), leaves);
     let refused = matches!(report.verdict, Verdict::Refused { .. });
     let jurisdiction = entry.shard.jurisdiction;
     let asked = refused && options.new_origins.contains(&jurisdiction);
@@ -293,7 +300,7 @@ fn log_facts(
     }))
 }
 
-fn judge(
+fn plan_from_surveys(
     node: NodeId,
     options: &RecoveryOptions,
     shard: Option<ShardId>,
@@ -438,7 +445,7 @@ mod tests {
     fn report(node: u64, last: (u64, u64), voters: &[u64]) -> NodeReport {
         let node = NodeId(node);
         let options = RecoveryOptions::default();
-        let group = judge(node, &options, shard(), &survey(last, voters), Ok(()), 0);
+        let group = plan_from_surveys(node, &options, shard(), &survey(last, voters), Ok(()), 0);
         NodeReport {
             node,
             groups: vec![group],
@@ -449,7 +456,7 @@ mod tests {
         Some(ShardId::home("FR".parse().expect("a code")))
     }
 
-    fn judged(node: u64, lost: &[u64], others: Vec<NodeReport>, last: (u64, u64)) -> Verdict {
+    fn plan_for(node: u64, lost: &[u64], others: Vec<NodeReport>, last: (u64, u64)) -> Verdict {
         let options = RecoveryOptions {
             lost: nodes(lost),
             others,
@@ -462,9 +469,9 @@ mod tests {
     #[test]
     fn only_the_survivor_with_the_furthest_log_takes_over_and_only_without_a_quorum() {
         let five = [1, 2, 3, 4, 5];
-        assert_eq!(judged(1, &[4, 5], Vec::new(), (2, 9)), Verdict::HasQuorum);
+        assert_eq!(plan_for(1, &[4, 5], Vec::new(), (2, 9)), Verdict::HasQuorum);
         let other = NodeId(2);
-        let alone = judged(1, &[3, 4, 5], Vec::new(), (2, 9));
+        let alone = plan_for(1, &[3, 4, 5], Vec::new(), (2, 9));
         assert_eq!(alone, Verdict::NotCompared { other });
         for (theirs, expected) in [
             ((2, 8), Verdict::TakeOver),
@@ -474,7 +481,7 @@ mod tests {
         ] {
             let others = vec![report(2, theirs, &five)];
             assert_eq!(
-                judged(1, &[3, 4, 5], others, (2, 9)),
+                plan_for(1, &[3, 4, 5], others, (2, 9)),
                 expected,
                 "{theirs:?}"
             );
@@ -483,10 +490,13 @@ mod tests {
         let others = vec![report(1, (2, 9), &five)];
         let other = NodeId(1);
         assert_eq!(
-            judged(2, &[3, 4, 5], others, (2, 9)),
+            plan_for(2, &[3, 4, 5], others, (2, 9)),
             Verdict::Behind { other }
         );
-        assert_eq!(judged(6, &[3, 4, 5], Vec::new(), (2, 9)), Verdict::NoVoter);
+        assert_eq!(
+            plan_for(6, &[3, 4, 5], Vec::new(), (2, 9)),
+            Verdict::NoVoter
+        );
     }
 
     #[test]

@@ -221,7 +221,7 @@ pub fn plan_restore(
     let whole = here.is_none();
     let view = match here {
         Some(view) => view,
-        None => relocated(config, &snapshots, options.nodes.as_ref())?,
+        None => relocate_directory(config, &snapshots, options.nodes.as_ref())?,
     };
     let mut plan = RestorePlan {
         cluster: view.cluster,
@@ -318,7 +318,7 @@ fn local_directory(
 }
 
 /// Computes the directory as it will be on the new vaults.
-fn relocated(
+fn relocate_directory(
     config: &VaultConfig,
     snapshots: &[VerifiedSnapshot],
     nodes: Option<&Vec<VaultNode>>,

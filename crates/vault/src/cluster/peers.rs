@@ -12,7 +12,7 @@ use bailiwick_types::{GroupId, NodeId, VaultNode, codec};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use crate::dispatch::{decoded, encoded};
+use crate::dispatch::{decode_message, encode_message};
 use crate::{Vault, lock};
 
 /// The timeout for another vault's answer.
@@ -43,12 +43,12 @@ impl Vault {
         let Some(operation) = call.procedure().operation() else {
             return Some(Err(calls::unknown_operation(call.procedure())));
         };
-        let payload = match encoded(request) {
+        let payload = match encode_message(request) {
             Ok(payload) => payload,
             Err(refusal) => return Some(Err(refusal)),
         };
         match self.host.ask(to, operation, payload, deadline).await {
-            Ok(reply) => Some(decoded(&reply)),
+            Ok(reply) => Some(decode_message(&reply)),
             Err(AskError::Refused(refusal)) => {
                 Some(Err(codec::decode(&refusal).unwrap_or(Refusal::Unavailable)))
             }

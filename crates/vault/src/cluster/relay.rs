@@ -28,7 +28,11 @@ impl Relays {
     fn admit<'a>(&'a self, peer: &'a Identity) -> Result<RelayPlace<'a>, Refusal> {
         let mut peers = lock(&self.0);
         if peers.len() >= RELAYS
-            || peers.iter().filter(|one| *one == peer).count() >= RELAYS_PER_PEER
+            || peers
+                .iter()
+                .filter(|relayed_peer| *relayed_peer == peer)
+                .count()
+                >= RELAYS_PER_PEER
         {
             return Err(Refusal::Overloaded);
         }
@@ -46,7 +50,10 @@ struct RelayPlace<'a> {
 impl Drop for RelayPlace<'_> {
     fn drop(&mut self) {
         let mut peers = lock(&self.relays.0);
-        if let Some(index) = peers.iter().position(|one| one == self.peer) {
+        if let Some(index) = peers
+            .iter()
+            .position(|relayed_peer| relayed_peer == self.peer)
+        {
             peers.swap_remove(index);
         }
     }

@@ -45,7 +45,13 @@ impl ServiceBoard {
 
     /// Stores a service's status report. Returns the jurisdictions in which the digest of its trust
     /// file differs from that of most approvers.
-    fn note(&self, from: (PeerRole, Name), report: &ServiceReport) -> Vec<Jurisdiction> {
+    fn store_report(
+        &self,
+        role: PeerRole,
+        name: Name,
+        report: &ServiceReport,
+    ) -> Vec<Jurisdiction> {
+        let from = (role, name);
         let mut reports = lock(&self.reports);
         reports.retain(|_, (at, _)| at.elapsed() < REPORT_LIFETIME);
         if reports.len() < REPORTS || reports.contains_key(&from) {
@@ -56,8 +62,11 @@ impl ServiceBoard {
             .iter()
             .filter(|((role, _), _)| role.committee().is_some())
             .flat_map(|(_, (_, report))| &report.jurisdictions);
-        for one in of_approvers {
-            digests.entry(one.jurisdiction).or_default().push(one.trust);
+        for entry in of_approvers {
+            digests
+                .entry(entry.jurisdiction)
+                .or_default()
+                .push(entry.trust);
         }
         report
             .jurisdictions
@@ -73,7 +82,7 @@ impl ServiceBoard {
     }
 
     /// Returns the services that are connected now, each with its latest report.
-    fn connected(&self) -> Vec<ConnectedService> {
+    fn connected_services(&self) -> Vec<ConnectedService> {
         let server = self.server.get().and_then(Weak::upgrade);
         let reports = lock(&self.reports);
         server
@@ -112,29 +121,31 @@ impl Vault {
         if !report
             .jurisdictions
             .iter()
-            .all(|one| seen.insert(one.jurisdiction))
+            .all(|entry| seen.insert(entry.jurisdiction))
         {
             return Err(Refusal::Malformed(
                 "a report names a jurisdiction twice".to_owned(),
             ));
         }
         let mut answer = ReportAnswer::default();
-        answer.other_trust = self.services.note((peer.role, peer.id.clone()), report);
+        answer.other_trust = self
+            .services
+            .store_report(peer.role, peer.id.clone(), report);
         if peer.role == PeerRole::Edge {
-            let newest = |code| {
+            let newest = |jurisdiction| {
                 let store = self
                     .host
-                    .inspect(self.group(ShardId::home(code)).ok()?)
+                    .inspect(self.group(ShardId::home(jurisdiction)).ok()?)
                     .ok()?;
                 Some((
-                    code,
+                    jurisdiction,
                     read_inline(|| query::newest_certificate_number(&store)).ok()?,
                 ))
             };
             answer.newest_certificates = report
                 .jurisdictions
                 .iter()
-                .filter_map(|one| newest(one.jurisdiction))
+                .filter_map(|entry| newest(entry.jurisdiction))
                 .collect();
         }
         Ok(answer)
@@ -142,7 +153,7 @@ impl Vault {
 
     pub(crate) fn read_services(&self) -> Result<Services, Refusal> {
         let mut services = Services::default();
-        services.connected = self.services.connected();
+        services.connected = self.services.connected_services();
         let own = report_of(self, self.peers.tls());
         services.connected.push(ConnectedService::new(
             PeerRole::Vault,
@@ -154,7 +165,7 @@ impl Vault {
                 && self.host.is_leader(*group)
                 && let Ok(store) = self.host.read_local(*group)
             {
-                let mut needs = read_in_place(|| needs(shard.jurisdiction, &store))?;
+                let mut needs = read_in_place(|| read_needs(shard.jurisdiction, &store))?;
                 needs.retired = self.retired.load().contains(&shard.jurisdiction);
                 services.jurisdictions.push(needs);
             }
@@ -169,7 +180,7 @@ impl Vault {
         peer: &Identity,
         message: ReadRequest,
     ) -> Result<Obstacles, Refusal> {
-        let code = message.shard.jurisdiction;
+        let jurisdiction = message.shard.jurisdiction;
         let view = self
             .read_request(
                 peer,
@@ -181,11 +192,11 @@ impl Vault {
             .await?;
         let mut obstacles: Obstacles = self
             .services
-            .connected()
+            .connected_services()
             .iter()
             .filter(|service| service.role.committee().is_some())
             .filter_map(|member| {
-                let waiting = &member.in_jurisdiction(code)?.waiting;
+                let waiting = &member.in_jurisdiction(jurisdiction)?.waiting;
                 let (_, reason) = waiting.iter().find(|(request, _)| *request == view.id)?;
                 Some((member.name.clone(), reason.clone()))
             })
@@ -195,9 +206,12 @@ impl Vault {
     }
 }
 
-fn needs(code: Jurisdiction, store: &dyn ReadStore) -> Result<JurisdictionNeeds, StoreError> {
+fn read_needs(
+    jurisdiction: Jurisdiction,
+    store: &dyn ReadStore,
+) -> Result<JurisdictionNeeds, StoreError> {
     let overview = query::overview(store, clock::now())?;
-    let mut needs = JurisdictionNeeds::new(code, overview.covered_until);
+    let mut needs = JurisdictionNeeds::new(jurisdiction, overview.covered_until);
     needs.thresholds = overview.thresholds.into_iter().flatten().collect();
     if let Some(home) = query::home_state(store)? {
         needs.edges = home.edges.into_iter().map(|(name, _)| name).collect();
@@ -225,7 +239,7 @@ mod tests {
                 Digest([trust; 32]),
             )];
             !board
-                .note((role, name.parse().expect("a name")), &report)
+                .store_report(role, name.parse().expect("a name"), &report)
                 .is_empty()
         };
         assert!(

@@ -66,7 +66,7 @@ impl KnownNode {
 
 /// An encoded command that every vault in the cluster can apply. Only such commands can be
 /// proposed.
-pub(crate) struct Applicable(Bytes);
+pub(crate) struct AdmittedCommand(Bytes);
 
 impl Versions {
     pub(crate) fn new(newest: CommandVersion) -> Self {
@@ -78,22 +78,22 @@ impl Versions {
     }
 
     /// Encodes a shard's command, after checking that every vault can apply it.
-    pub(crate) fn admit(&self, command: &Command) -> Result<Applicable, Refusal> {
+    pub(crate) fn admit(&self, command: &Command) -> Result<AdmittedCommand, Refusal> {
         self.check(command.body.version())?;
-        applicable(command.to_bytes())
+        admitted_command(command.to_bytes())
     }
 
     /// Encodes a directory command, after checking that every vault can apply it.
     pub(super) fn admit_to_directory(
         &self,
         command: &DirectoryCommand,
-    ) -> Result<Applicable, Refusal> {
+    ) -> Result<AdmittedCommand, Refusal> {
         self.check(command.body.version())?;
-        applicable(command.to_bytes())
+        admitted_command(command.to_bytes())
     }
 
     /// Returns whether every vault can apply commands of this version.
-    pub(crate) fn are_applied(&self, version: CommandVersion) -> bool {
+    pub(crate) fn all_vaults_support(&self, version: CommandVersion) -> bool {
         self.check(version).is_ok()
     }
 
@@ -114,7 +114,7 @@ impl Versions {
     /// Generates a random number that tells a group's new replica apart from earlier replicas on
     /// the same vault. Returns `None` while some vault does not support such numbers.
     pub(crate) fn draw_incarnation(&self) -> Option<u32> {
-        self.are_applied(INCARNATIONS_VERSION)
+        self.all_vaults_support(INCARNATIONS_VERSION)
             .then(bailiwick_random::number)
     }
 
@@ -192,11 +192,11 @@ impl Versions {
     }
 }
 
-fn applicable(
+fn admitted_command(
     bytes: Result<Vec<u8>, bailiwick_types::codec::CodecError>,
-) -> Result<Applicable, Refusal> {
+) -> Result<AdmittedCommand, Refusal> {
     let bytes = bytes.map_err(|error| Refusal::Malformed(error.to_string()))?;
-    Ok(Applicable(bytes.into()))
+    Ok(AdmittedCommand(bytes.into()))
 }
 
 impl Vault {
@@ -205,7 +205,7 @@ impl Vault {
     pub(crate) async fn submit(
         &self,
         group: GroupId,
-        command: Applicable,
+        command: AdmittedCommand,
     ) -> Result<Bytes, Refusal> {
         self.host
             .propose(group, command.0)

@@ -162,7 +162,7 @@ impl Vault {
                     && (delay.is_zero() || published.is_some())
                     && cosigning.state().rounds.should_open(size);
                 if opens {
-                    self.sign_round(cosigning, (shard, group), &log, published);
+                    self.sign_round(cosigning, shard, group, &log, published);
                 }
                 pause = match shard.partition {
                     0 if opens && size < log.size => Duration::ZERO,
@@ -206,7 +206,8 @@ impl Vault {
     fn sign_round(
         &self,
         cosigning: &Cosigning,
-        (shard, group): (ShardId, GroupId),
+        shard: ShardId,
+        group: GroupId,
         log: &LogState,
         published: Option<u64>,
     ) {

@@ -13,7 +13,7 @@ use bailiwick_types::{GroupId, Jurisdiction, SessionId, ShardId};
 
 /// The shard or jurisdiction that an entry of the write-ahead log names.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum Named {
+enum EntryOwner {
     Shard(ShardId),
     Jurisdiction(Jurisdiction),
 }
@@ -22,7 +22,7 @@ enum Named {
 #[derive(Debug, Default)]
 pub(super) struct Contents {
     /// The number of entries that name each shard or jurisdiction, by file and group.
-    named: BTreeMap<(String, GroupId, Named), u64>,
+    named: BTreeMap<(String, GroupId, EntryOwner), u64>,
     /// The number of blocks of each session, by file and group.
     blocks: BTreeMap<(String, GroupId, SessionId), u64>,
     /// The edge sessions that are known to have been started in each group.
@@ -44,12 +44,12 @@ impl Contents {
         };
         let file = file.to_owned();
         let named = match owner {
-            CommandOwner::Shard(shard) => Named::Shard(shard),
+            CommandOwner::Shard(shard) => EntryOwner::Shard(shard),
             CommandOwner::Opens(sid, shard) => {
                 self.opened.insert((group, sid));
-                Named::Shard(shard)
+                EntryOwner::Shard(shard)
             }
-            CommandOwner::Jurisdiction(code) => Named::Jurisdiction(code),
+            CommandOwner::Jurisdiction(jurisdiction) => EntryOwner::Jurisdiction(jurisdiction),
             CommandOwner::Block(sid) => {
                 *self.blocks.entry((file, group, sid)).or_default() += 1;
                 return;
@@ -101,10 +101,10 @@ impl Contents {
         let mut findings = Vec::new();
         for ((file, group, named), count) in &self.named {
             let (own, name) = match (named, groups.get(group)) {
-                (Named::Shard(shard), placed) => (placed == Some(shard), shard.to_string()),
-                (Named::Jurisdiction(code), placed) => {
-                    let own = placed.is_some_and(|placed| placed.jurisdiction == *code);
-                    (own, code.to_string())
+                (EntryOwner::Shard(shard), placed) => (placed == Some(shard), shard.to_string()),
+                (EntryOwner::Jurisdiction(jurisdiction), placed) => {
+                    let own = placed.is_some_and(|placed| placed.jurisdiction == *jurisdiction);
+                    (own, jurisdiction.to_string())
                 }
             };
             if !own && (*group == GroupId::DIRECTORY || groups.contains_key(group)) {

@@ -248,14 +248,14 @@ impl Inspection {
             ["wal", segment] if segment.ends_with(".wal") => self.segment(name)?,
             ["groups", group, file] => match group.parse::<u32>() {
                 Ok(group) => self.group_file(name, GroupId(group), file, stopped),
-                Err(_) => self.strange(name, "it is not in a group's folder"),
+                Err(_) => self.report_violation(name, "it is not in a group's folder"),
             },
-            _ => self.strange(name, "not a file of a vault node"),
+            _ => self.report_violation(name, "not a file of a vault node"),
         }
         Ok(())
     }
 
-    fn strange(&mut self, file: &str, reason: impl Into<String>) {
+    fn report_violation(&mut self, file: &str, reason: impl Into<String>) {
         self.strange.push(violation(file, reason));
     }
 
@@ -268,12 +268,12 @@ impl Inspection {
         let looked = inspect_entries(&bytes, |group, record| entries.take(name, group, record));
         let Some(contents) = looked else {
             if !bytes.is_empty() {
-                self.strange(name, "not a segment of a log");
+                self.report_violation(name, "not a segment of a log");
             }
             return Ok(());
         };
         if *self.node.get_or_insert(contents.node) != contents.node {
-            self.strange(
+            self.report_violation(
                 name,
                 format!("it belongs to the log of node {}", contents.node),
             );
@@ -302,7 +302,7 @@ impl Inspection {
         let is_store = file == "records.redb";
         let is_snapshot = file.contains(".snapshot");
         if !is_store && !is_snapshot && file != UNFINISHED_STORE {
-            self.strange(name, "not a file of a group");
+            self.report_violation(name, "not a file of a group");
         }
         let looked = if is_store && stopped {
             self.inspect_store(name, group)
@@ -328,7 +328,7 @@ impl Inspection {
     fn store_segment(&mut self, name: &str, group: GroupId) {
         match segment_owner(&ReadOnlyDisk::new(self.folder.clone()), name) {
             Ok(Some(owner)) if owner != group.0 => {
-                self.strange(
+                self.report_violation(
                     name,
                     format!("it belongs to the record store of group {owner}"),
                 );

@@ -36,7 +36,7 @@ impl Disk for ReadOnlyDisk {
     fn open(&self, path: &str) -> io::Result<Box<dyn DiskFile>> {
         let file = File::open(self.root.join(path))?;
         let length = file.metadata()?.len();
-        let written = Mutex::new(Written {
+        let written = Mutex::new(OverlayContent {
             length,
             original: length,
             pages: BTreeMap::new(),
@@ -74,7 +74,7 @@ impl Disk for ReadOnlyDisk {
     }
 }
 
-struct Written {
+struct OverlayContent {
     length: u64,
     /// The number of bytes of the real file that are still visible. Truncating the file lowers it.
     original: u64,
@@ -83,7 +83,7 @@ struct Written {
 
 struct ReadOnlyFile {
     file: File,
-    written: Mutex<Written>,
+    written: Mutex<OverlayContent>,
 }
 
 impl ReadOnlyFile {

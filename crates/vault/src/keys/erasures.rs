@@ -50,7 +50,7 @@ impl Vault {
         body: CommandBody,
     ) -> Result<bool, Refusal> {
         if let CommandBody::EndPeriod { kid } = body {
-            if !self.versions.are_applied(PERIOD_ENDS) {
+            if !self.versions.all_vaults_support(PERIOD_ENDS) {
                 return Ok(false);
             }
             if shard.partition == 0 {

@@ -42,9 +42,9 @@ pub(super) fn encode_groups(
     host: &Host,
     statuses: &[GroupStatus],
 ) -> Result<(), Error> {
-    type Read<'a> = &'a dyn Fn(&GroupStatus) -> f64;
+    type GaugeReader<'a> = &'a dyn Fn(&GroupStatus) -> f64;
     let now = clock::now();
-    let gauges: [(&str, &str, Read<'_>); 11] = [
+    let gauges: [(&str, &str, GaugeReader<'_>); 11] = [
         (
             "leading",
             "1 if this node leads the group and a quorum answers it",
@@ -162,15 +162,25 @@ pub(super) fn encode_log(metrics: &mut Exposition<'_>, log: &WalStatistics) -> R
         "Time of one fdatasync of the write-ahead log",
         [(Unlabelled, syncs)],
     )?;
-    let one = |value: u64| [(Unlabelled, value as f64)];
+    let unlabelled = |value: u64| [(Unlabelled, value as f64)];
     let help = "Records written to the write-ahead log";
-    metrics.counter("bailiwick_wal_records", None, help, one(log.records))?;
+    metrics.counter("bailiwick_wal_records", None, help, unlabelled(log.records))?;
     let help = "Bytes written to the write-ahead log";
     let unit = Some(Unit::Bytes);
-    metrics.counter("bailiwick_wal_written", unit, help, one(log.bytes))?;
+    metrics.counter("bailiwick_wal_written", unit, help, unlabelled(log.bytes))?;
     let help = "Segments of the write-ahead log on disk";
-    metrics.gauge("bailiwick_wal_segments", None, help, one(log.segments))?;
+    metrics.gauge(
+        "bailiwick_wal_segments",
+        None,
+        help,
+        unlabelled(log.segments),
+    )?;
     let help = "Size of the write-ahead log on disk";
     let unit = Some(Unit::Bytes);
-    metrics.gauge("bailiwick_wal_size", unit, help, one(log.segment_bytes))
+    metrics.gauge(
+        "bailiwick_wal_size",
+        unit,
+        help,
+        unlabelled(log.segment_bytes),
+    )
 }

@@ -38,7 +38,7 @@ impl Scrape {
         }
         let bytes = bytes
             .into_iter()
-            .map(|(code, bytes)| (OfJurisdiction::from(code), bytes as f64));
+            .map(|(jurisdiction, bytes)| (OfJurisdiction::from(jurisdiction), bytes as f64));
         metrics.gauge(
             "bailiwick_jurisdiction_store",
             Some(Unit::Bytes),

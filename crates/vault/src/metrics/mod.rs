@@ -46,23 +46,23 @@ impl Scrape {
     /// Writes the metrics of the audit logs that this vault publishes.
     fn encode_public(&self, metrics: &mut Exposition<'_>) -> Result<(), Error> {
         let logs = self.vault.published.all();
-        let leaves = logs.iter().map(|(code, note)| {
+        let leaves = logs.iter().map(|(jurisdiction, note)| {
             let size = note.checkpoint().size;
-            (OfJurisdiction::from(*code), size as f64)
+            (OfJurisdiction::from(*jurisdiction), size as f64)
         });
         let help = "Leaves of the log that this node has published";
         metrics.gauge("bailiwick_public_log_leaves", None, help, leaves)?;
         let forks = self.vault.home_groups().into_iter().map(|(shard, _)| {
-            let code = shard.jurisdiction;
-            let forked = self.vault.published.is_forked(code);
-            (OfJurisdiction::from(code), flag(forked))
+            let jurisdiction = shard.jurisdiction;
+            let forked = self.vault.published.is_forked(jurisdiction);
+            (OfJurisdiction::from(jurisdiction), flag(forked))
         });
         let help =
             "1 after the committees cosigned another log than this node's, until an operator acts";
         metrics.gauge("bailiwick_public_log_forked", None, help, forks)?;
-        let dates = logs.iter().filter_map(|(code, note)| {
+        let dates = logs.iter().filter_map(|(jurisdiction, note)| {
             let date = oldest_cosignature(note)?;
-            Some((OfJurisdiction::from(*code), date.seconds() as f64))
+            Some((OfJurisdiction::from(*jurisdiction), date.seconds() as f64))
         });
         metrics.gauge(
             "bailiwick_public_checkpoint_timestamp",

@@ -227,7 +227,7 @@ impl Vault {
         let MirrorHome { shard, what, known } = message;
         self.check_region(peer, shard.jurisdiction)?;
         self.check_home(peer, shard.jurisdiction)?;
-        let body = command_of(shard, what);
+        let body = mirror_command(shard, what);
         // Do not propose a second command for a key period that is already ending. The home group's
         // leader repeats its call for as long as another partition does not answer.
         let has_begun = match body {
@@ -254,7 +254,7 @@ impl Vault {
 }
 
 /// Converts a message from the home group into the command that applies it in a partition.
-pub(super) fn command_of(shard: ShardId, what: Mirror) -> CommandBody {
+pub(super) fn mirror_command(shard: ShardId, what: Mirror) -> CommandBody {
     match what {
         Mirror::Settings(home) => CommandBody::MirrorHome(home),
         Mirror::Certificate(certificate) => CommandBody::InstallCertificate { certificate },

@@ -9,7 +9,7 @@ use bailiwick_shard::{HomeProof, SignedHold, query};
 use bailiwick_types::{HoldId, ShardId};
 
 use crate::Vault;
-use crate::access::root::Copied;
+use crate::access::root::SignerUpdate;
 use crate::calls::COPY_SIGNERS;
 
 impl Vault {
@@ -19,11 +19,11 @@ impl Vault {
         shard: ShardId,
         proof: Option<HomeProof>,
     ) -> Result<(), Refusal> {
-        let is_needed = shard.partition > 0 && self.versions.are_applied(HOME_PROOFS_SINCE);
+        let is_needed = shard.partition > 0 && self.versions.all_vaults_support(HOME_PROOFS_SINCE);
         let Some(proof) = proof.filter(|_| is_needed) else {
             return Ok(());
         };
-        let message = (shard, Copied::Proof(proof));
+        let message = (shard, SignerUpdate::Proof(proof));
         let Accepted = self.call_group(shard, COPY_SIGNERS, &message).await?;
         Ok(())
     }
@@ -32,7 +32,8 @@ impl Vault {
     /// that do not answer are removed from `waiting`.
     pub(super) async fn prove_retention(
         &self,
-        (home, count): (ShardId, u16),
+        home: ShardId,
+        count: u16,
         waiting: &mut Vec<u16>,
     ) -> Result<(), Refusal> {
         let policy = self.query(home, |store| query::policy_proof(store)).await?;
@@ -43,7 +44,7 @@ impl Vault {
             let (holds, next) = self
                 .query(home, move |store| query::signed_holds(store, after, now))
                 .await?;
-            self.send_proofs(home, waiting, |to| part_of(&holds, to, count))
+            self.send_proofs(home, waiting, |to| holds_for_partition(&holds, to, count))
                 .await;
             after = next;
             if after.is_none() {
@@ -56,7 +57,8 @@ impl Vault {
     /// not answer are removed from `waiting`.
     pub(super) async fn prove_hold(
         &self,
-        (home, count): (ShardId, u16),
+        home: ShardId,
+        count: u16,
         hold: HoldId,
         waiting: &mut Vec<u16>,
     ) -> Result<(), Refusal> {
@@ -64,8 +66,10 @@ impl Vault {
         let signed = self
             .query(home, move |store| query::signed_hold(store, hold, now))
             .await?;
-        self.send_proofs(home, waiting, |to| part_of(signed.as_slice(), to, count))
-            .await;
+        self.send_proofs(home, waiting, |to| {
+            holds_for_partition(signed.as_slice(), to, count)
+        })
+        .await;
         Ok(())
     }
 
@@ -88,7 +92,7 @@ impl Vault {
 }
 
 /// Returns the holds that concern one partition, or `None` if there are none.
-fn part_of(holds: &[SignedHold], partition: u16, count: u16) -> Option<HomeProof> {
+fn holds_for_partition(holds: &[SignedHold], partition: u16, count: u16) -> Option<HomeProof> {
     let part: Vec<SignedHold> = holds
         .iter()
         .filter(|hold| hold.concerns(partition, count))

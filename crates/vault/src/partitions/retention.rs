@@ -17,7 +17,7 @@ use bailiwick_storage::StoreView;
 use bailiwick_types::store::StoreError;
 use bailiwick_types::{Digest, Identity, KeyId, ShardId, Timestamp};
 
-use super::mirror::command_of;
+use super::mirror::mirror_command;
 use super::notices::RetentionNotices;
 use crate::proposals::ENTRY_COMMANDS;
 use crate::{Vault, lock};
@@ -47,10 +47,10 @@ impl Drop for PendingDecision<'_> {
 }
 
 /// Filters the protected scopes down to the subjects that belong in one partition.
-fn part_of(kept: &[KeptScope], partition: u16, count: u16) -> Vec<KeptScope> {
+fn scopes_for_partition(kept: &[KeptScope], partition: u16, count: u16) -> Vec<KeptScope> {
     kept.iter()
-        .map(|one| {
-            let mut part = one.clone();
+        .map(|entry| {
+            let mut part = entry.clone();
             part.scope
                 .retain(|line| partition_of(&line.subject, count) == partition);
             part
@@ -71,7 +71,7 @@ impl Vault {
         else {
             return Ok(());
         };
-        if !self.versions.are_applied(ENTRY_COMMANDS) {
+        if !self.versions.all_vaults_support(ENTRY_COMMANDS) {
             return Ok(());
         }
         let mut waiting: Vec<u16> = (0..count)
@@ -84,15 +84,15 @@ impl Vault {
         // applied, it either has been or never will be.
         self.send_to_group(home, Mirror::Keep(Vec::new())).await?;
         let asked = waiting.clone();
-        self.notify_of(home, count, &mut waiting, |store, after, now| {
+        self.send_kept_scopes(home, count, &mut waiting, |store, after, now| {
             query::kept_by_holds(store, after, PAGE, now)
         })
         .await?;
-        self.notify_of(home, count, &mut waiting, |store, after, now| {
+        self.send_kept_scopes(home, count, &mut waiting, |store, after, now| {
             query::kept_by_requests(store, after.unwrap_or(0), PAGE, now)
         })
         .await?;
-        self.prove_retention((home, count), &mut waiting).await?;
+        self.prove_retention(home, count, &mut waiting).await?;
         let leaves = state.leaves;
         for partition in asked {
             let shard = ShardId { partition, ..home };
@@ -148,7 +148,7 @@ impl Vault {
 
     /// Tells the `waiting` partitions to keep the records in the scopes that `kept_after` returns,
     /// page by page.
-    async fn notify_of<Place: Copy + Send + 'static>(
+    async fn send_kept_scopes<Place: Copy + Send + 'static>(
         &self,
         home: ShardId,
         count: u16,
@@ -179,7 +179,7 @@ impl Vault {
         waiting: &mut Vec<u16>,
     ) {
         for partition in std::mem::take(waiting) {
-            let kept = part_of(kept, partition, count);
+            let kept = scopes_for_partition(kept, partition, count);
             let shard = ShardId { partition, ..home };
             if kept.is_empty() || self.try_notify(shard, Mirror::Keep(kept)).await {
                 waiting.push(partition);
@@ -228,7 +228,7 @@ impl Vault {
     /// group itself, or else by calling the partition's leader.
     pub(super) async fn send_to_group(&self, shard: ShardId, what: Mirror) -> Result<(), Refusal> {
         if shard.partition == 0 {
-            let body = command_of(shard, what);
+            let body = mirror_command(shard, what);
             return self.propose_own(shard, body).await.map(drop);
         }
         let known = 0;
@@ -261,7 +261,7 @@ impl Vault {
                 let mut all = std::mem::take(&mut pending.unreached);
                 if let Ok(hold) = &unheld {
                     // A partition that misses a release hears of it with the next full list.
-                    let _ = self.prove_hold((home, count), hold.id, &mut all).await;
+                    let _ = self.prove_hold(home, count, hold.id, &mut all).await;
                 }
                 return unheld;
             }
@@ -274,8 +274,7 @@ impl Vault {
         let mut reached = pending.unreached.clone();
         self.keep_in_partitions(home, count, &[kept], &mut reached)
             .await;
-        self.prove_hold((home, count), hold.id, &mut reached)
-            .await?;
+        self.prove_hold(home, count, hold.id, &mut reached).await?;
         pending
             .unreached
             .retain(|partition| !reached.contains(partition));

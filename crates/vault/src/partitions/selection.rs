@@ -38,7 +38,8 @@ impl Vault {
     pub(crate) async fn submit_parts(
         &self,
         call: &CallContext<'_>,
-        (message, files): (SubmitRequest, Vec<SealedFile>),
+        message: SubmitRequest,
+        files: Vec<SealedFile>,
         count: u16,
     ) -> Result<RequestView, Refusal> {
         let shard = message.shard;
@@ -55,8 +56,9 @@ impl Vault {
             }
             attempts += 1;
             let parts = self.collect_parts(shard, &message.request, count).await?;
-            let submitted = (message.clone(), files.clone());
-            let entered = self.enter_order(&call.peer.id, submitted, Some(parts));
+
+            let entered =
+                self.enter_order(&call.peer.id, message.clone(), files.clone(), Some(parts));
             match entered.await {
                 Ok(_) => return self.request_after_command(shard, id).await,
                 // Another request has logged a newer Merkle root of a partition's log in the
@@ -193,7 +195,7 @@ impl Vault {
         request: &DisclosureRequest,
         spent: &[KeyId],
     ) -> Result<(), Refusal> {
-        if spent.is_empty() || !self.versions.are_applied(READABLE_PARTS) {
+        if spent.is_empty() || !self.versions.all_vaults_support(READABLE_PARTS) {
             return Ok(());
         }
         let kept = vec![kept_scope(request)];
@@ -210,7 +212,7 @@ impl Vault {
         let shard = message.shard;
         let known = message.known;
         let id = message.request.id();
-        if self.versions.are_applied(ENTRY_COMMANDS) {
+        if self.versions.all_vaults_support(ENTRY_COMMANDS) {
             let kept = vec![kept_scope(&message.request)];
             let body = CommandBody::KeepRecords { shard, kept };
             self.propose_own(shard, body).await?;

@@ -152,7 +152,9 @@ impl Vault {
     }
 
     fn is_followed(&self, group: GroupId, node: NodeId) -> bool {
-        self.unfollowed(group).iter().all(|one| one.node != node)
+        self.unfollowed(group)
+            .iter()
+            .all(|voter| voter.node != node)
     }
 
     fn transfer_to_followed(&self, cosigning: &Cosigning, shard: ShardId, group: GroupId) {
@@ -208,7 +210,7 @@ impl Vault {
             return Err(not_leader(self.host.leader(group)));
         };
         let unfollowed = self.unfollowed(group);
-        let is_followed = |node| unfollowed.iter().all(|one| one.node != node);
+        let is_followed = |node| unfollowed.iter().all(|voter| voter.node != node);
         report
             .members
             .iter()
@@ -234,7 +236,7 @@ impl Vault {
         next_leader: NodeId,
     ) -> Result<(), Refusal> {
         let unfollowed = self.unfollowed(group);
-        let Some(found) = unfollowed.iter().find(|one| one.node == next_leader) else {
+        let Some(found) = unfollowed.iter().find(|voter| voter.node == next_leader) else {
             return Ok(());
         };
         let by: Vec<&str> = found.by.iter().map(Name::as_str).collect();

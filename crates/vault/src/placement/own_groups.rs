@@ -61,7 +61,7 @@ impl Vault {
                 Vec::new()
             })
         };
-        leaving.retain(|group| !belongs(&view, *group, node));
+        leaving.retain(|group| !is_placed_on(&view, *group, node));
         if leaving.is_empty() && !is_scanned {
             *scan = Some((view.version, Instant::now() + SCAN_PERIOD));
         }
@@ -75,14 +75,14 @@ impl Vault {
         let certain = fresh.is_some();
         let view = fresh.unwrap_or(view);
         for group in &view.groups {
-            let makes = self.creates(group);
+            let makes = self.must_create(group);
             if !group.belongs_on(node) || self.group(group.shard).is_ok() || (makes && !certain) {
                 continue;
             }
             self.start_group(group).await;
         }
         // Delete a group only if both the leader's answer and this vault's own replica say so.
-        leaving.retain(|group| certain && !belongs(&view, *group, node));
+        leaving.retain(|group| certain && !is_placed_on(&view, *group, node));
         self.leaving.store(Arc::new(leaving.clone()));
         for group in leaving {
             if self.may_delete(&view, group).await {
@@ -94,7 +94,7 @@ impl Vault {
 
     /// Returns whether this vault must create the group: it was chosen to, has no data of the
     /// group, and the group has never had a leader.
-    fn creates(&self, group: &GroupEntry) -> bool {
+    fn must_create(&self, group: &GroupEntry) -> bool {
         let maker = group.id.maker(&group.first_voters) == Some(self.config.node);
         maker && !group.begun && self.host.is_blank(group.id)
     }
@@ -105,7 +105,7 @@ impl Vault {
             .groups
             .iter()
             .filter(unopened)
-            .any(|group| self.creates(group));
+            .any(|group| self.must_create(group));
         makes || !leaving.is_empty()
     }
 
@@ -153,7 +153,7 @@ impl Vault {
 
 /// Returns whether the directory places a group on a vault. The directory itself belongs on every
 /// vault.
-fn belongs(view: &ClusterView, group: GroupId, node: NodeId) -> bool {
+fn is_placed_on(view: &ClusterView, group: GroupId, node: NodeId) -> bool {
     let known = view.groups.iter().find(|known| known.id == group);
     group == GroupId::DIRECTORY || known.is_some_and(|known| known.belongs_on(node))
 }

@@ -28,11 +28,11 @@ pub(super) fn index(
     let place = public.map_or("", place);
     let rows: String = logs
         .iter()
-        .map(|(code, note)| {
+        .map(|(jurisdiction, note)| {
             let leaves = note.checkpoint().size;
             format!(
-                "<tr><td><a href=\"{place}/log/{code}\">{code}</a></td><td>{leaves}</td></tr>\n",
-                place = escaped(place)
+                "<tr><td><a href=\"{place}/log/{jurisdiction}\">{jurisdiction}</a></td><td>{leaves}</td></tr>\n",
+                place = escape_html(place)
             )
         })
         .collect();
@@ -59,13 +59,13 @@ fn place(public: &PublicSection) -> &str {
 
 /// Renders the page of one log. `host` is the host name that the browser used.
 pub(crate) fn log(
-    code: Jurisdiction,
+    jurisdiction: Jurisdiction,
     note: &SignedCheckpoint,
     public: &PublicSection,
     host: &str,
 ) -> String {
     let checkpoint = note.checkpoint();
-    let origin = escaped(&checkpoint.origin);
+    let origin = escape_html(&checkpoint.origin);
     let leaves = checkpoint.size;
     let root = Digest(checkpoint.root);
     let signers: String = note
@@ -78,13 +78,16 @@ pub(crate) fn log(
         "" => format!("http://{host}"),
         place => place.to_owned(),
     };
-    let address = escaped(&format!("{address}/log/{code}"));
+    let address = escape_html(&format!("{address}/log/{jurisdiction}"));
     let source = match &public.policy_url {
-        Some(url) => format!("It is published at <a href=\"{0}\">{0}</a>.", escaped(url)),
+        Some(url) => format!(
+            "It is published at <a href=\"{0}\">{0}</a>.",
+            escape_html(url)
+        ),
         None => "Ask one of those who have signed, or the service itself.".to_owned(),
     };
     let body = format!(
-        "<p>When an authority asks for user data that are kept in {code}, each step of its request \
+        "<p>When an authority asks for user data that are kept in {jurisdiction}, each step of its request \
          is recorded here before it takes effect: the request, each approval or refusal, each \
          release. Each entry is sealed, so that it names nobody. It can be opened later, and then \
          it shows what was recorded at the time.</p>\n\
@@ -101,22 +104,22 @@ pub(crate) fn log(
          <p>You need the program <code>bailiwick</code> and a policy: a small file that says \
          whose signatures you believe. {source} Compare its keys with what the signers publish \
          themselves. Then copy the log and check the copy:</p>\n\
-         <pre>bailiwick log mirror {address} copy --policy {code}.policy\n\
-         bailiwick log check copy --policy {code}.policy</pre>\n\
+         <pre>bailiwick log mirror {address} copy --policy {jurisdiction}.policy\n\
+         bailiwick log check copy --policy {jurisdiction}.policy</pre>\n\
          <p>The log has the format of <a href=\"https://c2sp.org/tlog-tiles\">C2SP \
          tlog-tiles</a>, so that other programs read it, too: it begins with the file <a \
-         href=\"{}/log/{code}/checkpoint\">checkpoint</a>.</p>\n\
+         href=\"{}/log/{jurisdiction}/checkpoint\">checkpoint</a>.</p>\n\
          ",
-        escaped(place)
+        escape_html(place)
     );
-    page(&format!("Disclosure log {code}"), place, &body)
+    page(&format!("Disclosure log {jurisdiction}"), place, &body)
 }
 
 fn signer(line: &NoteSignature, origin: &str) -> String {
     let name = if line.name() == origin {
         "the log itself".to_owned()
     } else {
-        escaped(line.name())
+        escape_html(line.name())
     };
     let time = claimed_time(line)
         .map(Timestamp::from_seconds)
@@ -125,7 +128,7 @@ fn signer(line: &NoteSignature, origin: &str) -> String {
 }
 
 fn page(title: &str, place: &str, body: &str) -> String {
-    let home = escaped(place);
+    let home = escape_html(place);
     format!(
         "<!doctype html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n\
          <meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n<title>{title}</title>\n\
@@ -135,7 +138,7 @@ fn page(title: &str, place: &str, body: &str) -> String {
     )
 }
 
-fn escaped(text: &str) -> String {
+fn escape_html(text: &str) -> String {
     text.replace('&', "&amp;")
         .replace('<', "&lt;")
         .replace('>', "&gt;")
@@ -162,7 +165,7 @@ mod tests {
 
     #[test]
     fn a_page_says_how_far_a_log_is_and_how_to_check_it() {
-        let code: Jurisdiction = "FR".parse().expect("a code");
+        let jurisdiction: Jurisdiction = "FR".parse().expect("a code");
         let mut public = PublicSection {
             listen: "127.0.0.1:1".to_owned(),
             period_seconds: 1,
@@ -170,7 +173,7 @@ mod tests {
             url: None,
             policy_url: None,
         };
-        let html = log(code, &note(), &public, "\"><script>");
+        let html = log(jurisdiction, &note(), &public, "\"><script>");
         for part in [
             "user data that are kept in FR",
             "has 1234 entries",
@@ -184,11 +187,11 @@ mod tests {
         assert!(!html.contains("<script"), "{html}");
         public.url = Some("https://logs.example/".to_owned());
         public.policy_url = Some("https://example.org/policies".to_owned());
-        let html = log(code, &note(), &public, "other");
+        let html = log(jurisdiction, &note(), &public, "other");
         assert!(html.contains("log mirror https://logs.example/log/FR copy"));
         assert!(html.contains("<a href=\"https://example.org/policies\">"));
 
-        let logs = BTreeMap::from([(code, Arc::new(note()))]);
+        let logs = BTreeMap::from([(jurisdiction, Arc::new(note()))]);
         let shown = |public: Option<&PublicSection>| index(&logs, public);
         assert!(shown(None).contains("<a href=\"/log/FR\">FR</a></td><td>1234</td>"));
         let saved = shown(Some(&public));

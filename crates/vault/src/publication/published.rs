@@ -45,8 +45,8 @@ impl PublishedLogs {
         })
     }
 
-    pub(super) fn of(&self, code: Jurisdiction) -> Option<Arc<SignedCheckpoint>> {
-        self.logs.load().get(&code).cloned()
+    pub(super) fn checkpoint(&self, jurisdiction: Jurisdiction) -> Option<Arc<SignedCheckpoint>> {
+        self.logs.load().get(&jurisdiction).cloned()
     }
 
     /// Returns the published checkpoint of every jurisdiction.
@@ -55,10 +55,10 @@ impl PublishedLogs {
     }
 
     /// Saves a checkpoint to disk, and only then makes it public.
-    pub(super) fn put(&self, code: Jurisdiction, note: SignedCheckpoint) -> io::Result<()> {
+    pub(super) fn put(&self, jurisdiction: Jurisdiction, note: SignedCheckpoint) -> io::Result<()> {
         let _writing = lock(&self.writing);
         let mut logs = BTreeMap::clone(&self.logs.load());
-        logs.insert(code, Arc::new(note));
+        logs.insert(jurisdiction, Arc::new(note));
         files::replace(&self.data.join(PUBLISHED), &serde_json::to_vec(&logs)?)?;
         self.logs.store(Arc::new(logs));
         Ok(())
@@ -66,18 +66,18 @@ impl PublishedLogs {
 
     /// Returns the path of a fork's evidence file, which stays there until an operator moves it
     /// away.
-    pub(super) fn evidence(&self, code: Jurisdiction) -> PathBuf {
-        self.data.join(format!("fork-evidence-{code}"))
+    pub(super) fn evidence(&self, jurisdiction: Jurisdiction) -> PathBuf {
+        self.data.join(format!("fork-evidence-{jurisdiction}"))
     }
 
     /// Returns whether this vault has evidence of a fork that no operator has dealt with.
-    pub(crate) fn is_forked(&self, code: Jurisdiction) -> bool {
-        self.evidence(code).exists()
+    pub(crate) fn is_forked(&self, jurisdiction: Jurisdiction) -> bool {
+        self.evidence(jurisdiction).exists()
     }
 
     /// Saves both checkpoints of a fork, unless the evidence of an earlier fork is still there.
-    pub(super) fn keep_fork(&self, code: Jurisdiction, fork: &Fork) -> io::Result<()> {
-        let path = self.evidence(code);
+    pub(super) fn keep_fork(&self, jurisdiction: Jurisdiction, fork: &Fork) -> io::Result<()> {
+        let path = self.evidence(jurisdiction);
         let text = fork.to_text();
         if path.exists() {
             Ok(())
@@ -99,10 +99,11 @@ pub(super) struct Fork {
 impl Fork {
     /// Pairs a cosigned checkpoint with a newly signed one for `root`, which this vault's log has
     /// at the same size.
-    pub(super) fn of(
+    pub(super) fn sign(
         cosigned: SignedCheckpoint,
         root: Hash,
-        (name, key): (&str, &SigningKey),
+        name: &str,
+        key: &SigningKey,
     ) -> Option<Self> {
         let own = Checkpoint {
             root,
@@ -163,7 +164,7 @@ mod tests {
         let france: Jurisdiction = "FR".parse().expect("a code");
         let published = PublishedLogs::open(folder.path()).expect("opens");
         let key = SigningKey::from_bytes(&[8; 32]);
-        let fork = |root| Fork::of(note(&[5]), root, ("vault-2", &key)).expect("signs");
+        let fork = |root| Fork::sign(note(&[5]), root, "vault-2", &key).expect("signs");
         let first = fork([1; 32]);
         assert!(!published.is_forked(france));
         published.keep_fork(france, &first).expect("kept");
@@ -175,10 +176,13 @@ mod tests {
         for note in [&first.cosigned, &first.applied] {
             assert!(text.contains(&note.to_text()));
         }
-        let one = first.cosigned.checkpoint();
+        let first_checkpoint = first.cosigned.checkpoint();
         let other = first.applied.checkpoint();
-        assert_eq!((&one.origin, one.size), (&other.origin, other.size));
-        assert_ne!(one.root, other.root);
+        assert_eq!(
+            (&first_checkpoint.origin, first_checkpoint.size),
+            (&other.origin, other.size)
+        );
+        assert_ne!(first_checkpoint.root, other.root);
     }
 
     #[test]
@@ -186,10 +190,10 @@ mod tests {
         let folder = tempfile::tempdir().expect("a folder");
         let france: Jurisdiction = "FR".parse().expect("a code");
         let published = PublishedLogs::open(folder.path()).expect("opens");
-        assert!(published.of(france).is_none());
+        assert!(published.checkpoint(france).is_none());
         published.put(france, note(&[5])).expect("kept");
         let again = PublishedLogs::open(folder.path()).expect("opens");
-        assert_eq!(again.of(france).as_deref(), Some(&note(&[5])));
+        assert_eq!(again.checkpoint(france).as_deref(), Some(&note(&[5])));
         std::fs::write(folder.path().join(PUBLISHED), "{").expect("written");
         assert!(
             PublishedLogs::open(folder.path()).is_err(),

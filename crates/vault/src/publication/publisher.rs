@@ -72,7 +72,7 @@ impl Vault {
             let patience = Duration::from_secs(public.period_seconds).max(MIN_DEADLINE);
             let until = Instant::now() + patience;
             let logs = futures::stream::iter(self.home_groups());
-            let step = if self.versions.are_applied(PADDING) {
+            let step = if self.versions.all_vaults_support(PADDING) {
                 public.size_step
             } else {
                 0
@@ -121,7 +121,11 @@ impl Vault {
                 _ => self.publication_note(group, period).await,
             };
             let recent = |note: &SignedCheckpoint| {
-                let all = || self.witnesses.iter().all(|one| one.has_cosigned(note));
+                let all = || {
+                    self.witnesses
+                        .iter()
+                        .all(|witness| witness.has_cosigned(note))
+                };
                 oldest_cosignature(note) >= Some(since) && (Instant::now() >= witnessed || all())
             };
             if let Some(note) = note.filter(recent) {
@@ -169,7 +173,7 @@ impl Vault {
         let size = checkpoint.size;
         let before = self
             .published
-            .of(shard.jurisdiction)
+            .checkpoint(shard.jurisdiction)
             .filter(|known| known.checkpoint().origin == checkpoint.origin)
             .map(|known| known.checkpoint().size);
         if let Some(before) = before
@@ -198,7 +202,7 @@ impl Vault {
             }
         };
         if root != checkpoint.root {
-            let fork = Fork::of(note, root, (self.config.name.as_str(), &self.note_key))
+            let fork = Fork::sign(note, root, self.config.name.as_str(), &self.note_key)
                 .ok_or(PublishError::Sign)?;
             return Err(PublishError::Forked(Box::new(fork)));
         }

@@ -43,9 +43,13 @@ impl Vault {
         Ok(())
     }
 
-    async fn read_tile(&self, code: Jurisdiction, tile: Tile) -> Result<Option<Vec<u8>>, Refusal> {
+    async fn read_tile(
+        &self,
+        jurisdiction: Jurisdiction,
+        tile: Tile,
+    ) -> Result<Option<Vec<u8>>, Refusal> {
         let _turn = self.published.reads.acquire().await;
-        let store = self.local_view(ShardId::home(code))?;
+        let store = self.local_view(ShardId::home(jurisdiction))?;
         read_blocking(move || tiles::log_tile(&store, tile)).await
     }
 }
@@ -57,25 +61,31 @@ async fn index_page(State(vault): State<Arc<Vault>>) -> Response {
 
 async fn log_page(
     State(vault): State<Arc<Vault>>,
-    Matched(code): Matched<String>,
+    Matched(jurisdiction): Matched<String>,
     headers: HeaderMap,
 ) -> Response {
-    let published = code
+    let published = jurisdiction
         .parse::<Jurisdiction>()
         .ok()
-        .and_then(|code| Some((code, vault.published.of(code)?)));
-    let (Some((code, note)), Some(public)) = (published, &vault.config.public) else {
+        .and_then(|jurisdiction| Some((jurisdiction, vault.published.checkpoint(jurisdiction)?)));
+    let (Some((jurisdiction, note)), Some(public)) = (published, &vault.config.public) else {
         return not_found();
     };
     let host = headers
         .get(HOST)
         .and_then(|host| host.to_str().ok())
         .unwrap_or(&public.listen);
-    html(pages::log(code, &note, public, host))
+    html(pages::log(jurisdiction, &note, public, host))
 }
 
-async fn checkpoint(State(vault): State<Arc<Vault>>, Matched(code): Matched<String>) -> Response {
-    let note = code.parse().ok().and_then(|code| vault.published.of(code));
+async fn checkpoint(
+    State(vault): State<Arc<Vault>>,
+    Matched(jurisdiction): Matched<String>,
+) -> Response {
+    let note = jurisdiction
+        .parse()
+        .ok()
+        .and_then(|jurisdiction| vault.published.checkpoint(jurisdiction));
     let Some(note) = note else {
         return not_found();
     };
@@ -88,21 +98,21 @@ async fn checkpoint(State(vault): State<Arc<Vault>>, Matched(code): Matched<Stri
 
 async fn tile(
     State(vault): State<Arc<Vault>>,
-    Matched((code, rest)): Matched<(String, String)>,
+    Matched((jurisdiction, rest)): Matched<(String, String)>,
 ) -> Response {
-    let published = code
+    let published = jurisdiction
         .parse::<Jurisdiction>()
         .ok()
-        .and_then(|code| Some((code, vault.published.of(code)?)));
+        .and_then(|jurisdiction| Some((jurisdiction, vault.published.checkpoint(jurisdiction)?)));
     let tile = format!("tile/{rest}").parse::<Tile>().ok();
-    let (Some((code, note)), Some(tile)) = (published, tile) else {
+    let (Some((jurisdiction, note)), Some(tile)) = (published, tile) else {
         return not_found();
     };
     // Newer leaves are in this node's store, but not published yet.
     if tile.end() > note.checkpoint().size {
         return not_found();
     }
-    match vault.read_tile(code, tile).await {
+    match vault.read_tile(jurisdiction, tile).await {
         Ok(Some(bytes)) => {
             let headers = [
                 (CONTENT_TYPE, "application/octet-stream"),

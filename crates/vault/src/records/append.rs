@@ -49,7 +49,7 @@ impl Vault {
     ) -> Result<RecordsStored, Refusal> {
         let shard = message.shard;
         let block = message.block;
-        let body = if self.versions.are_applied(TAGGED_RECORDS) {
+        let body = if self.versions.all_vaults_support(TAGGED_RECORDS) {
             CommandBody::AppendRecords {
                 block: block.clone(),
                 contents: message.contents,
@@ -90,7 +90,7 @@ impl Vault {
         message: ReadSearchSupport,
     ) -> Result<SearchSupport, Refusal> {
         let is_whole = self.partitions(message.shard).await? == 1;
-        let is_supported = is_whole && self.versions.are_applied(SEARCH_TOKENS);
+        let is_supported = is_whole && self.versions.all_vaults_support(SEARCH_TOKENS);
         Ok(SearchSupport { is_supported })
     }
 

@@ -67,7 +67,7 @@ impl Vault {
                 .u32(list.to.0)
                 .text(&case);
         });
-        if self.versions.are_applied(LOOKUPS) {
+        if self.versions.all_vaults_support(LOOKUPS) {
             let lookup = LogLookup {
                 shard: ShardId::home(list.shard.jurisdiction),
                 by: peer.id.clone(),

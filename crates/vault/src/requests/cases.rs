@@ -121,7 +121,7 @@ impl Vault {
                 service: is_handed_on.then(|| call.peer.id.clone()),
             }
         } else {
-            statement_command(statement, self.versions.are_applied(VOUCHING))
+            statement_command(statement, self.versions.all_vaults_support(VOUCHING))
         };
         self.change_case(&CallContext { peer, ..*call }, shard, request, body)
             .await
@@ -163,7 +163,7 @@ impl Vault {
         let slot = statement.slot;
         let key = &message.approval.reviewer;
         let peer = &self
-            .reviewer_for(call.peer, message.shard, (role, slot), key)
+            .author_for_slot(call.peer, message.shard, (role, slot), key)
             .await?;
         let body = CommandBody::decide(message.approval);
         self.propose(&CallContext { peer, ..*call }, message.shard, body)
@@ -181,7 +181,7 @@ impl Vault {
         let statement = look.statement;
         let seat = (statement.role, statement.slot);
         let peer = &self
-            .reviewer_for(call.peer, shard, seat, &look.reviewer)
+            .author_for_slot(call.peer, shard, seat, &look.reviewer)
             .await?;
         let takes_back = look.takes_back();
         let body = CommandBody::LookAgain(Box::new(look));
@@ -201,7 +201,7 @@ impl Vault {
 
     /// Returns the author of a decision for a slot. An approver may forward only decisions for its
     /// own slot.
-    pub(super) async fn reviewer_for(
+    pub(super) async fn author_for_slot(
         &self,
         peer: &Identity,
         shard: ShardId,

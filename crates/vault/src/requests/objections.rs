@@ -20,7 +20,7 @@ impl Vault {
         let of = message.of;
         let seat = (of.role, of.slot);
         let author = self
-            .reviewer_for(peer, of.shard, seat, &message.reviewer)
+            .author_for_slot(peer, of.shard, seat, &message.reviewer)
             .await?;
         let body = CommandBody::KeepObjection {
             request: of.request,

@@ -59,7 +59,7 @@ impl Vault {
                     outcome => Err(unexpected_outcome(&outcome)),
                 };
             }
-            MemberAnswer::RefuseSigned(refusal) if self.versions.are_applied(REFUSALS) => {
+            MemberAnswer::RefuseSigned(refusal) if self.versions.all_vaults_support(REFUSALS) => {
                 CommandBody::RecordRefusal { refusal }
             }
             MemberAnswer::RefuseSigned(refusal) => {

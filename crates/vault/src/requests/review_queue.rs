@@ -79,7 +79,7 @@ fn queue_entries(
     found
         .into_iter()
         .map(|found| {
-            let waits_for = waits_for(store, &found, now)?;
+            let waits_for = describe_awaited(store, &found, now)?;
             Ok(queue_entry(found, waits_for, custody, now))
         })
         .collect()
@@ -87,7 +87,7 @@ fn queue_entries(
 
 /// Returns a description of what a request is waiting for. For an incomplete order, the missing
 /// items are taken from the approvers' assessments.
-fn waits_for(
+fn describe_awaited(
     store: &dyn ReadStore,
     found: &queue::QueueEntry,
     now: Timestamp,
@@ -97,7 +97,7 @@ fn waits_for(
     if found.priority.is_none() {
         return Ok(next_step::unsigned_waits_for(&found.awaited));
     }
-    let is_incomplete = |one: &Awaited| matches!(one, Awaited::Correction(_));
+    let is_incomplete = |item: &Awaited| matches!(item, Awaited::Correction(_));
     if found.awaited.iter().any(is_incomplete)
         && let Some(view) = query::request(store, found.id, now)?
     {
@@ -115,7 +115,7 @@ fn queue_entry(
     let needed = found
         .awaited
         .iter()
-        .filter_map(|one| match one {
+        .filter_map(|item| match item {
             Awaited::Approvals(role, approvals) => Some(Needed {
                 role: *role,
                 approvals: *approvals,

@@ -92,7 +92,7 @@ pub(crate) struct Spool {
 }
 
 impl Spool {
-    fn held(&self) -> MutexGuard<'_, Contents> {
+    fn lock_contents(&self) -> MutexGuard<'_, Contents> {
         lock(&self.held)
     }
 
@@ -112,7 +112,7 @@ impl Spool {
         if length > PARTIAL_BYTES.min(allowance.longest) {
             return Err(SpoolError::Oversize(length));
         }
-        let mut held = self.held();
+        let mut held = self.lock_contents();
         expire(&mut held, now);
         if held.bytes + length > SPOOL_BYTES {
             return Err(SpoolError::Full);
@@ -152,7 +152,7 @@ impl Spool {
         known: u32,
         bytes: usize,
     ) -> (Vec<SealedPartial>, u32) {
-        let held = self.held();
+        let held = self.lock_contents();
         let Some(delivery) = held.deliveries.get(request) else {
             return (Vec::new(), 0);
         };
@@ -194,7 +194,7 @@ impl Spool {
     /// Returns whether there are new partials, but fewer than `wanted` for some committee. Each
     /// approver counts once per key period.
     fn is_short(&self, request: &RequestId, known: u32, wanted: [usize; 2]) -> bool {
-        let held = self.held();
+        let held = self.lock_contents();
         let Some(delivery) = held.deliveries.get(request) else {
             return false;
         };
@@ -217,38 +217,41 @@ impl Spool {
 
     /// Returns whether a partial from this approver is waiting for the request's recipient.
     pub(crate) fn has_member(&self, request: &RequestId, member: (Role, Slot)) -> bool {
-        self.held().deliveries.get(request).is_some_and(|delivery| {
-            delivery
-                .partials
-                .iter()
-                .any(|partial| (partial.place.role, partial.place.slot) == member)
-        })
+        self.lock_contents()
+            .deliveries
+            .get(request)
+            .is_some_and(|delivery| {
+                delivery
+                    .partials
+                    .iter()
+                    .any(|partial| (partial.place.role, partial.place.slot) == member)
+            })
     }
 
     /// Removes the partials that were not fetched in time.
     pub(super) fn expire(&self, now: Timestamp) {
-        expire(&mut self.held(), now);
+        expire(&mut self.lock_contents(), now);
     }
 
     /// Removes a request's partials, because it was delivered or recalled.
     pub(super) fn remove(&self, request: &RequestId) {
-        let mut held = self.held();
+        let mut held = self.lock_contents();
         if let Some(delivery) = held.deliveries.remove(request) {
-            held.bytes -= length_of(&delivery);
+            held.bytes -= delivery_bytes(&delivery);
         }
     }
 
     /// Removes a request's partials whose releases were logged before `leaf_index`.
     pub(super) fn remove_before(&self, request: &RequestId, leaf_index: u64) {
-        let mut held = self.held();
+        let mut held = self.lock_contents();
         let Some(delivery) = held.deliveries.get_mut(request) else {
             return;
         };
-        let before = length_of(delivery);
+        let before = delivery_bytes(delivery);
         delivery
             .partials
             .retain(|partial| partial.place.leaf_index >= leaf_index);
-        let freed = before - length_of(delivery);
+        let freed = before - delivery_bytes(delivery);
         held.bytes -= freed;
     }
 
@@ -259,11 +262,11 @@ impl Spool {
 
     /// Returns the total size of the partials in bytes.
     pub(crate) fn bytes(&self) -> usize {
-        self.held().bytes
+        self.lock_contents().bytes
     }
 }
 
-fn length_of(delivery: &Delivery) -> usize {
+fn delivery_bytes(delivery: &Delivery) -> usize {
     delivery
         .partials
         .iter()
@@ -276,7 +279,7 @@ fn expire(held: &mut Contents, now: Timestamp) {
     held.deliveries.retain(|_, delivery| {
         let alive = now.since(delivery.last_put) <= SPOOL_LIFETIME;
         if !alive {
-            freed += length_of(delivery);
+            freed += delivery_bytes(delivery);
         }
         alive
     });

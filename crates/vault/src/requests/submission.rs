@@ -62,11 +62,11 @@ impl Vault {
             return Err(shard_rejection(&PartitionRejection::Search.into()));
         }
         if count > 1 {
-            return self.submit_parts(call, (message, files), count).await;
+            return self.submit_parts(call, message, files, count).await;
         }
         let shard = message.shard;
         let id = message.request.id();
-        self.enter_order(&call.peer.id, (message, files), None)
+        self.enter_order(&call.peer.id, message, files, None)
             .await?;
         self.request_after_command(shard, id).await
     }
@@ -76,7 +76,8 @@ impl Vault {
     pub(crate) async fn enter_order(
         &self,
         by: &Name,
-        (message, files): (SubmitRequest, Vec<SealedFile>),
+        message: SubmitRequest,
+        files: Vec<SealedFile>,
         parts: Option<FrozenParts>,
     ) -> Result<Outcome, Refusal> {
         let order = SubmittedOrder {

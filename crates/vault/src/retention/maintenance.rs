@@ -60,7 +60,7 @@ impl Vault {
         let store = store.map_err(read_refusal)?;
         let indexes = self
             .versions
-            .are_applied(CommandBody::IndexPeriods.version());
+            .all_vaults_support(CommandBody::IndexPeriods.version());
         let due = read_blocking(move || DueWork::of(&store, shard, now)).await?;
         let state = state.get_or_insert_with(|| LeaderState {
             allowed_before: due.may_delete_until,
@@ -71,7 +71,7 @@ impl Vault {
             self.open_report_period(shard).await;
         }
         for body in due.activations {
-            if self.versions.are_applied(body.version())
+            if self.versions.all_vaults_support(body.version())
                 && let Err(refusal) = self.propose_own(shard, body).await
             {
                 tracing::debug!(%shard, %refusal, "a new command version is not in use yet");
@@ -211,7 +211,7 @@ impl Vault {
         let newest = CommandBody::Adopt(CommandVersion::NEWEST);
         let adopted = read_inline(|| query::adopted_version(&store));
         if adopted.is_ok_and(|adopted| adopted < CommandVersion::NEWEST)
-            && self.versions.are_applied(newest.version())
+            && self.versions.all_vaults_support(newest.version())
             && let Err(refusal) = self.propose_own(shard, newest).await
         {
             tracing::debug!(%shard, %refusal, "a new command version is not in use yet");

@@ -17,7 +17,7 @@ use bailiwick_types::{ClusterId, Digest, GroupId, RejectionCode, ShardId, Timest
 
 use crate::Vault;
 use crate::backup::SnapshotHeader;
-use crate::dispatch::decoded;
+use crate::dispatch::decode_message;
 use crate::proposals::refuse_unless;
 use crate::queries::{read_blocking, read_refusal};
 
@@ -35,11 +35,11 @@ impl Vault {
         header: &[u8],
         mut sender: StreamSender,
     ) -> Result<(), Refusal> {
-        let asked: SaveSnapshot = decoded(header)?;
+        let asked: SaveSnapshot = decode_message(header)?;
         let Ok(_permit) = self.snapshots.permits.try_acquire() else {
             return Err(Refusal::Overloaded);
         };
-        let (saved, header) = self.snapshot_of(asked).await?;
+        let (saved, header) = self.write_snapshot(asked).await?;
         let text = header_text(&header)?;
         let (mut encoder, start) =
             BackupEncoder::begin(&text, saved.length()).map_err(|_| Refusal::Store)?;
@@ -72,7 +72,7 @@ impl Vault {
 
     /// Writes a snapshot of a group to this vault's disk, and returns it with the header for its
     /// file.
-    pub(super) async fn snapshot_of(
+    pub(super) async fn write_snapshot(
         &self,
         asked: SaveSnapshot,
     ) -> Result<(SavedSnapshot, SnapshotHeader), Refusal> {

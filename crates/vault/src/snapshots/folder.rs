@@ -48,7 +48,7 @@ pub(super) struct ServedFiles(BTreeMap<PathBuf, Instant>);
 impl ServedFiles {
     /// Records the files that are expired now, and returns those that may be deleted: files that
     /// have been expired for `pause`, and files that are not allowed in this region.
-    fn settled(
+    fn deletable_files(
         &mut self,
         mut expired: Vec<ExpiredSnapshot>,
         pause: Duration,
@@ -82,7 +82,7 @@ pub(super) fn snapshot_files(folder: &Path) -> io::Result<Vec<PathBuf>> {
 
 /// Returns the group's name from a snapshot's file name, which ends with a time and an index.
 /// Outside the home group, that name itself contains a hyphen, as in `FR-1`.
-fn subject_of(path: &Path) -> Option<&str> {
+fn group_name_in(path: &Path) -> Option<&str> {
     path.file_stem()?.to_str()?.rsplitn(3, '-').nth(2)
 }
 
@@ -92,34 +92,34 @@ pub(super) fn finished(files: &[PathBuf]) -> impl Iterator<Item = (&str, &PathBu
     files
         .iter()
         .filter(|path| path.extension().is_some_and(|end| end == EXTENSION))
-        .filter_map(|path| Some((subject_of(path)?, path)))
+        .filter_map(|path| Some((group_name_in(path)?, path)))
 }
 
 /// Returns the newest file of each group, ignoring files that a wrong clock has dated in the
 /// future.
-pub(super) fn newest_of(files: &[PathBuf]) -> BTreeMap<&str, &PathBuf> {
+pub(super) fn newest_files(files: &[PathBuf]) -> BTreeMap<&str, &PathBuf> {
     finished(files)
-        .filter(|(_, path)| age_of(path).is_some())
+        .filter(|(_, path)| file_age(path).is_some())
         .collect()
 }
 
 /// Parses a group's name from a file name into its shard. Returns `None` for the directory.
-fn shard_of(subject: &str) -> Option<ShardId> {
-    let (code, partition) = subject.split_once('-').unwrap_or((subject, "0"));
+fn parse_shard(subject: &str) -> Option<ShardId> {
+    let (jurisdiction, partition) = subject.split_once('-').unwrap_or((subject, "0"));
     Some(ShardId {
-        jurisdiction: code.parse().ok()?,
+        jurisdiction: jurisdiction.parse().ok()?,
         partition: partition.parse().ok()?,
     })
 }
 
-fn header_of(path: &Path) -> Result<SnapshotHeader, String> {
+fn read_header(path: &Path) -> Result<SnapshotHeader, String> {
     let header = BackupFile::header_of(path).map_err(|error| error.to_string())?;
     serde_json::from_slice(&header).map_err(|error| error.to_string())
 }
 
 /// Returns the time since a file was written. Returns `None` if that is unknown, or if the file's
 /// date is well in the future, which means that a clock was or is wrong.
-pub(super) fn age_of(path: &Path) -> Option<Duration> {
+pub(super) fn file_age(path: &Path) -> Option<Duration> {
     let written_at = path.metadata().ok()?.modified().ok()?;
     match written_at.elapsed() {
         Ok(age) => Some(age),
@@ -152,20 +152,20 @@ impl FolderRules<'_> {
     fn expired(&self, folder: &Path, age: Duration) -> io::Result<Vec<ExpiredSnapshot>> {
         let files = snapshot_files(folder)?;
         let mut last: BTreeMap<&str, &PathBuf> = finished(&files).collect();
-        last.extend(newest_of(&files));
+        last.extend(newest_files(&files));
         let mut expired = Vec::new();
         for path in &files {
-            let Some(subject) = subject_of(path) else {
+            let Some(subject) = group_name_in(path) else {
                 continue;
             };
-            let shard = shard_of(subject);
+            let shard = parse_shard(subject);
             let may_stay = self.may_hold(shard);
             let is_last = last.get(subject) == Some(&path);
-            let is_recent = age_of(path).is_none_or(|so_far| so_far <= age);
+            let is_recent = file_age(path).is_none_or(|so_far| so_far <= age);
             if may_stay && (is_recent || (is_last && self.has_place(shard))) {
                 continue;
             }
-            if let Ok(header) = header_of(path)
+            if let Ok(header) = read_header(path)
                 && header.cluster == self.view.cluster
                 && header.shard() == shard
             {
@@ -196,7 +196,7 @@ pub(crate) fn check(folder: &Path, view: &ClusterView, region: &Region, report: 
         }
     };
     for path in files {
-        let header = match header_of(&path) {
+        let header = match read_header(&path) {
             Ok(header) => header,
             Err(reason) => {
                 report.unread.push(violation(&path, reason));
@@ -230,7 +230,7 @@ impl Vault {
             return;
         };
         let expired = self.expired_snapshots(section, own).await;
-        let known = served.settled(expired, lifetime(section).min(PAUSE));
+        let known = served.deletable_files(expired, lifetime(section).min(PAUSE));
         if known.is_empty() {
             return;
         }
@@ -316,7 +316,7 @@ mod tests {
     const OURS: ClusterId = ClusterId([1; 16]);
     const DAY: Duration = Duration::from_secs(86_400);
 
-    fn code(text: &str) -> Jurisdiction {
+    fn jurisdiction(text: &str) -> Jurisdiction {
         text.parse().expect("a code")
     }
 
@@ -330,14 +330,14 @@ mod tests {
         let places = [("FR", "us", 7), ("DE", "eu", 4), ("IT", "eu", 5)];
         let group = |(at, (text, _, node)): (usize, &(&str, &str, u64))| GroupEntry {
             id: GroupId(at as u32 + 1),
-            shard: ShardId::home(code(text)),
+            shard: ShardId::home(jurisdiction(text)),
             voters: vec![NodeId(*node)],
             first_voters: vec![NodeId(*node)],
             members: vec![NodeId(*node)],
             begun: true,
         };
         let rules = |(text, allowed, _): &(&str, &str, u64)| JurisdictionEntry {
-            jurisdiction: code(text),
+            jurisdiction: jurisdiction(text),
             allowed_regions: vec![region(allowed)],
             replicas: 1,
             partitions: 1,
@@ -369,7 +369,7 @@ mod tests {
             cluster,
             trust_domain: "bailiwick.example".parse().expect("a name"),
             group: GroupId(0),
-            jurisdiction: of.map(code),
+            jurisdiction: of.map(jurisdiction),
             partition: 0,
             allowed_regions: vec![region("eu")],
             node: NodeId(4),
@@ -447,10 +447,13 @@ mod tests {
         // If the clock runs ahead, all files but the newest look expired. The delay leaves time to
         // correct it.
         let mut served = ServedFiles::default();
-        let at_once = places(served.settled(expired(), PAUSE));
+        let at_once = places(served.deletable_files(expired(), PAUSE));
         assert_eq!(at_once, expected[1..2], "it is not allowed here");
-        assert_eq!(places(served.settled(expired(), Duration::ZERO)), expected);
-        served.settled(Vec::new(), PAUSE);
+        assert_eq!(
+            places(served.deletable_files(expired(), Duration::ZERO)),
+            expected
+        );
+        served.deletable_files(Vec::new(), PAUSE);
         assert!(served.0.is_empty(), "the clock is right again");
 
         let mut report = FolderReport {

@@ -17,7 +17,7 @@ use bailiwick_storage::BackupEncoder;
 use bailiwick_types::ShardId;
 
 use super::capture::header_text;
-use super::folder::{ServedFiles, age_of, finished, newest_of, snapshot_files};
+use super::folder::{ServedFiles, file_age, finished, newest_files, snapshot_files};
 use crate::Vault;
 use crate::backup::{SnapshotHeader, verify};
 use crate::metrics::groups::GroupLabels;
@@ -39,7 +39,7 @@ impl Vault {
             let files = snapshot_files(&section.folder).unwrap_or_default();
             // A file that a wrong clock has dated in the future does not postpone the next
             // snapshot.
-            let newest = newest_of(&files);
+            let newest = newest_files(&files);
             for status in self.host.group_status() {
                 let shard = match status.kind {
                     GroupKind::Directory => None,
@@ -99,7 +99,7 @@ impl Vault {
                 .and_then(|shard| self.cosigning(shard).cosigned())
                 .map(|(_, note)| note),
         };
-        let (saved, header) = self.snapshot_of(asked).await?;
+        let (saved, header) = self.write_snapshot(asked).await?;
         let section = section.clone();
         tokio::task::spawn_blocking(move || {
             let (path, bytes) = write_file(&section.folder, &saved, &header)?;
@@ -115,7 +115,7 @@ impl Vault {
 fn is_due(newest: &BTreeMap<&str, &PathBuf>, shard: Option<ShardId>, period: Duration) -> bool {
     newest
         .get(subject(shard).as_str())
-        .and_then(|path| age_of(path))
+        .and_then(|path| file_age(path))
         .is_none_or(|age| age >= period)
 }
 
@@ -129,14 +129,14 @@ fn subject(shard: Option<ShardId>) -> String {
 
 /// Returns a group's files, oldest first. Files dated in the future count as the oldest, because a
 /// wrong clock wrote them.
-fn snapshots_of<'a>(files: &'a [PathBuf], subject: &str) -> Vec<&'a PathBuf> {
+fn group_files<'a>(files: &'a [PathBuf], subject: &str) -> Vec<&'a PathBuf> {
     let mut found: Vec<_> = finished(files)
         .filter(|(of, _)| *of == subject)
         .map(|(_, path)| path)
         .collect();
     // Compute each key only once, because a key that changed with time during the sort would break
     // the ordering.
-    found.sort_by_cached_key(|path| age_of(path).is_some());
+    found.sort_by_cached_key(|path| file_age(path).is_some());
     found
 }
 
@@ -144,7 +144,7 @@ fn snapshots_of<'a>(files: &'a [PathBuf], subject: &str) -> Vec<&'a PathBuf> {
 /// `written`, whatever its date.
 fn prune(section: &SnapshotsSection, subject: &str, written: &Path) -> anyhow::Result<()> {
     let files = snapshot_files(&section.folder)?;
-    let kept = snapshots_of(&files, subject);
+    let kept = group_files(&files, subject);
     let keep = usize::try_from(section.keep).unwrap_or(usize::MAX);
     let surplus = kept.len().saturating_sub(keep);
     for path in kept
@@ -228,7 +228,7 @@ mod tests {
         prune(&section, "FR", &written).expect("pruned");
         let files = snapshot_files(folder.path()).expect("listed");
         let names = |subject| {
-            snapshots_of(&files, subject)
+            group_files(&files, subject)
                 .iter()
                 .filter_map(|path| path.file_name().map(ToOwned::to_owned))
                 .collect::<Vec<_>>()
@@ -243,7 +243,7 @@ mod tests {
         assert_eq!(names("FR-1").len(), 1);
         assert_eq!(names("DE").len(), 1);
         let shard = Some(ShardId::home("FR".parse().expect("a code")));
-        let newest = newest_of(&files);
+        let newest = newest_files(&files);
         assert!(!is_due(&newest, shard, Duration::from_secs(60)));
         assert!(is_due(&newest, shard, Duration::ZERO));
         assert!(is_due(&newest, None, Duration::from_secs(60)));
@@ -271,7 +271,7 @@ mod tests {
         let shard = Some(ShardId::home("FR".parse().expect("a code")));
         let hour = Duration::from_secs(3600);
         let files = snapshot_files(folder.path()).expect("listed");
-        assert!(is_due(&newest_of(&files), shard, hour));
+        assert!(is_due(&newest_files(&files), shard, hour));
 
         let section = SnapshotsSection {
             folder: folder.path().to_owned(),
@@ -282,7 +282,7 @@ mod tests {
         prune(&section, "FR", &right).expect("pruned");
         let files = snapshot_files(folder.path()).expect("listed");
         assert_eq!(files, [right]);
-        assert!(!is_due(&newest_of(&files), shard, hour));
+        assert!(!is_due(&newest_files(&files), shard, hour));
 
         // The new file is kept even if a file server's clock dates it in the future.
         let next = write(3, 6);

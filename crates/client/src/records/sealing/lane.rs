@@ -15,11 +15,11 @@ use bytes::Bytes;
 use tokio::task::{JoinError, JoinHandle};
 
 use super::opening::{FailedOpening, OpenError, Session};
-use super::{Appended, Job, Queue, Sealed, SealingError, Shared};
+use super::{Appended, Job, LaneState, Queue, Sealed, SealingError};
 use crate::compat::append_block;
 use crate::lock;
 use crate::normalise::ContentTag;
-use crate::records::append::Refused;
+use crate::records::append::AppendFailure;
 use crate::records::unconfirmed::SentBlock;
 
 /// How long an idle lane waits before it tries again to open a session.
@@ -41,7 +41,7 @@ const FROZEN_PATIENCE: Duration = Duration::from_secs(2);
 const SEALED_IN_PLACE: usize = 256;
 
 pub(super) struct Lane {
-    shared: Arc<Shared>,
+    shared: Arc<LaneState>,
     queue: Arc<tokio::sync::Mutex<Queue>>,
     current: Option<Session>,
     next: Option<JoinHandle<Result<Session, OpenError>>>,
@@ -61,7 +61,7 @@ impl UnsealedBlock {
     /// finds it) is computed, in a session that started at `opened_at`. For an IP address that was
     /// seen before the session's first minute, the value also depends on the hour in which it was
     /// seen.
-    fn identifiers_in(&self, opened_at: Timestamp) -> Vec<Option<SubjectPseudonym>> {
+    fn search_identifiers(&self, opened_at: Timestamp) -> Vec<Option<SubjectPseudonym>> {
         let identifier = |(record, given): (&RecordToSeal, &Option<SubjectPseudonym>)| {
             let seen = record.plaintext.observed_at().minute();
             if record.plaintext.category() == Category::Ip && seen < opened_at.minute() {
@@ -79,7 +79,7 @@ impl UnsealedBlock {
 }
 
 impl Lane {
-    pub(super) fn new(shared: Arc<Shared>, queue: Arc<tokio::sync::Mutex<Queue>>) -> Self {
+    pub(super) fn new(shared: Arc<LaneState>, queue: Arc<tokio::sync::Mutex<Queue>>) -> Self {
         Self {
             shared,
             queue,
@@ -229,14 +229,14 @@ impl Lane {
                     self.current = Some(session);
                     return Ok(outcome(count, &stored));
                 }
-                Err(Refused::Unknown) => {
+                Err(AppendFailure::Unknown) => {
                     tracing::warn!(shard = %self.shared.shard, "the outcome of a block is unknown");
                     return Ok(vec![Sealed::Unknown.into(); count]);
                 }
-                Err(Refused::Frozen) => return Err(SealingError::Frozen),
-                Err(Refused::Passing(reason)) => return Err(SealingError::NoSession(reason)),
-                Err(Refused::Final(reason)) => return Err(SealingError::Refused(reason)),
-                Err(Refused::Session(reason)) => {
+                Err(AppendFailure::Frozen) => return Err(SealingError::Frozen),
+                Err(AppendFailure::Passing(reason)) => return Err(SealingError::NoSession(reason)),
+                Err(AppendFailure::Final(reason)) => return Err(SealingError::Refused(reason)),
+                Err(AppendFailure::Session(reason)) => {
                     tracing::warn!(shard = %self.shared.shard, reason, "abandoning a session");
                     refused = reason;
                 }
@@ -248,7 +248,7 @@ impl Lane {
     /// Sends one block, repeating the same bytes until there is a definite answer. While the shard
     /// is frozen the block waits briefly, because a new session for each attempt would exhaust the
     /// edge's rate limit.
-    async fn append(&self, block: &SentBlock) -> Result<(Name, RecordsStored), Refused> {
+    async fn append(&self, block: &SentBlock) -> Result<(Name, RecordsStored), AppendFailure> {
         let until = tokio::time::Instant::now() + FROZEN_PATIENCE;
         loop {
             let cluster = &self.shared.cluster;
@@ -264,11 +264,11 @@ impl Lane {
             if frozen {
                 self.shared.frozen.store(true, Ordering::Relaxed);
             }
-            if block.bytes.has_tokens && self.shared.tokens.are_refused(&error).await {
-                return Err(Refused::Session(error.to_string()));
+            if block.bytes.has_tokens && self.shared.tokens.disable_if_unsupported(&error).await {
+                return Err(AppendFailure::Session(error.to_string()));
             }
             if !frozen || tokio::time::Instant::now() >= until {
-                return Err(Refused::of(error.into()));
+                return Err(AppendFailure::from_failure(error.into()));
             }
             tokio::time::sleep(FROZEN_PAUSE).await;
         }
@@ -281,7 +281,7 @@ impl Lane {
         if let Some(session) = self.current.take()
             && !session.sealer.is_exhausted(now)
             && self.shared.is_live(&session)
-            && session.has_tokens == self.shared.tokens.are_taken().await
+            && session.has_tokens == self.shared.tokens.should_add_tokens().await
         {
             let sealer = &session.sealer;
             let lifetime = self.shared.session_lifetime();
@@ -298,7 +298,7 @@ impl Lane {
             let Some(next) = self.next.take() else {
                 return Err(SealingError::Stopped);
             };
-            match opened(next, &self.shared.ready, NOT_READY_AFTER).await {
+            match wait_for_session(next, &self.shared.ready, NOT_READY_AFTER).await {
                 Ok(Ok(session)) if !session.sealer.is_exhausted(self.shared.log_time.now()) => {
                     return Ok(session);
                 }
@@ -324,7 +324,7 @@ impl Lane {
 /// Waits for a new session to start, and marks the edge as not ready if that takes longer than
 /// `patience`. Records sent in the meantime are not stored, and a session may take a minute to
 /// fail.
-async fn opened<T, E>(
+async fn wait_for_session<T, E>(
     mut next: JoinHandle<Result<T, E>>,
     ready: &AtomicBool,
     patience: Duration,
@@ -375,7 +375,7 @@ async fn seal(
     let is_small = unsealed.records.len() <= SEALED_IN_PLACE;
     let work = move || {
         let records = &unsealed.records;
-        let identifiers = unsealed.identifiers_in(session.opened_at);
+        let identifiers = unsealed.search_identifiers(session.opened_at);
         let version = unsealed.pseudonym_version;
         let sent = session
             .sealer
@@ -404,7 +404,7 @@ mod tests {
         let ready = AtomicBool::new(true);
         let (open, opening) = oneshot::channel::<Result<(), ()>>();
         let next = tokio::spawn(async { opening.await.unwrap_or(Err(())) });
-        let waiting = opened(next, &ready, Duration::from_millis(10));
+        let waiting = wait_for_session(next, &ready, Duration::from_millis(10));
         tokio::pin!(waiting);
         let moment = tokio::time::timeout(Duration::from_millis(100), &mut waiting);
         assert!(moment.await.is_err() && !ready.load(Ordering::Relaxed));

@@ -150,14 +150,14 @@ struct Job {
 pub struct Sealing {
     jobs: mpsc::Sender<Job>,
     room: Arc<Semaphore>,
-    shared: Arc<Shared>,
+    shared: Arc<LaneState>,
     retention: RetentionCache,
     /// The queue and state of the lane for lasting periods, which starts with its first record.
-    lasting: OnceLock<(mpsc::Sender<Job>, Arc<Shared>)>,
+    lasting: OnceLock<(mpsc::Sender<Job>, Arc<LaneState>)>,
 }
 
 /// Starts `lanes` lanes, and returns their queue.
-fn start_lanes(shared: &Arc<Shared>, lanes: usize) -> mpsc::Sender<Job> {
+fn start_lanes(shared: &Arc<LaneState>, lanes: usize) -> mpsc::Sender<Job> {
     let (jobs, queue) = mpsc::channel(QUEUED_RECORDS);
     let queue = Arc::new(tokio::sync::Mutex::new(Queue::new(queue)));
     for _ in 0..lanes {
@@ -176,7 +176,7 @@ impl Sealing {
     ) -> Self {
         let retention = RetentionCache::new(cluster.clone(), shard.jurisdiction);
         let unconfirmed = UnconfirmedBlocks::start(cluster.clone(), shard, &identity.trust);
-        let shared = Arc::new(Shared::new(cluster, shard, identity, unconfirmed));
+        let shared = Arc::new(LaneState::new(cluster, shard, identity, unconfirmed));
         Self {
             jobs: start_lanes(&shared, lanes.max(1)),
             room: Arc::new(Semaphore::new(QUEUED_RECORDS)),
@@ -232,7 +232,7 @@ impl Sealing {
         let numbers = vec![NumberTag::NONE; records.len()];
         self.put_numbered(records, (contents, numbers), identifiers, pseudonym_version)
             .await
-            .map(|all| all.into_iter().map(|one| one.sealed).collect())
+            .map(|all| all.into_iter().map(|appended| appended.sealed).collect())
     }
 
     /// Stores records like [`Sealing::put_searchable`], with the tag of each phone number
@@ -372,7 +372,7 @@ impl Sealing {
 
 /// The state shared by the lanes that seal records for one shard. The lane for lasting key periods
 /// has a separate instance.
-struct Shared {
+struct LaneState {
     cluster: Cluster,
     shard: ShardId,
     identity: Arc<SealingIdentity>,
@@ -392,7 +392,7 @@ struct Shared {
     taken_period: TakenPeriod,
 }
 
-impl Shared {
+impl LaneState {
     /// Creates the state of lanes for ordinary periods.
     fn new(
         cluster: Cluster,

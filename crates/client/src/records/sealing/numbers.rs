@@ -10,7 +10,7 @@ use bailiwick_envelope::numbers::NumberTag;
 use bailiwick_threshold::RecordToSeal;
 use bailiwick_types::{Category, SubjectPseudonym};
 
-use super::{Appended, Sealed, Sealing, SealingError, Shared, start_lanes};
+use super::{Appended, LaneState, Sealed, Sealing, SealingError, start_lanes};
 use crate::normalise::ContentTag;
 
 /// The records of one call. Each list has one entry for each record, in order.
@@ -95,7 +95,7 @@ impl Sealing {
     }
 }
 
-impl Shared {
+impl LaneState {
     /// Creates the state of the same shard's lane for lasting periods.
     fn for_lasting_periods(&self) -> Self {
         Self {

@@ -11,7 +11,7 @@ use bailiwick_threshold::{
 use bailiwick_types::limits::SESSION_BLOCKS;
 use bailiwick_types::{CertificateId, Jurisdiction, Name, RejectionCode, Timestamp};
 
-use super::Shared;
+use super::LaneState;
 use crate::calls;
 use crate::certificates::{CertificatesError, LiveCertificate, current_certificate};
 use crate::cluster::CallFailure;
@@ -99,7 +99,7 @@ impl From<&OpenError> for FailedOpening {
     }
 }
 
-impl Shared {
+impl LaneState {
     /// Opens a session, and waits until the approvers have decrypted their parts and a second voter
     /// confirms it. This ensures that no record is sealed under a session whose keys could not be
     /// recovered.
@@ -128,7 +128,7 @@ impl Shared {
             .filter(|_| !self.is_lasting)
             .map(|period| period.not_before);
         let lifetime = self.session_lifetime();
-        let has_tokens = self.tokens.are_taken().await;
+        let has_tokens = self.tokens.should_add_tokens().await;
         let shard = self.shard;
         let identity = self.identity.clone();
         let now = self.log_time.now();

@@ -14,8 +14,8 @@ use bailiwick_tlog::{
     TreeEdge,
 };
 
-use super::folder::{FORK, FolderError, LogFolder, entries, narrowed};
-use super::notes::{Note, false_signatures, fork_of, notes};
+use super::folder::{FORK, FolderError, LogFolder, entries, narrow_tile};
+use super::notes::{Note, check_fork_evidence, false_signatures, notes};
 
 /// The maximum number of differing leaves to record when checking a mirror. This is enough to tell
 /// edited leaves from leaves that moved because one was inserted or removed.
@@ -209,7 +209,7 @@ pub fn check(
     findings.extend(false_signatures("checkpoint", &checkpoint, policy));
     let (notes, of_notes) = notes(folder, policy)?;
     findings.extend(of_notes);
-    findings.extend(fork_of(folder, policy)?);
+    findings.extend(check_fork_evidence(folder, policy)?);
     let is_signed = policy.is_signed(&checkpoint);
     let mut pass = Pass::new(folder, &checkpoint, is_signed, &notes);
     pass.read()?;
@@ -219,7 +219,7 @@ pub fn check(
         .filter(|note| note.is_signed)
         .filter(|note| note.size > checkpoint.checkpoint().size)
         .collect();
-    findings.extend(of_larger(&larger));
+    findings.extend(check_larger_checkpoints(&larger));
     let mut unseen: Vec<u64> = larger.iter().map(|note| note.size).collect();
     unseen.dedup();
     let signers = policy
@@ -253,7 +253,7 @@ pub fn check(
 
 /// Checks the signed checkpoints that are larger than the folder's. There are no leaves for them,
 /// so they can only be compared with each other.
-fn of_larger(notes: &[&Note]) -> Vec<Finding> {
+fn check_larger_checkpoints(notes: &[&Note]) -> Vec<Finding> {
     let forked = notes
         .windows(2)
         .filter(|pair| pair[0].size == pair[1].size && pair[0].root != pair[1].root)
@@ -318,7 +318,7 @@ impl<'a> Pass<'a> {
             let (Some(leaves), Some(bundle)) = (leaves, bundle) else {
                 break;
             };
-            let told = self.told(leaves)?;
+            let told = self.read_tile_or_report(leaves)?;
             let found = match self.folder.tile(bundle)? {
                 Some(bytes) => {
                     self.compare_other_widths(bundle, &bytes)?;
@@ -350,7 +350,7 @@ impl<'a> Pass<'a> {
     }
 
     /// Reads a tile's hashes. Records a missing or damaged tile, and returns `None` for it.
-    fn told(&mut self, tile: Tile) -> Result<Option<Vec<Hash>>, FolderError> {
+    fn read_tile_or_report(&mut self, tile: Tile) -> Result<Option<Vec<Hash>>, FolderError> {
         match self.folder.hashes(tile) {
             Ok(hashes) => Ok(Some(hashes)),
             Err(FolderError::Missing(tile)) => {
@@ -393,7 +393,7 @@ impl<'a> Pass<'a> {
     }
 
     fn compare_tile(&mut self, tile: Tile, hashes: &[Hash]) -> Result<(), FolderError> {
-        if let Some(told) = self.told(tile)?
+        if let Some(told) = self.read_tile_or_report(tile)?
             && told != hashes
         {
             self.tiles.push(tile);
@@ -410,7 +410,7 @@ impl<'a> Pass<'a> {
                 continue;
             };
             let agrees = if other.width() < tile.width() {
-                told == narrowed(other, bytes)
+                told == narrow_tile(other, bytes)
             } else {
                 told.starts_with(bytes)
             };
@@ -451,11 +451,11 @@ impl<'a> Pass<'a> {
             } else if signed.peek().is_some() {
                 // This tree is unsigned, so there is no fork. The copy just differs from the signed
                 // history.
-                findings.push(self.between());
+                findings.push(self.locate_difference());
             }
             return findings;
         }
-        let between = self.between();
+        let between = self.locate_difference();
         let compared = Comparison {
             more: self.differences.len() >= DIFFERENCES,
             differences: self.differences,
@@ -477,7 +477,7 @@ impl<'a> Pass<'a> {
     }
 
     /// Finds the two signed checkpoints between which the leaves start to differ.
-    fn between(&self) -> Finding {
+    fn locate_difference(&self) -> Finding {
         let mut signed = self
             .notes
             .iter()

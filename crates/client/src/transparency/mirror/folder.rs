@@ -53,23 +53,23 @@ pub enum FolderError {
 }
 
 /// Returns the file name for a checkpoint whose leaves have not been seen.
-fn offered(note: &SignedCheckpoint) -> String {
+fn offered_file_name(note: &SignedCheckpoint) -> String {
     let checkpoint = note.checkpoint();
     let root = Digest(checkpoint.root).short();
     format!("{OFFERED}/{}-{root}", checkpoint.size)
 }
 
-fn failed(path: &Path, source: io::Error) -> FolderError {
+fn io_error(path: &Path, source: io::Error) -> FolderError {
     let path = path.to_owned();
     FolderError::Io { path, source }
 }
 
 /// Converts the result of a file operation, turning "not found" into `None`.
-fn if_there<T>(path: &Path, done: io::Result<T>) -> Result<Option<T>, FolderError> {
+fn none_if_missing<T>(path: &Path, done: io::Result<T>) -> Result<Option<T>, FolderError> {
     match done {
         Ok(done) => Ok(Some(done)),
         Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
-        Err(error) => Err(failed(path, error)),
+        Err(error) => Err(io_error(path, error)),
     }
 }
 
@@ -98,7 +98,7 @@ impl LogFolder {
     /// [`FolderError::Io`].
     pub fn read(&self, name: &str) -> Result<Option<Vec<u8>>, FolderError> {
         let path = self.path(name);
-        if_there(&path, std::fs::read(&path))
+        none_if_missing(&path, std::fs::read(&path))
     }
 
     /// Writes a temporary file and renames it into place, so a reader sees either the old or the
@@ -116,7 +116,7 @@ impl LogFolder {
             std::fs::write(&beside, bytes)?;
             std::fs::rename(&beside, &path)
         };
-        write().map_err(|source| failed(&path, source))
+        write().map_err(|source| io_error(&path, source))
     }
 
     /// Removes a file, if it is there.
@@ -125,7 +125,7 @@ impl LogFolder {
     /// [`FolderError::Io`].
     pub fn remove(&self, name: &str) -> Result<(), FolderError> {
         let path = self.path(name);
-        if_there(&path, std::fs::remove_file(&path)).map(drop)
+        none_if_missing(&path, std::fs::remove_file(&path)).map(drop)
     }
 
     /// Reads the folder's current checkpoint, if it has one.
@@ -163,7 +163,7 @@ impl LogFolder {
     /// # Errors
     /// [`FolderError::Io`].
     pub fn offer(&self, note: &SignedCheckpoint) -> Result<(), FolderError> {
-        self.write(&offered(note), note.to_text().as_bytes())
+        self.write(&offered_file_name(note), note.to_text().as_bytes())
     }
 
     /// Removes a checkpoint that `offer` saved, once its leaves have been seen.
@@ -171,7 +171,7 @@ impl LogFolder {
     /// # Errors
     /// [`FolderError::Io`].
     pub fn withdraw(&self, note: &SignedCheckpoint) -> Result<(), FolderError> {
-        self.remove(&offered(note))
+        self.remove(&offered_file_name(note))
     }
 
     /// Reads the checkpoints whose leaves have not been seen yet, sorted by name.
@@ -202,7 +202,7 @@ impl LogFolder {
     /// Lists the files of checkpoints whose leaves have not been seen yet, sorted by name.
     pub(super) fn offered_files(&self) -> Result<Vec<String>, FolderError> {
         Ok(self
-            .names(OFFERED)?
+            .list_file_names(OFFERED)?
             .into_iter()
             // Skip temporary files left by an interrupted write.
             .filter(|name| !name.ends_with(".new"))
@@ -211,12 +211,12 @@ impl LogFolder {
     }
 
     /// Lists the names in a subfolder in ascending order. A missing subfolder gives an empty list.
-    fn names(&self, folder: &str) -> Result<Vec<String>, FolderError> {
+    fn list_file_names(&self, folder: &str) -> Result<Vec<String>, FolderError> {
         let path = self.path(folder);
-        let entries = if_there(&path, std::fs::read_dir(&path))?;
+        let entries = none_if_missing(&path, std::fs::read_dir(&path))?;
         let mut names = Vec::new();
         for entry in entries.into_iter().flatten() {
-            let entry = entry.map_err(|source| failed(&path, source))?;
+            let entry = entry.map_err(|source| io_error(&path, source))?;
             names.extend(entry.file_name().into_string().ok());
         }
         names.sort();
@@ -227,7 +227,7 @@ impl LogFolder {
     pub(super) fn remembered_files(&self) -> Result<Vec<String>, FolderError> {
         // Temporary files left by an interrupted write do not parse as numbers.
         let mut sizes: Vec<u64> = self
-            .names(CHECKPOINTS)?
+            .list_file_names(CHECKPOINTS)?
             .into_iter()
             .filter_map(|name| name.parse().ok())
             .collect();
@@ -239,7 +239,7 @@ impl LogFolder {
     /// Removes the incomplete versions of a tile, which were saved before it was full.
     pub(super) fn remove_partial(&self, full: Tile) -> Result<(), FolderError> {
         let path = self.path(&format!("{full}.p"));
-        if_there(&path, std::fs::remove_dir_all(&path)).map(drop)
+        none_if_missing(&path, std::fs::remove_dir_all(&path)).map(drop)
     }
 
     /// Reads a tile. If the log has grown since, the bytes are cut from a wider tile at the same
@@ -264,7 +264,7 @@ impl LogFolder {
         }
         for name in names {
             if let Some(bytes) = self.read(&name)? {
-                return Ok(Some(narrowed(tile, &bytes)));
+                return Ok(Some(narrow_tile(tile, &bytes)));
             }
         }
         Ok(None)
@@ -281,7 +281,7 @@ impl LogFolder {
             return Ok(Vec::new());
         };
         Ok(self
-            .names(&format!("{full}.p"))?
+            .list_file_names(&format!("{full}.p"))?
             .iter()
             .filter_map(|name| of_width(name.parse().ok()?))
             .chain([full])
@@ -314,7 +314,7 @@ impl LogFolder {
 
 /// Cuts the bytes of a wider tile down to the width of `tile`. Damaged bytes are returned
 /// unchanged, so that the caller detects the damage.
-pub(super) fn narrowed(tile: Tile, bytes: &[u8]) -> Vec<u8> {
+pub(super) fn narrow_tile(tile: Tile, bytes: &[u8]) -> Vec<u8> {
     let width = tile.width() as usize;
     let length: Option<usize> = match tile.kind() {
         TileKind::Hashes { .. } => Some(width * size_of::<Hash>()),

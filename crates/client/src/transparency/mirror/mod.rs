@@ -156,7 +156,7 @@ pub async fn mirror(
     };
     round.run().await?;
     folder.withdraw(&round.offered)?;
-    round.look_back().await?;
+    round.check_saved_checkpoints().await?;
     let falsely_signed = policy
         .falsely_signed(&round.offered)
         .map(|key| key.name().to_owned())
@@ -192,7 +192,7 @@ impl Round<'_> {
                     offered: size,
                 })
             } else {
-                Err(self.forked().await?)
+                Err(self.record_fork().await?)
             };
         }
         if size > before {
@@ -207,16 +207,16 @@ impl Round<'_> {
                 return Err(self.explain().await?);
             }
         } else if self.own_root(size)? != offered.root {
-            return Err(self.forked().await?);
+            return Err(self.record_fork().await?);
         }
         self.folder.keep(&self.offered)?;
-        self.tidy()
+        self.remove_partial_tiles()
     }
 
     /// Compares saved checkpoints whose leaves were never served with the updated log. Each is
     /// either a prefix of the log or proof of a fork. Those that are still larger than the log are
     /// compared with each other.
-    async fn look_back(&self) -> Result<(), MirrorError> {
+    async fn check_saved_checkpoints(&self) -> Result<(), MirrorError> {
         let size = self.offered.checkpoint().size;
         // Read all files first, so that a damaged one is reported before any is judged.
         let offers = self
@@ -231,7 +231,7 @@ impl Round<'_> {
             .partition(|offered| offered.checkpoint().size > size);
         for offered in covered {
             let earlier = offered.checkpoint();
-            if root(&self.folder.tree(size), earlier.size).map_err(own)? == earlier.root {
+            if root(&self.folder.tree(size), earlier.size).map_err(proof_error)? == earlier.root {
                 self.folder.withdraw(&offered)?;
                 continue;
             }
@@ -242,7 +242,7 @@ impl Round<'_> {
                 offered,
                 resumed: AtomicBool::new(false),
             };
-            return Err(fork.forked().await?);
+            return Err(fork.record_fork().await?);
         }
         self.compare_unseen(larger)
     }
@@ -253,9 +253,9 @@ impl Round<'_> {
         unseen.retain(|note| note.checkpoint().origin == self.offered.checkpoint().origin);
         unseen.sort_by_key(|note| note.checkpoint().size);
         for pair in unseen.windows(2) {
-            let one = pair[0].checkpoint();
+            let earlier = pair[0].checkpoint();
             let other = pair[1].checkpoint();
-            if one.size == other.size && one.root != other.root {
+            if earlier.size == other.size && earlier.root != other.root {
                 let fork = Fork {
                     held: pair[0].clone(),
                     offered: pair[1].clone(),
@@ -270,11 +270,11 @@ impl Round<'_> {
 
     /// Removes partial tiles once their full tile exists. Until then, readers of an earlier
     /// checkpoint of this copy need them.
-    fn tidy(&self) -> Result<(), MirrorError> {
+    fn remove_partial_tiles(&self) -> Result<(), MirrorError> {
         let before = self.before();
         let size = self.offered.checkpoint().size;
         for kind in kinds() {
-            if let Some(index) = tiles_of(kind, before).checked_sub(1)
+            if let Some(index) = count_tiles(kind, before).checked_sub(1)
                 && let Some(tile) = Tile::of_tree(kind, index, size).filter(|tile| tile.is_full())
             {
                 self.folder.remove_partial(tile)?;
@@ -288,7 +288,7 @@ impl Round<'_> {
     }
 
     fn own_root(&self, size: u64) -> Result<Hash, MirrorError> {
-        root(&self.folder.tree(self.before()), size).map_err(own)
+        root(&self.folder.tree(self.before()), size).map_err(proof_error)
     }
 
     /// Appends the published log's new leaves to the mirror's Merkle tree, and returns whether the
@@ -359,7 +359,7 @@ impl Round<'_> {
         for kind in kinds() {
             // The mirror's last tile may be incomplete. It belongs to the current checkpoint, so
             // keep it.
-            for index in tiles_of(kind, before).saturating_sub(1)..tiles_of(kind, size) {
+            for index in count_tiles(kind, before).saturating_sub(1)..count_tiles(kind, size) {
                 let own = Tile::of_tree(kind, index, before);
                 let new = Tile::of_tree(kind, index, size);
                 if let Some(tile) = new.filter(|_| own != new) {
@@ -382,14 +382,14 @@ impl Round<'_> {
         if shown != self.offered.checkpoint().root {
             return Ok(MirrorError::Served(Vec::new()));
         }
-        if self.held.is_some() && !self.compared().await?.differences.is_empty() {
-            return self.forked().await;
+        if self.held.is_some() && !self.compare_trees().await?.differences.is_empty() {
+            return self.record_fork().await;
         }
-        Ok(MirrorError::Served(self.misfits().await?))
+        Ok(MirrorError::Served(self.mismatched_entries().await?))
     }
 
     /// Finds the served entries that do not match the served leaf hashes.
-    async fn misfits(&self) -> Result<Vec<Change>, MirrorError> {
+    async fn mismatched_entries(&self) -> Result<Vec<Change>, MirrorError> {
         let size = self.offered.checkpoint().size;
         for index in self.before() / TILE_WIDTH..size.div_ceil(TILE_WIDTH) {
             let leaves = Tile::of_tree(LEAVES, index, size);
@@ -411,7 +411,7 @@ impl Round<'_> {
     }
 
     /// Compares the mirror's tree with the source's tree.
-    async fn compared(&self) -> Result<Comparison, MirrorError> {
+    async fn compare_trees(&self) -> Result<Comparison, MirrorError> {
         let before = self.before();
         let size = self.offered.checkpoint().size;
         let own = self.folder.tree(before);
@@ -422,7 +422,7 @@ impl Round<'_> {
 
     /// Saves both checkpoints with the proof that they contradict each other, and returns the error
     /// to report.
-    async fn forked(&self) -> Result<MirrorError, MirrorError> {
+    async fn record_fork(&self) -> Result<MirrorError, MirrorError> {
         let Some(held) = self.held.clone() else {
             return Ok(MirrorError::Served(Vec::new()));
         };
@@ -430,12 +430,15 @@ impl Round<'_> {
         let size = self.offered.checkpoint().size;
         // The source may withhold tiles. The two checkpoints are evidence even without a list of
         // changes.
-        let changes = self.compared().await.map(|compared| compared.changes());
+        let changes = self
+            .compare_trees()
+            .await
+            .map(|compared| compared.changes());
         let small = before.min(size);
         let proof = if size < before {
             let own_tree = self.folder.tree(before);
-            let prefix = root(&own_tree, small).map_err(own)?;
-            let proof = prove_consistency(&own_tree, small, before).map_err(own)?;
+            let prefix = root(&own_tree, small).map_err(proof_error)?;
+            let proof = prove_consistency(&own_tree, small, before).map_err(proof_error)?;
             Some(ForkProof { prefix, proof })
         } else {
             let prove = |shown: &TileTree<&Fetched>| {
@@ -477,7 +480,7 @@ fn kinds() -> impl Iterator<Item = TileKind> {
 }
 
 /// Returns the number of tiles of `kind` in a tree of `size` leaves, including a partial one.
-fn tiles_of(kind: TileKind, size: u64) -> u64 {
+fn count_tiles(kind: TileKind, size: u64) -> u64 {
     let hashes = match kind {
         TileKind::Hashes { level } => size >> (8 * u32::from(level)),
         TileKind::Entries => size,
@@ -485,7 +488,7 @@ fn tiles_of(kind: TileKind, size: u64) -> u64 {
     hashes.div_ceil(TILE_WIDTH)
 }
 
-fn own(error: ProofError<TreeError>) -> MirrorError {
+fn proof_error(error: ProofError<TreeError>) -> MirrorError {
     match error {
         ProofError::Read(TreeError::Folder(error)) => error.into(),
         _ => MirrorError::Own,

@@ -65,29 +65,32 @@ pub(super) fn notes(
 }
 
 /// Checks the evidence of a fork, if the folder has any.
-pub(super) fn fork_of(folder: &LogFolder, policy: &LogPolicy) -> Result<Vec<Finding>, FolderError> {
+pub(super) fn check_fork_evidence(
+    folder: &LogFolder,
+    policy: &LogPolicy,
+) -> Result<Vec<Finding>, FolderError> {
     if !folder.path(FORK).exists() {
         return Ok(Vec::new());
     }
     let mut findings = Vec::new();
     let [held, offered] = ["held", "offered"].map(|name| format!("{FORK}/{name}"));
-    let one = readable(folder, &held, &mut findings)?;
+    let first_note = readable(folder, &held, &mut findings)?;
     let other = readable(folder, &offered, &mut findings)?;
-    let (Some(one), Some(other)) = (one, other) else {
+    let (Some(first_note), Some(other)) = (first_note, other) else {
         findings.push(Finding::NoEvidence);
         return Ok(findings);
     };
-    findings.extend(false_signatures(&held, &one, policy));
+    findings.extend(false_signatures(&held, &first_note, policy));
     findings.extend(false_signatures(&offered, &other, policy));
     let proof = folder
         .read(&format!("{FORK}/proof"))?
         .and_then(|bytes| ForkProof::parse(&String::from_utf8(bytes).ok()?));
-    let are_signed = policy.is_signed(&one) && policy.is_signed(&other);
-    let sizes = (one.checkpoint().size, other.checkpoint().size);
+    let are_signed = policy.is_signed(&first_note) && policy.is_signed(&other);
+    let sizes = (first_note.checkpoint().size, other.checkpoint().size);
     let exclude = if sizes.0 == sizes.1 {
-        one.checkpoint().root != other.checkpoint().root
+        first_note.checkpoint().root != other.checkpoint().root
     } else {
-        proof.is_some_and(|proof| proof.holds(&one, &other))
+        proof.is_some_and(|proof| proof.holds(&first_note, &other))
     };
     findings.push(if exclude && are_signed {
         Finding::Forked { sizes }

@@ -7,7 +7,7 @@ use std::path::Path;
 use bailiwick_tlog::tiles::{MAX_ENTRY_BYTES, TILE_WIDTH, hashes_from_bytes};
 use bailiwick_tlog::{Hash, ProofError, Tile, TileKind};
 
-use super::folder::{FolderError, LogFolder, TileTree, Tiles, TreeError, narrowed};
+use super::folder::{FolderError, LogFolder, TileTree, Tiles, TreeError, narrow_tile};
 use crate::web::{Web, WebError};
 
 /// The maximum sizes of a downloaded hash tile and of a file of 256 log entries. Bailiwick's
@@ -75,7 +75,7 @@ impl Source {
     /// [`SourceError`].
     pub async fn tile(&self, tile: Tile) -> Result<Vec<u8>, SourceError> {
         if let Self::Folder(folder) = self {
-            let missing = || not_there(&tile.to_string(), 404);
+            let missing = || status_error(&tile.to_string(), 404);
             return folder.tile(tile)?.ok_or_else(missing);
         }
         let most = match tile.kind() {
@@ -90,7 +90,7 @@ impl Source {
                 let Ok(full) = full else { return Err(missing) };
                 self.read(&full.to_string(), most)
                     .await
-                    .map_or(Err(missing), |bytes| Ok(narrowed(tile, &bytes)))
+                    .map_or(Err(missing), |bytes| Ok(narrow_tile(tile, &bytes)))
             }
             read => read,
         }
@@ -100,9 +100,9 @@ impl Source {
         match self {
             Self::Web(web) => match web.get(path, most).await? {
                 (200, bytes) => Ok(bytes.into()),
-                (status, _) => Err(not_there(path, status)),
+                (status, _) => Err(status_error(path, status)),
             },
-            Self::Folder(folder) => folder.read(path)?.ok_or_else(|| not_there(path, 404)),
+            Self::Folder(folder) => folder.read(path)?.ok_or_else(|| status_error(path, 404)),
         }
     }
 
@@ -129,13 +129,13 @@ impl Source {
                     fetched.insert(tile, hashes);
                 }
                 Err(ProofError::Read(TreeError::Folder(error))) => return Err(error.into()),
-                Err(other) => return Err(not_there(&other.to_string(), 404)),
+                Err(other) => return Err(status_error(&other.to_string(), 404)),
             }
         }
     }
 }
 
-fn not_there(path: &str, status: u16) -> SourceError {
+fn status_error(path: &str, status: u16) -> SourceError {
     SourceError::Missing {
         path: path.to_owned(),
         status,

@@ -11,7 +11,7 @@ use bailiwick_transport::{StreamReceiver, StreamSender};
 use bailiwick_types::{Identity, RejectionCode};
 
 use crate::Vault;
-use crate::dispatch::decoded;
+use crate::dispatch::decode_message;
 use crate::proposals::refuse_unless;
 use stream::ApproverStream;
 
@@ -44,7 +44,7 @@ impl Vault {
         sender: StreamSender,
         receiver: StreamReceiver,
     ) -> Result<(), Refusal> {
-        let attend: Attend = decoded(header)?;
+        let attend: Attend = decode_message(header)?;
         let is_own = peer.role.committee() == Some(attend.role);
         refuse_unless(is_own, RejectionCode::OtherRole, || {
             "attend.role: does not match the role in the certificate".to_owned()

@@ -43,7 +43,8 @@ impl Responsiveness {
     pub(super) fn record(
         &mut self,
         unanswered: &BTreeMap<SessionId, Timestamp>,
-        (time, now): (Timestamp, Instant),
+        time: Timestamp,
+        now: Instant,
         is_opened: impl Fn(SessionId) -> Result<bool, StoreError>,
     ) -> Result<(), StoreError> {
         // Sessions that have ended do not count.
@@ -85,7 +86,7 @@ mod tests {
             let now = begun + Duration::from_secs(seconds);
             let is_opened = |sid: SessionId| Ok(opened.contains(&sid.0[0]));
             responsiveness
-                .record(&unanswered.collect(), (Timestamp(time), now), is_opened)
+                .record(&unanswered.collect(), Timestamp(time), now, is_opened)
                 .expect("a read");
             responsiveness.is_unresponsive()
         };
@@ -99,7 +100,7 @@ mod tests {
             let unanswered = sessions.iter().map(|sid| (SessionId([*sid; 32]), END));
             let now = begun + Duration::from_secs(seconds);
             responsiveness
-                .record(&unanswered.collect(), (Timestamp(0), now), |_| Ok(true))
+                .record(&unanswered.collect(), Timestamp(0), now, |_| Ok(true))
                 .expect("a read");
             responsiveness.is_unresponsive()
         };

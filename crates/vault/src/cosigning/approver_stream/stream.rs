@@ -21,7 +21,7 @@ use crate::cosigning::idle_cosigners::IDLE_INTERVAL;
 use crate::cosigning::pending_checkpoint::PendingCheckpoint;
 use crate::cosigning::rounds::OpenRound;
 use crate::cosigning::state::Cosigning;
-use crate::dispatch::{decoded, encoded};
+use crate::dispatch::{decode_message, encode_message};
 use crate::keys::certificates::drafts;
 use crate::metrics::counters::AttendingGuard;
 use crate::queries::{read_blocking, read_in_place, read_inline};
@@ -41,7 +41,7 @@ const COSIGNATURE_DELAY: Duration = Duration::from_millis(100);
 
 /// The events that have already been sent to the approver on this stream.
 #[derive(Default)]
-struct Sent {
+struct StreamProgress {
     leaves: u64,
     round: u64,
     round_at: Option<Instant>,
@@ -70,7 +70,7 @@ pub(super) struct ApproverStream<'a> {
     vault: &'a Vault,
     cosigning: &'a Cosigning,
     attend: Attend,
-    sent: Sent,
+    sent: StreamProgress,
     /// Whether a message to the approver is being delayed briefly: either late cosignatures of a
     /// checkpoint that was just sent, or a checkpoint that busier approvers are cosigning.
     is_delayed: bool,
@@ -92,9 +92,9 @@ impl<'a> ApproverStream<'a> {
         attend: Attend,
         sender: StreamSender,
     ) -> Self {
-        let sent = Sent {
+        let sent = StreamProgress {
             leaves: attend.log_size,
-            ..Sent::default()
+            ..StreamProgress::default()
         };
         Self {
             vault,
@@ -146,7 +146,7 @@ impl<'a> ApproverStream<'a> {
 
     fn take(&self, bytes: &[u8]) -> Result<(), Refusal> {
         let Attend { role, slot, .. } = self.attend;
-        let answer: Answer = decoded(bytes)?;
+        let answer: Answer = decode_message(bytes)?;
         match answer {
             Answer::Cosignature { size, line } => {
                 self.cosigning.add_cosignature(role, slot, size, &line)
@@ -223,7 +223,7 @@ impl<'a> ApproverStream<'a> {
             while self.sent.leaves + (EVENT_LEAVES as u64) < size {
                 let step = self.sent.leaves + EVENT_LEAVES as u64;
                 let event = self.intermediate(step).await?;
-                events.push(encoded(&event)?);
+                events.push(encode_message(&event)?);
                 self.sent.leaves = step;
             }
             events.push(self.round(number, size, note).await?);
@@ -243,7 +243,7 @@ impl<'a> ApproverStream<'a> {
             self.sent.cosigned = size;
             self.sent.cosigned_at = Some(Instant::now());
             self.sent.cosigned_note.clone_from(&note);
-            events.push(encoded(&Event::Cosigned { note })?);
+            events.push(encode_message(&Event::Cosigned { note })?);
         }
         Ok(())
     }
@@ -260,7 +260,7 @@ impl<'a> ApproverStream<'a> {
         }
         let leaves = self.leaves(from, size).await?;
         let is_small = leaves.len() <= INLINE_LEAVES;
-        let event = encoded(&Event::Checkpoint { note, leaves })?;
+        let event = encode_message(&Event::Checkpoint { note, leaves })?;
         if is_small {
             self.cosigning.state().cached_round = Some(((number, from), event.clone()));
         }
@@ -334,13 +334,13 @@ impl<'a> ApproverStream<'a> {
             Ok(query::session(&store, sid, now)?.is_some_and(|session| !session.oks.is_empty()))
         };
         let responsiveness = &mut self.responsiveness;
-        read_inline(|| responsiveness.record(&unanswered, (now, Instant::now()), is_opened))?;
+        read_inline(|| responsiveness.record(&unanswered, now, Instant::now(), is_opened))?;
         let sessions: Vec<_> = sessions
             .into_iter()
             .filter(|header| self.sent.sessions.insert(header.id()))
             .collect();
         if !sessions.is_empty() {
-            events.push(encoded(&Event::Sessions(sessions))?);
+            events.push(encode_message(&Event::Sessions(sessions))?);
         }
         let drafts: Vec<_> = drafts
             .into_iter()
@@ -356,7 +356,7 @@ impl<'a> ApproverStream<'a> {
             })
             .collect();
         if !drafts.is_empty() {
-            events.push(encoded(&Event::Drafts(drafts))?);
+            events.push(encode_message(&Event::Drafts(drafts))?);
         }
         let mut approved: Vec<_> = approved
             .into_iter()
@@ -378,7 +378,7 @@ impl<'a> ApproverStream<'a> {
         }
         self.sent.wanted = wanted;
         if !approved.is_empty() {
-            events.push(encoded(&Event::Approved(approved))?);
+            events.push(encode_message(&Event::Approved(approved))?);
         }
         // A request whose assessment is needed again in a later turn is sent again. Requests that
         // no longer need one are forgotten.
@@ -389,7 +389,7 @@ impl<'a> ApproverStream<'a> {
             .collect();
         self.sent.triage = triage.into_iter().collect();
         if !news.is_empty() {
-            events.push(encoded(&Event::Triage(news))?);
+            events.push(encode_message(&Event::Triage(news))?);
         }
         Ok(())
     }
