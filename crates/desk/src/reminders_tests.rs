@@ -109,7 +109,7 @@ async fn a_reminder_is_signed_retried_and_sent_once() {
 
     let metrics = ReminderMetrics::default();
     let mut sender = begin();
-    let sending = sender.pass(reminders.clone(), true, &metrics);
+    let sending = sender.send_new(reminders.clone(), true, &metrics);
     let receiving = async {
         let first = receive(&listener, "503 Service Unavailable").await;
         (first, receive(&listener, "204 No Content").await)
@@ -138,7 +138,7 @@ async fn a_reminder_is_signed_retried_and_sent_once() {
 
     // A reminder that the receiver rejects does not block the next one.
     let late = due_reminders(&entry(-1, 50), &section, NOW);
-    let sending = sender.pass(late, false, &metrics);
+    let sending = sender.send_new(late, false, &metrics);
     let receiving = async {
         receive(&listener, "400 Bad Request").await;
         receive(&listener, "204 No Content").await
@@ -148,6 +148,6 @@ async fn a_reminder_is_signed_retried_and_sent_once() {
 
     // After a restart the reminder is still recorded as sent. If it were posted again, this call
     // would wait for an answer.
-    begin().pass(reminders, true, &metrics).await;
+    begin().send_new(reminders, true, &metrics).await;
     assert_eq!(metrics.sent.get(), 2);
 }
