@@ -92,8 +92,8 @@ pub struct ImportOptions {
     /// Ignore all columns that are not fields of a record.
     #[arg(long)]
     pub ignore_unknown: bool,
-    /// Derive the ids of records from the file and their line, as release 8ef5708 did. Use this for an unchanged file
-    /// that this release has imported, if its .progress file is gone.
+    /// Derive the ids of records from the file and their line, as the first release did. Use this for an unchanged file
+    /// which that release has imported, if its .progress file is gone.
     #[arg(long, conflicts_with = "endings")]
     pub line_ids: bool,
     /// The encoding of a file that is not Unicode, such as windows-1252.
