@@ -91,7 +91,7 @@ fn canonical<T: Canonical>(field: &'static str, text: &str) -> Result<T, OrderRe
     T::from_bytes(&bytes).map_err(|error| wrong(&error.to_string()))
 }
 
-fn urgency(priority: Priority) -> TicketPriority {
+fn ticket_priority(priority: Priority) -> TicketPriority {
     match priority {
         Priority::Routine => TicketPriority::Routine,
         Priority::High => TicketPriority::High,
@@ -107,7 +107,7 @@ fn ticket(order: &Order, text: &str, salt: &[u8; 32]) -> OrderTicket {
         authority: order.authority.clone(),
         officer: order.officer.clone(),
         order: order_digest(text.as_bytes(), salt),
-        priority: urgency(order.priority),
+        priority: ticket_priority(order.priority),
         signature: None,
     }
 }
@@ -200,7 +200,8 @@ fn signed_parts(
         &order.authority,
         &order.officer,
     );
-    if ticket.order != digest || said != says || ticket.priority != urgency(order.priority) {
+    if ticket.order != digest || said != says || ticket.priority != ticket_priority(order.priority)
+    {
         return forged("ticket", "of another order");
     }
     let validation: Option<OrderValidation> = package
@@ -208,7 +209,8 @@ fn signed_parts(
         .as_deref()
         .map(|text| canonical("validation", text))
         .transpose()?;
-    let is_forged = |one: &OrderValidation| one.order != digest || one.verify().is_err();
+    let is_forged =
+        |validation: &OrderValidation| validation.order != digest || validation.verify().is_err();
     if validation.as_ref().is_some_and(is_forged) {
         let reason = "of another order, or not by the key that it names";
         return forged("validation", reason);
@@ -340,7 +342,9 @@ impl Entry<'_> {
             .law()
             .and_then(|law| law.instruments.get(&order.instrument));
         let has_files = self.sends_files && !ask.attachments.is_empty();
-        if !has_files || !instrument.is_some_and(|one| one.accepts_seals || one.accepts_call_backs)
+        if !has_files
+            || !instrument
+                .is_some_and(|instrument| instrument.accepts_seals || instrument.accepts_call_backs)
         {
             return Ok(None);
         }
@@ -366,7 +370,7 @@ impl Entry<'_> {
         let asked = &order.scope;
         let kinds: Vec<Category> = match &ask.kinds {
             Some(kinds) if !kinds.iter().all(|kind| asked.kinds.contains(kind)) => {
-                return Err(beyond("kinds"));
+                return Err(exceeds_order("kinds"));
             }
             Some(kinds) if !kinds.is_empty() => kinds.clone(),
             _ => asked.kinds.iter().copied().collect(),
@@ -381,7 +385,7 @@ impl Entry<'_> {
     }
 }
 
-fn beyond(field: &'static str) -> OrderRefusal {
+fn exceeds_order(field: &'static str) -> OrderRefusal {
     refuse(RefusalCode::Overbroad, field, "wider than the order").because(ErrorCause::BeyondOrder)
 }
 
@@ -403,7 +407,7 @@ pub(super) fn window(
     let from = ask.from.map_or(asked.from, |from| from.0);
     let to = ask.to.map_or(asked.to, |to| to.0);
     if from < asked.from || to > asked.to {
-        return Err(beyond("from, to"));
+        return Err(exceeds_order("from, to"));
     }
     if from >= to {
         return Err(reversed_window());
@@ -430,7 +434,7 @@ pub(super) fn accounts(order: &Order, ask: &EnterRequest) -> Result<Vec<String>,
         Some(subjects) => {
             let asked = subjects
                 .iter()
-                .map(|subject| meant(subject, named))
+                .map(|subject| resolve_subject(subject, named))
                 .collect::<Result<Vec<_>, _>>()
                 .unwrap_or_default()
                 .concat();
@@ -454,7 +458,7 @@ pub(super) fn accounts(order: &Order, ask: &EnterRequest) -> Result<Vec<String>,
 
 /// Returns the names that a clerk's `subject` stands for. An account that the order marks may be
 /// given by its id alone, unless the order also has that text as a subject of its own.
-fn meant(subject: &str, named: &[String]) -> Result<Vec<String>, account::AccountError> {
+fn resolve_subject(subject: &str, named: &[String]) -> Result<Vec<String>, account::AccountError> {
     let names = match account::number_or_address(subject) {
         Some((_, identifier)) => Ok(vec![identifier]),
         None => account::named(subject),
@@ -563,7 +567,10 @@ pub(super) mod tests {
     fn a_marked_account_can_be_chosen_by_its_id() {
         let chosen = |ordered: &[&str], subject: &str| {
             let mut order = Order::parse(ORDER).expect("an order");
-            order.scope.subjects = ordered.iter().map(|one| (*one).to_owned()).collect();
+            order.scope.subjects = ordered
+                .iter()
+                .map(|subject| (*subject).to_owned())
+                .collect();
             let mut ask = ask(ORDER.to_owned(), Vec::new());
             ask.subjects = Some(vec![subject.to_owned()]);
             accounts(&order, &ask).map_err(|refusal| refusal.code)

@@ -27,8 +27,10 @@ pub(super) const PERSON: PeerRole = PeerRole::Reviewer;
 pub(super) struct Reach(Option<BTreeSet<Jurisdiction>>);
 
 impl Reach {
-    pub(super) fn covers(&self, code: Jurisdiction) -> bool {
-        self.0.as_ref().is_none_or(|places| places.contains(&code))
+    pub(super) fn covers(&self, jurisdiction: Jurisdiction) -> bool {
+        self.0
+            .as_ref()
+            .is_none_or(|places| places.contains(&jurisdiction))
     }
 }
 
@@ -86,7 +88,7 @@ impl Desk {
             .custodies
             .keys()
             .copied()
-            .filter(|code| reach.covers(*code))
+            .filter(|jurisdiction| reach.covers(*jurisdiction))
             .collect())
     }
 
@@ -95,11 +97,11 @@ impl Desk {
     pub(super) async fn check_order_reader(
         &self,
         caller: &Identity,
-        code: Jurisdiction,
+        jurisdiction: Jurisdiction,
         request: RequestId,
     ) -> Result<(), Problem> {
-        if self.reach(caller, Post::Clerk)?.covers(code)
-            || is_before_panel(&read_request(&self.cluster, code, request).await?)
+        if self.reach(caller, Post::Clerk)?.covers(jurisdiction)
+            || is_before_panel(&read_request(&self.cluster, jurisdiction, request).await?)
         {
             return Ok(());
         }
@@ -142,8 +144,8 @@ impl Desk {
     /// signed a ticket. A desk needs no register of its own for this check.
     async fn is_by_enrolled_officer(&self, ticket: &OrderTicket) -> Result<bool, Problem> {
         let mut failure = None;
-        for code in self.custodies.keys() {
-            let authorities = match read_register(&self.cluster, *code).await {
+        for jurisdiction in self.custodies.keys() {
+            let authorities = match read_register(&self.cluster, *jurisdiction).await {
                 Ok(register) => register.authorities,
                 Err(error) => {
                     failure = Some(error);

@@ -39,7 +39,7 @@ pub(super) async fn name(
     check(&view, of.request, &desk.recipients, clock::now())?;
     let trust = desk.trust.jurisdiction(of.jurisdiction);
     if !trust.is_some_and(|trust| is_approved(&view, trust)) {
-        return Err(refusal(
+        return Err(refusal_problem(
             "it lacks the approvals that the desk's trust file demands",
         ));
     }
@@ -79,7 +79,7 @@ fn check(
         "the vaults returned another request"
     } else if !recipients
         .values()
-        .any(|one| one.key == asked.recipient.key)
+        .any(|recipient| recipient.key == asked.recipient.key)
     {
         "its recipient is not among this desk's recipients"
     } else if asked.purpose == Purpose::Search || !records_wait(view.state, asked.not_after, now) {
@@ -87,7 +87,7 @@ fn check(
     } else {
         return Ok(());
     };
-    Err(refusal(reason))
+    Err(refusal_problem(reason))
 }
 
 fn unusable_list(fault: &FileFault) -> Problem {
@@ -97,7 +97,7 @@ fn unusable_list(fault: &FileFault) -> Problem {
         .at_line(fault.line)
 }
 
-fn refusal(reason: &str) -> Problem {
+fn refusal_problem(reason: &str) -> Problem {
     Problem::new(StatusCode::CONFLICT, "request", "not_opened", reason)
 }
 
@@ -109,15 +109,15 @@ fn is_approved(view: &RequestView, trust: &JurisdictionTrust) -> bool {
         let slots: BTreeSet<_> = view
             .decisions
             .iter()
-            .filter(|one| {
-                let signed = &one.statement;
+            .filter(|approval| {
+                let signed = &approval.statement;
                 (signed.request, signed.role, signed.decision) == (request, role, Decision::Approve)
                     && trust
-                        .reviewer_at(role, signed.slot, &one.reviewer)
+                        .reviewer_at(role, signed.slot, &approval.reviewer)
                         .is_some_and(|(_, counts)| counts)
-                    && one.verify_in(&trust.origin).is_ok()
+                    && approval.verify_in(&trust.origin).is_ok()
             })
-            .map(|one| one.statement.slot)
+            .map(|approval| approval.statement.slot)
             .collect();
         slots.len() >= usize::from(trust.roster.committee(role).needed)
     })
@@ -132,8 +132,12 @@ fn find(
     list: Vec<u8>,
 ) -> Result<NamedAccounts, Problem> {
     let mut asked = subjects(view);
-    for one in ordered.iter().flat_map(|one| account::named(one)).flatten() {
-        asked.remove(&named_pseudonym(key, &one));
+    for name in ordered
+        .iter()
+        .flat_map(|subject| account::named(subject))
+        .flatten()
+    {
+        asked.remove(&named_pseudonym(key, &name));
     }
     let wanted = asked.len();
     let looked = look_in(list, key, asked).map_err(|fault| unusable_list(&fault))?;

@@ -64,11 +64,11 @@ pub(super) async fn list_cases(desk: Call<Desk>, _: Nothing) -> Result<HoldCases
 }
 
 pub(super) async fn read_case(desk: Call<Desk>, asked: OfHold) -> Result<HoldCase, Problem> {
-    let code = asked.jurisdiction;
-    desk.home_shard(code).await?;
-    let view = cases::read(&desk.cluster, code, asked.hold).await?;
+    let jurisdiction = asked.jurisdiction;
+    desk.home_shard(jurisdiction).await?;
+    let view = cases::read(&desk.cluster, jurisdiction, asked.hold).await?;
     let subjects = view.order.scope.iter().map(|line| line.subject).collect();
-    let found = find_requests(&desk.cluster, code, subjects, None).await?;
+    let found = find_requests(&desk.cluster, jurisdiction, subjects, None).await?;
     let mut case = cases::case(&view);
     case.requests = found.requests.into_iter().map(views::elsewhere).collect();
     Ok(case)
@@ -135,7 +135,7 @@ impl Desk {
     async fn check_accounts(
         &self,
         caller: &Identity,
-        code: Jurisdiction,
+        jurisdiction: Jurisdiction,
         ask: &PlaceHold,
     ) -> Result<(), Problem> {
         let refuse = |error: AccountError| {
@@ -144,15 +144,17 @@ impl Desk {
             );
             Err(Problem::input("subjects", error.code(), &reason).because(ErrorCause::from(error)))
         };
-        let key = &self.custody(code)?.pseudonyms;
-        let line = |one: &String| {
-            let subject = pseudonym(key, plain(one));
+        let key = &self.custody(jurisdiction)?.pseudonyms;
+        let line = |account: &String| {
+            let subject = pseudonym(key, plain(account));
             scope_line(subject, Category::ALL.to_vec(), Timestamp(0), clock::now())
         };
         let doubtful: Vec<&String> = ask
             .subjects
             .iter()
-            .filter(|one| may_be_phone(one) || number_or_address(one).is_some() || has_mark(one))
+            .filter(|subject| {
+                may_be_phone(subject) || number_or_address(subject).is_some() || has_mark(subject)
+            })
             .collect();
         let lines: Vec<ScopeLine> = doubtful.iter().copied().map(line).collect();
         let Some(line) = lines.first() else {
@@ -160,7 +162,9 @@ impl Desk {
         };
         let case = &attributed(ask.case.as_ref().unwrap_or(&ask.basis), &caller.id);
         let intake = Intake::new(self.cluster.clone());
-        let here = intake.accounts_with_records(code, &lines, case).await?;
+        let here = intake
+            .accounts_with_records(jurisdiction, &lines, case)
+            .await?;
         let accounts: Vec<String> = (0..doubtful.len())
             .filter(|index| !here.contains(index))
             .map(|index| marked(plain(doubtful[index])))
@@ -172,7 +176,7 @@ impl Desk {
         let keys: BTreeMap<_, _> = self
             .custodies
             .iter()
-            .filter(|(other, _)| **other != code && places.contains(other))
+            .filter(|(other, _)| **other != jurisdiction && places.contains(other))
             .map(|(other, custody)| (*other, &custody.pseudonyms))
             .collect();
         let asked = AskedAccounts {
@@ -182,12 +186,15 @@ impl Desk {
         };
         let elsewhere = look_for_records(&self.cluster, &keys, asked).await?;
         if !(0..accounts.len()).all(|index| elsewhere.has_records(index)) {
-            if ask.subjects.iter().any(|one| has_mark(one)) {
+            if ask.subjects.iter().any(|subject| has_mark(subject)) {
                 let reason = "only orders use the mark account(ID): give the id alone, or set \
                               accounts_as_written if this really is the id";
                 return Err(Problem::input("subjects", "ambiguous", reason));
             }
-            let named = ask.subjects.iter().find_map(|one| number_or_address(one));
+            let named = ask
+                .subjects
+                .iter()
+                .find_map(|subject| number_or_address(subject));
             let kind = named.map_or(Category::Phone, |(kind, _)| kind);
             return refuse(AccountError::of_identifier(kind));
         }
@@ -199,11 +206,11 @@ impl Desk {
     fn hold_order(
         &self,
         caller: &Identity,
-        code: Jurisdiction,
+        jurisdiction: Jurisdiction,
         ask: &PlaceHold,
         origin: &HoldOrigin,
     ) -> Result<HoldOrder, Problem> {
-        let custody = self.custody(code)?;
+        let custody = self.custody(jurisdiction)?;
         let hour = HOUR.as_secs();
         let placed_at = Timestamp::from_seconds(clock::now().seconds() / hour * hour);
         let hold = NewHold {
@@ -224,7 +231,7 @@ impl Desk {
             ..ask.clone()
         };
         Ok(hold.order(
-            code,
+            jurisdiction,
             &custody.pseudonyms,
             salts(custody, caller, &terms)?[0],
         ))
@@ -236,21 +243,25 @@ pub(super) async fn place(
     asked: OfJurisdiction,
     ask: PlaceHold,
 ) -> Result<HoldDetail, Problem> {
-    let code = asked.jurisdiction;
-    desk.home_shard(code).await?;
+    let jurisdiction = asked.jurisdiction;
+    desk.home_shard(jurisdiction).await?;
     check_subjects(&ask)?;
     if ask.accounts_as_written != Some(true) {
-        desk.check_accounts(&desk.caller, code, &ask).await?;
+        desk.check_accounts(&desk.caller, jurisdiction, &ask)
+            .await?;
     }
     let origin = origin(&ask)?;
     let is_unsigned =
         matches!(&origin, HoldOrigin::Authority(ticket) if ticket.signature.is_none());
-    let law = desk.policies.get(&code).and_then(|file| file.policy.law());
+    let law = desk
+        .policies
+        .get(&jurisdiction)
+        .and_then(|file| file.policy.law());
     if is_unsigned && !law.is_some_and(Law::accepts_call_backs) {
         let reason = "no officer signed it, and no instrument of the policy has accepts_call_backs";
         return Err(Problem::input("ticket", "authenticity", reason).because(ErrorCause::Unsigned));
     }
-    let order = desk.hold_order(&desk.caller, code, &ask, &origin)?;
+    let order = desk.hold_order(&desk.caller, jurisdiction, &ask, &origin)?;
     // Check that a vault will be able to decode the hold, so that a failure is reported as the
     // caller's input error.
     let wrong = |error: bailiwick_envelope::DecodeError| {
@@ -262,16 +273,16 @@ pub(super) async fn place(
         order: Box::new(order.clone()),
         origin: origin.clone(),
     };
-    let placed = holds::hold(&desk.cluster, code, step).await;
+    let placed = holds::hold(&desk.cluster, jurisdiction, step).await;
     let is_replayed = matches!(
         &placed,
-        Err(CallFailure::Refused(Refusal::Rejected { code, .. })) if *code == RejectionCode::HoldReplayed
+        Err(CallFailure::Refused(Refusal::Rejected { jurisdiction, .. })) if *jurisdiction == RejectionCode::HoldReplayed
     );
     if is_replayed {
-        let known = holds::read_holds(&desk.cluster, code).await?;
+        let known = holds::read_holds(&desk.cluster, jurisdiction).await?;
         if !known
             .iter()
-            .any(|one| preserves(one, &origin, &order.scope))
+            .any(|hold| preserves(hold, &origin, &order.scope))
         {
             let reason =
                 "the order has a hold already, which has ended or covers other accounts or kinds";
@@ -291,7 +302,7 @@ pub(super) async fn place(
 fn preserves(earlier: &HoldView, origin: &HoldOrigin, scope: &[ScopeLine]) -> bool {
     let is_same_order = matches!(
         (&earlier.origin, origin),
-        (HoldOrigin::Authority(one), HoldOrigin::Authority(other)) if one.order == other.order
+        (HoldOrigin::Authority(first), HoldOrigin::Authority(second)) if first.order == second.order
     );
     let is_open = earlier.phase == PreservationPhase::Received || earlier.phase.holds();
     let is_covered = |line: &ScopeLine| {

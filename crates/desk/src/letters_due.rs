@@ -129,7 +129,7 @@ impl LettersDue {
 
     /// Returns the requests that still need a reply to their authority and are not known to have
     /// ended.
-    pub(super) fn going_on(&self) -> BTreeSet<RequestKey> {
+    pub(super) fn still_open(&self) -> BTreeSet<RequestKey> {
         self.lock()
             .iter()
             .filter(|(_, read)| may_go_on(read))

@@ -50,7 +50,7 @@ pub(super) async fn office(desk: Call<Desk>, _: Nothing) -> Result<OfficeDetail,
             .custodies
             .keys()
             .copied()
-            .filter(|code| as_clerk.covers(*code))
+            .filter(|jurisdiction| as_clerk.covers(*jurisdiction))
             .collect(),
         recipients: desk.recipients.keys().cloned().collect(),
         authorities: views::titles(&desk.register),
@@ -88,7 +88,7 @@ impl Desk {
                 due,
                 overdue: due.0 <= now,
                 emergency: entry.priority == Some(Urgency::Emergency),
-                contact: is_call(kind)
+                contact: needs_contact(kind)
                     .then(|| self.contact(entry.forum, &entry.authority))
                     .flatten(),
             })
@@ -165,7 +165,7 @@ fn title(register: &Register, authority: &Name) -> String {
 }
 
 /// Converts an entry of the review queue to a line of the desk's list of requests.
-fn queued(entry: &QueueEntry) -> EnteredRequest {
+fn queued_line(entry: &QueueEntry) -> EnteredRequest {
     EnteredRequest {
         jurisdiction: entry.jurisdiction,
         request: entry.id,
@@ -180,7 +180,7 @@ fn queued(entry: &QueueEntry) -> EnteredRequest {
 }
 
 /// Converts a request that has left the review queue to a line of the desk's list of requests.
-pub(super) fn approved(view: &RequestView) -> EnteredRequest {
+pub(super) fn approved_line(view: &RequestView) -> EnteredRequest {
     let request = &view.request;
     let case = view.case.as_ref();
     let due = case.and_then(|case| case.decide_by);
@@ -202,7 +202,7 @@ pub(super) fn approved(view: &RequestView) -> EnteredRequest {
 
 /// Returns whether this kind of item on the clerks' to-do list requires contacting the issuing
 /// authority.
-fn is_call(kind: TaskKind) -> bool {
+fn needs_contact(kind: TaskKind) -> bool {
     matches!(
         kind,
         TaskKind::CallBack | TaskKind::Correction | TaskKind::Signature | TaskKind::Validation
@@ -211,7 +211,7 @@ fn is_call(kind: TaskKind) -> bool {
 
 pub(super) async fn tasks(desk: Call<Desk>, _: Nothing) -> Result<TaskList, Problem> {
     let now = clock::now();
-    let queue = office_queue(&desk.cluster, MAX_TASKS, &desk.letters.going_on()).await?;
+    let queue = office_queue(&desk.cluster, MAX_TASKS, &desk.letters.still_open()).await?;
     let entries = queue.entries.iter();
     let mut list = TaskList {
         tasks: entries
@@ -223,31 +223,32 @@ pub(super) async fn tasks(desk: Call<Desk>, _: Nothing) -> Result<TaskList, Prob
         missing: queue.missing,
         entered: entries
             .filter(|entry| desk.letters.has(entry.jurisdiction, entry.id))
-            .map(queued)
+            .map(queued_line)
             .collect(),
     };
     for view in desk.letters.beyond(&desk.cluster, &queue.waiting).await {
         if view.state.is_end() {
             list.tasks.push(desk.letter_about(&view, now))
         } else {
-            list.entered.push(approved(&view))
+            list.entered.push(approved_line(&view))
         }
     }
     list.entered.extend(desk.others.to_open(&desk.letters));
     let as_clerk = desk.reach(&desk.caller, Post::Clerk)?;
     let on_panel = desk.reach(&desk.caller, Post::Panel)?;
-    list.entered.retain(|one| as_clerk.covers(one.jurisdiction));
+    list.entered
+        .retain(|request| as_clerk.covers(request.jurisdiction));
     list.tasks.retain(|task| {
         as_clerk.covers(task.jurisdiction)
             || (task.kind == TaskKind::Panel && on_panel.covers(task.jurisdiction))
     });
     list.tasks.sort_by_key(|task| (!task.emergency, task.due));
-    for one in &mut list.entered {
+    for request in &mut list.entered {
         let since_arrival = |due: Moment| {
-            desk.due_since_arrival(one.jurisdiction, one.request, due.0)
+            desk.due_since_arrival(request.jurisdiction, request.request, due.0)
                 .into()
         };
-        one.due = one.due.map(since_arrival);
+        request.due = request.due.map(since_arrival);
     }
     list.more |= shorten(&mut list.entered, now);
     Ok(list)
@@ -257,15 +258,16 @@ pub(super) async fn tasks(desk: Call<Desk>, _: Nothing) -> Result<TaskList, Prob
 /// whose records or answers are waiting. Requests whose records were not opened in time come last.
 /// Returns whether any waiting request was cut off.
 fn shorten(entered: &mut Vec<EnteredRequest>, now: Timestamp) -> bool {
-    let is_missed =
-        |one: &EnteredRequest| one.state == RequestState::Disclosed && one.lapses.0 <= now;
-    let waits = |one: &EnteredRequest| one.state.is_disclosed() && !is_missed(one);
-    entered.sort_by_key(|one| {
-        let due = one.due.unwrap_or(one.lapses);
+    let is_missed = |request: &EnteredRequest| {
+        request.state == RequestState::Disclosed && request.lapses.0 <= now
+    };
+    let waits = |request: &EnteredRequest| request.state.is_disclosed() && !is_missed(request);
+    entered.sort_by_key(|request| {
+        let due = request.due.unwrap_or(request.lapses);
         (
-            one.emergency != Some(true),
-            is_missed(one),
-            !waits(one),
+            request.emergency != Some(true),
+            is_missed(request),
+            !waits(request),
             due,
         )
     });
@@ -345,7 +347,7 @@ fn certificate(view: &RequestView) -> Result<Certificate, Problem> {
         })
 }
 
-pub(super) async fn sent(
+pub(super) async fn mark_sent(
     desk: Call<Desk>,
     asked: OfRequest,
     _: Nothing,
@@ -373,13 +375,23 @@ pub(super) async fn holdings(
     asked: OfJurisdiction,
     ask: AskedHoldings,
 ) -> Result<RecordPlaces, Problem> {
-    let code = asked.jurisdiction;
-    desk.home_shard(code).await?;
-    let lines = desk.lines(code, &ask)?;
+    let jurisdiction = asked.jurisdiction;
+    desk.home_shard(jurisdiction).await?;
+    let lines = desk.lines(jurisdiction, &ask)?;
     let looked = Intake::new(desk.cluster.clone())
-        .accounts_with_records(code, &lines, &attributed(&ask.reference, &desk.caller.id))
+        .accounts_with_records(
+            jurisdiction,
+            &lines,
+            &attributed(&ask.reference, &desk.caller.id),
+        )
         .await;
-    let only = |is_so: bool| if is_so { vec![code] } else { Vec::new() };
+    let only = |is_so: bool| {
+        if is_so {
+            vec![jurisdiction]
+        } else {
+            Vec::new()
+        }
+    };
     let found = looked.map(|accounts| !accounts.is_empty());
     Ok(RecordPlaces {
         found: only(matches!(found, Ok(true))),
@@ -391,8 +403,12 @@ pub(super) async fn holdings(
 impl Desk {
     /// Validates a call that asks whether some accounts have records, and builds a `ScopeLine` with
     /// each account's pseudonym, kinds and window.
-    fn lines(&self, code: Jurisdiction, ask: &AskedHoldings) -> Result<Vec<ScopeLine>, Problem> {
-        let custody = self.custody(code)?;
+    fn lines(
+        &self,
+        jurisdiction: Jurisdiction,
+        ask: &AskedHoldings,
+    ) -> Result<Vec<ScopeLine>, Problem> {
+        let custody = self.custody(jurisdiction)?;
         if ask.kinds.is_empty() {
             return Err(Problem::input("kinds", "length", "none"));
         }
@@ -407,7 +423,7 @@ impl Desk {
         let named = ask
             .accounts
             .iter()
-            .map(|one| account::named(one))
+            .map(|account| account::named(account))
             .collect::<Result<Vec<_>, _>>()
             .map_err(|error| {
                 Problem::input("accounts", error.code(), &error.to_string())
@@ -468,7 +484,7 @@ mod tests {
         let entered = |state, lapses: Timestamp| EnteredRequest {
             state,
             lapses: lapses.into(),
-            ..approved(&waiting(Awaited::Recipient))
+            ..approved_line(&waiting(Awaited::Recipient))
         };
         let hour = Duration::from_secs(3600);
         let [late, ready] =

@@ -19,7 +19,7 @@ use bailiwick_types::{Jurisdiction, RequestId, Timestamp};
 
 use super::Desk;
 use super::letters_due::LettersDue;
-use super::office::approved;
+use super::office::approved_line;
 
 /// The number of requests fetched at a time while scanning all requests of a jurisdiction.
 const PAGE: u32 = 500;
@@ -171,7 +171,7 @@ async fn scan_next_page(desk: &Desk, jurisdiction: Jurisdiction) {
                 // This desk's clerks send the answer, so track the request until they have.
                 desk.letters.note(jurisdiction, request);
             }
-            read.insert(request, waits.then(|| approved(&view)));
+            read.insert(request, waits.then(|| approved_line(&view)));
         }
     }
     let mut seen = others.lock();
@@ -247,7 +247,7 @@ mod tests {
             .map(|summary| {
                 let entered = EnteredRequest {
                     request: summary.id,
-                    ..approved(&view)
+                    ..approved_line(&view)
                 };
                 (summary.id, is_ours(summary).then_some(entered))
             })

@@ -210,7 +210,7 @@ pub(super) fn routes() -> Vec<Route<Arc<Desk>>> {
             "/v1/letters/{jurisdiction}/{request}/sent",
             "noteLetterSent",
             "Record that the answer or the refusal was sent. The request then leaves the list of tasks.",
-            office::sent,
+            office::mark_sent,
         ),
         get(
             "/v1/holds/{jurisdiction}",

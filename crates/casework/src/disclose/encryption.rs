@@ -117,10 +117,10 @@ impl AuthorityCertificate {
     }
 
     fn read(file: &[u8], now: Timestamp) -> Result<Self, CertificateError> {
-        Self::of(&first_certificate(file)?, now)
+        Self::from_der(&first_certificate(file)?, now)
     }
 
-    fn of(der: &[u8], now: Timestamp) -> Result<Self, CertificateError> {
+    fn from_der(der: &[u8], now: Timestamp) -> Result<Self, CertificateError> {
         let (_, read) = X509Certificate::from_der(der).map_err(|_| CertificateError::Malformed)?;
         let instant = |seconds: i64| Timestamp::from_seconds(seconds.try_into().unwrap_or(0));
         let validity = read.validity();
@@ -132,7 +132,7 @@ impl AuthorityCertificate {
         if now > until {
             return Err(CertificateError::Expired(until));
         }
-        let key = PublicKey::of(read.public_key().raw).ok_or(CertificateError::Key)?;
+        let key = PublicKey::from_der(read.public_key().raw).ok_or(CertificateError::Key)?;
         let usage = read.key_usage().map_err(|_| CertificateError::Malformed)?;
         if usage.is_some_and(|usage| !key.may_be_used(usage.value)) {
             return Err(CertificateError::Usage);
@@ -236,7 +236,8 @@ impl AuthorityCertificate {
                 originator.write_tagged_implicit(Tag::context(1), |key| {
                     key.write_sequence(|key| {
                         let algorithm = key.next();
-                        algorithm.write_sequence(|one| write_oid(one.next(), EC_PUBLIC_KEY));
+                        algorithm
+                            .write_sequence(|sequence| write_oid(sequence.next(), EC_PUBLIC_KEY));
                         key.next().write_bitvec_bytes(&point, 8 * point.len());
                     });
                 });
@@ -260,7 +261,7 @@ impl AuthorityCertificate {
 
 impl PublicKey {
     /// Parses a `SubjectPublicKeyInfo`. Returns `None` for an unsupported type of key.
-    fn of(info: &[u8]) -> Option<Self> {
+    fn from_der(info: &[u8]) -> Option<Self> {
         if let Ok(key) = PublicEncryptingKey::from_der(info) {
             return OaepPublicEncryptingKey::new(key).ok().map(Self::Rsa);
         }

@@ -26,8 +26,10 @@ impl Signers {
             .into_iter()
             .flat_map(|role| &roster.committee(role).members)
             .flat_map(|member| &member.reviewers)
-            .map(|one| (one.key, one.person.clone()));
-        let panel = panel.iter().map(|one| (one.key, one.person.clone()));
+            .map(|reviewer| (reviewer.key, reviewer.person.clone()));
+        let panel = panel
+            .iter()
+            .map(|member| (member.key, member.person.clone()));
         Self(reviewers.chain(panel).collect())
     }
 
@@ -51,10 +53,14 @@ pub async fn events(
         .call(Some(ask.shard), Operation::ReadHistory, &ask)
         .await?;
     let view = read_request(cluster, of.jurisdiction, of.request).await?;
-    Ok(of_leaves(&view, &leaves, signers))
+    Ok(events_from_leaves(&view, &leaves, signers))
 }
 
-fn of_leaves(view: &RequestView, leaves: &[OpenedLeaf], signers: &Signers) -> Vec<CaseEvent> {
+fn events_from_leaves(
+    view: &RequestView,
+    leaves: &[OpenedLeaf],
+    signers: &Signers,
+) -> Vec<CaseEvent> {
     let entered_by = Some(view.request.entered_by.clone());
     std::iter::once(CaseEvent::new(view.logged_at, "entered", entered_by))
         .chain(
@@ -121,7 +127,7 @@ fn event(view: &RequestView, leaf: &OpenedLeaf, signers: &Signers) -> Option<Cas
         LeafContent::Refusal { code, .. } => {
             with_outcome(CaseEvent::new(at, "refused", None), code.as_str())
         }
-        LeafContent::Recall { reason, by, .. } => stop(view, at, reason, by),
+        LeafContent::Recall { reason, by, .. } => describe_early_end(view, at, reason, by),
         LeafContent::Delivery { .. } => {
             CaseEvent::new(at, "opened", Some(view.request.recipient.name.clone()))
         }
@@ -143,7 +149,7 @@ fn repeats_statement(leaf: &OpenedLeaf, leaves: &[OpenedLeaf]) -> bool {
 
 /// Describes the leaf that ended a request early. A person can type any reason, including those that
 /// vaults use, so the event names the sender unless the request's state shows that it lapsed.
-fn stop(view: &RequestView, at: Timestamp, reason: &str, by: &Name) -> CaseEvent {
+fn describe_early_end(view: &RequestView, at: Timestamp, reason: &str, by: &Name) -> CaseEvent {
     if view.state == RequestState::Lapsed {
         return CaseEvent::new(at, "lapsed", None);
     }
@@ -184,7 +190,7 @@ mod tests {
         for (recalled_at, last) in [(9, "stated"), (10, "stopped")] {
             let leaves = [(9, stated.clone()), (recalled_at, recall.clone())]
                 .map(|(at, content)| OpenedLeaf::new(Timestamp(at), content, &[0; 32], 0));
-            let events = of_leaves(&view, &leaves, &Signers::default());
+            let events = events_from_leaves(&view, &leaves, &Signers::default());
             assert_eq!(events.last().map(|event| event.what.as_str()), Some(last));
         }
     }
@@ -240,7 +246,8 @@ mod tests {
             view.state = state;
             let leaves = [LeafContent::Request { request }, content]
                 .map(|content| OpenedLeaf::new(Timestamp(9), content, &[0; 32], 0));
-            let [entered, end] = &of_leaves(&view, &leaves, &Signers::default())[..] else {
+            let [entered, end] = &events_from_leaves(&view, &leaves, &Signers::default())[..]
+            else {
                 panic!("{state}: expected two events");
             };
             assert_eq!(entered.by.as_ref(), Some(&view.request.entered_by));
